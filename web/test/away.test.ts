@@ -5,9 +5,9 @@ import { RefusalCode } from '../src/wire/egregore_generated';
 
 it('explains why there is no session, and what to do about it', () => {
   const codes = Object.values(RefusalCode).filter((code) => typeof code === 'number');
-  const away = codes.map((code) => awayText(readRefusal(code, String(code))));
-  expect(new Set(away).size).toBe(codes.length);
-  for (const text of away.slice(1)) expect(text).not.toContain('unreachable');
+  const texts = codes.map((code) => awayText(readRefusal(code, String(code))));
+  expect(new Set(texts).size).toBe(codes.length);
+  for (const text of texts.slice(1)) expect(text).not.toContain('unreachable');
   expect(endText(readRefusal(RefusalCode.Replaced, ''), 0)[0]).toContain('another tab');
   expect(endText(readRefusal(RefusalCode.VersionMismatch, ''), 2).join()).toMatch(/new version.*2 of your changes/);
   expect(endText(readRefusal(RefusalCode.Rejected, 'Banned until noon.'), 0)[1]).toBe('Banned until noon.');

@@ -126,16 +126,16 @@ describe('a table', () => {
       { id: 1, of: 'b' },
     ];
     table.change(old, true);
-    const heard = vi.fn();
-    const stop = table.onChange(heard);
-    const tell = table.change(now, true);
+    const listener = vi.fn();
+    const stop = table.onChange(listener);
+    const notify = table.change(now, true);
     const late = vi.fn();
     table.onChange(late);
-    tell();
+    notify();
     table.change(now, false)();
     stop();
     table.change(old, true)();
-    expect(heard.mock.calls).toEqual([
+    expect(listener.mock.calls).toEqual([
       [old, undefined],
       [now, old],
       [undefined, now],
@@ -200,13 +200,13 @@ describe('players', () => {
 
   it('have a name for each route that C# reports', () => {
     const players = new Players(motion, 'aa', 'Ada');
-    const ways = Object.values(NeighbourPath)
+    const routes = Object.values(NeighbourPath)
       .filter((path) => typeof path === 'number')
       .map((path) => {
         players.show(frame(player(1, 0, 0, 0).with(32, path)));
         return players.all[0]!.way;
       });
-    expect(ways).toEqual(['direct', 'server']);
+    expect(routes).toEqual(['direct', 'server']);
   });
 
   it('accept only the input fields that the game defines', () => {

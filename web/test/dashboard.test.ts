@@ -23,8 +23,8 @@ import type { WorldReport } from '../src/dashboard/types';
 import type { WorkReport } from '../src/modules/helpers/report';
 
 const report = (timeMs: number, change: Partial<WorldReport['stats']> = {}): WorldReport => {
-  const made = reportAt(30);
-  return { ...made, stats: { ...made.stats, timeMs, ...change } };
+  const sample = reportAt(30);
+  return { ...sample, stats: { ...sample.stats, timeMs, ...change } };
 };
 
 /** The parameter names of each record in the server's source, in their JSON form. */

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { UNLINKED, type Sighting } from '../src/client/players';
+import { UNLINKED, type PlayerSample } from '../src/client/players';
 import { Glide } from '../src/runtime/glide';
 
-const at = (x: number, way: Sighting['way'] = null): Sighting => ({
+const at = (x: number, way: PlayerSample['way'] = null): PlayerSample => ({
   ...UNLINKED,
   id: 'a',
   name: '',
@@ -13,7 +13,7 @@ const at = (x: number, way: Sighting['way'] = null): Sighting => ({
   state: new DataView(new ArrayBuffer(0)),
 });
 
-function show(glide: Glide, player: Sighting, nowMs: number): number {
+function show(glide: Glide, player: PlayerSample, nowMs: number): number {
   glide.apply([player], nowMs);
   glide.onDraw();
   return player.x;
@@ -35,7 +35,7 @@ it('does not add up the steps between two drawn frames to a jump', () => {
 });
 
 it("smooths a player's first change from the server to the mesh, but no teleport", () => {
-  const after = (...players: Sighting[]) => {
+  const after = (...players: PlayerSample[]) => {
     const glide = new Glide(() => 0);
     return players.map((player) => show(glide, player, 0)).at(-1);
   };

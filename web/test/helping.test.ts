@@ -127,10 +127,10 @@ describe('a player who helps', () => {
 describe('the device', () => {
   it('counts as on battery if it is a handheld without a battery status', async () => {
     const battery = { charging: true };
-    const told = await readConditions({ getBattery: async () => battery }, true);
-    expect([told.reportsPower, told.isOnBattery]).toEqual([true, false]);
+    const conditions = await readConditions({ getBattery: async () => battery }, true);
+    expect([conditions.reportsPower, conditions.isOnBattery]).toEqual([true, false]);
     battery.charging = false;
-    expect(told.isOnBattery).toBe(true);
+    expect(conditions.isOnBattery).toBe(true);
     const forbidden = { getBattery: () => Promise.reject(new Error('policy')) };
     expect(await readConditions(forbidden, true)).toMatchObject({ reportsPower: false, isOnBattery: true });
     expect(await readConditions({}, false)).toMatchObject({ reportsPower: false, isOnBattery: false });

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { Field } from '../src/client/description';
 import { RowFormat } from '../src/client/rows';
 import { readDistance, SimulatedLink } from '../src/edge/distance';
-import { argumentOf, askFor, exampleOf } from '../src/inspect/calls';
-import { inSight, matching, Rows, SHOWN_MS, textOf } from '../src/inspect/rows';
+import { argumentOf, controlFor, exampleOf } from '../src/inspect/calls';
+import { visibleRange, matching, Rows, SHOWN_MS, textOf } from '../src/inspect/rows';
 
 const coin = (id: number, x: number) => ({ id, x });
 
@@ -49,19 +49,19 @@ describe('rows', () => {
   });
 
   it('are rendered only near the visible range', () => {
-    expect(inSight(10_000, 0, 640, 32)).toEqual([0, 40]);
-    expect(inSight(10_000, 160_000, 640, 32)).toEqual([4990, 5030]);
-    expect(inSight(10_000, 319_360, 640, 32)).toEqual([9970, 10_000]);
-    expect(inSight(3, 160_000, 640, 32)).toEqual([0, 3]);
+    expect(visibleRange(10_000, 0, 640, 32)).toEqual([0, 40]);
+    expect(visibleRange(10_000, 160_000, 640, 32)).toEqual([4990, 5030]);
+    expect(visibleRange(10_000, 319_360, 640, 32)).toEqual([9970, 10_000]);
+    expect(visibleRange(3, 160_000, 640, 32)).toEqual([0, 3]);
   });
 });
 
 describe('a call', () => {
-  const field = (type: Field['type'], given?: string): Field => ({
+  const field = (type: Field['type'], defaultValue?: string): Field => ({
     name: 'what',
     id: 0,
     type,
-    ...(given === undefined ? {} : { default: given }),
+    ...(defaultValue === undefined ? {} : { default: defaultValue }),
   });
   const spot: Field['type'] = { struct: [{ name: 'Left', type: 'int', offset: 0 }], size: 4 };
   const ada = '0123456789abcdef0000000000000001';
@@ -93,7 +93,7 @@ describe('a call', () => {
 
   it('allows optional fields to be empty', () => {
     expect(argumentOf(field('int', 'null'), '')).toBeNull();
-    expect(askFor(field('bool', 'null'), [])).toEqual({
+    expect(controlFor(field('bool', 'null'), [])).toEqual({
       kind: 'choice',
       choices: [
         ['', '–'],
@@ -101,7 +101,7 @@ describe('a call', () => {
         ['true', 'true'],
       ],
     });
-    expect(askFor(field('peer'), [{ peer: ada, name: 'Ada' }])).toEqual({
+    expect(controlFor(field('peer'), [{ peer: ada, name: 'Ada' }])).toEqual({
       kind: 'choice',
       choices: [
         ['', 'nobody'],

@@ -226,12 +226,12 @@ it.each([
   [60, 'rate-limited'],
 ])('a request with a Retry-After of %i s: %s', async (seconds, expected) => {
   const endsMs = Date.now() + 1_000 * seconds;
-  const asked = vi.fn(() => (Date.now() < endsMs ? limited(seconds) : json([])));
-  intercept = ({ pathname }) => (pathname === '/api/rooms' ? asked() : undefined);
+  const handler = vi.fn(() => (Date.now() < endsMs ? limited(seconds) : json([])));
+  intercept = ({ pathname }) => (pathname === '/api/rooms' ? handler() : undefined);
   const outcome = client.listRooms({ server }).then(
     () => 'answers',
     ({ code }: { code: string }) => code,
   );
   await pass(5_000);
-  expect([await outcome, asked.mock.calls.length]).toEqual([expected, expected === 'answers' ? 2 : 1]);
+  expect([await outcome, handler.mock.calls.length]).toEqual([expected, expected === 'answers' ? 2 : 1]);
 });

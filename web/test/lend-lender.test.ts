@@ -252,13 +252,13 @@ describe('the lender', () => {
   it('fails a task once if its kernel does not load in time', async () => {
     const scene = new Scene(1);
     scene.take();
-    let come: (module: WebAssembly.Module) => void = () => {};
-    scene.kernel = () => new Promise((resolve) => (come = resolve));
+    let resolveModule: (module: WebAssembly.Module) => void = () => {};
+    scene.kernel = () => new Promise((resolve) => (resolveModule = resolve));
     await scene.assign(1n);
     scene.nowMs += 500;
     scene.tick();
     expect(scene.take()).toEqual([['failure', 1n, Fault.TooLate, 1]]);
-    come(probe);
+    resolveModule(probe);
     await settle();
     expect([scene.take(), FakeRunner.all[0]!.task]).toEqual([[], null]);
   });

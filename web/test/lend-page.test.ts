@@ -41,13 +41,13 @@ async function open(coordinator: FakeCoordinator, more: object = {}): Promise<Pa
   return page;
 }
 
-async function until(holds: () => boolean): Promise<void> {
-  await expect.poll(holds, { timeout: 60_000, interval: 20 }).toBe(true);
+async function until(condition: () => boolean): Promise<void> {
+  await expect.poll(condition, { timeout: 60_000, interval: 20 }).toBe(true);
 }
 
 const shows = (page: Page, id: string, text: string) =>
   page.waitForFunction(([at, wanted]) => document.getElementById(at!)!.textContent === wanted, [id, text]);
-const says = (page: Page, id: string, text: string) =>
+const expectText = (page: Page, id: string, text: string) =>
   page.waitForFunction(([at, wanted]) => document.getElementById(at!)!.textContent!.includes(wanted!), [id, text]);
 const word = (page: Page, text: string) => shows(page, 'state-word', text);
 const sum = new Uint8Array([0, 4, 5]);
@@ -103,7 +103,7 @@ describe('the lending page', () => {
       await page.waitForFunction(
         () => document.querySelector('#tasks tbody td.bad:last-child')?.textContent === 'forged ✗',
       );
-      await says(page, 'notice', 'not that of the server');
+      await expectText(page, 'notice', 'not that of the server');
       expect(await page.textContent('#credits-note')).toBe('0.000250 on this visit');
       const saved = page.waitForEvent('download');
       await page.click('#save');
@@ -173,7 +173,7 @@ describe('the lending page', () => {
     coordinator.away = false;
     await page.dispatchEvent('#retry', 'click');
     await word(page, 'Refused');
-    await says(page, 'state-why', 'Forbidden: banned for 60 minutes.');
+    await expectText(page, 'state-why', 'Forbidden: banned for 60 minutes.');
     coordinator.refusal = '';
     // The page may be retrying automatically right now, which hides the button.
     await page.dispatchEvent('#retry', 'click');

@@ -19,14 +19,14 @@ export const NOTHING = new Uint8Array();
 export const bytes = (...values: number[]) => Uint8Array.from(values);
 
 // Tracks work on other threads, which can be slow on a busy machine.
-const elsewhere = new Set<Promise<unknown>>();
+const pending = new Set<Promise<unknown>>();
 function count<Name extends string>(of: Record<Name, (...given: never[]) => Promise<unknown>>, ...names: Name[]): void {
   for (const name of names) {
     const real = of[name].bind(of) as (...given: unknown[]) => Promise<unknown>;
     vi.spyOn(of as Record<string, (...given: unknown[]) => unknown>, name).mockImplementation((...given) => {
       const promise = real(...given);
-      elsewhere.add(promise);
-      void promise.catch(() => undefined).finally(() => elsewhere.delete(promise));
+      pending.add(promise);
+      void promise.catch(() => undefined).finally(() => pending.delete(promise));
       return promise;
     });
   }
@@ -37,9 +37,9 @@ count(WebAssembly, 'compile');
 /** Runs enough promise continuations for a task to finish, and waits for work on other threads. */
 export const settle = async () => {
   do {
-    await Promise.allSettled(elsewhere);
+    await Promise.allSettled(pending);
     for (let i = 0; i < 40; i++) await new Promise((resolve) => setImmediate(resolve));
-  } while (elsewhere.size > 0);
+  } while (pending.size > 0);
 };
 
 export const WELCOME = {

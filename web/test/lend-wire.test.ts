@@ -257,8 +257,8 @@ describe('hostile bytes', () => {
       // The vector's length is the last word of that value that the builder wrote.
       let at = (whole.byteLength - 4) & ~3;
       while (view.getUint32(at, true) !== length) at -= 4;
-      for (const lie of [whole.byteLength, 0x7fffffff, 0x80000000, 0xffffffff]) {
-        view.setUint32(at, lie, true);
+      for (const badLength of [whole.byteLength, 0x7fffffff, 0x80000000, 0xffffffff]) {
+        view.setUint32(at, badLength, true);
         expect(() => read(whole)).toThrow(RangeError);
       }
     }

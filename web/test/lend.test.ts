@@ -9,7 +9,7 @@ import { formatCredits, formatFuel, formatPercent } from '../src/modules/helpers
 import { Kernels } from '../src/modules/helpers/kernels';
 import { Ledger, TASKS_MAX } from '../src/modules/helpers/ledger';
 import { restAfter } from '../src/modules/helpers/pool';
-import { receiptBytes, receiptHolds } from '../src/modules/helpers/receipts';
+import { receiptBytes, verifyReceipt } from '../src/modules/helpers/receipts';
 import { Fault, type WorkReceipt } from '../src/modules/helpers/wire';
 import { PROBE, RUNS, probe, PROBE_NAME, NOTHING, bytes, WELCOME } from './lend-support';
 
@@ -45,11 +45,11 @@ describe('a kernel', () => {
 
 describe('kernels', () => {
   it('are fetched once, verified by hash, and fetched again after a failure', async () => {
-    const asked: string[] = [];
+    const requested: string[] = [];
     let body: Uint8Array<ArrayBuffer> = new Uint8Array([...PROBE, 0]);
     let status = 200;
     const kernels = new Kernels(async (path) => {
-      asked.push(path);
+      requested.push(path);
       return new Response(body, { status });
     });
     await expect(kernels.module(PROBE_NAME)).rejects.toThrow('not those of kernel');
@@ -62,7 +62,7 @@ describe('kernels', () => {
     body = new Uint8Array(PROBE);
     await Promise.all([kernels.module(PROBE_NAME), kernels.module(PROBE_NAME)]);
     await kernels.module(PROBE_NAME);
-    expect(asked).toEqual(Array(4).fill(`/kernels/${PROBE_NAME}.wasm`));
+    expect(requested).toEqual(Array(4).fill(`/kernels/${PROBE_NAME}.wasm`));
     expect(kernels.held()).toEqual([PROBE_NAME]);
   });
 });
@@ -142,8 +142,8 @@ describe('receipts', () => {
       ),
     );
     expect(signature.byteLength).toBe(64);
-    expect(await receiptHolds({ ...receipt, signature }, welcome)).toBe(true);
-    expect(await receiptHolds(receipt, welcome)).toBeNull();
+    expect(await verifyReceipt({ ...receipt, signature }, welcome)).toBe(true);
+    expect(await verifyReceipt(receipt, welcome)).toBeNull();
     for (const change of [
       { lease: 6n },
       { credits: 251n },
@@ -152,8 +152,8 @@ describe('receipts', () => {
       { time: 1n },
       { kernel: new Uint8Array(32) },
     ])
-      expect(await receiptHolds({ ...receipt, signature, ...change }, welcome)).toBe(false);
-    expect(await receiptHolds({ ...receipt, signature }, { ...welcome, peer: 'f'.repeat(32) })).toBe(false);
+      expect(await verifyReceipt({ ...receipt, signature, ...change }, welcome)).toBe(false);
+    expect(await verifyReceipt({ ...receipt, signature }, { ...welcome, peer: 'f'.repeat(32) })).toBe(false);
     expect(await cryptoVerify(welcome.publicKey, signature, receiptBytes(receipt, welcome.peer))).toBe(true);
   });
 

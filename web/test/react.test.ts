@@ -115,10 +115,10 @@ it.each([
 });
 
 it('calls the newest listener, follows the time and a leaderboard, and stops all when unmounted', async () => {
-  const heard: string[] = [];
+  const received: string[] = [];
   const Child = () => {
     const timeMs = hooks.useTime(250);
-    hooks.useEvent('onBang', (what: string) => heard.push(`${what} at ${timeMs}`));
+    hooks.useEvent('onBang', (what: string) => received.push(`${what} at ${timeMs}`));
     return `${hooks.useLeaderboard('records.wins', { top: 3 })?.count}`;
   };
   await render(provide(Child));
@@ -127,7 +127,7 @@ it('calls the newest listener, follows the time and a leaderboard, and stops all
   world.timeMs = 250;
   await settle(250);
   await act(async () => (world.ranked.tell(), world.bang.tell('bang')));
-  expect([text(), heard]).toEqual(['7', ['bang at 250']]);
+  expect([text(), received]).toEqual(['7', ['bang at 250']]);
   await render(null);
   expect([world.bang.listeners.size, vi.getTimerCount()]).toEqual([0, 0]);
   expect(world.board.close).toHaveBeenCalledOnce();

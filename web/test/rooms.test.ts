@@ -17,7 +17,8 @@ afterEach(() => {
 });
 
 it('gives omitted options their defaults, and refuses wrong ones', () => {
-  const read = (given: Record<string, unknown>) => new RowFormat(game.roomOptions!).read(writeRoomOptions(game, given));
+  const read = (options: Record<string, unknown>) =>
+    new RowFormat(game.roomOptions!).read(writeRoomOptions(game, options));
   expect(read({ title: 'Friday' })).toEqual({ handSize: 7, title: 'Friday' });
   expect(read({ handSize: 0 })).toEqual({ handSize: 0, title: '' });
   expect(() => read({ size: 1 })).toThrow('OnCreate takes handSize, title, not size.');
@@ -39,15 +40,15 @@ it('reports the list when it changes and after a failure, until it is stopped', 
     const answer = answers.shift();
     return answer ? Promise.resolve(answer) : Promise.reject(new EgregoreError('unreachable', ''));
   });
-  const heard: unknown[] = [];
+  const received: unknown[] = [];
   const stop = pollRooms(
     fetchRooms,
-    (rooms) => heard.push(rooms[0]!.listing!['score']),
-    (error) => heard.push(error.code),
+    (rooms) => received.push(rooms[0]!.listing!['score']),
+    (error) => received.push(error.code),
   );
   await vi.advanceTimersByTimeAsync(5_500);
   stop();
   await vi.advanceTimersByTimeAsync(60_000);
-  expect(heard).toEqual([1n, 2n, 'unreachable', 2n]);
+  expect(received).toEqual([1n, 2n, 'unreachable', 2n]);
   expect(fetchRooms).toHaveBeenCalledTimes(5);
 });

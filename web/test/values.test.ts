@@ -7,8 +7,10 @@ import { RowFormat } from '../src/client/rows';
 import { Table } from '../src/client/table';
 import type { World } from '../src/client/world';
 
-const format = (type: FieldType, given?: string) => new RowFormat([{ name: 'value', id: 0, type, default: given }]);
-const absent = (type: FieldType, given?: string) => format(type, given).read(new RowFormat([]).write([]))['value'];
+const format = (type: FieldType, defaultValue?: string) =>
+  new RowFormat([{ name: 'value', id: 0, type, default: defaultValue }]);
+const absent = (type: FieldType, defaultValue?: string) =>
+  format(type, defaultValue).read(new RowFormat([]).write([]))['value'];
 const SPOT: FieldType = { struct: [{ name: 'X', type: 'int', offset: 0 }], size: 4 };
 
 describe('values', () => {

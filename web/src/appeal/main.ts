@@ -10,7 +10,7 @@ interface PenaltyInfo {
   appeal?: 'Open' | 'Refused' | 'Granted' | null;
 }
 
-const LOOK_MS = 3000;
+const POLL_MS = 3000;
 const APPEAL_TEXTS = {
   Open: 'The operator has not reviewed your appeal yet.',
   Refused: 'Your appeal was not granted.',
@@ -25,12 +25,12 @@ let isWaiting = false;
 document.querySelector<HTMLAnchorElement>('#back')!.search = location.search;
 form.addEventListener('submit', (event) => {
   event.preventDefault();
-  void ask(document.querySelector('textarea')!.value);
+  void fetchStatus(document.querySelector('textarea')!.value);
 });
-setInterval(() => isWaiting && void ask(), LOOK_MS);
-void ask();
+setInterval(() => isWaiting && void fetchStatus(), POLL_MS);
+void fetchStatus();
 
-async function ask(appeal?: string): Promise<void> {
+async function fetchStatus(appeal?: string): Promise<void> {
   try {
     await identity;
     const info = await post<PenaltyInfo>('/api/penalty', { ticket: await sessionTicket(), appeal });
@@ -45,7 +45,10 @@ async function ask(appeal?: string): Promise<void> {
 }
 
 function textOf({ penalty, minutes, appeal }: PenaltyInfo): string {
-  const said = appeal ? APPEAL_TEXTS[appeal] : '';
-  if (penalty) return `Your penalty (${penalty}) ends in ${minutes} ${minutes === 1 ? 'minute' : 'minutes'}. ${said}`;
-  return said || 'You have no penalty. Each tab is a separate player: open this page in the tab in which you played.';
+  const appealText = appeal ? APPEAL_TEXTS[appeal] : '';
+  if (penalty)
+    return `Your penalty (${penalty}) ends in ${minutes} ${minutes === 1 ? 'minute' : 'minutes'}. ${appealText}`;
+  return (
+    appealText || 'You have no penalty. Each tab is a separate player: open this page in the tab in which you played.'
+  );
 }

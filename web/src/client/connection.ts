@@ -61,7 +61,7 @@ export class Connection {
   #path: string;
   #handoff: wire.Read<typeof wire.Handoff> | null = null;
   /** The last message, if it was a refusal: the server sends its reason before it closes. */
-  #lastWord: Refusal | null = null;
+  #lastRefusal: Refusal | null = null;
   #retryMs = RETRY_MS_FIRST;
   #dialedMs = Infinity;
   #attempt = 0;
@@ -130,11 +130,11 @@ export class Connection {
       this.#dialedMs = clockNow();
       this.socket.open(address(), {
         open: () => {
-          [this.state, this.#lastWord] = ['greeting', null];
+          [this.state, this.#lastRefusal] = ['greeting', null];
           this.#core().opened(ticket);
         },
         message: (bytes) => this.#receive(bytes),
-        close: (refused) => this.#fail(this.state === 'live' ? this.#lastWord : refused),
+        close: (refused) => this.#fail(this.state === 'live' ? this.#lastRefusal : refused),
       });
     } catch (error) {
       if (attempt === this.#attempt) this.#fail(error instanceof Refused ? error : null);
@@ -144,7 +144,7 @@ export class Connection {
   #receive(bytes: Uint8Array): void {
     const envelope = wire.Envelope.read(bytes);
     const { header, payload } = envelope;
-    this.#lastWord = null;
+    this.#lastRefusal = null;
     // Other messages may have waited in a buffer since before the page slept.
     if (header.kind === Kind.Pong || header.kind === Kind.Welcome) this.#probeEndsMs = Infinity;
     if (header.kind === Kind.Welcome) [this.state, this.refusal] = ['live', null];
@@ -162,10 +162,10 @@ export class Connection {
   /** Returns whether it has ended the connection. */
   #onRefusal({ code, text, target }: wire.Read<typeof wire.Refusal>): boolean {
     if (target && target !== this.#identity.self) return false;
-    this.#lastWord = readRefusal(code, text, this.#identity.room !== null);
+    this.#lastRefusal = readRefusal(code, text, this.#identity.room !== null);
     const isLast = [...ENDS_SESSION, RefusalCode.Stopping, RefusalCode.Moved].includes(code);
     if (this.state === 'live' && !isLast) return false;
-    this.#fail(this.#lastWord);
+    this.#fail(this.#lastRefusal);
     return true;
   }
 

@@ -2,7 +2,7 @@
 // See docs/internals/browser.md.
 import type { Envelope, Read } from '../wire/messages';
 import type { GameDescription } from './description';
-import type { Point, Sighting } from './players';
+import type { Point, PlayerSample } from './players';
 import type { Row } from './rows';
 
 /** The player and the room of a join. */
@@ -25,7 +25,7 @@ export interface CoreHost {
   /** Sends one envelope to the server. */
   send(message: Uint8Array): void;
   /** `atMs` is the server time of the row's smoothed fields; see `Smoother.change`. */
-  row(table: number, row: Row, isThere: boolean, atMs: number): void;
+  row(table: number, row: Row, exists: boolean, atMs: number): void;
   /** `code` is a `RefusalCode`. A call that has succeeded is settled after its rows. */
   settle(request: number, code: number, text: string, value: Uint8Array): void;
   /** A predicted event has an outcome: whether the server confirms it. */
@@ -50,7 +50,7 @@ export interface Frame {
   /** Whether the server has stopped answering on an open socket. */
   isSilent: boolean;
   /** The local player first; empty until it has a position. */
-  players: Sighting[];
+  players: PlayerSample[];
 }
 
 /** Speaks the server's protocol over the sockets that a `Connection` opens. */

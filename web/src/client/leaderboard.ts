@@ -67,7 +67,7 @@ export class Leaderboard {
   readonly #request: Request;
   readonly #listeners = new Set<() => void>();
   readonly #stop: () => void;
-  #isAsking = false;
+  #isRequesting = false;
   #isClosed = false;
 
   constructor(world: LeaderboardWorld, name: string, { top = 10, around = 2, per = '' }: LeaderboardOptions) {
@@ -86,10 +86,10 @@ export class Leaderboard {
     this.#stop = views.onChange((now, before) => {
       if ((now ?? before)!['id'] !== id) return;
       // The server forgets the request when it restarts, and when the player moves to another zone.
-      if (!now) this.#ask();
-      else if (this.#answers(now as View) && (now as View).count >= 0) this.#show(now as View);
+      if (!now) this.#sendRequest();
+      else if (this.#matchesRequest(now as View) && (now as View).count >= 0) this.#show(now as View);
     });
-    this.#ask();
+    this.#sendRequest();
   }
 
   /** Calls back now if the entries have arrived, and after each change. Returns a function that unsubscribes. */
@@ -110,7 +110,7 @@ export class Leaderboard {
     this.#watch(['', '', 0, 0]).catch(() => {});
   }
 
-  #answers(view: View | undefined): boolean {
+  #matchesRequest(view: View | undefined): boolean {
     return [view?.board, view?.per, view?.top, view?.around].every((value, i) => value === this.#request[i]);
   }
 
@@ -118,14 +118,14 @@ export class Leaderboard {
     return this.#world.reducers['watchLeaderboard']!(this.#slot, ...request);
   }
 
-  #ask(): void {
-    if (this.#isAsking || this.#isClosed || this.#world.status === 'refused') return;
-    this.#isAsking = true;
+  #sendRequest(): void {
+    if (this.#isRequesting || this.#isClosed || this.#world.status === 'refused') return;
+    this.#isRequesting = true;
     const checkLater = () => {
-      this.#isAsking = false;
+      this.#isRequesting = false;
       setTimeout(() => {
         const view = this.#world.tables['leaderboardViews']!.get(`${this.#world.self}:${this.#slot}`);
-        if (!this.#answers(view as View | undefined)) this.#ask();
+        if (!this.#matchesRequest(view as View | undefined)) this.#sendRequest();
       }, RETRY_MS);
     };
     this.#watch(this.#request).then(checkLater, (error: Error & { code?: string }) => {

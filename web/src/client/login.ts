@@ -30,10 +30,10 @@ export function logInEarly(hasKey: Promise<unknown>): void {
 }
 
 /**
- * If the server comes back with another game, the page reloads. While `wouldLose` is true, the login is refused
+ * If the server comes back with another game, the page reloads. While `wouldLoseState` is true, the login is refused
  * instead, so that the page can tell its player first.
  */
-export function pageLogin({ hash, modules }: GameDescription, wouldLose: () => boolean): Login {
+export function pageLogin({ hash, modules }: GameDescription, wouldLoseState: () => boolean): Login {
   return {
     address: (path) => sessionAddress(path),
     async ticket(path, onFound) {
@@ -55,7 +55,7 @@ export function pageLogin({ hash, modules }: GameDescription, wouldLose: () => b
       if (!game || game.hash === hash) return ticket;
       // During a rolling upgrade, this page's node may still serve the old rules, and the page would reload for ever.
       if ((await describe()).hash !== game.hash) throw new Refused(RefusalCode.Overloaded, UPGRADING, 'unreachable');
-      if (!wouldLose()) {
+      if (!wouldLoseState()) {
         location.reload();
         await sleep(RELOAD_MS_MAX);
       }

@@ -1,6 +1,6 @@
 import type { Account, Helping } from '../../npm/api';
 import { startError } from '../edge/away';
-import { carryBy } from '../edge/carry';
+import { setTransmit } from '../edge/carry';
 import { sleep } from '../edge/clock';
 import { cryptoStart, playerKey } from '../edge/crypto';
 import { EgregoreError, isTransient, type ErrorCode } from '../edge/errors';
@@ -25,7 +25,7 @@ import { pollRooms, roomSource, writeRoomOptions, type ListedRoom } from './room
 import { dotnet, loadRuntime } from './runtime';
 import { fetchSaveFile, fetchSaves, loadSave, type SavedRoom } from './saves';
 import { connectScript, lacksScript } from './scripts';
-import { DETOUR, restoreQuery, tabValue } from '../edge/store';
+import { SIGN_IN_REDIRECT, restoreQuery, tabValue } from '../edge/store';
 import { enterWorld, type EnterOptions, type World } from './world';
 
 export type { Player } from './players';
@@ -88,7 +88,7 @@ interface Joined {
 const TIMEOUT_MS = 600_000;
 
 /** The retry interval in milliseconds if the server goes down while the page loads. */
-const BACK_EVERY_MS = 2_000;
+const OUTAGE_RETRY_MS = 2_000;
 
 /** The page draws its first frames before .NET competes for the processor. */
 const FIRST_FRAMES_MS = 200;
@@ -122,9 +122,9 @@ let helper: Promise<Helping> | null = null;
 /** The room that the page's address names, until the player has left it or it was refused. */
 let invited = new URLSearchParams(location.search).get('room');
 /** A page that is back from a sign-in continues as a reloaded one does. */
-const isBack = Boolean(tabValue(DETOUR));
+const isBackFromSignIn = Boolean(tabValue(SIGN_IN_REDIRECT));
 
-tabValue(DETOUR, '');
+tabValue(SIGN_IN_REDIRECT, '');
 sessionUse(server);
 
 /** Begins to load the game, for pages that ask the player something before they join. Rejects as `join` does. */
@@ -148,7 +148,7 @@ export async function load(options: LoadOptions & { onProgress?: (share: number)
  */
 export function join(options: JoinOptions = {}): Promise<World> {
   const progress = new Progress(options.timeoutMs ?? TIMEOUT_MS, options.onStatus, options.signal);
-  return Promise.race([joinInTurn(options, progress), progress.timeout]).then(
+  return Promise.race([joinSerialized(options, progress), progress.timeout]).then(
     (entered) => (progress.finish(), entered),
     (cause: unknown) => {
       const error = startError(cause);
@@ -162,7 +162,7 @@ export function join(options: JoinOptions = {}): Promise<World> {
  * A framework may call `join`, clean up and call it again, all at once. The clean-up aborts the first call, or leaves
  * when that resolves. So a call lets the earlier one settle, and its caller react, before it decides what to do.
  */
-async function joinInTurn(options: JoinOptions, progress: Progress): Promise<World> {
+async function joinSerialized(options: JoinOptions, progress: Progress): Promise<World> {
   const wanted =
     options.room ||
     (options.private || options.load !== undefined
@@ -281,7 +281,7 @@ function prepare(): Promise<unknown> {
   return (prepared ??= Promise.all([
     cryptoStart(search),
     /[?&](latency|jitter|loss)=/.test(search) &&
-      importBundle('distance').then(({ distance }) => carryBy(distance(search))),
+      importBundle('distance').then(({ distance }) => setTransmit(distance(search))),
   ]));
 }
 
@@ -315,7 +315,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   useServer(options);
   dotnet.hidesAddress ||= hideAddress;
   if (!loaded) logInEarly(prepare());
-  const game = await startWhenBack(options, progress);
+  const game = await startWithRetry(options, progress);
   progress.begin('Joining the world…');
   const roomOptions = writeRoomOptions(game, options.options);
   // A token may change the player, which is no reason to reload before this join.
@@ -324,11 +324,15 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
     player = await retry(progress, () => logIn(accountSession(game, followPlayer), options.token, early));
   progress.signal.throwIfAborted();
   // Find the room last, because a seat in a match is reserved for only a few seconds.
-  const asked = { room: options.room, private: options.private, create: options.create };
+  const requested = { room: options.room, private: options.private, create: options.create };
   // A page with a router removes the invitation from its address when the player goes elsewhere.
   if (invited !== new URLSearchParams(location.search).get('room')) invited = null;
   const wanted: RoomRequest =
-    options.load !== undefined ? await savedRoom(options.load) : !asked.room && invited ? { room: invited } : asked;
+    options.load !== undefined
+      ? await savedRoom(options.load)
+      : !requested.room && invited
+        ? { room: invited }
+        : requested;
   const search = options.match ? matchSearch(roomOptions, options.party, progress) : null;
   const room = await retry(progress, () => findRoom({ ...wanted, spectate: options.spectate }, search), !!onStatus);
   if (!room && roomOptions.length > 0)
@@ -383,7 +387,7 @@ async function retry<T>(progress: Progress, attempt: () => Promise<T>, waitsForS
 
 /** Waits before the next attempt; rejects when the time for joining is up. */
 async function pause(progress: Progress): Promise<void> {
-  await sleep(BACK_EVERY_MS);
+  await sleep(OUTAGE_RETRY_MS);
   progress.signal.throwIfAborted();
 }
 
@@ -401,9 +405,9 @@ function forget(reason: ErrorCode): void {
  * Loads the game, and waits while the server is unreachable. If the server went down while .NET was loading, the page
  * reloads when it is back, because the game may have changed.
  */
-async function startWhenBack(options: JoinOptions, progress: Progress): Promise<GameDescription> {
+async function startWithRetry(options: JoinOptions, progress: Progress): Promise<GameDescription> {
   const isOutage = (error: unknown) => startError(error).code === 'unreachable';
-  const isAway = () => describe().then(() => false, isOutage);
+  const isServerDown = () => describe().then(() => false, isOutage);
   for (;;) {
     progress.begin('Loading the game…');
     try {
@@ -416,11 +420,11 @@ async function startWhenBack(options: JoinOptions, progress: Progress): Promise<
         await pause(progress);
         continue;
       }
-      if (!isOutage(error) && !(dotnet.loading && (await isAway()))) throw error;
+      if (!isOutage(error) && !(dotnet.loading && (await isServerDown()))) throw error;
     }
     progress.tell('Server unreachable. The game will start when it is back.');
     do await pause(progress);
-    while (await isAway());
+    while (await isServerDown());
     if (!dotnet.loading) continue;
     location.reload();
     return new Promise(() => {});
@@ -428,9 +432,9 @@ async function startWhenBack(options: JoinOptions, progress: Progress): Promise<
 }
 
 /** Asks for a room and remembers it, so that a reloaded page can ask for the same one. */
-async function rejoin(kind: string, ask: (previous: string | null) => Promise<Named>): Promise<Named> {
+async function rejoin(kind: string, requestRoom: (previous: string | null) => Promise<Named>): Promise<Named> {
   const [page] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
-  const found = await ask(page?.type === 'navigate' && !isBack ? null : tabValue(kind) || null);
+  const found = await requestRoom(page?.type === 'navigate' && !isBackFromSignIn ? null : tabValue(kind) || null);
   tabValue(kind, found.room);
   return found;
 }

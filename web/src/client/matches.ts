@@ -21,7 +21,7 @@ export interface Party {
 export function matchSearch(options: Uint8Array, party: Party | undefined, progress: Progress): () => Promise<string> {
   const { signal } = progress;
   const search = toBase64Url(crypto.getRandomValues(new Uint8Array(12)));
-  const wish = { search, options: btoa(String.fromCharCode(...options)), party };
+  const criteria = { search, options: btoa(String.fromCharCode(...options)), party };
   progress.tell(SEARCHING);
   return async () => {
     progress.begin(SEARCHING);
@@ -33,7 +33,7 @@ export function matchSearch(options: Uint8Array, party: Party | undefined, progr
         const { room, reason } = await request<{ room?: string; reason?: string }>('/api/matches', {
           method: 'POST',
           headers: { 'content-type': 'application/json' },
-          body: JSON.stringify({ ...wish, ticket: await sessionTicket() }),
+          body: JSON.stringify({ ...criteria, ticket: await sessionTicket() }),
           signal,
           timeoutMs: POLL_MS_MAX,
         });

@@ -34,7 +34,7 @@ export interface Player {
 export const UNLINKED = { way: null, latencyMs: null, isStale: false, isCorrected: false };
 
 /** A player in one frame. `state` is its motion state, followed by its last input. */
-export type Sighting = Point & Pick<Player, 'id' | 'name' | keyof typeof UNLINKED> & { state: DataView };
+export type PlayerSample = Point & Pick<Player, 'id' | 'name' | keyof typeof UNLINKED> & { state: DataView };
 
 /** The visible players. */
 export class Players {
@@ -57,11 +57,11 @@ export class Players {
   }
 
   /** Applies a frame, and returns the players that have appeared and disappeared. */
-  show(sightings: readonly Sighting[]): { came: Player[]; went: Player[] } {
+  show(samples: readonly PlayerSample[]): { came: Player[]; went: Player[] } {
     const [before, came] = [this.#others, [] as Player[]];
     this.#others = new Map();
     this.all.length = 0;
-    for (const { state, ...seen } of sightings) {
+    for (const { state, ...seen } of samples) {
       const isMe = seen.id === this.me.id;
       const player: Player = Object.assign(isMe ? this.me : (before.get(seen.id) ?? {}), seen);
       for (const [name, read] of this.#fields) player[name] = read(state);

@@ -22,13 +22,13 @@ interface RoomEntry extends RoomInfo {
 export type ListedRoom = Omit<RoomEntry, 'listing'> & { listing?: Row };
 
 /** Serializes the options for the game's `OnCreate`. Fields that are left out get their defaults. */
-export function writeRoomOptions(game: GameDescription, given: Row | undefined): Uint8Array {
-  if (!given || Object.keys(given).length === 0) return new Uint8Array();
+export function writeRoomOptions(game: GameDescription, options: Row | undefined): Uint8Array {
+  if (!options || Object.keys(options).length === 0) return new Uint8Array();
   const format = new RowFormat(game.roomOptions ?? []);
   try {
-    const unknown = Object.keys(given).find((name) => !format.names.includes(name));
+    const unknown = Object.keys(options).find((name) => !format.names.includes(name));
     if (unknown) throw new TypeError(`OnCreate takes ${format.names.join(', ') || 'no options'}, not ${unknown}.`);
-    return format.write(format.valuesOf(given), true);
+    return format.write(format.valuesOf(options), true);
   } catch (error) {
     throw new EgregoreError('bad-arguments', messageOf(error));
   }

@@ -66,17 +66,17 @@ export class RowFormat {
   /** Appends the vtable, the table, and then its texts and lists. Returns the table's position. */
   writeTable(out: Output, values: readonly unknown[], hasDefaults: boolean): number {
     const [vtable, table] = [out.add(this.#vtableBytes, 2), out.add(4, 4)];
-    const places = this.#fields.map(({ empty, size, align }, i) => {
-      const isLeftOut = (empty === null && (values[i] ?? null) === null) || (hasDefaults && values[i] === undefined);
-      return isLeftOut ? 0 : out.add(size, align);
+    const offsets = this.#fields.map(({ empty, size, align }, i) => {
+      const isOmitted = (empty === null && (values[i] ?? null) === null) || (hasDefaults && values[i] === undefined);
+      return isOmitted ? 0 : out.add(size, align);
     });
     out.view.setUint16(vtable, this.#vtableBytes, true);
     out.view.setUint16(vtable + 2, out.length - table, true);
     out.view.setInt32(table, table - vtable, true);
     this.#fields.forEach(({ name, slot, write }, i) => {
-      if (!places[i]) return;
-      out.view.setUint16(vtable + slot, places[i] - table, true);
-      write(out, places[i], values[i], name);
+      if (!offsets[i]) return;
+      out.view.setUint16(vtable + slot, offsets[i] - table, true);
+      write(out, offsets[i], values[i], name);
     });
     return table;
   }
@@ -112,13 +112,13 @@ class Output {
   }
 }
 
-/** A value in a table or a vector. `what` names it in errors. */
+/** A value in a table or a vector. `fieldName` names it in errors. */
 interface Codec {
   size: number;
   align: number;
   empty: unknown;
   read(view: DataView, at: number): unknown;
-  write(out: Output, at: number, value: unknown, what: string): void;
+  write(out: Output, at: number, value: unknown, fieldName: string): void;
 }
 
 function codecOf(type: WireType): Codec {
@@ -136,21 +136,21 @@ function codecOf(type: WireType): Codec {
     );
   }
   const value = fixedValue(type);
-  return { ...value, write: (out, at, given, what) => value.write(out.view, at, given, what) };
+  return { ...value, write: (out, at, input, fieldName) => value.write(out.view, at, input, fieldName) };
 }
 
 /** A value that is stored behind an offset. `append` returns its position. */
 function indirect(
   empty: unknown,
   read: Codec['read'],
-  append: (out: Output, value: unknown, what: string) => number,
+  append: (out: Output, value: unknown, fieldName: string) => number,
 ): Codec {
   return {
     size: 4,
     align: 4,
     empty,
     read: (view, at) => read(view, at + view.getUint32(at, true)),
-    write: (out, at, value, what) => out.link(at, append(out, value, what)),
+    write: (out, at, value, fieldName) => out.link(at, append(out, value, fieldName)),
   };
 }
 
@@ -158,10 +158,10 @@ function listOf({ size, align, read, write }: Codec): Codec {
   return indirect(
     [],
     (view, at) => Array.from({ length: lengthAt(view, at) }, (_, i) => read(view, at + 4 + i * size)),
-    (out, given, what) => {
-      if (!Array.isArray(given)) throw new TypeError(`${what} must be an array, not ${shown(given)}.`);
-      const at = out.addVector(given.length, size, align);
-      for (let i = 0; i < given.length; i++) write(out, at + 4 + i * size, given[i], `${what}[${i}]`);
+    (out, input, fieldName) => {
+      if (!Array.isArray(input)) throw new TypeError(`${fieldName} must be an array, not ${shown(input)}.`);
+      const at = out.addVector(input.length, size, align);
+      for (let i = 0; i < input.length; i++) write(out, at + 4 + i * size, input[i], `${fieldName}[${i}]`);
       return at;
     },
   );
@@ -178,29 +178,30 @@ function lengthAt(view: DataView, at: number): number {
   return length;
 }
 
-function appendBytes(out: Output, given: unknown, what: string): number {
-  if (!(given instanceof Uint8Array)) throw new TypeError(`${what} is a Uint8Array, not ${shown(given)}.`);
-  const at = out.addVector(given.length, 1, 1);
-  out.bytes.set(given, at + 4);
+function appendBytes(out: Output, input: unknown, fieldName: string): number {
+  if (!(input instanceof Uint8Array)) throw new TypeError(`${fieldName} is a Uint8Array, not ${shown(input)}.`);
+  const at = out.addVector(input.length, 1, 1);
+  out.bytes.set(input, at + 4);
   return at;
 }
 
-function appendText(out: Output, given: unknown, what: string): number {
-  if (typeof given !== 'string') throw new TypeError(`${what} must be a string, not ${shown(given)}.`);
-  if (/\p{Cs}/u.test(given)) throw new TypeError(`${what} contains half of a surrogate pair, which UTF-8 cannot hold.`);
-  const at = appendBytes(out, toUtf8(given), what);
+function appendText(out: Output, input: unknown, fieldName: string): number {
+  if (typeof input !== 'string') throw new TypeError(`${fieldName} must be a string, not ${shown(input)}.`);
+  if (/\p{Cs}/u.test(input))
+    throw new TypeError(`${fieldName} contains half of a surrogate pair, which UTF-8 cannot hold.`);
+  const at = appendBytes(out, toUtf8(input), fieldName);
   // The terminating zero.
   out.add(1, 1);
   return at;
 }
 
-function defaultOf({ type, default: given }: WireField, empty: unknown): unknown {
-  if (given === undefined) return empty;
-  if (given === 'null') return null;
-  if (type === 'string') return JSON.parse(given);
-  if (typeof type === 'object' && 'enum' in type) return given;
-  if (typeof empty === 'boolean') return given === 'true';
-  if (typeof empty === 'bigint') return BigInt(given);
-  const number = Number(given.replace(/inf(inity)?/, 'Infinity'));
+function defaultOf({ type, default: input }: WireField, empty: unknown): unknown {
+  if (input === undefined) return empty;
+  if (input === 'null') return null;
+  if (type === 'string') return JSON.parse(input);
+  if (typeof type === 'object' && 'enum' in type) return input;
+  if (typeof empty === 'boolean') return input === 'true';
+  if (typeof empty === 'bigint') return BigInt(input);
+  const number = Number(input.replace(/inf(inity)?/, 'Infinity'));
   return type === 'float' ? Math.fround(number) : number;
 }

@@ -1,6 +1,6 @@
 import { startError } from '../edge/away';
 import type { ByteView } from '../edge/bytes';
-import { carry } from '../edge/carry';
+import { transmit } from '../edge/carry';
 import { cryptoSign, ownKey, playerKey } from '../edge/crypto';
 import { storeLoad, storeSave, storeTake } from '../edge/store';
 import { sessionAddress } from '../edge/session';
@@ -48,7 +48,7 @@ async function boot(game: GameDescription): Promise<Runtime> {
     game,
     folder,
     loader,
-    carry,
+    carry: transmit,
     imports,
     hidesAddress: () => !!dotnet.hidesAddress,
     onProgress: (share) => dotnet.onProgress?.(share),

@@ -11,17 +11,17 @@ export interface SavedRoom {
   savedAtMs: number;
 }
 
-export const fetchSaves = () => ask<SavedRoom[]>('');
+export const fetchSaves = () => requestSaves<SavedRoom[]>('');
 
-export const fetchSaveFile = (slot: number) => ask<Blob>(`/${slot}`, { isFile: true });
+export const fetchSaveFile = (slot: number) => requestSaves<Blob>(`/${slot}`, { isFile: true });
 
 /** Starts a private room from a slot or a file. */
 export const loadSave = (save: number | Blob) =>
   typeof save === 'number'
-    ? ask<{ room: string }>(`/load?slot=${save}`, { method: 'POST' })
-    : ask<{ room: string }>('/load', { method: 'POST', body: save });
+    ? requestSaves<{ room: string }>(`/load?slot=${save}`, { method: 'POST' })
+    : requestSaves<{ room: string }>('/load', { method: 'POST', body: save });
 
-async function ask<T>(path: string, init: Parameters<typeof request>[1] = {}): Promise<T> {
+async function requestSaves<T>(path: string, init: Parameters<typeof request>[1] = {}): Promise<T> {
   try {
     const headers = { 'egregore-ticket': await sessionTicket() };
     return await request<T>(`/api/saves${path}`, { ...init, headers, timeoutMs: FILE_MS_MAX });

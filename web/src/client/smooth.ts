@@ -38,9 +38,12 @@ export class Smoother {
     if (isSame(last.values, values)) {
       if (!track) return;
     } else if (atMs < 0) {
-      const off = add(last.values, values, -1);
-      for (const version of versions) version.values = add(version.values, off, -1);
-      error = { atMs: -atMs, values: error ? add(off, error.values, leftOf(error, -atMs)) : off };
+      const correction = add(last.values, values, -1);
+      for (const version of versions) version.values = add(version.values, correction, -1);
+      error = {
+        atMs: -atMs,
+        values: error ? add(correction, error.values, remainingFraction(error, -atMs)) : correction,
+      };
     } else {
       if (atMs === 0) return;
       // A row that has rested starts to move one delay before its new value.
@@ -59,7 +62,7 @@ export class Smoother {
       const from = next > 0 ? versions[next - 1]! : to;
       const fraction = (timeMs - from.atMs) / (to.atMs - from.atMs);
       let values = from === to ? to.values : add(from.values, add(to.values, from.values, -1), fraction);
-      if (error) values = add(values, error.values, leftOf(error, timeMs));
+      if (error) values = add(values, error.values, remainingFraction(error, timeMs));
       this.#fields.forEach(([field, part], i) => ((part ? (row[field] as Row) : row)[part ?? field] = values[i]));
       if (to.atMs < timeMs - SLACK_MS) this.#tracks.delete(key);
     }
@@ -78,7 +81,7 @@ function add<Value>(base: Value, other: Value, factor: number): Value {
   return sum;
 }
 
-const leftOf = (error: { atMs: number }, timeMs: number) =>
+const remainingFraction = (error: { atMs: number }, timeMs: number) =>
   Math.max(0, Math.min(1, 1 - (timeMs - error.atMs) / GLIDE_MS));
 
 function isSame(left: unknown, right: unknown): boolean {

@@ -42,9 +42,9 @@ export class Table implements Iterable<Row> {
   onChange(listener: ChangeListener): () => void {
     // A wrapper, so that the same listener can be added twice.
     const own: ChangeListener = (now, before) => listener(now, before);
-    const there = [...this];
+    const existing = [...this];
     this.listeners = [...this.listeners, own];
-    for (const row of there) own(row, undefined);
+    for (const row of existing) own(row, undefined);
     return () => (this.listeners = this.listeners.filter((other) => other !== own));
   }
 
@@ -52,17 +52,17 @@ export class Table implements Iterable<Row> {
    * Inserts, updates or deletes a row. Returns a function that notifies the listeners; call it once the whole batch is
    * applied. The times are those of {@link Smoother.change}.
    */
-  change(row: Row, isThere: boolean, atMs = 0, delayMs = 0): () => void {
+  change(row: Row, exists: boolean, atMs = 0, delayMs = 0): () => void {
     const key = comparable(row[this.keyName]);
     const before = this.rows.get(key);
-    this.smoother?.change(key, before, isThere ? row : undefined, atMs, delayMs);
-    if (isThere) this.rows.set(key, row);
+    this.smoother?.change(key, before, exists ? row : undefined, atMs, delayMs);
+    if (exists) this.rows.set(key, row);
     else this.rows.delete(key);
     // A listener that is added meanwhile has seen the row already.
     const { listeners } = this;
     return () => {
       for (const listener of listeners)
-        if (this.listeners.includes(listener)) call(() => listener(isThere ? row : undefined, before));
+        if (this.listeners.includes(listener)) call(() => listener(exists ? row : undefined, before));
     };
   }
 }

@@ -7,8 +7,8 @@ export interface FixedValue {
   /** The value of a field that was not written. */
   readonly empty: unknown;
   read(view: DataView, at: number): unknown;
-  /** Throws a `TypeError` if the value does not fit; `what` names the field in the message. */
-  write(view: DataView, at: number, value: unknown, what: string): void;
+  /** Throws a `TypeError` if the value does not fit; `fieldName` names the field in the message. */
+  write(view: DataView, at: number, value: unknown, fieldName: string): void;
 }
 
 /** Each scalar's name in a `DataView`, its bytes, and its bounds if it is a whole number. */
@@ -51,23 +51,23 @@ function scalar(type: Scalar): FixedValue {
   const set = DataView.prototype[`set${name}` as 'setInt32'];
   const isLong = typeof min === 'bigint';
 
-  const written = (value: unknown, what: string): number | bigint => {
+  const written = (value: unknown, fieldName: string): number | bigint => {
     if (type === 'bool') {
       if (typeof value === 'boolean') return value ? 1 : 0;
-      throw new TypeError(`${what} must be true or false, not ${shown(value)}.`);
+      throw new TypeError(`${fieldName} must be true or false, not ${shown(value)}.`);
     }
     if (min === undefined || max === undefined) {
-      if (typeof value !== 'number') throw new TypeError(`${what} must be a number, not ${shown(value)}.`);
+      if (typeof value !== 'number') throw new TypeError(`${fieldName} must be a number, not ${shown(value)}.`);
       if (type === 'float' && Number.isFinite(value) && !Number.isFinite(Math.fround(value)))
-        throw new TypeError(`${what} is a 32-bit float, which cannot hold ${value}.`);
+        throw new TypeError(`${fieldName} is a 32-bit float, which cannot hold ${value}.`);
       return value;
     }
     if (isLong && Number.isInteger(value) && !Number.isSafeInteger(value))
-      throw new TypeError(`${what} needs a bigint beyond 53 bits: the number ${shown(value)} may be rounded.`);
+      throw new TypeError(`${fieldName} needs a bigint beyond 53 bits: the number ${shown(value)} may be rounded.`);
     const isWhole = typeof value === 'bigint' || Number.isInteger(value);
     if (isWhole && (value as number) >= min && (value as number) <= max)
       return isLong ? BigInt(value as number) : Number(value);
-    throw new TypeError(`${what} must be a whole number from ${min} to ${max}, not ${shown(value)}.`);
+    throw new TypeError(`${fieldName} must be a whole number from ${min} to ${max}, not ${shown(value)}.`);
   };
 
   return {
@@ -75,7 +75,7 @@ function scalar(type: Scalar): FixedValue {
     align: size,
     empty: type === 'bool' ? false : isLong ? 0n : 0,
     read: type === 'bool' ? (view, at) => view.getUint8(at) !== 0 : (view, at) => get.call(view, at, true),
-    write: (view, at, value, what) => set.call(view, at, written(value, what) as number, true),
+    write: (view, at, value, fieldName) => set.call(view, at, written(value, fieldName) as number, true),
   };
 }
 
@@ -93,10 +93,10 @@ function enumeration(values: Record<string, number | string>, base: Scalar): Fix
     ...number,
     empty: named(number.empty),
     read: (view, at) => named(number.read(view, at)),
-    write(view, at, value, what) {
+    write(view, at, value, fieldName) {
       if (typeof value === 'string' && !Object.hasOwn(values, value))
-        throw new TypeError(`${what} must be one of ${Object.keys(values).join(', ')}, not ${shown(value)}.`);
-      number.write(view, at, typeof value === 'string' ? BigInt(values[value]!) : value, what);
+        throw new TypeError(`${fieldName} must be one of ${Object.keys(values).join(', ')}, not ${shown(value)}.`);
+      number.write(view, at, typeof value === 'string' ? BigInt(values[value]!) : value, fieldName);
     },
   };
 }
@@ -109,11 +109,18 @@ function struct(fields: readonly FixedField[], size: number): FixedValue {
     empty: Object.fromEntries(parts.map(({ name, value }) => [name, value.empty])),
     read: (view, at) =>
       Object.fromEntries(parts.map(({ name, offset, value }) => [name, value.read(view, at + offset)])),
-    write(view, at, value, what) {
+    write(view, at, value, fieldName) {
       if (typeof value !== 'object' || value === null)
-        throw new TypeError(`${what} must be { ${parts.map(({ name }) => name).join(', ')} }, not ${shown(value)}.`);
+        throw new TypeError(
+          `${fieldName} must be { ${parts.map(({ name }) => name).join(', ')} }, not ${shown(value)}.`,
+        );
       for (const part of parts)
-        part.value.write(view, at + part.offset, (value as Record<string, unknown>)[part.name], `${what}.${part.name}`);
+        part.value.write(
+          view,
+          at + part.offset,
+          (value as Record<string, unknown>)[part.name],
+          `${fieldName}.${part.name}`,
+        );
     },
   };
 }
@@ -124,9 +131,10 @@ const length: FixedValue = {
   align: 4,
   empty: 0,
   read: (view, at) => view.getInt32(at, true) / 256,
-  write(view, at, value, what) {
+  write(view, at, value, fieldName) {
     const raw = typeof value === 'number' ? Math.round(value * 256) : NaN;
-    if (raw !== (raw | 0)) throw new TypeError(`${what} must be a number within 8,388,608 of 0, not ${shown(value)}.`);
+    if (raw !== (raw | 0))
+      throw new TypeError(`${fieldName} must be a number within 8,388,608 of 0, not ${shown(value)}.`);
     view.setInt32(at, raw, true);
   },
 };
@@ -140,10 +148,10 @@ const peer: FixedValue = {
     const [high, low] = [view.getBigUint64(at, true), view.getBigUint64(at + 8, true)];
     return high === 0n && low === 0n ? null : hex(high) + hex(low);
   },
-  write(view, at, value, what) {
+  write(view, at, value, fieldName) {
     if (value === null) return;
     if (typeof value !== 'string' || !PEER.test(value))
-      throw new TypeError(`${what} must be a player's id, not ${shown(value)}.`);
+      throw new TypeError(`${fieldName} must be a player's id, not ${shown(value)}.`);
     view.setBigUint64(at, BigInt(`0x${value.slice(0, 16)}`), true);
     view.setBigUint64(at + 8, BigInt(`0x${value.slice(16)}`), true);
   },

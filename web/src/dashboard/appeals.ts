@@ -1,4 +1,4 @@
-import { askAsOperator, keepKey, needsKey } from './key';
+import { fetchAsOperator, storeKey, needsKey } from './key';
 
 /** `AppealInfo` in src/Server/Egregore.Server/Api/AppealApi.cs. */
 interface AppealInfo {
@@ -17,12 +17,12 @@ export function offerAppeals(): void {
   const note = document.getElementById('appeals-note')!;
   document.getElementById('appeals-form')!.addEventListener('submit', (event) => {
     event.preventDefault();
-    if (key.value) keepKey(key.value);
-    void look();
+    if (key.value) storeKey(key.value);
+    void poll();
   });
 
-  async function ask(path: string, posted?: object): Promise<Response | null> {
-    const answer = await askAsOperator(path, posted).catch(() => null);
+  async function callApi(path: string, payload?: object): Promise<Response | null> {
+    const answer = await fetchAsOperator(path, payload).catch(() => null);
     key.parentElement!.hidden = !needsKey(answer);
     if (answer?.ok) return answer;
     const problem = (await answer?.json().catch(() => null)) as { detail?: string } | null;
@@ -30,8 +30,8 @@ export function offerAppeals(): void {
     return null;
   }
 
-  async function look(): Promise<void> {
-    const appeals = (await (await ask('/api/appeals'))?.json()) as AppealInfo[] | undefined;
+  async function poll(): Promise<void> {
+    const appeals = (await (await callApi('/api/appeals'))?.json()) as AppealInfo[] | undefined;
     if (!appeals) return;
     note.textContent = appeals.length === 0 ? 'No appeals are pending.' : '';
     document.getElementById('appeals')!.replaceChildren(...appeals.map(entryOf));
@@ -43,7 +43,7 @@ export function offerAppeals(): void {
     entry.append(withText('b', name || peer.slice(0, 8)), ` · ${penalty}`, withText('blockquote', text));
     for (const isGranted of [true, false]) {
       const button = withText('button', isGranted ? 'Lift the penalty' : 'Uphold it');
-      button.onclick = async () => (await ask(`/api/appeals/${peer}`, { isGranted })) && look();
+      button.onclick = async () => (await callApi(`/api/appeals/${peer}`, { isGranted })) && poll();
       entry.append(button, ' ');
     }
     return entry;

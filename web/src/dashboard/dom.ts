@@ -4,9 +4,9 @@ export function h<Tag extends keyof HTMLElementTagNameMap>(
   properties: Partial<HTMLElementTagNameMap[Tag]> = {},
   ...children: (Node | string | false)[]
 ): HTMLElementTagNameMap[Tag] {
-  const made = document.createElement(tag);
-  made.append(...children.filter((child) => child !== false));
-  return Object.assign(made, properties);
+  const created = document.createElement(tag);
+  created.append(...children.filter((child) => child !== false));
+  return Object.assign(created, properties);
 }
 
 export function button(

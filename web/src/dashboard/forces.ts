@@ -32,7 +32,7 @@ export class Layout {
   readonly bodies = new Map<string, Body>();
   private springs: Spring[] = [];
   private readonly degrees = new Map<string, number>();
-  private made = 0;
+  private createdCount = 0;
   /** The mean speed in the last step. Below 0.05, the movement is not visible. */
   energy = Infinity;
 
@@ -42,8 +42,8 @@ export class Layout {
     for (const id of this.bodies.keys()) if (!wanted.has(id)) this.remove(id);
     for (const id of ids) {
       if (this.bodies.has(id)) continue;
-      const angle = this.made * 2.399963;
-      const radius = 30 * Math.sqrt(this.made++);
+      const angle = this.createdCount * 2.399963;
+      const radius = 30 * Math.sqrt(this.createdCount++);
       this.bodies.set(id, { id, x: Math.cos(angle) * radius, y: Math.sin(angle) * radius, vx: 0, vy: 0, fixed: false });
       this.energy = Infinity;
     }

@@ -55,8 +55,8 @@ export class MeshGraph {
   private bounds: Box = { left: -100, top: -100, right: 100, bottom: 100 };
   private view = { scaleX: 1, scaleY: 1, x: 0, y: 0 };
   private dragged: string | null = null;
-  private pointed: string | null = null;
-  private readonly still = matchMedia('(prefers-reduced-motion: reduce)').matches;
+  private hovered: string | null = null;
+  private readonly reducedMotion = matchMedia('(prefers-reduced-motion: reduce)').matches;
 
   constructor(svg: SVGSVGElement) {
     this.svg = svg;
@@ -91,7 +91,7 @@ export class MeshGraph {
       if (!known.has(id)) {
         group.remove();
         this.drawn.delete(id);
-        if (this.pointed === id) this.pointed = null;
+        if (this.hovered === id) this.hovered = null;
       }
     for (const node of nodes) {
       let drawn = this.drawn.get(node.id);
@@ -116,10 +116,10 @@ export class MeshGraph {
         drawn = { group, name, title };
         this.drawn.set(node.id, drawn);
       }
-      const gone = node.id !== SERVER && !connected.has(node.id);
-      drawn.group.classList.toggle('gone', gone);
+      const isDisconnected = node.id !== SERVER && !connected.has(node.id);
+      drawn.group.classList.toggle('gone', isDisconnected);
       drawn.title.textContent =
-        node.id === SERVER ? 'The server' : `${node.id}${gone ? ': not connected to the server' : ''}`;
+        node.id === SERVER ? 'The server' : `${node.id}${isDisconnected ? ': not connected to the server' : ''}`;
       drawn.name.textContent = labelled ? node.label : '';
     }
 
@@ -148,8 +148,8 @@ export class MeshGraph {
     for (const pair of this.labelPlaces.keys())
       if (!links.some((l) => `${l.a} ${l.b}` === pair)) this.labelPlaces.delete(pair);
     this.dim();
-    if (this.still) for (let i = 0; i < 300 && this.layout.energy > 0.05; i++) this.layout.step();
-    this.place(this.still);
+    if (this.reducedMotion) for (let i = 0; i < 300 && this.layout.energy > 0.05; i++) this.layout.step();
+    this.updatePositions(this.reducedMotion);
     this.run();
   }
 
@@ -158,14 +158,14 @@ export class MeshGraph {
     this.running = true;
     const frame = () => {
       this.layout.step();
-      this.place(false);
+      this.updatePositions(false);
       this.running = this.layout.energy > 0.05 || this.moving || this.dragged !== null;
       if (this.running) requestAnimationFrame(frame);
     };
     requestAnimationFrame(frame);
   }
 
-  private place(atOnce: boolean): void {
+  private updatePositions(immediately: boolean): void {
     const { bodies } = this.layout;
     const [width, height] = [this.svg.clientWidth, this.svg.clientHeight];
     if (bodies.size === 0 || width === 0) return;
@@ -177,8 +177,8 @@ export class MeshGraph {
       wanted.bottom = Math.max(wanted.bottom, y);
     }
     // The viewport adjusts gradually, so that a new node does not make it jump. It is fixed while a node is dragged.
-    this.moving = !atOnce && SIDES.some((side) => Math.abs(wanted[side] - this.bounds[side]) > 0.5);
-    const ease = this.dragged !== null ? 0 : atOnce ? 1 : 0.15;
+    this.moving = !immediately && SIDES.some((side) => Math.abs(wanted[side] - this.bounds[side]) > 0.5);
+    const ease = this.dragged !== null ? 0 : immediately ? 1 : 0.15;
     for (const side of SIDES) this.bounds[side] += (wanted[side] - this.bounds[side]) * ease;
     const { left, top, right, bottom } = this.bounds;
     const scaleX = Math.min(SCALE_MAX, (width - 2 * MARGIN_PX.side) / Math.max(1, right - left));
@@ -190,7 +190,7 @@ export class MeshGraph {
       y: MARGIN_PX.top + (height - MARGIN_PX.top - MARGIN_PX.bottom) / 2,
     };
     const at = new Map<string, { x: number; y: number }>();
-    const taken: Box[] = [];
+    const occupied: Box[] = [];
     for (const { id, x, y } of bodies.values()) {
       const point = {
         x: this.view.x + (x - (left + right) / 2) * this.view.scaleX,
@@ -200,9 +200,9 @@ export class MeshGraph {
       const { group, name } = this.drawn.get(id)!;
       group.setAttribute('transform', `translate(${point.x.toFixed(1)} ${point.y.toFixed(1)})`);
       const half = (name.textContent.length * NAME_CHARACTER_PX) / 2;
-      taken.push({ left: point.x - 12, right: point.x + 12, top: point.y - 12, bottom: point.y + 12 });
+      occupied.push({ left: point.x - 12, right: point.x + 12, top: point.y - 12, bottom: point.y + 12 });
       if (half > 0)
-        taken.push({ left: point.x - half, right: point.x + half, top: point.y + 12, bottom: point.y + 28 });
+        occupied.push({ left: point.x - half, right: point.x + half, top: point.y + 12, bottom: point.y + 28 });
     }
     for (const { a, b, line } of this.lines) {
       const [from, to] = [at.get(a)!, at.get(b)!];
@@ -211,22 +211,22 @@ export class MeshGraph {
       line.setAttribute('x2', to.x.toFixed(1));
       line.setAttribute('y2', to.y.toFixed(1));
     }
-    for (let i = this.lines.length - 1; i >= 0; i--) this.placeLabel(this.lines[i]!, at, taken);
+    for (let i = this.lines.length - 1; i >= 0; i--) this.placeLabel(this.lines[i]!, at, occupied);
   }
 
   /** Places a latency label where it covers no other label, or hides it. */
   private placeLabel(
     { a, b, label }: (typeof this.lines)[number],
     at: Map<string, { x: number; y: number }>,
-    taken: Box[],
+    occupied: Box[],
   ): void {
     if (!label) return;
     const [from, to] = [at.get(a)!, at.get(b)!];
     const half = (label.textContent.length * LABEL_CHARACTER_PX) / 2;
     const pair = `${a} ${b}`;
-    const shown = this.pointed === null || this.pointed === a || this.pointed === b;
+    const shown = this.hovered === null || this.hovered === a || this.hovered === b;
     const before = this.labelPlaces.get(pair);
-    const place = !shown
+    const placement = !shown
       ? undefined
       : [...(before === undefined ? [] : [before]), ...LABEL_PLACES].find((part) => {
           const [x, y] = [from.x + (to.x - from.x) * part, from.y + (to.y - from.y) * part];
@@ -236,27 +236,29 @@ export class MeshGraph {
             top: y - LABEL_HEIGHT_PX / 2,
             bottom: y + LABEL_HEIGHT_PX / 2,
           };
-          if (taken.some((t) => t.left < box.right && t.right > box.left && t.top < box.bottom && t.bottom > box.top))
+          if (
+            occupied.some((t) => t.left < box.right && t.right > box.left && t.top < box.bottom && t.bottom > box.top)
+          )
             return false;
-          taken.push(box);
+          occupied.push(box);
           label.setAttribute('x', x.toFixed(1));
           label.setAttribute('y', (y + 3.5).toFixed(1));
           return true;
         });
-    if (place !== undefined) this.labelPlaces.set(pair, place);
-    label.setAttribute('visibility', place === undefined ? 'hidden' : 'visible');
+    if (placement !== undefined) this.labelPlaces.set(pair, placement);
+    label.setAttribute('visibility', placement === undefined ? 'hidden' : 'visible');
   }
 
   private point(id: string | null): void {
     if (this.dragged !== null) return;
-    this.pointed = id;
+    this.hovered = id;
     this.dim();
     this.run();
   }
 
   private dim(): void {
     for (const { a, b, line } of this.lines)
-      line.classList.toggle('dim', this.pointed !== null && this.pointed !== a && this.pointed !== b);
+      line.classList.toggle('dim', this.hovered !== null && this.hovered !== a && this.hovered !== b);
   }
 
   private drag(event: PointerEvent): void {

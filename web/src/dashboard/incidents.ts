@@ -1,4 +1,4 @@
-import { askAsOperator } from './key';
+import { fetchAsOperator } from './key';
 import type { IncidentInfo } from './types';
 
 /** The dashboard's section on players who broke the rules: each incident's timeline and evidence. */
@@ -47,7 +47,7 @@ function entryOf(incident: IncidentInfo): HTMLElement {
 }
 
 async function download(id: number): Promise<void> {
-  const answer = await askAsOperator(`/api/incidents/${id}/evidence`);
+  const answer = await fetchAsOperator(`/api/incidents/${id}/evidence`);
   if (!answer.ok) throw new Error(answer.statusText);
   const href = URL.createObjectURL(await answer.blob());
   Object.assign(document.createElement('a'), { href, download: `incident-${id}.accusation` }).click();

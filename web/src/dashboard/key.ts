@@ -6,10 +6,10 @@ const TIMEOUT_MS = 60_000;
 const KEY = 'egregore.inspect.key';
 
 /** Takes the key out of the link that the server printed (`#key=…`). Browsers send no fragment to any server. */
-export function takeKeyFromLink(): boolean {
+export function readKeyFromUrl(): boolean {
   const key = /^#key=(.+)$/.exec(location.hash)?.[1];
   if (!key) return false;
-  keepKey(key);
+  storeKey(key);
   history.replaceState(null, '', location.pathname + location.search);
   return true;
 }
@@ -29,11 +29,11 @@ export function sendKeyWith(link: HTMLAnchorElement): void {
 }
 
 /** Sends a request with the operator's API key. */
-export async function askAsOperator(path: string, posted?: object): Promise<Response> {
+export async function fetchAsOperator(path: string, payload?: object): Promise<Response> {
   const key = sessionStorage.getItem(KEY);
   const request: SendOptions = {
-    headers: { ...(key && { authorization: `Bearer ${key}` }), ...(posted && { 'content-type': 'application/json' }) },
-    ...(posted && { method: 'POST', body: JSON.stringify(posted) }),
+    headers: { ...(key && { authorization: `Bearer ${key}` }), ...(payload && { 'content-type': 'application/json' }) },
+    ...(payload && { method: 'POST', body: JSON.stringify(payload) }),
     cache: 'no-store',
     timeoutMs: TIMEOUT_MS,
   };
@@ -43,6 +43,6 @@ export async function askAsOperator(path: string, posted?: object): Promise<Resp
 }
 
 /** Remembers a key until the tab is closed, for all pages of this server. */
-export function keepKey(key: string): void {
+export function storeKey(key: string): void {
   sessionStorage.setItem(KEY, key);
 }

@@ -3,7 +3,7 @@ import { Charts } from './charts';
 import { MeshGraph } from './graph';
 import { offerAppeals } from './appeals';
 import { showIncidents } from './incidents';
-import { hasKey, keepKey, takeKeyFromLink } from './key';
+import { hasKey, storeKey, readKeyFromUrl } from './key';
 import {
   formatBytes,
   formatCount,
@@ -28,7 +28,7 @@ import { showZones } from './zones';
 const STALE_MS = 3500;
 const ROWS_MAX = 500;
 
-takeKeyFromLink();
+readKeyFromUrl();
 const history = new History();
 const charts = new Charts(history);
 const graph = new MeshGraph(document.querySelector<SVGSVGElement>('#mesh')!);
@@ -52,10 +52,10 @@ void readReports((data) => {
   history.add(report, before);
   showStatus();
   if (!document.hidden) show(report);
-}).then(askForKey);
+}).then(promptForKey);
 unlock.onsubmit = (event) => {
   event.preventDefault();
-  keepKey(
+  storeKey(
     unlock
       .querySelector('input')!
       .value.replace(/.*#key=/, '')
@@ -63,7 +63,7 @@ unlock.onsubmit = (event) => {
   );
   location.reload();
 };
-window.addEventListener('hashchange', () => takeKeyFromLink() && location.reload());
+window.addEventListener('hashchange', () => readKeyFromUrl() && location.reload());
 document.addEventListener('visibilitychange', () => {
   if (!document.hidden && latest) show(latest);
 });
@@ -72,7 +72,7 @@ showStatus();
 void showNodes();
 offerAppeals();
 
-function askForKey(refusal: Response): void {
+function promptForKey(refusal: Response): void {
   text(
     'unlock-why',
     refusal.status === 403

@@ -68,9 +68,11 @@ export function rate(
   counter: (report: WorldReport) => number | undefined,
 ): number | null {
   const now = counter(report);
-  const then = before ? counter(before) : undefined;
+  const previous = before ? counter(before) : undefined;
   const seconds = before ? (report.stats.timeMs - before.stats.timeMs) / 1000 : 0;
-  return now === undefined || then === undefined || seconds <= 0 || now < then ? null : (now - then) / seconds;
+  return now === undefined || previous === undefined || seconds <= 0 || now < previous
+    ? null
+    : (now - previous) / seconds;
 }
 
 /**
@@ -199,8 +201,8 @@ export function sessionRows(report: WorldReport, before: WorldReport | null): Se
     }
   }
   const now = new Map(report.sessions.map((s) => [s.peer, s]));
-  const then = new Map(before?.sessions.map((s) => [s.peer, s]));
-  const of = (r: WorldReport, peer: string) => (r === report ? now : then).get(peer);
+  const previous = new Map(before?.sessions.map((s) => [s.peer, s]));
+  const of = (r: WorldReport, peer: string) => (r === report ? now : previous).get(peer);
   return report.sessions.map(({ peer, name, connected, sinceMs, x, z, corrections }) => ({
     peer,
     name,

@@ -1,5 +1,5 @@
 import { importScript } from '../edge/http';
-import { askAsOperator } from './key';
+import { fetchAsOperator } from './key';
 import { formatLabel, labelledValues } from './model';
 import { showValues } from './table';
 import type { WorldReport } from './types';
@@ -49,7 +49,7 @@ class Panel {
 }
 
 async function load(name: string): Promise<Render> {
-  const names = (await (await askAsOperator('/api/panels')).json()) as string[];
+  const names = (await (await fetchAsOperator('/api/panels')).json()) as string[];
   if (!names.includes(name)) return renderValues;
   const script = new URL(`modules/${encodeURIComponent(name)}/panel.js`, location.href).href;
   return (await importScript<{ render: Render }>(script)).render;

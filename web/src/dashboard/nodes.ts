@@ -1,5 +1,5 @@
 import { send } from '../edge/http';
-import { askAsOperator, needsKey, sendKeyWith } from './key';
+import { fetchAsOperator, needsKey, sendKeyWith } from './key';
 import { formatCount, formatDuration } from './model';
 import { table } from './table';
 
@@ -10,20 +10,20 @@ interface NodesReport {
   moves: { world: string; from: string; to: string; atMs: number }[];
 }
 
-const LOOK_MS = 2000;
+const POLL_MS = 2000;
 
 /** The dashboard's cluster section. It is hidden for a single server. */
 export async function showNodes(): Promise<void> {
   const card = document.getElementById('nodes-card')!;
   if (!(await hasNodes())) return;
   card.hidden = false;
-  await look();
+  await poll();
 
-  async function look(): Promise<void> {
-    const answer = await askAsOperator('/api/nodes').catch(() => null);
+  async function poll(): Promise<void> {
+    const answer = await fetchAsOperator('/api/nodes').catch(() => null);
     if (answer?.ok) sendKeyWith(card.querySelector<HTMLAnchorElement>('a[href*=orleans]')!);
     if (answer?.ok) show((await answer.json()) as NodesReport);
-    if (!needsKey(answer)) setTimeout(() => void look(), LOOK_MS);
+    if (!needsKey(answer)) setTimeout(() => void poll(), POLL_MS);
   }
 }
 

@@ -1,4 +1,4 @@
-import { askAsOperator, needsKey } from './key';
+import { fetchAsOperator, needsKey } from './key';
 
 const RETRY_MS = 1000;
 
@@ -8,7 +8,7 @@ const RETRY_MS = 1000;
  */
 export async function readReports(onReport: (json: string) => void): Promise<Response> {
   for (;;) {
-    const answer = await askAsOperator('/api/stream').catch(() => null);
+    const answer = await fetchAsOperator('/api/stream').catch(() => null);
     if (answer && needsKey(answer)) return answer;
     const reader = answer?.ok ? answer.body!.pipeThrough(new TextDecoderStream()).getReader() : null;
     let rest = '';

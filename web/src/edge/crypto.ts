@@ -42,13 +42,13 @@ export async function cryptoStart(query: string, shares = false): Promise<string
   // On a first visit, the login waits for all of these.
   void storeOpen();
   const fresh = createKeys();
-  const asked = new URLSearchParams(query).get('identity');
-  if (asked) name = `named:${asked.slice(0, 64)}`;
+  const requested = new URLSearchParams(query).get('identity');
+  if (requested) name = `named:${requested.slice(0, 64)}`;
   else name = shares ? (tabValue('egregore.identity') ?? 'tab:1') : await tabIdentity();
-  const kept = (await readValue(PREFIX + name)) as Identity | undefined;
-  await useKeys(kept?.keys ?? (await fresh));
+  const saved = (await readValue(PREFIX + name)) as Identity | undefined;
+  await useKeys(saved?.keys ?? (await fresh));
   // A key that could not be read this time is not overwritten.
-  if (!kept?.keys) await storeKeys(kept === undefined ? 'add' : 'put');
+  if (!saved?.keys) await storeKeys(saved === undefined ? 'add' : 'put');
   return name;
 }
 
@@ -83,8 +83,8 @@ async function useKeys(pair?: CryptoKeyPair): Promise<void> {
   certifiedKey = null;
 }
 
-function storeKeys(how: 'add' | 'put'): Promise<boolean> {
-  return writeValue(PREFIX + name, { keys: keys! } satisfies Identity, how);
+function storeKeys(mode: 'add' | 'put'): Promise<boolean> {
+  return writeValue(PREFIX + name, { keys: keys! } satisfies Identity, mode);
 }
 
 /** The storage key for a value of this identity, so that two tabs do not overwrite each other's. */
@@ -157,9 +157,9 @@ function imported(point: Uint8Array<ArrayBuffer>): Promise<CryptoKey> {
 async function tabIdentity(): Promise<string> {
   try {
     const before = sessionStorage.getItem('egregore.identity');
-    if (before?.match(/^tab:\d+$/) && (await takeIdentity(before, true))) return before;
+    if (before?.match(/^tab:\d+$/) && (await claimIdentity(before, true))) return before;
     for (let number = 1; number <= IDENTITIES_MAX; number++) {
-      if (!(await takeIdentity(`tab:${number}`, false))) continue;
+      if (!(await claimIdentity(`tab:${number}`, false))) continue;
       sessionStorage.setItem('egregore.identity', `tab:${number}`);
       return `tab:${number}`;
     }
@@ -173,7 +173,7 @@ async function tabIdentity(): Promise<string> {
  * Resolves to false if another tab has the identity. The lock alone does not show that: after a reload, the previous
  * page may hold it for seconds. So the holder is asked; an open page answers, and a closing one releases it.
  */
-function takeIdentity(identity: string, isReload: boolean): Promise<boolean> {
+function claimIdentity(identity: string, isReload: boolean): Promise<boolean> {
   const channel = new BroadcastChannel(`egregore.${identity}`);
   const taken = new AbortController();
   setTimeout(() => taken.abort(), SILENT_TAB_MS);

@@ -1,4 +1,4 @@
-import type { Carry } from './carry';
+import type { Transmit } from './carry';
 import { clockNow, clockTicker } from './clock';
 
 /** How often delayed messages are checked, in milliseconds. */
@@ -35,11 +35,11 @@ export class SimulatedLink {
     this.random = random;
   }
 
-  send(way: 'in' | 'out', mayBeLost: boolean, deliver: () => void, nowMs: number): void {
+  send(direction: 'in' | 'out', mayBeLost: boolean, deliver: () => void, nowMs: number): void {
     const { latency, jitter, loss } = this.distance;
     if (mayBeLost && this.random() * 100 < loss) return;
     let dueMs = nowMs + (latency + jitter * this.random()) / 2;
-    if (!mayBeLost) dueMs = this.last[way] = Math.max(dueMs, this.last[way]);
+    if (!mayBeLost) dueMs = this.last[direction] = Math.max(dueMs, this.last[direction]);
     const behind = this.waiting.findLastIndex((other) => other.dueMs <= dueMs);
     this.waiting.splice(behind + 1, 0, { dueMs, deliver });
   }
@@ -50,7 +50,7 @@ export class SimulatedLink {
   }
 }
 
-export function distance(address: string): Carry {
+export function distance(address: string): Transmit {
   const link = new SimulatedLink(readDistance(address));
   let isLeaving = false;
   clockTicker(() => link.release(clockNow()), RELEASE_MS);
@@ -60,5 +60,6 @@ export function distance(address: string): Carry {
     link.release(Infinity);
   });
   window.addEventListener('pageshow', () => (isLeaving = false));
-  return (way, mayBeLost, deliver) => (isLeaving ? deliver() : link.send(way, mayBeLost, deliver, clockNow()));
+  return (direction, mayBeLost, deliver) =>
+    isLeaving ? deliver() : link.send(direction, mayBeLost, deliver, clockNow());
 }

@@ -61,10 +61,10 @@ export class RecordQueue {
 
   /** Forgets the queued records of one source, or all. */
   clear(source?: number): void {
-    const kept = source === undefined ? [] : this.records.slice(this.head).filter((r) => r.source !== source);
-    this.records = kept;
+    const remaining = source === undefined ? [] : this.records.slice(this.head).filter((r) => r.source !== source);
+    this.records = remaining;
     this.head = 0;
-    this.bytes = kept.reduce((sum, r) => sum + RECORD_HEAD_BYTES + r.body.byteLength, 0);
+    this.bytes = remaining.reduce((sum, r) => sum + RECORD_HEAD_BYTES + r.body.byteLength, 0);
   }
 
   /**

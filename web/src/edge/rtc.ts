@@ -1,5 +1,5 @@
 import type { ByteView } from './bytes';
-import { carry } from './carry';
+import { transmit } from './carry';
 import { RecordQueue, readRecords } from './queue';
 import { nextTask } from './task';
 
@@ -14,9 +14,11 @@ import { nextTask } from './task';
  * |---|---|
  * | 0 reliable | one message |
  * | 1 motion | one message |
- * | 16 signal | a signal to carry to the peer:
- * `[u32 connection][u8 SignalType][u8 mid length][mid, UTF-8][SDP or candidate, UTF-8]`; an empty candidate ends them |
+ * | 16 signal | a signal to forward to the peer (see below) |
  * | 17 state | `[u8 LinkState]`; after `Failed` or `Closed` the index is gone |
+ *
+ * A signal is `[u32 connection][u8 SignalType][u8 mid length][mid, UTF-8][SDP or candidate, UTF-8]`; an empty candidate
+ * means end-of-candidates.
  */
 export const RtcEvent = { Reliable: 0, Motion: 1, Signal: 16, State: 17 } as const;
 
@@ -37,7 +39,7 @@ const MESSAGE_BYTES_MAX = 64 * 1024;
 /** A motion state that would wait behind this many bytes is outdated, and is dropped. */
 const MOTION_BUFFER_BYTES_MAX = 64 * 1024;
 const RELIABLE_BUFFER_BYTES_MAX = 1024 * 1024;
-const CANDIDATES_WAITING_MAX = 64;
+const PENDING_CANDIDATES_MAX = 64;
 const RECORDS_MAX = 8192;
 const BYTES_MAX = 8 * 1024 * 1024;
 
@@ -58,14 +60,14 @@ interface Link {
   index: number;
   peer: string;
   connection: number;
-  /** Null until the next task, because creating it takes milliseconds that the current frame does not have. */
+  /** Null until the next task, because creating it takes milliseconds and would delay the current frame. */
   pc: RTCPeerConnection | null;
   reliable: RTCDataChannel | null;
   motion: RTCDataChannel | null;
   state: number;
   /** Signals are applied one after the other. */
   work: Promise<void>;
-  waiting: RTCIceCandidateInit[];
+  pendingCandidates: RTCIceCandidateInit[];
   remoteSet: boolean;
   motionDropped: number;
 }
@@ -110,14 +112,14 @@ export class RtcLinks {
     if (type === SignalType.Offer) {
       link = this.create(peer, connection);
       if (!link) return -1;
-      const made = link;
-      this.apply(made, async (pc) => {
+      const created = link;
+      this.apply(created, async (pc) => {
         await pc.setRemoteDescription({ type: 'offer', sdp: data });
-        await this.remoteKnown(made, pc);
+        await this.onRemoteDescriptionSet(created, pc);
         await pc.setLocalDescription();
-        this.pushSignal(made, SignalType.Answer, pc.localDescription!.sdp, '');
+        this.pushSignal(created, SignalType.Answer, pc.localDescription!.sdp, '');
       });
-      return made.index;
+      return created.index;
     }
     if (!link || link.connection !== connection) {
       this.counters.ignoredSignals++;
@@ -128,14 +130,14 @@ export class RtcLinks {
       case SignalType.Answer:
         this.apply(known, async (pc) => {
           await pc.setRemoteDescription({ type: 'answer', sdp: data });
-          await this.remoteKnown(known, pc);
+          await this.onRemoteDescriptionSet(known, pc);
         });
         break;
       case SignalType.Candidate: {
         const candidate = { candidate: data, sdpMid: mid || '0' };
         this.apply(known, async (pc) => {
           if (known.remoteSet) await pc.addIceCandidate(candidate).catch(() => this.counters.ignoredSignals++);
-          else if (known.waiting.length < CANDIDATES_WAITING_MAX) known.waiting.push(candidate);
+          else if (known.pendingCandidates.length < PENDING_CANDIDATES_MAX) known.pendingCandidates.push(candidate);
           else this.counters.ignoredSignals++;
         });
         break;
@@ -164,7 +166,7 @@ export class RtcLinks {
       this.counters.reliableRefused++;
       return SendResult.BufferFull;
     }
-    carry('out', channel === RtcEvent.Motion, () => target.readyState === 'open' && target.send(message));
+    transmit('out', channel === RtcEvent.Motion, () => target.readyState === 'open' && target.send(message));
     return SendResult.Sent;
   }
 
@@ -213,7 +215,7 @@ export class RtcLinks {
       motion: null,
       state: LinkState.Connecting,
       work: nextTask(),
-      waiting: [],
+      pendingCandidates: [],
       remoteSet: false,
       motionDropped: 0,
     };
@@ -251,11 +253,11 @@ export class RtcLinks {
           this.end(link, LinkState.Failed);
           return;
         }
-        const kept = this.queue.push(link.index, type, new Uint8Array(data));
+        const isQueued = this.queue.push(link.index, type, new Uint8Array(data));
         // A lost motion state is normal, but a gap in the reliable channel ends the link.
-        if (!kept && type === RtcEvent.Reliable) this.end(link, LinkState.Failed);
+        if (!isQueued && type === RtcEvent.Reliable) this.end(link, LinkState.Failed);
       };
-      channel.onmessage = ({ data }) => carry('in', type === RtcEvent.Motion, () => receive(data));
+      channel.onmessage = ({ data }) => transmit('in', type === RtcEvent.Motion, () => receive(data));
     }
     return pc;
   }
@@ -290,9 +292,9 @@ export class RtcLinks {
     });
   }
 
-  private async remoteKnown(link: Link, pc: RTCPeerConnection): Promise<void> {
+  private async onRemoteDescriptionSet(link: Link, pc: RTCPeerConnection): Promise<void> {
     link.remoteSet = true;
-    for (const candidate of link.waiting.splice(0))
+    for (const candidate of link.pendingCandidates.splice(0))
       await pc.addIceCandidate(candidate).catch(() => this.counters.ignoredSignals++);
   }
 
@@ -365,7 +367,7 @@ async function readStats(link: Link): Promise<LinkStats> {
     stats.localType = String(local?.['candidateType'] ?? '');
     stats.remoteType = String(remote?.['candidateType'] ?? '');
     stats.protocol = String(local?.['protocol'] ?? '');
-    // The peer may send on another candidate pair than ours. The transport counts all of them.
+    // The peer may send on a different candidate pair. The transport counts all of them.
     stats.bytesSent = Number(entry['bytesSent'] ?? pair['bytesSent'] ?? 0);
     stats.bytesReceived = Number(entry['bytesReceived'] ?? pair['bytesReceived'] ?? 0);
     const rtt = pair['currentRoundTripTime'];
@@ -392,8 +394,8 @@ export function rtcConfigure(urls: string, user: string, password: string, relay
 }
 
 /**
- * `peer`: 32 hex digits. `connection`: a number that tells attempts of one pair apart (u32 as a double or an int). See
- * {@link RtcLinks.offer}.
+ * `peer`: 32 hex digits. `connection`: identifies one connection attempt between two peers (u32 as a double or an
+ * int). See {@link RtcLinks.offer}.
  */
 export function rtcOffer(peer: string, connection: number): number {
   return links.offer(peer, connection >>> 0);
@@ -405,8 +407,8 @@ export function rtcSignal(peer: string, connection: number, type: number, data: 
 }
 
 /**
- * Sends what C# gathered in a step: records as {@link RecordQueue} packs them, the source a link, the type a channel.
- * What cannot be sent is counted and dropped.
+ * Sends one step's messages from C#, packed as in {@link RecordQueue}: source is the link index, type is the channel.
+ * Messages that cannot be sent are dropped.
  */
 export function rtcSend(packed: ByteView): void {
   for (const { source, type, body } of readRecords(packed.slice())) links.send(source, type, body);

@@ -63,12 +63,15 @@ function homeAddress(): string {
  */
 export async function sessionFind(socket: string): Promise<void> {
   const path = socket.replace('/ws', '/where');
-  const ask = async (at: string) => ({ at, ...(await request<{ node?: string; nodes: string[] }>(path, {}, at)) });
-  const place = await Promise.any(nodes.map(ask)).catch((error: AggregateError) => {
+  const queryNode = async (at: string) => ({
+    at,
+    ...(await request<{ node?: string; nodes: string[] }>(path, {}, at)),
+  });
+  const route = await Promise.any(nodes.map(queryNode)).catch((error: AggregateError) => {
     throw error.errors[0];
   });
-  node = place.node ?? place.at;
-  const others = place.nodes.filter((other) => other !== homeAddress());
+  node = route.node ?? route.at;
+  const others = route.nodes.filter((other) => other !== homeAddress());
   // Keep the earlier nodes: one that is down now may be the only one that is up next time.
   nodes = [...new Set(['', ...others, ...nodes])].slice(0, NODES_MAX);
 }
@@ -197,10 +200,10 @@ export async function request<T>(path: string, init: SendOptions & { isFile?: bo
   if (code === 'unreachable' || (status >= 500 && typeof detail !== 'string')) throw unreachable();
   if (typeof detail === 'string') throw new Refused(refusal, detail, code);
   if (status === 429) throw new Refused(refusal, 'too many requests');
-  const what = ok ? 'something other than JSON' : `status ${status}`;
+  const description = ok ? 'something other than JSON' : `status ${status}`;
   throw new Refused(
     RefusalCode.Malformed,
-    `${address} answers with ${what}. Check the server's address, and that the proxy passes this path on`,
+    `${address} answers with ${description}. Check the server's address, and that the proxy passes this path on`,
     'bad-response',
   );
 }

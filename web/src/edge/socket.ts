@@ -1,4 +1,4 @@
-import { carry } from './carry';
+import { transmit } from './carry';
 import { sessionWhyNoSocket, type Refused } from './session';
 
 /** Bytes that may wait in the browser's send buffer before messages are dropped. */
@@ -49,13 +49,13 @@ export class Socket {
     };
     socket.binaryType = 'arraybuffer';
     socket.onmessage = ({ data }: MessageEvent<ArrayBuffer>) =>
-      carry('in', false, () => {
+      transmit('in', false, () => {
         if (!isCurrent()) return;
         this.counters.messagesIn++;
         this.counters.bytesIn += data.byteLength;
         listener.message(new Uint8Array(data));
       });
-    socket.onclose = () => carry('in', false, () => void explain(true));
+    socket.onclose = () => transmit('in', false, () => void explain(true));
     setTimeout(explain, HANDSHAKE_MS, false);
     if (socket.readyState === WebSocket.OPEN) begin();
     else socket.onopen = begin;
@@ -68,7 +68,7 @@ export class Socket {
       this.counters.refusedSends++;
       return;
     }
-    carry('out', false, () => socket.send(message as Uint8Array<ArrayBuffer>));
+    transmit('out', false, () => socket.send(message as Uint8Array<ArrayBuffer>));
     this.counters.messagesOut++;
     this.counters.bytesOut += message.length;
   }
@@ -77,7 +77,7 @@ export class Socket {
   close(): void {
     const socket = this.#socket;
     this.#socket = null;
-    carry('out', false, () => socket?.close(1000));
+    transmit('out', false, () => socket?.close(1000));
   }
 }
 

@@ -27,7 +27,7 @@ export function storeOnDegraded(handler: (reason: string) => void): void {
 }
 
 /** For {@link tabValue}: set while the tab is away from its game, at `/account` or at a sign-in provider. */
-export const DETOUR = 'egregore.detour';
+export const SIGN_IN_REDIRECT = 'egregore.detour';
 
 /** For {@link tabValue}: the URL of the page that has left for a sign-in provider. */
 export const SIGN_IN = 'egregore.sign-in';
@@ -78,11 +78,11 @@ export async function readValue(key: string): Promise<unknown> {
   return (await run('readonly', (table) => table.get(key)))?.value;
 }
 
-export async function writeValue(key: string, value: unknown, how: 'put' | 'add' = 'put'): Promise<boolean> {
-  const kept = await run('readwrite', (table) => table[how](value, key));
-  if (kept) memory.delete(key);
+export async function writeValue(key: string, value: unknown, method: 'put' | 'add' = 'put'): Promise<boolean> {
+  const isStored = await run('readwrite', (table) => table[method](value, key));
+  if (isStored) memory.delete(key);
   else memory.set(key, value);
-  return kept !== null;
+  return isStored !== null;
 }
 
 async function run<T>(

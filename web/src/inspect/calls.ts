@@ -3,19 +3,19 @@ import { camelCase, type Field, type FieldType } from '../client/description';
 const FLOATS = ['float', 'double'];
 
 /** A player who can be chosen as an argument. */
-export interface Someone {
+export interface PlayerChoice {
   peer: string;
   name: string;
 }
 
 /** The form control for a field. */
-export type Asked =
+export type FieldControl =
   | { kind: 'check' | 'text' | 'number' | 'json' }
   /** The label for each value. */
   | { kind: 'choice'; choices: [value: string, text: string][] };
 
-export function askFor({ type, default: given }: Field, players: readonly Someone[]): Asked {
-  const none: [string, string][] = given === 'null' ? [['', '–']] : [];
+export function controlFor({ type, default: defaultValue }: Field, players: readonly PlayerChoice[]): FieldControl {
+  const none: [string, string][] = defaultValue === 'null' ? [['', '–']] : [];
   if (type === 'peer') return { kind: 'choice', choices: [['', 'nobody'], ...players.map(choiceOf)] };
   if (type === 'bool') return none.length > 0 ? { kind: 'choice', choices: [...none, ...both()] } : { kind: 'check' };
   if (type === 'string') return { kind: 'text' };
@@ -25,10 +25,10 @@ export function askFor({ type, default: given }: Field, players: readonly Someon
 }
 
 /** Parses a form's text into a reducer argument. Throws an error with a message for the user if it is invalid. */
-export function argumentOf({ name, type, default: given }: Field, text: string): unknown {
+export function argumentOf({ name, type, default: defaultValue }: Field, text: string): unknown {
   if (type === 'string') return text;
   if (type === 'peer') return text || null;
-  if (text === '' && given === 'null') return null;
+  if (text === '' && defaultValue === 'null') return null;
   if (type === 'bool') return text === 'true';
   if (typeof type === 'string') return numberOf(type, name, text);
   if ('enum' in type) return text;
@@ -56,6 +56,6 @@ function numberOf(type: string, name: string, text: string): number | bigint {
 }
 
 const isBytes = (type: FieldType) => typeof type === 'object' && 'vector' in type && type.vector === 'ubyte';
-const choiceOf = ({ peer, name }: Someone): [string, string] => [peer, name || peer.slice(0, 6)];
+const choiceOf = ({ peer, name }: PlayerChoice): [string, string] => [peer, name || peer.slice(0, 6)];
 const same = (name: string): [string, string] => [name, name];
 const both = () => ['false', 'true'].map(same);

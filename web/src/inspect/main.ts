@@ -2,11 +2,11 @@ import './inspect.css';
 import { camelCase, type GameDescription } from '../client/description';
 import type { World } from '../client/main';
 import { importScript, send } from '../edge/http';
-import { askAsOperator, keepKey, needsKey, takeKeyFromLink } from '../dashboard/key';
+import { fetchAsOperator, storeKey, needsKey, readKeyFromUrl } from '../dashboard/key';
 import type { SessionInfo } from '../dashboard/types';
 import { formatCount, formatMs } from '../dashboard/model';
-import { argumentOf, askFor, exampleOf } from './calls';
-import { inSight, matching, Rows, textOf, type Row } from './rows';
+import { argumentOf, controlFor, exampleOf } from './calls';
+import { visibleRange, matching, Rows, textOf, type Row } from './rows';
 
 /** `InspectedWorld` in src/Server/Egregore.Server/Api/InspectApi.cs. */
 interface InspectedWorld {
@@ -26,7 +26,7 @@ interface InspectedTable {
   visible?: number;
 }
 
-const LOOK_MS = 500;
+const POLL_MS = 500;
 /** The maximum number of rows that the server sends per table. */
 const ROWS_MAX = 10_000;
 /** Large tables are polled less often: the pause after a poll is this multiple of its duration, up to a maximum. */
@@ -54,7 +54,7 @@ let rows = new Rows('');
 /** The transaction at which the rows were read; -1 before the first read. */
 let readAt = -1;
 
-takeKeyFromLink();
+readKeyFromUrl();
 begin().catch((error: Error) => close(error.message));
 
 async function begin(): Promise<void> {
@@ -89,10 +89,10 @@ async function begin(): Promise<void> {
   });
   scroll.addEventListener('scroll', showRows);
   new ResizeObserver(showRows).observe(scroll);
-  window.addEventListener('hashchange', () => (takeKeyFromLink() ? location.reload() : void look()));
+  window.addEventListener('hashchange', () => (readKeyFromUrl() ? location.reload() : void poll()));
   element('unlock').addEventListener('submit', (event) => {
     event.preventDefault();
-    keepKey(element<HTMLInputElement>('key').value);
+    storeKey(element<HTMLInputElement>('key').value);
     location.reload();
   });
   list('far', DISTANCES, (item, [name, latency, jitter, loss]) => {
@@ -101,16 +101,16 @@ async function begin(): Promise<void> {
     item.append(` ${latency} to ${latency + jitter} ms${loss ? `, ${loss} % lost` : ''}`);
   });
   showArguments();
-  while (await look()) {
+  while (await poll()) {
     // Poll until access is denied.
   }
 }
 
 /** Refreshes everything that the page shows. Returns false if access is denied. */
-async function look(): Promise<boolean> {
+async function poll(): Promise<boolean> {
   const began = performance.now();
   try {
-    const answer = await ask('');
+    const answer = await fetchApi('');
     if (needsKey(answer)) {
       close(await problemOf(answer));
       element('unlock').hidden = false;
@@ -121,13 +121,13 @@ async function look(): Promise<boolean> {
     element('closed').hidden = true;
     document.querySelector('main')!.hidden = false;
     choose();
-    const [asked, { transaction }] = [rows, world];
+    const [control, { transaction }] = [rows, world];
     // A player's view also changes without a transaction, as it moves.
     const isCurrent = transaction === readAt && !viewer.value;
-    const [found, lobby] = await Promise.all([isCurrent ? null : ask(`/${table}`), ask('/rooms/all')]);
+    const [found, lobby] = await Promise.all([isCurrent ? null : fetchApi(`/${table}`), fetchApi('/rooms/all')]);
     if (found?.ok) {
-      asked.update((await found.json()) as Row[], performance.now());
-      if (asked === rows) readAt = transaction;
+      control.update((await found.json()) as Row[], performance.now());
+      if (control === rows) readAt = transaction;
     }
     if (lobby.ok) showRooms((await lobby.json()) as { room: string; players: number; playersMax: number }[]);
     showTables();
@@ -137,14 +137,14 @@ async function look(): Promise<boolean> {
   } catch (error) {
     show('lost', error instanceof TypeError ? 'The server does not answer.' : (error as Error).message);
   }
-  const restMs = Math.min(Math.max(LOOK_MS, REST * (performance.now() - began)), REST_MS_MAX);
+  const restMs = Math.min(Math.max(POLL_MS, REST * (performance.now() - began)), REST_MS_MAX);
   await new Promise((resolve) => setTimeout(resolve, restMs));
   return true;
 }
 
-function ask(path: string): Promise<Response> {
+function fetchApi(path: string): Promise<Response> {
   const query = new URLSearchParams({ ...(room && { room }), ...(viewer.value && { as: viewer.value }) });
-  return askAsOperator(`/api/inspect${path}?${query}`);
+  return fetchAsOperator(`/api/inspect${path}?${query}`);
 }
 
 async function problemOf(answer: Response): Promise<string> {
@@ -177,24 +177,24 @@ function showTables(): void {
 
 /** Renders only the visible rows. Two spacer rows replace those above and below. */
 function showRows(): void {
-  const about = world.tables.find(({ name }) => name === table);
-  if (!about) return;
+  const tableInfo = world.tables.find(({ name }) => name === table);
+  if (!tableInfo) return;
   const found = matching(rows.all, filter.value, shown);
-  const [first, end] = inSight(found.length, scroll.scrollTop, scroll.clientHeight, ROW_PX);
+  const [first, end] = visibleRange(found.length, scroll.scrollTop, scroll.clientHeight, ROW_PX);
   const now = performance.now();
   const { tHead, tBodies } = element<HTMLTableElement>('rows');
   text('table-name', camelCase(table));
   const of = found.length < rows.all.length ? `${formatCount(found.length)} of ` : '';
-  const count = about.visible ?? about.rows;
+  const count = tableInfo.visible ?? tableInfo.rows;
   const more =
     (count > ROWS_MAX ? `; there are ${formatCount(count)}` : '') +
-    (count < about.rows ? `; ${formatCount(about.rows - count)} hidden from ${shown(viewer.value)}` : '');
+    (count < tableInfo.rows ? `; ${formatCount(tableInfo.rows - count)} hidden from ${shown(viewer.value)}` : '');
   text('rows-note', `${of}${formatCount(rows.all.length)} ${rows.all.length === 1 ? 'row' : 'rows'}${more}`);
-  fill(tHead!, [about.columns], (cell, column) => set(cell, column));
+  fill(tHead!, [tableInfo.columns], (cell, column) => set(cell, column));
   const body = tBodies[0]!;
   fill(
     body,
-    [null, ...found.slice(first, end), null].map((row) => about.columns.map((column) => ({ row, column }))),
+    [null, ...found.slice(first, end), null].map((row) => tableInfo.columns.map((column) => ({ row, column }))),
     (cell, { row, column }) => {
       const value = row?.[column];
       set(cell, row ? shown(value) : '');
@@ -223,7 +223,7 @@ function showPlayers(): void {
   for (const select of document.querySelectorAll<HTMLSelectElement>('#arguments select[data-peer]')) {
     const chosen = select.value;
     const field = argumentsNow().find(({ name }) => name === select.name)!;
-    offer(select, askFor(field, world.players));
+    offer(select, controlFor(field, world.players));
     select.value = chosen;
   }
 }
@@ -252,24 +252,24 @@ function showArguments(): void {
   element('arguments').replaceChildren(
     ...argumentsNow().map((field) => {
       const label = document.createElement('label');
-      const asked = askFor(field, world.players);
-      const input = document.createElement(asked.kind === 'choice' ? 'select' : 'input');
+      const control = controlFor(field, world.players);
+      const input = document.createElement(control.kind === 'choice' ? 'select' : 'input');
       input.name = field.name;
       if (input instanceof HTMLSelectElement) {
-        offer(input, asked);
+        offer(input, control);
         if (field.type === 'peer') input.dataset['peer'] = '';
-      } else if (asked.kind === 'check') input.type = 'checkbox';
-      else if (asked.kind === 'number') input.inputMode = 'decimal';
-      else if (asked.kind === 'json') input.placeholder = exampleOf(field.type);
+      } else if (control.kind === 'check') input.type = 'checkbox';
+      else if (control.kind === 'number') input.inputMode = 'decimal';
+      else if (control.kind === 'json') input.placeholder = exampleOf(field.type);
       label.append(camelCase(field.name), input);
       return label;
     }),
   );
 }
 
-function offer(select: HTMLSelectElement, asked: ReturnType<typeof askFor>): void {
-  if (asked.kind !== 'choice') return;
-  const options = asked.choices.map(([value, name]) => new Option(name, value));
+function offer(select: HTMLSelectElement, control: ReturnType<typeof controlFor>): void {
+  if (control.kind !== 'choice') return;
+  const options = control.choices.map(([value, name]) => new Option(name, value));
   const summary = (all: HTMLOptionElement[]) => all.map(({ value, text }) => value + text).join();
   if (summary(options) !== summary([...select.options])) select.replaceChildren(...options);
 }
@@ -328,8 +328,8 @@ function shown(value: unknown): string {
 /** Formats a player id as its name, and any other string in quotes. */
 const quoted = (value: string) => (shown(value) === value ? JSON.stringify(value) : shown(value));
 
-function close(why: string): void {
-  text('why', why);
+function close(reason: string): void {
+  text('why', reason);
   element('closed').hidden = false;
   document.querySelector('main')!.hidden = true;
   show('closed', 'Closed');
@@ -382,10 +382,10 @@ function append<Tag extends keyof HTMLElementTagNameMap>(
   tag: Tag,
   words: string,
 ): HTMLElementTagNameMap[Tag] {
-  const made = document.createElement(tag);
-  made.textContent = words;
-  to.append(made);
-  return made;
+  const created = document.createElement(tag);
+  created.textContent = words;
+  to.append(created);
+  return created;
 }
 
 function set(cell: HTMLElement, words: string): void {

@@ -59,7 +59,7 @@ export function matching(rows: readonly Row[], text: string, shown: (value: unkn
 }
 
 /** The range of rows to render: the visible ones of `count`, plus a margin. */
-export function inSight(count: number, scrollTop: number, height: number, rowHeight: number): [number, number] {
+export function visibleRange(count: number, scrollTop: number, height: number, rowHeight: number): [number, number] {
   const first = Math.max(0, Math.min(Math.floor(scrollTop / rowHeight), count) - 10);
   return [first, Math.min(count, first + Math.ceil(height / rowHeight) + 20)];
 }

@@ -61,7 +61,7 @@ export async function bootTab({ game, folder, loader, onProgress }: Page, import
     throw new Error(`The game's .NET part did not start (${messageOf(error)}).`);
   }
   const frame = [...PROGRAM.split('.'), 'Frame'].reduce<unknown>(
-    (inside, name) => (inside as Record<string, unknown> | undefined)?.[name],
+    (parent, name) => (parent as Record<string, unknown> | undefined)?.[name],
     exported,
   );
   if (!frame) throw new Error("The game's .NET part has no Frame: its version differs from this page's.");
@@ -72,11 +72,11 @@ export async function bootTab({ game, folder, loader, onProgress }: Page, import
 }
 
 /** A runtime that was published with the game lists its assemblies already, and `files` is empty. */
-function addGame(resources: Resources, files: readonly string[], later: readonly string[]): void {
+function addGame(resources: Resources, files: readonly string[], lazyFiles: readonly string[]): void {
   // Names are relative to the loader. They have no hash, so the browser revalidates them on each load.
   const resource = (file: string) => ({ name: `game/${file}`, virtualPath: file, cache: 'no-cache' });
-  const all = [...resources.assembly, ...(files.length > 0 ? [...files, ...later].map(resource) : [])];
-  resources.lazyAssembly = all.filter(({ virtualPath }) => later.includes(virtualPath.replace(/\.wasm$/, '.dll')));
+  const all = [...resources.assembly, ...(files.length > 0 ? [...files, ...lazyFiles].map(resource) : [])];
+  resources.lazyAssembly = all.filter(({ virtualPath }) => lazyFiles.includes(virtualPath.replace(/\.wasm$/, '.dll')));
   resources.assembly = all.filter((assembly) => !resources.lazyAssembly!.includes(assembly));
 }
 

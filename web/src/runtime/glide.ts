@@ -1,4 +1,4 @@
-import { distance, type Sighting } from '../client/players';
+import { distance, type PlayerSample } from '../client/players';
 
 /** A player catches up by this many units per second, and by no more than the second value in one frame. */
 const CATCH_UP_SPEED = 6;
@@ -15,7 +15,7 @@ const UNSTEADY_MS = 8_000;
 export class Glide {
   readonly #topSpeed: () => number;
   /** `untilMs` is missing while a player has only been drawn from the server's snapshots. */
-  #tracks = new Map<string, { shown: Sighting; untilMs?: number; isBehind?: boolean }>();
+  #tracks = new Map<string, { shown: PlayerSample; untilMs?: number; isBehind?: boolean }>();
   #atMs = 0;
   /** A stalled page runs several steps between two drawn frames, and they share this. */
   #catchUpLeft = CATCH_UP_MAX;
@@ -26,7 +26,7 @@ export class Glide {
   }
 
   /** The next frame continues from this one. */
-  from(players: readonly Sighting[], atMs: number): void {
+  from(players: readonly PlayerSample[], atMs: number): void {
     this.#tracks = new Map(players.map((shown) => [shown.id, { shown, untilMs: atMs + UNSTEADY_MS }]));
     this.#atMs = atMs;
   }
@@ -36,7 +36,7 @@ export class Glide {
   }
 
   /** Moves the players of a frame. */
-  apply(players: readonly Sighting[], nowMs: number): void {
+  apply(players: readonly PlayerSample[], nowMs: number): void {
     const [before, seconds] = [this.#tracks, Math.max(0, nowMs - this.#atMs) / 1000];
     [this.#tracks, this.#atMs] = [new Map(), nowMs];
     const catchUp = Math.min(CATCH_UP_SPEED * seconds, this.#catchUpLeft);

@@ -2,7 +2,7 @@
 import type { CoreHost, Identity } from '../client/core';
 import type { GameDescription } from '../client/description';
 import type { ByteView } from '../edge/bytes';
-import { carryBy, type Carry } from '../edge/carry';
+import { setTransmit, type Transmit } from '../edge/carry';
 import { cryptoRandom, cryptoVerify } from '../edge/crypto';
 import { kernelLoad, kernelRun } from '../edge/kernel';
 import { rtcClose, rtcConfigure, rtcDrain, rtcHideAddress, rtcOffer, rtcSend, rtcSignal } from '../edge/rtc';
@@ -16,7 +16,7 @@ export interface Page {
   /** The address of `/_egregore/`, and the import of the SDK's loader in it. */
   folder: string;
   loader: Promise<unknown>;
-  carry: Carry;
+  carry: Transmit;
   /** The functions for C# that use the player's key and storage. */
   imports: object;
   hidesAddress(): boolean;
@@ -31,7 +31,7 @@ export type Runtime = (identity: Identity, host: CoreHost, socket: Socket) => Ru
 export async function boot(page: Page): Promise<Runtime> {
   let core: RuntimeCore;
   let socket: Socket;
-  carryBy(page.carry);
+  setTransmit(page.carry);
   const booted = await bootTab(page, {
     ...page.imports,
     cryptoRandom,

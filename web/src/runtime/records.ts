@@ -1,12 +1,12 @@
 import type { CoreHost, Frame, Identity } from '../client/core';
-import { UNLINKED, type Player, type Sighting } from '../client/players';
+import { UNLINKED, type Player, type PlayerSample } from '../client/players';
 import { RowFormat } from '../client/rows';
 import { fromUtf8, viewOf } from '../edge/bytes';
 import { readRecords } from '../edge/queue';
 import * as format from './frame_generated';
 import { NeighbourPath, RecordType } from './frame_generated';
 
-const WAYS = {
+const ROUTES = {
   [NeighbourPath.Direct]: 'direct',
   [NeighbourPath.Server]: 'server',
 } as const satisfies Record<(typeof NeighbourPath)[keyof typeof NeighbourPath], Player['way']>;
@@ -93,14 +93,19 @@ export class FrameReader {
     }
   }
 
-  #readPlayers(view: DataView): Sighting[] {
-    const [players, people] = [[] as Sighting[], this.#people];
+  #readPlayers(view: DataView): PlayerSample[] {
+    const [players, people] = [[] as PlayerSample[], this.#people];
     this.#people = new Map();
     for (let at = 0; at < view.byteLength; at += format.PLAYER_HEAD_BYTES + this.#stateBytes) {
       const { x, y, z, handle, rttMs, path, isStale, isCorrected } = format.readPlayerHead(view, at);
       const person = people.get(handle)!;
       this.#people.set(handle, person);
-      const link = { way: WAYS[path as keyof typeof WAYS], latencyMs: rttMs < 0 ? null : rttMs, isStale, isCorrected };
+      const link = {
+        way: ROUTES[path as keyof typeof ROUTES],
+        latencyMs: rttMs < 0 ? null : rttMs,
+        isStale,
+        isCorrected,
+      };
       const state = new DataView(view.buffer, at + format.PLAYER_HEAD_BYTES);
       players.push({ ...person, x, y, z, ...(handle ? link : UNLINKED), state });
     }

@@ -49,14 +49,14 @@ export class Replay {
     [this.#tab, this.file, this.#players] = [tab, new Blob([bytes]), new Players(motion, '', '')];
     this.#smoothers = tables.map(({ smooth }) => (smooth.length ? new Smoother(smooth.map(camelCase)) : undefined));
     const live = tables.map(({ key }, i) => new Table(camelCase(key), this.#smoothers[i]));
-    const raised = events.map(({ fields }) => new GameEvent(fields));
+    const gameEvents = events.map(({ fields }) => new GameEvent(fields));
     this.tables = Object.fromEntries(tables.map(({ name }, i) => [camelCase(name), live[i]!]));
-    this.events = Object.fromEntries(events.map(({ name }, i) => [camelCase(`on_${name}`), raised[i]!.on]));
+    this.events = Object.fromEntries(events.map(({ name }, i) => [camelCase(`on_${name}`), gameEvents[i]!.on]));
     this.#reader = new FrameReader(identity, {
       ...host,
-      row: (table, row, isThere, atMs) =>
-        this.#reported.push(() => live[table]!.change(row, isThere, atMs, this.#delayMs)),
-      event: (event, body) => this.#reported.push(() => () => raised[event]?.raise(body)),
+      row: (table, row, exists, atMs) =>
+        this.#reported.push(() => live[table]!.change(row, exists, atMs, this.#delayMs)),
+      event: (event, body) => this.#reported.push(() => () => gameEvents[event]?.raise(body)),
     });
     [this.startMs, this.endMs] = orRefuse(() => [...tab.openReplay(bytes)] as [number, number]);
     for (const [member, value] of Object.entries({ ...this.events, ...this.tables }))
@@ -142,11 +142,11 @@ export class Replay {
   #moveTo(timeMs: number, isSeek: boolean): void {
     const frame = this.#reader.read(orRefuse(() => this.#tab.moveReplay(timeMs, isSeek)));
     [this.#timeMs, this.#delayMs] = [frame.timeMs, frame.delayMs!];
-    const told = this.#reported.splice(0).map((apply) => apply());
+    const notifications = this.#reported.splice(0).map((apply) => apply());
     this.#players.show(frame.players.map((player) => ({ ...player, name: this.nameOf(player.id) })));
     // A seek discards the interpolation history.
     for (const smoother of this.#smoothers) smoother?.draw(isSeek ? Infinity : frame.timeMs);
-    for (const tell of told) tell();
+    for (const notify of notifications) notify();
   }
 }
 

@@ -67,7 +67,7 @@ export class RowCache {
     if (transaction > this.transaction) this.transaction = transaction;
     [this.#isStale, this.#batchBytes] = [false, 0];
     this.tables.forEach((table, i) => {
-      for (const [row, isThere] of table.takeChanges()) this.#host.row(i, row, isThere, Number(smoothTime));
+      for (const [row, exists] of table.takeChanges()) this.#host.row(i, row, exists, Number(smoothTime));
     });
   }
 }

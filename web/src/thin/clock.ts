@@ -80,11 +80,11 @@ export class ServerClock {
     // After a machine's sleep, the server's answer is still on its way.
     const passedMs = Math.min(nowMs - shown.atMs, 1000);
     if (this.#silenceMs !== null) this.#silenceMs += passedMs;
-    const follow = (value: number, target: number) =>
+    const approach = (value: number, target: number) =>
       Math.abs(target - value) > ERROR_MS_MAX ? target : clamp(target, value - passedMs / 10, value + passedMs / 10);
     shown.atMs = nowMs;
-    shown.offsetMs = follow(shown.offsetMs, this.offsetMs);
-    shown.oneWayMs = follow(shown.oneWayMs, this.leastRttMs / 2);
+    shown.offsetMs = approach(shown.offsetMs, this.offsetMs);
+    shown.oneWayMs = approach(shown.oneWayMs, this.leastRttMs / 2);
     return [nowMs + shown.offsetMs, shown.oneWayMs];
   }
 }

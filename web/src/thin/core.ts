@@ -211,7 +211,7 @@ export class ThinCore implements Core {
     if (!welcome || !position) return;
     const nowMs = this.#host.now();
     this.#ping(nowMs);
-    this.#follow(position);
+    this.#updateArea(position);
     this.#subscribe(nowMs);
     const runs = !this.#identity.isSpectator && !this.#identity.game.still && inputs.take();
     if (runs) this.#send(Kind.Inputs, runs, inputs.tick >>> 0);
@@ -231,7 +231,7 @@ export class ThinCore implements Core {
   }
 
   /** The area follows the player, one step at a time. */
-  #follow(position: Point): void {
+  #updateArea(position: Point): void {
     const { area, cells, cache } = this;
     if (area) {
       const [from, to] = [this.#cellOf(area), this.#cellOf(position)];

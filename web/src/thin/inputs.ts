@@ -4,7 +4,7 @@ import { InputLatch } from '../client/latch';
 /** After a long frame, older ticks get no input: the server has run them without one. */
 const CATCH_UP_SECONDS = 0.3;
 /** A zone handoff, or .NET when it takes over, needs the inputs that the server has not computed. */
-const KEPT_SECONDS = 1;
+const HISTORY_SECONDS = 1;
 
 /** The player's recent inputs, one for each motion tick. */
 export class Inputs {
@@ -27,7 +27,7 @@ export class Inputs {
 
   /** Records an input for the ticks that are due. */
   advance(serverMs: number, input: Uint8Array): void {
-    const [due, kept] = [this.tickAt(serverMs), KEPT_SECONDS * this.#rateHz];
+    const [due, kept] = [this.tickAt(serverMs), HISTORY_SECONDS * this.#rateHz];
     // The page has slept, or its estimate of the server's clock was wrong.
     if (Math.abs(due - this.tick) > kept) [this.tick, this.sentTick, this.recent] = [due - 1, due - 1, []];
     this.#latch.sample(input);

@@ -1,5 +1,5 @@
 import type { Identity } from '../client/core';
-import { UNLINKED, type Point, type Sighting } from '../client/players';
+import { UNLINKED, type Point, type PlayerSample } from '../client/players';
 import { Smoother } from '../client/smooth';
 import { viewOf } from '../edge/bytes';
 import { AvatarMarks } from '../wire/egregore_generated';
@@ -92,13 +92,13 @@ export class VisiblePlayers {
   }
 
   /** The players at a time of the server. */
-  show(timeMs: number, oneWayMs: number, camera: Point | undefined): Sighting[] {
+  show(timeMs: number, oneWayMs: number, camera: Point | undefined): PlayerSample[] {
     const { own } = this;
     if (!own) return [];
     this.#ownTrack.draw(timeMs - oneWayMs - this.#delayMs);
     this.#tracks.draw(timeMs - oneWayMs - this.#delayMs);
     const { self, name } = this.#identity;
-    const all: Sighting[] = [{ ...UNLINKED, ...own.shown!, ...camera, id: self, name, state: viewOf(own.state!) }];
+    const all: PlayerSample[] = [{ ...UNLINKED, ...own.shown!, ...camera, id: self, name, state: viewOf(own.state!) }];
     for (const [handle, { peer, name, state, shown }] of this.others) {
       if (handle < 0 && timeMs - this.#welcomeMs > LISTED_MS) this.others.delete(handle);
       else if (state) all.push({ ...UNLINKED, ...shown!, id: peer, name, way: 'server', state: viewOf(state) });

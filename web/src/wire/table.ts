@@ -29,8 +29,8 @@ export function table<T>(fields: () => readonly WireField[]): Table<T> {
     },
     read: (bytes) => formatOf().read(bytes) as T,
     write(values) {
-      const given = fields().map((field) => fitted((values as Row)[field.name], field));
-      return formatOf().write(given, true).slice();
+      const fieldValues = fields().map((field) => fitted((values as Row)[field.name], field));
+      return formatOf().write(fieldValues, true).slice();
     },
   };
 }

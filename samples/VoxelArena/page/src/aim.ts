@@ -25,22 +25,22 @@ export interface Aimable extends Placed {
 }
 
 /** The distance along a ray to a box with these half extents, in blocks: 0 from inside, Infinity for a miss. */
-export function wayToBox(ray: Ray, box: Placed, hx: number, hy: number, hz: number): number {
+export function distanceToBox(ray: Ray, box: Placed, hx: number, hy: number, hz: number): number {
   const { qx, qy, qz, qw } = box;
   // Transform into the box's local space, using the inverse of its rotation.
-  const turn = (x: number, y: number, z: number): [number, number, number] => {
+  const toLocal = (x: number, y: number, z: number): [number, number, number] => {
     const tx = 2 * (y * qz - z * qy);
     const ty = 2 * (z * qx - x * qz);
     const tz = 2 * (x * qy - y * qx);
     return [x + qw * tx + ty * qz - tz * qy, y + qw * ty + tz * qx - tx * qz, z + qw * tz + tx * qy - ty * qx];
   };
-  const from = turn(ray.x - box.x, ray.y - box.y, ray.z - box.z);
-  const along = turn(ray.dx, ray.dy, ray.dz);
+  const from = toLocal(ray.x - box.x, ray.y - box.y, ray.z - box.z);
+  const direction = toLocal(ray.dx, ray.dy, ray.dz);
   const half = [hx, hy, hz];
   let enter = 0;
   let leave = Infinity;
   for (let axis = 0; axis < 3; axis++) {
-    const [o, d, h] = [from[axis]!, along[axis]!, half[axis]!];
+    const [o, d, h] = [from[axis]!, direction[axis]!, half[axis]!];
     if (Math.abs(d) < PARALLEL) {
       if (Math.abs(o) > h) return Infinity;
       continue;
@@ -76,21 +76,21 @@ export function besideFace({ x, y, z, face }: AimedBlock): [x: number, y: number
  */
 export function aimedBlock(ray: Ray, solid: Solid, within: number): AimedBlock | null {
   const from = [ray.x, ray.y, ray.z];
-  const along = [ray.dx, ray.dy, ray.dz];
+  const direction = [ray.dx, ray.dy, ray.dz];
   const at = from.map(Math.floor);
   // The distance to the next block boundary on each axis, and the distance between boundaries.
-  const next = along.map((d, i) =>
+  const next = direction.map((d, i) =>
     Math.abs(d) < PARALLEL ? Infinity : (d > 0 ? at[i]! + 1 - from[i]! : from[i]! - at[i]!) / Math.abs(d),
   );
-  for (let way = 0, face = 2; ;) {
+  for (let distance = 0, face = 2; ;) {
     const [x, y, z] = at as [number, number, number];
-    if (solid(x, y, z)) return { x, y, z, face, way };
+    if (solid(x, y, z)) return { x, y, z, face, way: distance };
     const axis = next[0]! < next[1]! ? (next[0]! < next[2]! ? 0 : 2) : next[1]! < next[2]! ? 1 : 2;
-    way = next[axis]!;
-    if (!(way <= within)) return null;
-    const forward = along[axis]! > 0;
+    distance = next[axis]!;
+    if (!(distance <= within)) return null;
+    const forward = direction[axis]! > 0;
     at[axis]! += forward ? 1 : -1;
-    next[axis]! += 1 / Math.abs(along[axis]!);
+    next[axis]! += 1 / Math.abs(direction[axis]!);
     face = 2 * axis + (forward ? 1 : 0);
   }
 }
@@ -104,9 +104,9 @@ export function aimedBody<T extends Aimable>(ray: Ray, bodies: Iterable<T>, with
     // Most bodies are out of reach.
     const far = nearest + hx + hy + hz;
     if (Math.abs(body.x - ray.x) > far || Math.abs(body.y - ray.y) > far || Math.abs(body.z - ray.z) > far) continue;
-    const way = wayToBox(ray, body, hx, hy, hz);
-    if (way >= nearest) continue;
-    nearest = way;
+    const distance = distanceToBox(ray, body, hx, hy, hz);
+    if (distance >= nearest) continue;
+    nearest = distance;
     found = body;
   }
   return found;

@@ -1,6 +1,6 @@
 import type { World } from '/egregore.js';
 import { blockOf } from './blocks';
-import { ahead, type Point } from './facing';
+import { pointAhead, type Point } from './facing';
 import type { Particles } from './particles';
 import type { Sound } from './sound';
 
@@ -55,5 +55,5 @@ export class Ambience {
 
 /** A random point on a circle. */
 function around(middle: Point, blocks: number): Point {
-  return ahead(middle, Math.random() * 2 * Math.PI, blocks);
+  return pointAhead(middle, Math.random() * 2 * Math.PI, blocks);
 }

@@ -5,14 +5,14 @@ export interface BlockKind {
   /** As in `BlockKind.cs`. */
   id: number;
   name: Game.BlockKind;
-  /** One of {@link LOOKS}. */
+  /** One of {@link APPEARANCES}. */
   texture: string;
   /** Whether the hotbar offers it. */
   placeable: boolean;
 }
 
 /** How a kind of block is drawn. Its behaviour is defined by the game's C# code. */
-export interface BlockLook {
+export interface BlockAppearance {
   /** Names of the tiles (tiles.ts) on top, sides and bottom. */
   top: string;
   side: string;
@@ -25,7 +25,7 @@ export interface BlockLook {
   liquid: boolean;
 }
 
-const cube = (tile: string, more: Partial<BlockLook> = {}): BlockLook => ({
+const cube = (tile: string, more: Partial<BlockAppearance> = {}): BlockAppearance => ({
   top: tile,
   side: tile,
   bottom: tile,
@@ -36,7 +36,7 @@ const cube = (tile: string, more: Partial<BlockLook> = {}): BlockLook => ({
 });
 
 /** Block appearances, by texture name. */
-export const LOOKS: Readonly<Record<string, BlockLook>> = {
+export const APPEARANCES: Readonly<Record<string, BlockAppearance>> = {
   grass: { ...cube('dirt'), top: 'grass', side: 'grassSide' },
   dirt: cube('dirt'),
   stone: cube('stone'),
@@ -78,7 +78,7 @@ export function kindOf(name: string): number {
 }
 
 /** The appearance of every kind, as flat tables for the mesher. The index is the block kind; 0 is air. */
-export interface LookTable {
+export interface MaterialTable {
   opaque: Uint8Array;
   liquid: Uint8Array;
   light: Uint8Array;
@@ -87,8 +87,8 @@ export interface LookTable {
 }
 
 /** `tileNumber` gives a tile's layer by its name. Kinds with an unknown texture look like stone. */
-export function lookTable(kinds: readonly BlockKind[], tileNumber: (name: string) => number): LookTable {
-  const table: LookTable = {
+export function materialTable(kinds: readonly BlockKind[], tileNumber: (name: string) => number): MaterialTable {
+  const table: MaterialTable = {
     opaque: new Uint8Array(256),
     liquid: new Uint8Array(256),
     light: new Uint8Array(256),
@@ -96,11 +96,11 @@ export function lookTable(kinds: readonly BlockKind[], tileNumber: (name: string
   };
   for (const { id, texture } of kinds) {
     if (id <= 0 || id > 255) continue;
-    const look = LOOKS[texture] ?? LOOKS['stone']!;
-    table.opaque[id] = look.opaque ? 1 : 0;
-    table.liquid[id] = look.liquid ? 1 : 0;
-    table.light[id] = look.light;
-    table.tiles.set([tileNumber(look.top), tileNumber(look.side), tileNumber(look.bottom)], id * 3);
+    const appearance = APPEARANCES[texture] ?? APPEARANCES['stone']!;
+    table.opaque[id] = appearance.opaque ? 1 : 0;
+    table.liquid[id] = appearance.liquid ? 1 : 0;
+    table.light[id] = appearance.light;
+    table.tiles.set([tileNumber(appearance.top), tileNumber(appearance.side), tileNumber(appearance.bottom)], id * 3);
   }
   return table;
 }

@@ -1,9 +1,9 @@
 import { BodyFlag, BodyKind, type Body } from './body';
 
 /** The longest time for which a predicted body is extrapolated. */
-export const AHEAD_MS_MAX = 800;
+export const EXTRAPOLATION_MS_MAX = 800;
 /** In blocks per second. Slower bodies are not extrapolated. */
-const AHEAD_SPEED_MIN = 0.5;
+const EXTRAPOLATION_SPEED_MIN = 0.5;
 /** Exceeds the world's limit of 1,024, because a removal can be reported one frame late. */
 export const BODIES_MAX = 2048;
 /** Matches the physics rules, in blocks per second squared. */
@@ -30,8 +30,8 @@ export class BodyTrack {
   /** Whether the body stays where it is drawn until the next state arrives. */
   still = false;
   private receivedMs: number;
-  private aheadFromMs: number;
-  private playedMs: number;
+  private extrapolateFromMs: number;
+  private updatedMs: number;
   // The drawn position minus the true position. It decays over time.
   private dx = 0;
   private dy = 0;
@@ -41,9 +41,9 @@ export class BodyTrack {
     this.body = { ...body };
     this.receivedMs = nowMs;
     // A body that was placed, not thrown, stays still until the server moves it.
-    this.aheadFromMs =
-      body.flags & BodyFlag.Ahead && Math.hypot(body.vx, body.vy, body.vz) > AHEAD_SPEED_MIN ? nowMs : NaN;
-    this.playedMs = nowMs;
+    this.extrapolateFromMs =
+      body.flags & BodyFlag.Ahead && Math.hypot(body.vx, body.vy, body.vz) > EXTRAPOLATION_SPEED_MIN ? nowMs : NaN;
+    this.updatedMs = nowMs;
     ({ x: this.x, y: this.y, z: this.z, qx: this.qx, qy: this.qy, qz: this.qz, qw: this.qw } = body);
   }
 
@@ -52,11 +52,11 @@ export class BodyTrack {
     Object.assign(this.body, body);
     this.still = false;
     this.receivedMs = nowMs;
-    if (Number.isNaN(this.aheadFromMs) || body.movedAtMs === 0) return;
+    if (Number.isNaN(this.extrapolateFromMs) || body.movedAtMs === 0) return;
     // The server's states have arrived, so the extrapolation error now fades out.
-    this.aheadFromMs = NaN;
+    this.extrapolateFromMs = NaN;
     const { x, y, z } = this;
-    this.follow(0);
+    this.blendRotation(0);
     this.dx = x - this.x;
     this.dy = y - this.y;
     this.dz = z - this.z;
@@ -64,9 +64,9 @@ export class BodyTrack {
 
   /** Advances the drawn pose to `nowMs`. */
   play(nowMs: number, solid: Solid): void {
-    const deltaMs = Math.max(0, nowMs - this.playedMs);
-    this.playedMs = nowMs;
-    if (!Number.isNaN(this.aheadFromMs)) {
+    const deltaMs = Math.max(0, nowMs - this.updatedMs);
+    this.updatedMs = nowMs;
+    if (!Number.isNaN(this.extrapolateFromMs)) {
       this.fly(nowMs, deltaMs, solid);
       return;
     }
@@ -74,20 +74,20 @@ export class BodyTrack {
     this.dx *= fade;
     this.dy *= fade;
     this.dz *= fade;
-    const away = Math.abs(this.dx) + Math.abs(this.dy) + Math.abs(this.dz);
+    const offset = Math.abs(this.dx) + Math.abs(this.dy) + Math.abs(this.dz);
     // The predicted rotation is corrected as smoothly as the position.
-    this.follow(away > 0.01 ? 1 - fade : 1);
+    this.blendRotation(offset > 0.01 ? 1 - fade : 1);
     this.x += this.dx;
     this.y += this.dy;
     this.z += this.dz;
     const asleep = (this.body.flags & BodyFlag.Awake) === 0;
-    this.still = asleep && away < 0.002 && nowMs - this.receivedMs > SETTLE_MS;
+    this.still = asleep && offset < 0.002 && nowMs - this.receivedMs > SETTLE_MS;
   }
 
   /** Extrapolates a free fall from the first state, and stops at walls. */
   private fly(nowMs: number, deltaMs: number, solid: Solid): void {
     const from = this.body;
-    const t = Math.min(nowMs - this.aheadFromMs, AHEAD_MS_MAX) / 1000;
+    const t = Math.min(nowMs - this.extrapolateFromMs, EXTRAPOLATION_MS_MAX) / 1000;
     const x = from.x + from.vx * t;
     const y = from.y + (from.vy - (GRAVITY * t) / 2) * t;
     const z = from.z + from.vz * t;
@@ -95,11 +95,11 @@ export class BodyTrack {
     this.x = x;
     this.y = y;
     this.z = z;
-    if (nowMs - this.aheadFromMs >= AHEAD_MS_MAX) return;
+    if (nowMs - this.extrapolateFromMs >= EXTRAPOLATION_MS_MAX) return;
     const { wx, wy, wz } = this.body;
     const half = deltaMs / 2000;
     const { qx, qy, qz, qw } = this;
-    this.turn(
+    this.setRotation(
       qx + (wx * qw + wy * qz - wz * qy) * half,
       qy + (wy * qw + wz * qx - wx * qz) * half,
       qz + (wz * qw + wx * qy - wy * qx) * half,
@@ -107,24 +107,24 @@ export class BodyTrack {
     );
   }
 
-  /** Adopts the row's position, and blends towards its rotation by `turned`, 0 to 1. */
-  private follow(turned: number): void {
+  /** Adopts the row's position, and blends towards its rotation by `fraction`, 0 to 1. */
+  private blendRotation(fraction: number): void {
     ({ x: this.x, y: this.y, z: this.z } = this.body.pose.at);
     const { x: qx, y: qy, z: qz, w: qw } = this.body.pose.rotation;
-    if (turned === 1) {
-      this.turn(qx, qy, qz, qw);
+    if (fraction === 1) {
+      this.setRotation(qx, qy, qz, qw);
       return;
     }
-    const side = this.qx * qx + this.qy * qy + this.qz * qz + this.qw * qw < 0 ? -turned : turned;
-    this.turn(
-      this.qx * (1 - turned) + qx * side,
-      this.qy * (1 - turned) + qy * side,
-      this.qz * (1 - turned) + qz * side,
-      this.qw * (1 - turned) + qw * side,
+    const side = this.qx * qx + this.qy * qy + this.qz * qz + this.qw * qw < 0 ? -fraction : fraction;
+    this.setRotation(
+      this.qx * (1 - fraction) + qx * side,
+      this.qy * (1 - fraction) + qy * side,
+      this.qz * (1 - fraction) + qz * side,
+      this.qw * (1 - fraction) + qw * side,
     );
   }
 
-  private turn(qx: number, qy: number, qz: number, qw: number): void {
+  private setRotation(qx: number, qy: number, qz: number, qw: number): void {
     const length = Math.hypot(qx, qy, qz, qw);
     if (!(length > 1e-6)) return;
     this.qx = qx / length;

@@ -46,10 +46,10 @@ export interface Body {
 }
 
 export function emptyBody(): Body {
-  const place = { x: 0, y: 0, z: 0, qx: 0, qy: 0, qz: 0, qw: 0 };
+  const transform = { x: 0, y: 0, z: 0, qx: 0, qy: 0, qz: 0, qw: 0 };
   const motion = { vx: 0, vy: 0, vz: 0, wx: 0, wy: 0, wz: 0, hx: 0, hy: 0, hz: 0 };
   const pose = { at: { x: 0, y: 0, z: 0 }, rotation: { x: 0, y: 0, z: 0, w: 1 } };
-  return { handle: 0, kind: 0, block: 0, flags: 0, movedAtMs: 0, pose, ...place, ...motion };
+  return { handle: 0, kind: 0, block: 0, flags: 0, movedAtMs: 0, pose, ...transform, ...motion };
 }
 
 /** Predicted ids are greater than all of the server's ids. */
@@ -65,8 +65,8 @@ export class BodyRows {
   private readonly rows = new Map<bigint, Game.Body | undefined>();
   // Changes since the last `take`: this player's predictions that were rolled back, and its bodies that the server
   // sent.
-  private takenBack: Game.Body[] = [];
-  private told: Game.Body[] = [];
+  private rolledBack: Game.Body[] = [];
+  private confirmed: Game.Body[] = [];
   private lastHandle = 0;
 
   constructor(self: string) {
@@ -76,8 +76,8 @@ export class BodyRows {
   /** Handles a change of a row. */
   readonly changed = (now: Game.Body | undefined, before: Game.Body | undefined): void => {
     const body = (now ?? before)!;
-    if (!now && isAhead(body.id)) this.takenBack.push(body);
-    else if (!before && !isAhead(body.id) && body.by === this.self) this.told.push(body);
+    if (!now && isAhead(body.id)) this.rolledBack.push(body);
+    else if (!before && !isAhead(body.id) && body.by === this.self) this.confirmed.push(body);
     this.rows.set(body.id, now);
   };
 
@@ -103,20 +103,21 @@ export class BodyRows {
   // Matches predicted bodies to the server's: by position if physics has not moved the body yet, or else the first of
   // the same type. Both lists are in order of creation.
   private handOver(): void {
-    for (const shown of this.takenBack) {
+    for (const shown of this.rolledBack) {
       const handle = this.handles.get(shown.id);
       if (handle === undefined) continue;
       const isSame = ({ kind, rigid: { at } }: Game.Body) =>
         kind === shown.kind && at.x === shown.rigid.at.x && at.y === shown.rigid.at.y && at.z === shown.rigid.at.z;
-      let index = this.told.findIndex(isSame);
-      if (index < 0) index = this.told.findIndex(({ kind, block }) => kind === shown.kind && block === shown.block);
+      let index = this.confirmed.findIndex(isSame);
+      if (index < 0)
+        index = this.confirmed.findIndex(({ kind, block }) => kind === shown.kind && block === shown.block);
       if (index < 0) continue;
       this.handles.delete(shown.id);
-      this.handles.set(this.told[index]!.id, handle);
-      this.told.splice(index, 1);
+      this.handles.set(this.confirmed[index]!.id, handle);
+      this.confirmed.splice(index, 1);
     }
-    this.takenBack = [];
-    this.told = [];
+    this.rolledBack = [];
+    this.confirmed = [];
   }
 }
 

@@ -6,14 +6,14 @@ import {
   MeshLambertMaterial,
   type DataArrayTexture,
 } from 'three';
-import { LOOKS, type BlockKind } from './blocks';
+import { APPEARANCES, type BlockKind } from './blocks';
 import { BODIES_MAX, BodyTracks, type BodyTrack, type Solid } from './bodies';
 import { BodyKind, type Body } from './body';
 import { bodyMaterial } from './material';
 import { tileNumber } from './tiles';
 
 /** What the body renderer needs to know about the surrounding blocks. */
-export interface Surroundings {
+export interface BlockSampler {
   /** Whether a point is inside a solid block. */
   solid: Solid;
   /** Light from the sky, 0 to 1. */
@@ -42,12 +42,12 @@ export class BodyMesh {
   private readonly matrices: Float32Array;
   private readonly faces: InstancedBufferAttribute;
   private readonly light: InstancedBufferAttribute;
-  private readonly looks = new Map<number, { tiles: readonly [number, number, number]; glow: number }>();
-  private readonly around: Surroundings;
+  private readonly appearances = new Map<number, { tiles: readonly [number, number, number]; glow: number }>();
+  private readonly sampler: BlockSampler;
   private relit = 0;
 
-  constructor(texture: DataArrayTexture, kinds: readonly BlockKind[], around: Surroundings) {
-    this.around = around;
+  constructor(texture: DataArrayTexture, kinds: readonly BlockKind[], sampler: BlockSampler) {
+    this.sampler = sampler;
     const geometry = new BoxGeometry(1, 1, 1);
     this.faces = new InstancedBufferAttribute(new Float32Array(3 * BODIES_MAX), 3);
     this.light = new InstancedBufferAttribute(new Float32Array(2 * BODIES_MAX), 2);
@@ -60,7 +60,7 @@ export class BodyMesh {
     // The instances are everywhere around the player; culling them one by one costs more than drawing them.
     this.mesh.frustumCulled = false;
     this.mesh.castShadow = this.mesh.receiveShadow = true;
-    for (const { id, texture: name } of kinds) this.looks.set(id, lookOf(name));
+    for (const { id, texture: name } of kinds) this.appearances.set(id, appearanceOf(name));
   }
 
   get count(): number {
@@ -78,14 +78,14 @@ export class BodyMesh {
       const last = this.slots.pop()!;
       if (last === slot) continue;
       this.slots[i] = last;
-      this.dress(i);
+      this.setAppearance(i);
     }
     if (known.size !== this.slots.length) {
       const shown = new Set(this.slots.map((slot) => slot.handle));
       for (const [handle, track] of known) {
         if (shown.has(handle)) continue;
         this.slots.push({ track, handle, cell: NaN, drawn: false });
-        this.dress(this.slots.length - 1);
+        this.setAppearance(this.slots.length - 1);
       }
     }
     this.mesh.count = this.slots.length;
@@ -100,8 +100,8 @@ export class BodyMesh {
       const slot = slots[i]!;
       const { track } = slot;
       if (track.still && slot.drawn) continue;
-      track.play(nowMs, this.around.solid);
-      this.place(i, track);
+      track.play(nowMs, this.sampler.solid);
+      this.setTransform(i, track);
       slot.drawn = true;
       changed = true;
       const cell = cellOf(track);
@@ -122,26 +122,26 @@ export class BodyMesh {
     if (lit) this.light.needsUpdate = true;
   }
 
-  private dress(at: number): void {
+  private setAppearance(at: number): void {
     const slot = this.slots[at]!;
     slot.drawn = false;
     slot.cell = NaN;
     const { kind, block } = slot.track.body;
-    const look = kind === BodyKind.Crate ? CRATE : (this.looks.get(block) ?? STONE);
-    this.faces.setXYZ(at, ...look.tiles);
+    const appearance = kind === BodyKind.Crate ? CRATE : (this.appearances.get(block) ?? STONE);
+    this.faces.setXYZ(at, ...appearance.tiles);
     this.faces.needsUpdate = true;
-    this.light.setY(at, look.glow);
+    this.light.setY(at, appearance.glow);
     this.light.needsUpdate = true;
   }
 
   private relight(at: number, track: BodyTrack): boolean {
     const before = this.light.getX(at);
-    const now = this.around.skyLight(track.x, track.y, track.z);
+    const now = this.sampler.skyLight(track.x, track.y, track.z);
     this.light.setX(at, now);
     return now !== before;
   }
 
-  private place(at: number, { x, y, z, qx, qy, qz, qw, body }: BodyTrack): void {
+  private setTransform(at: number, { x, y, z, qx, qy, qz, qw, body }: BodyTrack): void {
     const m = this.matrices;
     const o = at * 16;
     const sx = 2 * body.hx;
@@ -163,14 +163,14 @@ export class BodyMesh {
   }
 }
 
-const lookOf = (texture: string) => {
-  const look = LOOKS[texture] ?? LOOKS['stone']!;
+const appearanceOf = (texture: string) => {
+  const appearance = APPEARANCES[texture] ?? APPEARANCES['stone']!;
   return {
-    tiles: [tileNumber(look.top), tileNumber(look.side), tileNumber(look.bottom)] as const,
-    glow: look.light / 14,
+    tiles: [tileNumber(appearance.top), tileNumber(appearance.side), tileNumber(appearance.bottom)] as const,
+    glow: appearance.light / 14,
   };
 };
-const CRATE = lookOf('crate');
-const STONE = lookOf('stone');
+const CRATE = appearanceOf('crate');
+const STONE = appearanceOf('stone');
 
 const cellOf = ({ x, y, z }: BodyTrack) => (Math.floor(x) * 8192 + Math.floor(z)) * 128 + Math.floor(y);

@@ -11,11 +11,11 @@ import {
   type Material,
 } from 'three';
 import type { Scenery, SceneryChunk } from '/modules/photos.js';
-import { lookTable, type BlockKind, type LookTable } from './blocks';
+import { materialTable, type BlockKind, type MaterialTable } from './blocks';
 import { fillRegion, HEIGHT, MARGIN, meshFaces, REGION_BYTES, SIZE, VERTEX_BYTES, type ChunkMesh } from './mesher';
 import type { MeshReply, MeshRequest } from './mesher.worker';
 import { tileNumber } from './tiles';
-import { KEPT_BEYOND_VIEW, WantedChunks } from './wanted';
+import { UNLOAD_MARGIN, WantedChunks } from './wanted';
 
 /** Where blocks come from: the game's query. */
 export interface ChunkSource {
@@ -64,7 +64,7 @@ export class ChunkField {
   helped = 0;
   /** The chunks that helpers are building, and whether a block in or beside them has changed since. */
   private readonly orders = new Map<string, { isStale: boolean }>();
-  private readonly looks: LookTable;
+  private readonly blockMaterials: MaterialTable;
   private readonly chunks = new Map<string, Chunk>();
   private readonly workers: Worker[];
   private readonly source: ChunkSource;
@@ -85,10 +85,10 @@ export class ChunkField {
   ) {
     this.source = source;
     this.materials = materials;
-    const looks = (this.looks = lookTable(kinds, tileNumber));
+    const blockMaterials = (this.blockMaterials = materialTable(kinds, tileNumber));
     this.workers = Array.from({ length: workers }, () => {
       const worker = new Worker(new URL('./mesher.worker.ts', import.meta.url), { type: 'module', name: 'mesher' });
-      worker.postMessage({ looks } satisfies MeshRequest);
+      worker.postMessage({ looks: blockMaterials } satisfies MeshRequest);
       worker.onmessage = ({ data }: MessageEvent<MeshReply>) => this.meshed(data);
       return worker;
     });
@@ -117,7 +117,7 @@ export class ChunkField {
   /** Whether a point is inside a solid block; false where nothing is loaded. */
   readonly solid = (x: number, y: number, z: number): boolean => {
     const kind = this.block(x, y, z);
-    return kind !== 0 && this.looks.liquid[kind] === 0;
+    return kind !== 0 && this.blockMaterials.liquid[kind] === 0;
   };
 
   /**
@@ -137,7 +137,7 @@ export class ChunkField {
     if (!chunk) return true;
     const column = (Math.floor(z) & 15) * SIZE + (Math.floor(x) & 15);
     for (let at = Math.max(0, Math.floor(y) + 1); at < HEIGHT; at++)
-      if (this.looks.opaque[chunk.blocks[at * SIZE * SIZE + column]!] === 1) return false;
+      if (this.blockMaterials.opaque[chunk.blocks[at * SIZE * SIZE + column]!] === 1) return false;
     return true;
   }
 
@@ -194,25 +194,25 @@ export class ChunkField {
     const distance = (chunk: Chunk) => Math.max(Math.abs(chunk.x - cx), Math.abs(chunk.z - cz));
     const ready: Chunk[] = [];
     for (const [key, chunk] of this.chunks) {
-      const away = distance(chunk);
-      if (away > viewDistance + KEPT_BEYOND_VIEW) {
+      const chunkDistance = distance(chunk);
+      if (chunkDistance > viewDistance + UNLOAD_MARGIN) {
         this.show(chunk, null);
         this.chunks.delete(key);
         continue;
       }
-      const visible = away <= viewDistance;
+      const visible = chunkDistance <= viewDistance;
       // With helpers, a panorama shows the corners of the square.
-      const isDrawn = visible && (!this.helpers || blocksTo(chunk, x, z) < viewDistance * SIZE);
+      const isDrawn = visible && (!this.helpers || distanceTo(chunk, x, z) < viewDistance * SIZE);
       if (chunk.opaque) chunk.opaque.visible = isDrawn;
       if (chunk.translucent) chunk.translucent.visible = isDrawn;
       if (chunk.dirty && !chunk.meshing && visible && this.surrounded(chunk)) ready.push(chunk);
     }
-    const room = this.workers.length * IN_FLIGHT_MAX - this.waiting.size;
-    if (ready.length === 0 || room <= 0) return;
+    const freeSlots = this.workers.length * IN_FLIGHT_MAX - this.waiting.size;
+    if (ready.length === 0 || freeSlots <= 0) return;
     // Changed chunks come first, then the nearest ones.
-    const urgency = (c: Chunk) => (c.meshed ? 0 : 1000) + (c.x - cx) ** 2 + (c.z - cz) ** 2;
-    ready.sort((a, b) => urgency(a) - urgency(b));
-    for (const chunk of ready.slice(0, room)) this.mesh(chunk);
+    const priority = (c: Chunk) => (c.meshed ? 0 : 1000) + (c.x - cx) ** 2 + (c.z - cz) ** 2;
+    ready.sort((a, b) => priority(a) - priority(b));
+    for (const chunk of ready.slice(0, freeSlots)) this.mesh(chunk);
   }
 
   dispose(): void {
@@ -251,7 +251,7 @@ export class ChunkField {
       if (this.chunks.has(key)) return;
       if (!built || order.isStale) return this.fetch(x, z);
       const chunk = Object.assign(this.add(x, z, built.blocks), { dirty: false, meshed: true });
-      this.show(chunk, meshFaces(built.blocks, built.faces, this.looks));
+      this.show(chunk, meshFaces(built.blocks, built.faces, this.blockMaterials));
       this.helped++;
     };
     this.helpers.chunk(x, z).then(finish, () => finish());
@@ -320,18 +320,18 @@ export class ChunkField {
     geometry.setDrawRange(0, quads * 6);
     geometry.boundingBox = new Box3(new Vector3(0, bounds.minY, 0), new Vector3(SIZE, bounds.maxY, SIZE));
     geometry.boundingSphere = geometry.boundingBox.getBoundingSphere(new Sphere());
-    const made = new Mesh(geometry, material);
-    made.position.set(chunk.x * SIZE, 0, chunk.z * SIZE);
-    made.updateMatrix();
-    made.matrixAutoUpdate = false;
-    made.castShadow = made.receiveShadow = material === this.materials.opaque;
-    this.group.add(made);
-    return made;
+    const created = new Mesh(geometry, material);
+    created.position.set(chunk.x * SIZE, 0, chunk.z * SIZE);
+    created.updateMatrix();
+    created.matrixAutoUpdate = false;
+    created.castShadow = created.receiveShadow = material === this.materials.opaque;
+    this.group.add(created);
+    return created;
   }
 }
 
 /** The distance from a point to a chunk's nearest column. */
-function blocksTo(chunk: Chunk, x: number, z: number): number {
+function distanceTo(chunk: Chunk, x: number, z: number): number {
   const along = (start: number, at: number) => Math.max(0, start - at, at - start - SIZE);
   return Math.hypot(along(chunk.x * SIZE, x), along(chunk.z * SIZE, z));
 }

@@ -12,7 +12,7 @@ import {
 } from 'three';
 import { mergeGeometries } from 'three/addons/utils/BufferGeometryUtils.js';
 import type { Player } from '/egregore.js';
-import { turnBetween, yawTowards, type Point } from './facing';
+import { angleBetween, yawTowards, type Point } from './facing';
 import { figureMaterial } from './material';
 import { outfitOf, type Box } from './outfits';
 import { disposeTag, nameTag, scaleTag } from './tags';
@@ -56,7 +56,7 @@ export class Figure {
   private readonly reach: number;
   private readonly height: number;
   private readonly bar = new Sprite(BAR);
-  private picture: Object3D | undefined;
+  private sprite: Object3D | undefined;
   private tag: Sprite | null = null;
   private name = '';
   private charge = '';
@@ -66,8 +66,8 @@ export class Figure {
   private walked = 0;
   private swing = 0;
   private seconds = 0;
-  private blow = 0;
-  private pain = 0;
+  private attackPhase = 0;
+  private flinchPhase = 0;
 
   constructor(kind: string, seed: string) {
     this.kind = kind;
@@ -110,20 +110,20 @@ export class Figure {
   }
 
   /** Shows a flat image instead of the body. */
-  wear(picture: Object3D | undefined): void {
-    if (picture === this.picture) return;
-    this.picture?.removeFromParent();
-    this.picture = picture;
-    this.body.visible = !picture;
-    if (picture) this.group.add(picture);
+  wear(sprite: Object3D | undefined): void {
+    if (sprite === this.sprite) return;
+    this.sprite?.removeFromParent();
+    this.sprite = sprite;
+    this.body.visible = !sprite;
+    if (sprite) this.group.add(sprite);
   }
 
   strike(): void {
-    this.blow = 1;
+    this.attackPhase = 1;
   }
 
   flinch(): void {
-    this.pain = 1;
+    this.flinchPhase = 1;
   }
 
   animate(player: Player, deltaS: number, eye: Point): void {
@@ -134,30 +134,30 @@ export class Figure {
     const notices = isNpc && speed < 0.3 && distance < NOTICE_BLOCKS;
     const followed = Math.min(1, deltaS * TURN_RATE);
     this.group.position.set(player.x, player.y, player.z);
-    this.yaw += turnBetween(this.yaw, notices ? yawTowards(player, eye) : (player.yaw / 32_768) * Math.PI) * followed;
+    this.yaw += angleBetween(this.yaw, notices ? yawTowards(player, eye) : (player.yaw / 32_768) * Math.PI) * followed;
     this.pitch += ((player.pitch / 127) * (Math.PI / 2) - this.pitch) * followed;
     this.walked += speed * deltaS;
     this.seconds += deltaS;
     this.swing += (Math.min(speed / 3.5, 1) - this.swing) * Math.min(1, deltaS * 10);
-    this.blow = Math.max(0, this.blow - deltaS / GESTURE_S);
-    this.pain = Math.max(0, this.pain - deltaS / GESTURE_S);
+    this.attackPhase = Math.max(0, this.attackPhase - deltaS / GESTURE_S);
+    this.flinchPhase = Math.max(0, this.flinchPhase - deltaS / GESTURE_S);
 
     // The body follows the head's rotation, as people do.
-    const difference = turnBetween(this.bodyYaw, this.yaw);
+    const difference = angleBetween(this.bodyYaw, this.yaw);
     const turnRate = speed > 0.3 ? 10 : notices || Math.abs(difference) > 0.7 ? 6 : 0;
     this.bodyYaw += difference * Math.min(1, deltaS * turnRate);
     const stride = Math.sin(this.walked * 2.4) * this.swing;
     const idle = 0.05 + Math.sin(this.seconds * 1.1) * 0.03;
-    this.body.rotation.set(this.pain * 0.3, this.bodyYaw, 0, 'YXZ');
+    this.body.rotation.set(this.flinchPhase * 0.3, this.bodyYaw, 0, 'YXZ');
     this.body.position.y = Math.abs(stride) * 0.05;
-    parts.head.rotation.set(this.pitch * 0.8, turnBetween(this.bodyYaw, this.yaw), 0, 'YXZ');
+    parts.head.rotation.set(this.pitch * 0.8, angleBetween(this.bodyYaw, this.yaw), 0, 'YXZ');
     parts.leftLeg.rotation.x = stride * 0.75;
     parts.rightLeg.rotation.x = -stride * 0.75;
     parts.leftArm.rotation.set(this.reach - stride * 0.55, 0, -idle);
-    parts.rightArm.rotation.set(this.reach + stride * 0.55 + this.blow * 1.7, 0, idle);
-    this.picture?.rotation.set(0, yawTowards(eye, player), stride * 0.07, 'YXZ');
+    parts.rightArm.rotation.set(this.reach + stride * 0.55 + this.attackPhase * 1.7, 0, idle);
+    this.sprite?.rotation.set(0, yawTowards(eye, player), stride * 0.07, 'YXZ');
 
-    material.emissive.setRGB(this.pain * 0.7, 0, 0);
+    material.emissive.setRGB(this.flinchPhase * 0.7, 0, 0);
     if (material.transparent !== player.isStale) material.needsUpdate = true;
     material.transparent = player.isStale;
     material.opacity = player.isStale ? 0.45 : 1;

@@ -5,7 +5,7 @@ import { besideFace } from './aim';
 import { blockOf, KINDS, type BlockKind } from './blocks';
 import { BodyRows } from './body';
 import { debugHandle } from './debug';
-import { faced } from './facing';
+import { nearestToCrosshair } from './facing';
 import { probeGraphics } from './graphics';
 import { element, Hud, isTouch } from './hud';
 import { Action, Button, Input } from './input';
@@ -15,12 +15,12 @@ import { WorldScene } from './scene';
 import { Screens } from './screens';
 import { loadSettings, type Settings } from './settings';
 import { isStepAhead } from './sight';
-import type { Things } from './things';
+import type { PlacedAssets } from './things';
 import { Village } from './village';
 
 const HUD_MS = 200;
 /** The first seconds are reserved for loading the terrain around the player. */
-const JUDGES_AFTER_MS = 10_000;
+const AUTO_QUALITY_AFTER_MS = 10_000;
 const HOTBAR_SLOTS = 12;
 /** The number of frame times stored for {@link VoxelArena.takeStepTimes}: twenty seconds at 60 frames per second. */
 const STEP_TIMES_MAX = 1200;
@@ -57,7 +57,7 @@ export async function startGame(): Promise<void> {
   loaded.catch(() => {});
   // If the server is unreachable, the links to the account's page remain.
   showAccount().catch(() => {});
-  const name = await screens.untilWalkIn(loaded, new URLSearchParams(location.search).get('walk'));
+  const name = await screens.waitForEntry(loaded, new URLSearchParams(location.search).get('walk'));
   const input = new Input(element('world'), settings);
   element('hud').hidden = false;
   screens.attach(input);
@@ -113,7 +113,7 @@ export class VoxelArena {
   drawMs = 0;
   /** From navigation to the first drawn frame with ground under the player; 0 before it. */
   walkingAfterMs = 0;
-  private isJudging = false;
+  private isAutoQualityOn = false;
   private readonly screens: Screens;
   private readonly hud: Hud;
   private readonly settings: Settings;
@@ -121,14 +121,14 @@ export class VoxelArena {
   private readonly quality: AutoQuality;
   private readonly bodies: BodyRows;
   /** Draws player-made assets. It is loaded on demand. */
-  private things: Promise<Things | null> | null = null;
-  private isThingOpen = () => false;
+  private things: Promise<PlacedAssets | null> | null = null;
+  private isAssetPanelOpen = () => false;
   private stepTimes: number[] = [];
   private slot = 0;
   private lastDrawMs = 0;
   private hudAtMs = 0;
   /** Why the server is unreachable; empty while it is reachable. */
-  private away = '';
+  private disconnectText = '';
 
   constructor(world: World, screens: Screens, hud: Hud, input: Input, settings: Settings) {
     this.world = world;
@@ -189,40 +189,40 @@ export class VoxelArena {
     world.bodies.onChange(this.bodies.changed);
     world.onChange(() => scene.receive(this.bodies.take(), performance.now()));
     world.onChange(() => {
-      if (!this.things && this.hasThings()) void this.loadThings();
+      if (!this.things && this.hasAssets()) void this.loadAssets();
     });
     world.onFrame(() => this.frame(performance.now()));
     world.onNotice((text) => hud.toast('warning', text));
     world.onStatus(({ status, text }) => {
       if (status === 'live') hud.toast('good', 'The server is back.');
       else this.photo.lose();
-      this.away = status === 'connecting' ? text : '';
+      this.disconnectText = status === 'connecting' ? text : '';
     });
   }
 
-  private hasThings(): boolean {
+  private hasAssets(): boolean {
     const { world } = this;
     return world.things.size > 0 || !!world.belongings.find(({ owner }) => owner === world.self);
   }
 
   /** Players validate each other while the server is down, and by then it is too late to download the code for that. */
-  private beginJudging(now: number): void {
+  private startAutoQuality(now: number): void {
     const { world, walkingAfterMs } = this;
-    if (this.isJudging || walkingAfterMs === 0 || now - walkingAfterMs < JUDGES_AFTER_MS) return;
+    if (this.isAutoQualityOn || walkingAfterMs === 0 || now - walkingAfterMs < AUTO_QUALITY_AFTER_MS) return;
     if (world.status !== 'live' || this.others.length === 0) return;
-    this.isJudging = true;
+    this.isAutoQualityOn = true;
     world
       .module('judges')
       .load()
       .catch(() => this.hud.toast('warning', 'A part of the game did not load. Reload the page.'));
   }
 
-  private loadThings(): Promise<Things | null> {
+  private loadAssets(): Promise<PlacedAssets | null> {
     this.things ??= import('./things').then(
-      ({ Things }) => Things.begin(this.world, this.scene, this.input, this.hud, this.village),
+      ({ PlacedAssets }) => PlacedAssets.begin(this.world, this.scene, this.input, this.hud, this.village),
       () => null,
     );
-    void this.things.then((things) => (this.isThingOpen = () => things?.isOpen ?? false));
+    void this.things.then((things) => (this.isAssetPanelOpen = () => things?.isOpen ?? false));
     return this.things;
   }
 
@@ -265,8 +265,8 @@ export class VoxelArena {
     this.showLoading();
     if (now - this.hudAtMs >= HUD_MS) {
       this.hudAtMs = now;
-      this.beginJudging(now);
-      this.hud.update(this.world, this.framesPerSecond, this.away);
+      this.startAutoQuality(now);
+      this.hud.update(this.world, this.framesPerSecond, this.disconnectText);
     }
   }
 
@@ -293,8 +293,8 @@ export class VoxelArena {
   }
 
   /** Shows why the server rejects a call. A lost connection is already reported on screen. */
-  private call(asked: Promise<void>): void {
-    asked.catch((error: Error) => {
+  private call(pending: Promise<void>): void {
+    pending.catch((error: Error) => {
       if (this.world.status !== 'refused') this.hud.toast('warning', error.message);
     });
   }
@@ -302,7 +302,7 @@ export class VoxelArena {
   /** Reports the player under the crosshair. */
   private report(): void {
     const { world, hud, input } = this;
-    const player = faced(world.me, input.yaw, this.others, Infinity, REPORT_RADIANS);
+    const player = nearestToCrosshair(world.me, input.yaw, this.others, Infinity, REPORT_RADIANS);
     if (!player) hud.toast('info', 'Look at the player you want to report, and press K.');
     else if (world.report(player.id, 'breaks the rules'))
       hud.toast('good', `You have reported ${player.name}. Nearby players will check the report.`);
@@ -351,9 +351,9 @@ export class VoxelArena {
     this.screens.onSettings = () => this.applyQuality();
     window.addEventListener('resize', () => this.scene.resize());
     this.screens.onPhoto = () => this.openPhoto();
-    this.screens.onLibrary = () => void this.loadThings().then((things) => things?.openLibrary());
+    this.screens.onLibrary = () => void this.loadAssets().then((things) => things?.openLibrary());
     this.screens.onReport = () => this.report();
-    this.screens.isCovered = () => this.photo.isOpen || this.isThingOpen() || this.village.isOpen;
+    this.screens.isCovered = () => this.photo.isOpen || this.isAssetPanelOpen() || this.village.isOpen;
     this.photo.onClose = () => {
       this.input.menu = false;
       this.input.lock();

@@ -1,5 +1,5 @@
 import type { World } from '/egregore.js';
-import { LOOKS, type BlockKind } from './blocks';
+import { APPEARANCES, type BlockKind } from './blocks';
 import { TILE, paintTiles, tileNumber } from './tiles';
 
 export type ToastLevel = 'info' | 'good' | 'warning';
@@ -10,9 +10,9 @@ const TOAST_MS = 4500;
 const SLOT_LABELS = '1234567890-=';
 
 /** The banner's text while the server is unreachable. It is short, so that it leaves a phone's crosshair free. */
-export function bannerText(away: string, waiting: number): string {
+export function bannerText(disconnectText: string, waiting: number): string {
   const changes = waiting === 0 ? '' : waiting === 1 ? ' 1 change is waiting.' : ` ${waiting} changes are waiting.`;
-  return `${away} You can still walk.${changes}`;
+  return `${disconnectText} You can still walk.${changes}`;
 }
 
 /** Formats a latency without false precision. */
@@ -35,20 +35,20 @@ export class Hud {
     );
   }
 
-  /** `away` says why the server is unreachable; it is empty while the server is reachable. */
-  update(world: World, framesPerSecond: number, away: string): void {
+  /** `disconnectText` says why the server is unreachable; it is empty while the server is reachable. */
+  update(world: World, framesPerSecond: number, disconnectText: string): void {
     const { direct, relayed, directMs, viaServerMs, serverMs } = world.figures();
     const { x, y, z } = world.me;
     this.set('fps', `${Math.round(framesPerSecond)}`);
     this.set('peers', direct + relayed === 0 ? 'nobody near' : `${direct} direct · ${relayed} relayed`);
     this.set('direct', formatMs(directMs));
-    const via = away ? 'gone' : formatMs(viaServerMs);
+    const via = disconnectText ? 'gone' : formatMs(viaServerMs);
     this.set('via', via);
-    this.set('server', away ? 'unreachable' : formatMs(serverMs));
+    this.set('server', disconnectText ? 'unreachable' : formatMs(serverMs));
     this.set('mesh', directMs === null ? '' : `Peer to peer ${formatMs(directMs)} · via server ${via}`);
     this.set('position', `${x.toFixed(1)}  ${y.toFixed(1)}  ${z.toFixed(1)}`);
-    this.banner.hidden = !away;
-    if (away) setText(this.banner, bannerText(away, world.waiting));
+    this.banner.hidden = !disconnectText;
+    if (disconnectText) setText(this.banner, bannerText(disconnectText, world.waiting));
   }
 
   toast(level: ToastLevel, text: string, ms = TOAST_MS): void {
@@ -97,7 +97,7 @@ export class Hud {
 
 /** A small cube seen from a corner, drawn from the block's tiles. */
 function blockIcon(tiles: Uint8Array<ArrayBuffer>, kind: BlockKind): HTMLImageElement {
-  const look = LOOKS[kind.texture] ?? LOOKS['stone']!;
+  const appearance = APPEARANCES[kind.texture] ?? APPEARANCES['stone']!;
   const canvas = Object.assign(document.createElement('canvas'), { width: 72, height: 72 });
   const context = canvas.getContext('2d', { willReadFrequently: true })!;
   context.imageSmoothingEnabled = false;
@@ -113,9 +113,9 @@ function blockIcon(tiles: Uint8Array<ArrayBuffer>, kind: BlockKind): HTMLImageEl
     context.drawImage(source, 0, 0);
   };
   const s = 1 / TILE;
-  face(look.top, 1, 30 * s, 15 * s, -30 * s, 15 * s, 36, 4);
-  face(look.side, 0.82, 30 * s, 15 * s, 0, 33 * s, 6, 19);
-  face(look.side, 0.64, 30 * s, -15 * s, 0, 33 * s, 36, 34);
+  face(appearance.top, 1, 30 * s, 15 * s, -30 * s, 15 * s, 36, 4);
+  face(appearance.side, 0.82, 30 * s, 15 * s, 0, 33 * s, 6, 19);
+  face(appearance.side, 0.64, 30 * s, -15 * s, 0, 33 * s, 36, 34);
   // Each canvas would be a layer for the browser to composite.
   return Object.assign(new Image(), { src: canvas.toDataURL(), alt: '', draggable: false });
 }

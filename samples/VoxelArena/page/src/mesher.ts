@@ -1,4 +1,4 @@
-import type { LookTable } from './blocks';
+import type { MaterialTable } from './blocks';
 
 /**
  * Turns one chunk into quads: one for each block face that is not hidden, each vertex with ambient occlusion and
@@ -145,9 +145,9 @@ let skySum = 0;
 let lampSum = 0;
 let cells = 0;
 
-export function meshChunk(region: Uint8Array, looks: LookTable): ChunkMesh {
-  const { opaque, liquid } = looks;
-  light(region, looks);
+export function meshChunk(region: Uint8Array, blockMaterials: MaterialTable): ChunkMesh {
+  const { opaque, liquid } = blockMaterials;
+  light(region, blockMaterials);
   for (let y = 0; y < HEIGHT; y++) {
     for (let z = 0; z < SIZE; z++) {
       for (let x = 0; x < SIZE; x++) {
@@ -184,7 +184,7 @@ export function meshChunk(region: Uint8Array, looks: LookTable): ChunkMesh {
             lampAt[v] = Math.round((lampSum / cells / LIGHT_MAX) * 255);
           }
 
-          addQuad(x, y, z, face, kind, surface, looks);
+          addQuad(x, y, z, face, kind, surface, blockMaterials);
         }
       }
     }
@@ -193,7 +193,7 @@ export function meshChunk(region: Uint8Array, looks: LookTable): ChunkMesh {
 }
 
 /** The same mesh from the faces that helpers have found and lit, laid out as `SceneryChunk` says. */
-export function meshFaces(chunk: Uint8Array, faces: Uint8Array, looks: LookTable): ChunkMesh {
+export function meshFaces(chunk: Uint8Array, faces: Uint8Array, blockMaterials: MaterialTable): ChunkMesh {
   for (let at = 0; at < faces.length; at += FACE_BYTES) {
     const [x, y, z, face, kind] = [faces[at]!, faces[at + 1]!, faces[at + 2]!, faces[at + 3]!, faces[at + 4]!];
     for (let v = 0; v < 4; v++) {
@@ -202,18 +202,26 @@ export function meshFaces(chunk: Uint8Array, faces: Uint8Array, looks: LookTable
       skyAt[v] = faces[at + 6 + corner]!;
       lampAt[v] = faces[at + 10 + corner]!;
     }
-    const isSurface = looks.liquid[kind]! && chunk[((y + 1) * SIZE + z) * SIZE + x] !== kind;
-    addQuad(x, y, z, face, kind, isSurface ? SURFACE_BIT : 0, looks);
+    const isSurface = blockMaterials.liquid[kind]! && chunk[((y + 1) * SIZE + z) * SIZE + x] !== kind;
+    addQuad(x, y, z, face, kind, isSurface ? SURFACE_BIT : 0, blockMaterials);
   }
   return takeMesh();
 }
 
 /** Writes a face whose vertices have {@link occlusion}, {@link skyAt} and {@link lampAt}. */
-function addQuad(x: number, y: number, z: number, face: number, kind: number, surface: number, looks: LookTable): void {
-  const tile = looks.tiles[kind * 3 + (face === 2 ? 0 : face === 3 ? 2 : 1)]!;
+function addQuad(
+  x: number,
+  y: number,
+  z: number,
+  face: number,
+  kind: number,
+  surface: number,
+  blockMaterials: MaterialTable,
+): void {
+  const tile = blockMaterials.tiles[kind * 3 + (face === 2 ? 0 : face === 3 ? 2 : 1)]!;
   // Split the quad along its brighter diagonal; otherwise the occlusion shows as a crease.
   const first = occlusion[0]! + occlusion[2]! < occlusion[1]! + occlusion[3]! ? 1 : 0;
-  const output = looks.opaque[kind] ? opaqueOut : translucentOut;
+  const output = blockMaterials.opaque[kind] ? opaqueOut : translucentOut;
   if (output.used + 4 * VERTEX_BYTES > output.bytes.length) output.bytes = grown(output.bytes);
   const out = output.bytes;
   for (let i = 0, at = output.used; i < 4; i++, at += VERTEX_BYTES) {
@@ -257,7 +265,7 @@ function addLight(at: number): void {
 }
 
 /** Sky light falls straight down and then spreads; lamps spread. Both fade by {@link FADE} per block. */
-function light(region: Uint8Array, { opaque, liquid, light: glow }: LookTable): void {
+function light(region: Uint8Array, { opaque, liquid, light: glow }: MaterialTable): void {
   sky.fill(0);
   lamp.fill(0);
   let tail = 0;
@@ -285,9 +293,9 @@ function light(region: Uint8Array, { opaque, liquid, light: glow }: LookTable): 
 
   tail = 0;
   for (let at = 0; at < REGION_BYTES; at++) {
-    const given = glow[region[at]!]!;
-    if (given === 0) continue;
-    lamp[at] = given;
+    const emitted = glow[region[at]!]!;
+    if (emitted === 0) continue;
+    lamp[at] = emitted;
     tail = put(at, tail);
   }
   spread(region, opaque, lamp, tail);
@@ -296,8 +304,8 @@ function light(region: Uint8Array, { opaque, liquid, light: glow }: LookTable): 
 function spread(region: Uint8Array, opaque: Uint8Array, levels: Uint8Array, tail: number): void {
   for (let head = 0; head < tail; head++) {
     const at = queue[head]!;
-    const given = levels[at]! - FADE;
-    if (given <= 0) continue;
+    const emitted = levels[at]! - FADE;
+    if (emitted <= 0) continue;
     const x = at % REGION;
     const z = Math.floor(at / REGION) % REGION;
     for (let face = 0; face < 6; face++) {
@@ -309,8 +317,8 @@ function spread(region: Uint8Array, opaque: Uint8Array, levels: Uint8Array, tail
       )
         continue;
       const next = at + STEP[face]!;
-      if (next < 0 || next >= REGION_BYTES || opaque[region[next]!] || levels[next]! >= given) continue;
-      levels[next] = given;
+      if (next < 0 || next >= REGION_BYTES || opaque[region[next]!] || levels[next]! >= emitted) continue;
+      levels[next] = emitted;
       tail = put(next, tail);
     }
   }

@@ -76,7 +76,7 @@ function mirrored(box: Box): Box[] {
   return [box, [width, height, depth, -x, ...rest]];
 }
 
-function dressed(outfit: Outfit, extras: Partial<Omit<Outfit, 'reach' | 'scale'>>): Outfit {
+function withExtras(outfit: Outfit, extras: Partial<Omit<Outfit, 'reach' | 'scale'>>): Outfit {
   for (const [part, boxes] of Object.entries(extras)) outfit[part as keyof typeof extras].push(...boxes);
   return outfit;
 }
@@ -89,7 +89,7 @@ const OUTFITS: Readonly<Record<string, (hash: number) => Outfit>> = {
   settler: (hash) => person(hash, SMOCKS[(hash >>> 8) % SMOCKS.length]!, 0x5d4c3a),
   // A tall white hat and a loaf.
   baker: (hash) =>
-    dressed(person(hash, 0xe8b9a0, 0x8a6a52), {
+    withExtras(person(hash, 0xe8b9a0, 0x8a6a52), {
       head: [
         [0.52, 0.16, 0.53, 0, 0.46, 0.005, 0xffffff],
         [0.6, 0.2, 0.6, 0, 0.63, 0, 0xffffff],
@@ -99,7 +99,7 @@ const OUTFITS: Readonly<Record<string, (hash: number) => Outfit>> = {
     }),
   // A cap, a tool belt and a brick.
   mason: (hash) =>
-    dressed(person(hash, 0x8d949c, 0x47536b), {
+    withExtras(person(hash, 0x8d949c, 0x47536b), {
       head: [
         [0.52, 0.14, 0.53, 0, 0.46, 0.005, 0xd9822b],
         [0.46, 0.04, 0.2, 0, 0.41, -0.33, 0xd9822b],
@@ -110,7 +110,7 @@ const OUTFITS: Readonly<Record<string, (hash: number) => Outfit>> = {
   // A straw hat and a smock.
   farmer(hash) {
     const smock = SMOCKS[(hash >>> 8) % SMOCKS.length]!;
-    return dressed(person(hash, smock, 0x5d4c3a), {
+    return withExtras(person(hash, smock, 0x5d4c3a), {
       head: [
         [0.8, 0.04, 0.8, 0, 0.44, 0, STRAW],
         [0.52, 0.16, 0.53, 0, 0.53, 0.005, STRAW],
@@ -123,7 +123,7 @@ const OUTFITS: Readonly<Record<string, (hash: number) => Outfit>> = {
   },
   // An apron, a headscarf and a hammer.
   smith: (hash) =>
-    dressed(person(hash, 0xd9d2c3, 0x3a3a42), {
+    withExtras(person(hash, 0xd9d2c3, 0x3a3a42), {
       head: [[0.53, 0.1, 0.54, 0, 0.39, 0.005, RED]],
       torso: [
         [0.34, 0.36, 0.03, 0, 0.38, -0.15, LEATHER],
@@ -137,7 +137,7 @@ const OUTFITS: Readonly<Record<string, (hash: number) => Outfit>> = {
     }),
   // A plumed helmet, a tabard, a shield and a spear.
   guard: (hash) =>
-    dressed(person(hash, STEEL, IRON), {
+    withExtras(person(hash, STEEL, IRON), {
       head: [
         [0.54, 0.22, 0.55, 0, 0.42, 0.005, STEEL],
         ...mirrored([0.04, 0.3, 0.44, 0.25, 0.17, 0.06, STEEL]),
@@ -184,7 +184,7 @@ const OUTFITS: Readonly<Record<string, (hash: number) => Outfit>> = {
 
 /** A hooded cloak, a pack and a staff with a lantern. */
 function wayfarer(hash: number, cloak: number, hood: number): Outfit {
-  return dressed(person(hash, cloak, 0x40362e), {
+  return withExtras(person(hash, cloak, 0x40362e), {
     head: [
       [0.57, 0.14, 0.57, 0, 0.46, 0, hood],
       [0.55, 0.42, 0.1, 0, 0.19, 0.24, hood],

@@ -35,8 +35,8 @@ export function develop(pixels: Uint8Array, at: number, into: Uint8ClampedArray,
   const scale = 2 ** (pixels[at + 3]! - 136);
   for (let i = 0; i < 3; i++) {
     const light = (pixels[at + i]! + 0.5) * scale;
-    const bent = light <= KNEE ? light : KNEE + (1 - KNEE) * (1 - Math.exp((KNEE - light) / (1 - KNEE)));
-    into[to + i] = 255 * (bent <= 0.0031308 ? bent * 12.92 : 1.055 * bent ** (1 / 2.4) - 0.055);
+    const toneMapped = light <= KNEE ? light : KNEE + (1 - KNEE) * (1 - Math.exp((KNEE - light) / (1 - KNEE)));
+    into[to + i] = 255 * (toneMapped <= 0.0031308 ? toneMapped * 12.92 : 1.055 * toneMapped ** (1 / 2.4) - 0.055);
   }
   into[to + 3] = 255;
 }
@@ -62,7 +62,7 @@ export class PhotoMode {
   constructor(photos: Photos) {
     this.photos = photos;
     this.saveButton.addEventListener('click', () => this.save());
-    this.againButton.addEventListener('click', () => this.ask());
+    this.againButton.addEventListener('click', () => this.requestPhoto());
     element('photo-close').addEventListener('click', () => this.close());
     // Runs before the game's key handler, in which Escape opens the menu and S walks.
     window.addEventListener(
@@ -93,7 +93,7 @@ export class PhotoMode {
     this.camera = camera;
     this.host.hidden = false;
     element('photo-close').focus();
-    this.ask();
+    this.requestPhoto();
   }
 
   close(): void {
@@ -116,7 +116,7 @@ export class PhotoMode {
     this.show();
   }
 
-  private ask(): void {
+  private requestPhoto(): void {
     if (!this.camera) return;
     const { clientWidth, clientHeight } = this.host;
     // Use the screen's resolution, up to the pixel limit.

@@ -42,7 +42,7 @@ const RETRY_MS = 120_000;
 export class AutoQuality {
   private readonly frames: number[] = [];
   private fastWindows = 0;
-  private readonly barredUntilMs: number[] = LEVELS.map(() => 0);
+  private readonly blockedUntilMs: number[] = LEVELS.map(() => 0);
   level: number;
   private readonly levelMax: number;
 
@@ -60,7 +60,7 @@ export class AutoQuality {
     const sorted = this.frames.splice(0).sort((a, b) => a - b);
     const typical = sorted[Math.floor(sorted.length * 0.75)]!;
     if (typical > SLOW_MS && this.level > 0) {
-      this.barredUntilMs[this.level] = nowMs + RETRY_MS;
+      this.blockedUntilMs[this.level] = nowMs + RETRY_MS;
       this.level--;
       this.fastWindows = 0;
       return true;
@@ -69,7 +69,7 @@ export class AutoQuality {
     if (
       this.fastWindows >= FAST_WINDOWS &&
       this.level < this.levelMax &&
-      nowMs >= this.barredUntilMs[this.level + 1]!
+      nowMs >= this.blockedUntilMs[this.level + 1]!
     ) {
       this.level++;
       this.fastWindows = 0;

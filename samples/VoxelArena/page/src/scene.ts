@@ -17,7 +17,7 @@ import {
 import type { Player } from '/egregore.js';
 import type { Scenery } from '/modules/photos.js';
 import { AIM_BLOCKS, aimedBlock, aimedBody, type AimedBlock, type Ray } from './aim';
-import { LOOKS, type BlockKind } from './blocks';
+import { APPEARANCES, type BlockKind } from './blocks';
 import type { BodyTrack } from './bodies';
 import type { Body } from './body';
 import { BodyMesh } from './bodyMesh';
@@ -76,9 +76,9 @@ export class WorldScene {
   private readonly ambient = new HemisphereLight(0, 0, 1.75);
   private readonly sun = new DirectionalLight(0, 2.5);
   private readonly fog = new Fog(0, 40, 100);
-  private readonly mark: LineSegments<EdgesGeometry, LineBasicMaterial>;
+  private readonly highlight: LineSegments<EdgesGeometry, LineBasicMaterial>;
   private readonly time = { value: 0 };
-  private readonly still: boolean;
+  private readonly reducedMotion: boolean;
   private readonly drawn: boolean;
   private viewDistance = 4;
   private stepUp = 0;
@@ -111,7 +111,7 @@ export class WorldScene {
       powerPreference: 'high-performance',
     })!;
     this.renderer = new WebGLRenderer({ canvas, context });
-    this.still = matchMedia('(prefers-reduced-motion: reduce)').matches;
+    this.reducedMotion = matchMedia('(prefers-reduced-motion: reduce)').matches;
     this.renderer.shadowMap.type = PCFShadowMap;
     const texture = tileTexture();
     // With software rendering, filtering eight texels costs a quarter of the frame.
@@ -124,11 +124,11 @@ export class WorldScene {
       Math.max(1, Math.min(3, (navigator.hardwareConcurrency || 2) - 1)),
     );
     this.bodies = new BodyMesh(texture, kinds, this.chunks);
-    this.mark = new LineSegments(
+    this.highlight = new LineSegments(
       new EdgesGeometry(new BoxGeometry(1.004, 1.004, 1.004)),
       new LineBasicMaterial({ color: MARK_BLOCK, transparent: true, opacity: 0.7 }),
     );
-    this.mark.visible = false;
+    this.highlight.visible = false;
     this.sun.shadow.bias = -0.0006;
     this.sun.shadow.normalBias = 0.05;
     const box = this.sun.shadow.camera;
@@ -147,10 +147,10 @@ export class WorldScene {
       this.chunks.group,
       this.people.group,
       this.bodies.mesh,
-      this.mark,
+      this.highlight,
       this.camera,
     );
-    this.liquids = new Set(kinds.filter((k) => LOOKS[k.texture]?.liquid).map((k) => k.id));
+    this.liquids = new Set(kinds.filter((k) => APPEARANCES[k.texture]?.liquid).map((k) => k.id));
     this.camera.rotation.order = 'YXZ';
   }
 
@@ -159,7 +159,7 @@ export class WorldScene {
    */
   receive(bodies: readonly Body[], nowMs: number): void {
     const blast = this.bodies.receive(bodies, nowMs);
-    if (!blast || this.still) return;
+    if (!blast || this.reducedMotion) return;
     const near = 1 - Math.hypot(blast.x - this.eye.x, blast.y - this.eye.y, blast.z - this.eye.z) / SHAKE_BLOCKS_MAX;
     if (near > 0) this.shake = Math.max(this.shake, SHAKE_BLOCKS * near * Math.min(1, blast.count / 20));
   }
@@ -213,7 +213,7 @@ export class WorldScene {
       this.camera.rotation.z = Math.sin(nowMs * 0.083 + 2) * this.shake * 0.12;
     }
 
-    if (!this.still) {
+    if (!this.reducedMotion) {
       this.time.value += deltaS;
       this.sky.time = this.time.value;
     }
@@ -233,7 +233,7 @@ export class WorldScene {
     this.people.draw(players, deltaS, this.eye);
     const before = performance.now();
     this.bodies.draw(nowMs);
-    this.markAimed(me, yaw, pitch);
+    this.highlightTarget(me, yaw, pitch);
     this.bodiesMs += (performance.now() - before - this.bodiesMs) * 0.05;
     if (this.drawn) this.renderer.render(this.scene, this.camera);
   }
@@ -260,21 +260,21 @@ export class WorldScene {
   }
 
   // Runs after the bodies have moved, so that the outline matches their drawn pose.
-  private markAimed(me: Player, yaw: number, pitch: number): void {
-    const { mark } = this;
+  private highlightTarget(me: Player, yaw: number, pitch: number): void {
+    const { highlight } = this;
     const target = (this.target = this.aim(me, yaw, pitch));
     const bodies = this.bodies.tracks.tracks.values();
     const body = (this.aimed = aimedBody(this.ray, bodies, target?.way ?? AIM_BLOCKS));
-    mark.visible = target !== null || body !== null;
-    mark.material.color.copy(body ? MARK_BODY : MARK_BLOCK);
+    highlight.visible = target !== null || body !== null;
+    highlight.material.color.copy(body ? MARK_BODY : MARK_BLOCK);
     if (body) {
-      mark.position.set(body.x, body.y, body.z);
-      mark.quaternion.set(body.qx, body.qy, body.qz, body.qw);
-      mark.scale.set(2 * (body.body.hx + MARK_OFF), 2 * (body.body.hy + MARK_OFF), 2 * (body.body.hz + MARK_OFF));
+      highlight.position.set(body.x, body.y, body.z);
+      highlight.quaternion.set(body.qx, body.qy, body.qz, body.qw);
+      highlight.scale.set(2 * (body.body.hx + MARK_OFF), 2 * (body.body.hy + MARK_OFF), 2 * (body.body.hz + MARK_OFF));
     } else if (target) {
-      mark.position.set(target.x + 0.5, target.y + 0.5, target.z + 0.5);
-      mark.quaternion.identity();
-      mark.scale.setScalar(1);
+      highlight.position.set(target.x + 0.5, target.y + 0.5, target.z + 0.5);
+      highlight.quaternion.identity();
+      highlight.scale.setScalar(1);
     }
   }
 

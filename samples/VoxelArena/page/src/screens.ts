@@ -57,7 +57,7 @@ export class Screens {
   }
 
   /** Resolves to the player's name once they enter the game. */
-  untilWalkIn(ready: Promise<unknown>, straightIn: string | null): Promise<string> {
+  waitForEntry(ready: Promise<unknown>, autoJoinName: string | null): Promise<string> {
     const form = element('start-form') as HTMLFormElement;
     const name = element('name') as HTMLInputElement;
     const button = element('walk-in') as HTMLButtonElement;
@@ -88,8 +88,8 @@ export class Screens {
       });
       // The button was disabled until now, because the browser would have submitted the form and reloaded the page.
       button.disabled = false;
-      if (straightIn !== null) {
-        name.value = cutName(straightIn);
+      if (autoJoinName !== null) {
+        name.value = cutName(autoJoinName);
         void enter();
       }
     });

@@ -32,23 +32,23 @@ export const DEFAULTS: Readonly<Settings> = {
 
 /** Parses the stored settings. Missing and out-of-range values get their defaults. */
 export function parseSettings(text: string | null): Settings {
-  let kept: Partial<Record<keyof Settings, unknown>> = {};
+  let stored: Partial<Record<keyof Settings, unknown>> = {};
   try {
-    kept = (JSON.parse(text ?? '{}') as typeof kept | null) ?? {};
+    stored = (JSON.parse(text ?? '{}') as typeof stored | null) ?? {};
   } catch {
     // The stored text is damaged, so use the defaults.
   }
   const number = (value: unknown, min: number, max: number, otherwise: number) =>
     typeof value === 'number' && value >= min && value <= max ? value : otherwise;
   return {
-    sensitivity: number(kept.sensitivity, 0.1, 4, DEFAULTS.sensitivity),
-    viewDistance: Math.round(number(kept.viewDistance, 0, 12, DEFAULTS.viewDistance)),
-    quality: LEVELS.find((level) => level.name === kept.quality)?.name ?? 'auto',
-    drawingHelp: parseDrawingHelp(kept.drawingHelp),
-    invertY: kept.invertY === true,
-    name: typeof kept.name === 'string' ? cutName(kept.name) : '',
-    volume: number(kept.volume, 0, 1, DEFAULTS.volume),
-    isMuted: kept.isMuted === true,
+    sensitivity: number(stored.sensitivity, 0.1, 4, DEFAULTS.sensitivity),
+    viewDistance: Math.round(number(stored.viewDistance, 0, 12, DEFAULTS.viewDistance)),
+    quality: LEVELS.find((level) => level.name === stored.quality)?.name ?? 'auto',
+    drawingHelp: parseDrawingHelp(stored.drawingHelp),
+    invertY: stored.invertY === true,
+    name: typeof stored.name === 'string' ? cutName(stored.name) : '',
+    volume: number(stored.volume, 0, 1, DEFAULTS.volume),
+    isMuted: stored.isMuted === true,
   };
 }
 

@@ -49,18 +49,18 @@ export class Picture extends Mesh<PlaneGeometry, MeshBasicMaterial> {
 }
 
 /** An item on the ground: its drawing, which turns towards the viewer, under its name. */
-export class ThingMesh {
+export class AssetMesh {
   readonly group = new Group();
   readonly thing: Game.Thing;
   private readonly picture: Picture;
   private readonly tag: Sprite;
 
-  constructor(thing: Game.Thing) {
-    this.thing = thing;
-    this.picture = new Picture(thing.creation, ITEM_BLOCKS);
-    this.tag = nameTag(thing.name);
+  constructor(asset: Game.Thing) {
+    this.thing = asset;
+    this.picture = new Picture(asset.creation, ITEM_BLOCKS);
+    this.tag = nameTag(asset.name);
     this.group.add(this.picture, this.tag);
-    this.group.position.set(thing.at.x / UNIT, thing.at.y / UNIT, thing.at.z / UNIT);
+    this.group.position.set(asset.at.x / UNIT, asset.at.y / UNIT, asset.at.z / UNIT);
   }
 
   /** Lowers the item onto the remaining ground if the blocks below it were dug away. */

@@ -20,7 +20,7 @@ export interface Page {
 }
 
 /** A panel over the world, for the library and the bag. Choices are made by mouse, touch or number key. */
-export class ThingPanel {
+export class AssetPanel {
   private readonly dialog = document.createElement('dialog');
   private readonly input: Input;
 

@@ -1,11 +1,11 @@
 import { newestAssets } from '/content.js';
 import type { Game, World } from '/egregore.js';
-import { faced } from './facing';
+import { nearestToCrosshair } from './facing';
 import { element, type Hud } from './hud';
 import type { Input } from './input';
 import type { WorldScene } from './scene';
-import { Picture, ThingMesh } from './thingMesh';
-import { ThingPanel, withText, type Choice } from './thingPanel';
+import { Picture, AssetMesh } from './thingMesh';
+import { AssetPanel, withText, type Choice } from './thingPanel';
 import type { Offer, Village } from './village';
 import './things.css';
 
@@ -17,27 +17,27 @@ const LIBRARY_MAX = 8;
 const CHARACTER_BLOCKS = 2.1;
 
 /** Player-made assets: the images of characters, items on the ground, and the player's bag. */
-export class Things {
+export class PlacedAssets {
   private readonly world: World;
   private readonly scene: WorldScene;
   private readonly input: Input;
   private readonly hud: Hud;
-  private readonly panel: ThingPanel;
-  private readonly meshes = new Map<bigint, ThingMesh>();
+  private readonly panel: AssetPanel;
+  private readonly meshes = new Map<bigint, AssetMesh>();
   private readonly bag = withText('button', 'Bag');
   private settledMs = 0;
 
   /** Loads the code that reads assets, and shows the existing ones. */
-  static async begin(world: World, scene: WorldScene, input: Input, hud: Hud, village: Village): Promise<Things> {
+  static async begin(world: World, scene: WorldScene, input: Input, hud: Hud, village: Village): Promise<PlacedAssets> {
     await world.module('content').load();
-    const things = new Things(world, scene, input, hud);
+    const things = new PlacedAssets(world, scene, input, hud);
     village.otherOffer = () => things.offer();
     return things;
   }
 
   private constructor(world: World, scene: WorldScene, input: Input, hud: Hud) {
     [this.world, this.scene, this.input, this.hud] = [world, scene, input, hud];
-    this.panel = new ThingPanel(input);
+    this.panel = new AssetPanel(input);
     Object.assign(this.bag, { id: 'open-bag', type: 'button', title: 'Bag (B)', hidden: true });
     this.bag.addEventListener('click', () => this.openBag());
     element('corner').prepend(this.bag);
@@ -47,10 +47,10 @@ export class Things {
     });
     world.things.onChange((now, before) => {
       this.change(now, before);
-      this.dress();
+      this.applyNpcSprites();
     });
-    world.inhabitants.onChange(() => this.dress());
-    world.belongings.onChange(() => (this.bag.hidden = this.carried.length === 0));
+    world.inhabitants.onChange(() => this.applyNpcSprites());
+    world.belongings.onChange(() => (this.bag.hidden = this.inventory.length === 0));
     world.onFrame(() => this.frame(performance.now()));
   }
 
@@ -58,7 +58,7 @@ export class Things {
     return this.panel.isOpen;
   }
 
-  private get carried(): Game.Belonging[] {
+  private get inventory(): Game.Belonging[] {
     return this.world.belongings.filter(({ owner }) => owner === this.world.self);
   }
 
@@ -66,13 +66,13 @@ export class Things {
     if (before) this.meshes.get(before.id)?.dispose();
     if (before) this.meshes.delete(before.id);
     if (now?.kind !== 'Item') return;
-    const mesh = new ThingMesh(now);
+    const mesh = new AssetMesh(now);
     this.meshes.set(now.id, mesh);
     this.scene.people.group.add(mesh.group);
   }
 
   /** Gives each NPC that was made in the studio its drawing, once both of its rows are in sight. */
-  private dress(): void {
+  private applyNpcSprites(): void {
     const { world } = this;
     const pictures = this.scene.people.pictures as Map<string, Picture>;
     for (const [npc, picture] of pictures) {
@@ -97,7 +97,7 @@ export class Things {
   /** The item within reach that is nearest to the crosshair. */
   private offer(): Offer | null {
     const items = [...this.meshes.values()].map(({ thing, group }) => ({ ...group.position, thing }));
-    const item = faced(this.world.me, this.input.yaw, items, NEAR_BLOCKS, Math.PI)?.thing;
+    const item = nearestToCrosshair(this.world.me, this.input.yaw, items, NEAR_BLOCKS, Math.PI)?.thing;
     if (!item) return null;
     const use = () => this.call(this.world.takeThing(item.id), `You have taken ${item.name}.`);
     return { text: `Take ${item.name}`, use };
@@ -133,12 +133,12 @@ export class Things {
   }
 
   private openBag(): void {
-    const { panel, carried } = this;
-    if (carried.length === 0) return;
+    const { panel, inventory } = this;
+    if (inventory.length === 0) return;
     panel.show({
       title: 'Bag',
       lines: [],
-      choices: carried.map((item) => ({
+      choices: inventory.map((item) => ({
         text: item.name,
         creation: item.creation,
         choose: () => this.openItem(item),
@@ -165,8 +165,8 @@ export class Things {
     });
   }
 
-  private call(asked: Promise<void>, done: string): void {
-    asked.then(
+  private call(pending: Promise<void>, done: string): void {
+    pending.then(
       () => this.hud.toast('good', done),
       (error: Error) => this.hud.toast('warning', error.message),
     );

@@ -4,7 +4,15 @@ import { dialogBox, type DialogBox } from '/modules/dialogs.js';
 import { Ambience } from './ambience';
 import { Chat } from './chat';
 import { daysAt, hourOf, type Calendar } from './clock';
-import { ahead, apart, distanceBetween, faced, turnBetween, yawTowards, type Point } from './facing';
+import {
+  pointAhead,
+  spreadByAngle,
+  distanceBetween,
+  nearestToCrosshair,
+  angleBetween,
+  yawTowards,
+  type Point,
+} from './facing';
 import { Hand } from './hand';
 import { element, isTouch, type Hud, type ToastLevel } from './hud';
 import { Action, type Input } from './input';
@@ -17,7 +25,7 @@ import { Sound, type SoundName } from './sound';
 import { tagZoom } from './tags';
 import { CROPS_MAX, VillageHud } from './villageHud';
 
-const LOOK_MS = 100;
+const SCAN_MS = 100;
 /** A little less than the rules allow, because the server may have slightly different positions for both parties. */
 const TALK_BLOCKS = 3.7;
 const STRIKE_BLOCKS = 3.2;
@@ -26,7 +34,7 @@ const STRIKE_MS = 450;
 const NAME_BLOCKS = 18;
 const NAME_RADIANS = 0.22;
 const GOBLIN_HEALTH = 6;
-const LESSON_MS = 10_000;
+const HINT_MS = 10_000;
 /** The player draws the sword when a goblin is this near. */
 const SWORD_BLOCKS = 12;
 /** With a goblin this near, a blow that misses does not dig. */
@@ -103,7 +111,7 @@ export class Village {
   private isEvening = false;
   private isTalking = false;
   private hasFacedGoal = false;
-  private lookedMs = 0;
+  private scannedMs = 0;
   private swungMs = 0;
 
   constructor(world: World, scene: WorldScene, input: Input, hud: Hud, settings: Settings) {
@@ -149,10 +157,10 @@ export class Village {
     this.scene.daylight.set(this.hour);
     if (turn && nowMs < turn.untilMs) {
       const share = Math.min(1, deltaS * 7);
-      input.yaw += turnBetween(input.yaw, yawTowards(world.me, turn.to)) * share;
+      input.yaw += angleBetween(input.yaw, yawTowards(world.me, turn.to)) * share;
       input.pitch += (turn.pitch - input.pitch) * share;
     }
-    if (nowMs - this.lookedMs >= LOOK_MS) this.look(nowMs);
+    if (nowMs - this.scannedMs >= SCAN_MS) this.scanNearby(nowMs);
     this.landmarks.draw(world.me, this.scene.daylight.night, nowMs);
     this.hand.draw(deltaS);
     this.particles.draw(deltaS);
@@ -162,10 +170,10 @@ export class Village {
   act(action: number, nowMs: number): boolean {
     if (this.dialog.isOpen) return true;
     if (action !== Action.Dig) return false;
-    const isRested = nowMs - this.swungMs >= STRIKE_MS;
-    if (this.foe && !isRested) return true;
+    const isCooledDown = nowMs - this.swungMs >= STRIKE_MS;
+    if (this.foe && !isCooledDown) return true;
     // A villager who walks past does not interrupt digging.
-    const aimed = !this.isFighting && isRested && Math.abs(this.input.pitch) < 0.6 && this.speaker(AIMING_RADIANS);
+    const aimed = !this.isFighting && isCooledDown && Math.abs(this.input.pitch) < 0.6 && this.speaker(AIMING_RADIANS);
     if (aimed && distanceBetween(this.world.me, aimed) < (this.scene.target?.way ?? Infinity)) {
       void this.dialog.start(aimed.id);
       return true;
@@ -233,7 +241,7 @@ export class Village {
     const [sound, isPlaced, level, burst] = CUES[kind];
     this.sound.play(sound, isPlaced ? at : undefined);
     if (text) this.hud.toast(level, text);
-    if (burst) this.particles.emit(burst, who === world.self ? ahead(at, this.input.yaw, BURST_BLOCKS) : at);
+    if (burst) this.particles.emit(burst, who === world.self ? pointAhead(at, this.input.yaw, BURST_BLOCKS) : at);
     if (kind === 'Struck' || kind === 'Hurt') people.figureOf(who)?.flinch();
     // A cue does not say who dealt the blow.
     if (kind === 'Hurt' || kind === 'Hammer') {
@@ -256,15 +264,15 @@ export class Village {
 
   private explainFights(): void {
     this.hasExplainedFights = true;
-    const how = isTouch() ? 'Dig turns into Strike' : 'click, or press E, to strike';
-    this.hud.toast('warning', `A goblin! Get close and face it: ${how}.`, LESSON_MS);
+    const instruction = isTouch() ? 'Dig turns into Strike' : 'click, or press E, to strike';
+    this.hud.toast('warning', `A goblin! Get close and face it: ${instruction}.`, HINT_MS);
   }
 
   /** Updates the state that need not be recomputed in every frame. */
-  private look(nowMs: number): void {
+  private scanNearby(nowMs: number): void {
     const { world, input, display, scene } = this;
     const { me } = world;
-    this.lookedMs = nowMs;
+    this.scannedMs = nowMs;
     if (this.isTalking && !this.dialog.isOpen) input.lock();
     this.isTalking = this.dialog.isOpen;
     element('hud').classList.toggle('talking', this.isTalking);
@@ -272,10 +280,10 @@ export class Village {
     const goblins = this.npcs((kind) => kind === 'goblin');
     const near = goblins.filter((at) => distanceBetween(me, at) < SWORD_BLOCKS);
     const exposed = near.filter((at) => !wallBetween(me, at, scene.chunks.solid));
-    this.foe = faced(me, input.yaw, exposed, STRIKE_BLOCKS, FACING_RADIANS);
+    this.foe = nearestToCrosshair(me, input.yaw, exposed, STRIKE_BLOCKS, FACING_RADIANS);
     this.isFighting = exposed.some((at) => distanceBetween(me, at) < FIGHT_BLOCKS);
     if (near.length > 0 && !this.hasExplainedFights) this.explainFights();
-    if (this.attacker) display.aimHit(turnBetween(input.yaw, yawTowards(me, this.attacker)));
+    if (this.attacker) display.aimHit(angleBetween(input.yaw, yawTowards(me, this.attacker)));
     const npc = this.speaker(FACING_RADIANS);
     this.offer = npc
       ? { text: `Talk to ${world.npcs.get(npc.id)?.name}`, use: () => void this.dialog.start(npc.id) }
@@ -299,7 +307,7 @@ export class Village {
     this.isEvening = isEvening;
     display.showCrops(village.isNight || village.crops < CROPS_MAX ? village.crops : null);
     const isSafe = village.isNight && Math.hypot(me.x, me.z) <= SAFE_BLOCKS;
-    display.showStanding(scene.people.outlaws.has(world.self) ? 'Outlaw' : isSafe ? 'Safe' : '');
+    display.showLegalStatus(scene.people.outlaws.has(world.self) ? 'Outlaw' : isSafe ? 'Safe' : '');
   }
 
   private showGoal(): void {
@@ -311,8 +319,8 @@ export class Village {
       this.hasFacedGoal = true;
       if (input.yaw === 0 && input.pitch === 0) input.yaw = yawTowards(world.me, goal);
     }
-    this.display.showWay(
-      goal && turnBetween(input.yaw, yawAround(world.me, goal, this.scene.chunks.solid)),
+    this.display.showDirection(
+      goal && angleBetween(input.yaw, yawAround(world.me, goal, this.scene.chunks.solid)),
       goal ? distanceBetween(world.me, goal) : 0,
     );
     landmarks.point(this.isTalking ? null : goal, npc && this.tops([npc])[0], !!objective?.isSite);
@@ -322,7 +330,7 @@ export class Village {
 
   private showNames(): void {
     const npcs = this.npcs((kind) => kind !== 'goblin');
-    const named = apart(this.world.me, npcs, NAME_BLOCKS, NAME_RADIANS * tagZoom());
+    const named = spreadByAngle(this.world.me, npcs, NAME_BLOCKS, NAME_RADIANS * tagZoom());
     for (const npc of npcs) {
       const figure = this.scene.people.figureOf(npc.id);
       if (figure) figure.showsName = named.includes(npc);
@@ -335,10 +343,10 @@ export class Village {
 
   private speaker(radians: number): Player | null {
     const speakers = this.npcs((kind) => kind !== 'goblin');
-    return faced(this.world.me, this.input.yaw, speakers, TALK_BLOCKS, radians);
+    return nearestToCrosshair(this.world.me, this.input.yaw, speakers, TALK_BLOCKS, radians);
   }
 
-  private call(asked: Promise<void>): void {
-    asked.catch((error: Error) => this.hud.toast('warning', error.message));
+  private call(pending: Promise<void>): void {
+    pending.catch((error: Error) => this.hud.toast('warning', error.message));
   }
 }

@@ -39,12 +39,12 @@ export class VillageHud {
     element('goal').style.setProperty('--progress', String(count > 0 ? progress / count : 0));
   }
 
-  /** `turn` is how far the player must turn left to face the goal, in radians; null if the goal has no position. */
-  showWay(turn: number | null, blocks: number): void {
-    element('goal-way').hidden = turn === null;
-    if (turn === null) return;
+  /** `angle` is how far the player must turn left to face the goal, in radians; null if the goal has no position. */
+  showDirection(angle: number | null, blocks: number): void {
+    element('goal-way').hidden = angle === null;
+    if (angle === null) return;
     // Rotate the arrow in the shorter direction.
-    this.arrowRadians = -turn + 2 * Math.PI * Math.round((this.arrowRadians + turn) / (2 * Math.PI));
+    this.arrowRadians = -angle + 2 * Math.PI * Math.round((this.arrowRadians + angle) / (2 * Math.PI));
     this.arrow.style.rotate = `${this.arrowRadians}rad`;
     setText(element('goal-distance'), `${Math.round(blocks)} m`);
   }
@@ -61,8 +61,8 @@ export class VillageHud {
     if (setText(element('crops'), crops === null ? '' : `Crops ${crops} / ${CROPS_MAX}`)) pulse(element('crops'), 1.15);
   }
 
-  showStanding(standing: 'Safe' | 'Outlaw' | ''): void {
-    if (setText(element('standing'), standing)) element('standing').dataset['standing'] = standing;
+  showLegalStatus(status: 'Safe' | 'Outlaw' | ''): void {
+    if (setText(element('standing'), status)) element('standing').dataset['standing'] = status;
   }
 
   showPrompt(text: string | undefined): void {
@@ -81,9 +81,9 @@ export class VillageHud {
     element('hit').animate({ opacity: [1, 1, 0] }, 1800);
   }
 
-  /** `turn` is as in {@link showWay}. */
-  aimHit(turn: number): void {
-    element('hit').style.rotate = `${-turn}rad`;
+  /** `angle` is as in {@link showDirection}. */
+  aimHit(angle: number): void {
+    element('hit').style.rotate = `${-angle}rad`;
   }
 
   /** Tints the edges of the view for a moment. */

@@ -1,5 +1,5 @@
 /** A chunk stays loaded until it is this many chunks beyond the view distance. */
-export const KEPT_BEYOND_VIEW = 3;
+export const UNLOAD_MARGIN = 3;
 
 /** The chunks to fetch around the player, nearest first. */
 export class WantedChunks {

@@ -1,6 +1,6 @@
 import { Quaternion, Vector3 } from 'three';
 import { describe, expect, it } from 'vitest';
-import { AIM_BLOCKS, aimedBlock, aimedBody, besideFace, wayToBox, type Placed, type Ray } from '../src/aim';
+import { AIM_BLOCKS, aimedBlock, aimedBody, besideFace, distanceToBox, type Placed, type Ray } from '../src/aim';
 
 const ray = (from: [number, number, number], to: [number, number, number]): Ray => {
   const d = new Vector3(...to).sub(new Vector3(...from)).normalize();
@@ -15,47 +15,47 @@ const placed = (x: number, y: number, z: number, q = new Quaternion()): Placed =
   qz: q.z,
   qw: q.w,
 });
-const about = (x: number, y: number, z: number, degrees: number) =>
+const axisAngle = (x: number, y: number, z: number, degrees: number) =>
   new Quaternion().setFromAxisAngle(new Vector3(x, y, z).normalize(), (degrees * Math.PI) / 180);
 const body = (x: number, y: number, z: number, half = 0.45) => ({
   ...placed(x, y, z),
   body: { hx: half, hy: half, hz: half },
 });
 
-describe('wayToBox', () => {
+describe('distanceToBox', () => {
   it('hits an axis-aligned box on its near face', () => {
-    expect(wayToBox(ray([0, 0, 0], [0, 0, -1]), placed(0, 0, -5), 1, 1, 0.5)).toBeCloseTo(4.5, 12);
-    expect(wayToBox(ray([0.99, 0, 0], [0.99, 0, -1]), placed(0, 0, -5), 1, 1, 0.5)).toBeCloseTo(4.5, 12);
-    expect(wayToBox(ray([1.01, 0, 0], [1.01, 0, -1]), placed(0, 0, -5), 1, 1, 0.5)).toBe(Infinity);
+    expect(distanceToBox(ray([0, 0, 0], [0, 0, -1]), placed(0, 0, -5), 1, 1, 0.5)).toBeCloseTo(4.5, 12);
+    expect(distanceToBox(ray([0.99, 0, 0], [0.99, 0, -1]), placed(0, 0, -5), 1, 1, 0.5)).toBeCloseTo(4.5, 12);
+    expect(distanceToBox(ray([1.01, 0, 0], [1.01, 0, -1]), placed(0, 0, -5), 1, 1, 0.5)).toBe(Infinity);
   });
 
   it('misses a box behind the ray, and returns 0 from inside', () => {
-    expect(wayToBox(ray([0, 0, 0], [0, 0, 1]), placed(0, 0, -5), 1, 1, 1)).toBe(Infinity);
-    expect(wayToBox(ray([0.2, 0.1, -5], [1, 2, 3]), placed(0, 0, -5), 1, 1, 1)).toBe(0);
+    expect(distanceToBox(ray([0, 0, 0], [0, 0, 1]), placed(0, 0, -5), 1, 1, 1)).toBe(Infinity);
+    expect(distanceToBox(ray([0.2, 0.1, -5], [1, 2, 3]), placed(0, 0, -5), 1, 1, 1)).toBe(0);
   });
 
   it('accounts for the rotation of the box', () => {
     // A cube on its edge is wider by the square root of two, so the ray hits it earlier.
-    const edge = about(0, 1, 0, 45);
-    expect(wayToBox(ray([0, 0, 0], [0, 0, -1]), placed(0, 0, -5, edge), 1, 1, 1)).toBeCloseTo(5 - Math.SQRT2, 12);
-    expect(wayToBox(ray([1.3, 0, 0], [1.3, 0, -1]), placed(0, 0, -5, edge), 1, 1, 1)).toBeCloseTo(
+    const edge = axisAngle(0, 1, 0, 45);
+    expect(distanceToBox(ray([0, 0, 0], [0, 0, -1]), placed(0, 0, -5, edge), 1, 1, 1)).toBeCloseTo(5 - Math.SQRT2, 12);
+    expect(distanceToBox(ray([1.3, 0, 0], [1.3, 0, -1]), placed(0, 0, -5, edge), 1, 1, 1)).toBeCloseTo(
       5 - (Math.SQRT2 - 1.3),
       12,
     );
     // A long plank lies along the diagonal that rises to the right. The inverse quaternion would give the other
     // diagonal.
-    const plank = about(0, 0, 1, 45);
-    expect(wayToBox(ray([1, 1, 0], [1, 1, -1]), placed(0, 0, -5, plank), 2, 0.1, 0.1)).toBeCloseTo(4.9, 12);
-    expect(wayToBox(ray([1, -1, 0], [1, -1, -1]), placed(0, 0, -5, plank), 2, 0.1, 0.1)).toBe(Infinity);
+    const plank = axisAngle(0, 0, 1, 45);
+    expect(distanceToBox(ray([1, 1, 0], [1, 1, -1]), placed(0, 0, -5, plank), 2, 0.1, 0.1)).toBeCloseTo(4.9, 12);
+    expect(distanceToBox(ray([1, -1, 0], [1, -1, -1]), placed(0, 0, -5, plank), 2, 0.1, 0.1)).toBe(Infinity);
   });
 
   it('agrees with points sampled along the ray, for any rotation of box and ray', () => {
     let state = 1;
     const random = () => ((state = (state * 48271) % 0x7fffffff) / 0x7fffffff) * 2 - 1;
-    let met = 0;
+    let hit = 0;
     for (let i = 0; i < 300; i++) {
-      const turn = new Quaternion(random(), random(), random(), random()).normalize();
-      const box = placed(random(), random(), random(), turn);
+      const rotation = new Quaternion(random(), random(), random(), random()).normalize();
+      const box = placed(random(), random(), random(), rotation);
       const half: [number, number, number] = [
         0.2 + Math.abs(random()),
         0.2 + Math.abs(random()),
@@ -63,24 +63,24 @@ describe('wayToBox', () => {
       ];
       const from: [number, number, number] = [4 * random(), 4 * random(), 4 * random()];
       const line = ray(from, [random(), random(), random()]);
-      const depth = (way: number) => {
+      const depth = (distance: number) => {
         const p = new Vector3(
-          line.x + line.dx * way - box.x,
-          line.y + line.dy * way - box.y,
-          line.z + line.dz * way - box.z,
-        ).applyQuaternion(turn.clone().invert());
+          line.x + line.dx * distance - box.x,
+          line.y + line.dy * distance - box.y,
+          line.z + line.dz * distance - box.z,
+        ).applyQuaternion(rotation.clone().invert());
         return Math.min(half[0] - Math.abs(p.x), half[1] - Math.abs(p.y), half[2] - Math.abs(p.z));
       };
-      const way = wayToBox(line, box, ...half);
-      const before = way === Infinity ? 12 : way;
+      const distance = distanceToBox(line, box, ...half);
+      const before = distance === Infinity ? 12 : distance;
       let deepest = -Infinity;
       for (let at = 0; at < before - 1e-6; at += 0.02) deepest = Math.max(deepest, depth(at));
       expect(deepest).toBeLessThan(1e-6);
-      if (way === Infinity) continue;
-      met++;
-      expect(depth(way)).toBeGreaterThan(-1e-9);
+      if (distance === Infinity) continue;
+      hit++;
+      expect(depth(distance)).toBeGreaterThan(-1e-9);
     }
-    expect(met).toBeGreaterThan(100);
+    expect(hit).toBeGreaterThan(100);
   });
 });
 
@@ -125,17 +125,17 @@ describe('aimedBlock', () => {
     const solid = (x: number, y: number, z: number) => (x * 7 + y * 13 + z * 29) % 11 === 0;
     for (let i = 0; i < 300; i++) {
       const line = ray([9 * random(), 9 * random(), 9 * random()], [9 * random(), 9 * random(), 9 * random()]);
-      const at = (way: number) =>
-        [line.x + line.dx * way, line.y + line.dy * way, line.z + line.dz * way].map(Math.floor) as [
+      const at = (distance: number) =>
+        [line.x + line.dx * distance, line.y + line.dy * distance, line.z + line.dz * distance].map(Math.floor) as [
           number,
           number,
           number,
         ];
-      const met = aimedBlock(line, solid, 8);
+      const hit = aimedBlock(line, solid, 8);
       let missed = false;
-      for (let way = 0; way < (met?.way ?? 8) - 1e-6; way += 0.01) missed ||= solid(...at(way));
+      for (let distance = 0; distance < (hit?.way ?? 8) - 1e-6; distance += 0.01) missed ||= solid(...at(distance));
       expect(missed).toBe(false);
-      if (met) expect(at(met.way + 1e-7)).toEqual([met.x, met.y, met.z]);
+      if (hit) expect(at(hit.way + 1e-7)).toEqual([hit.x, hit.y, hit.z]);
     }
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { BodyFlag, BodyKind, BodyRows, emptyBody, type Body } from '../src/body';
-import { AHEAD_MS_MAX, BodyTrack, BodyTracks, type Solid } from '../src/bodies';
+import { EXTRAPOLATION_MS_MAX, BodyTrack, BodyTracks, type Solid } from '../src/bodies';
 
 const body = (more: Partial<Body>): Body => ({
   ...emptyBody(),
@@ -36,7 +36,7 @@ describe('BodyTrack', () => {
     expect(track.y).toBeCloseTo(10 + 0.4 - 0.4, 5);
     expect(track.qy).toBeGreaterThan(0.05);
     expect(at(track, 1300, (x) => x > 3).x).toBeCloseTo(2.4, 5);
-    expect(at(track, 1000 + AHEAD_MS_MAX + 4000).x).toBeCloseTo((12 * AHEAD_MS_MAX) / 1000, 5);
+    expect(at(track, 1000 + EXTRAPOLATION_MS_MAX + 4000).x).toBeCloseTo((12 * EXTRAPOLATION_MS_MAX) / 1000, 5);
   });
 
   it('does not fall through its support before the server confirms it', () => {

@@ -5,7 +5,7 @@ import { Button, stickButtons } from '../src/input';
 import { AutoQuality, LEVELS } from '../src/quality';
 import { cutName, DEFAULTS, NAME_LENGTH_MAX, parseSettings } from '../src/settings';
 import { paintTiles, TILE, TILE_NAMES } from '../src/tiles';
-import { KINDS, LOOKS } from '../src/blocks';
+import { KINDS, APPEARANCES } from '../src/blocks';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
 
@@ -80,7 +80,7 @@ describe('small things', () => {
   it('paints every tile that a block appearance refers to', () => {
     const bytes = paintTiles();
     expect(bytes.length).toBe(TILE_NAMES.length * TILE * TILE * 4);
-    for (const look of Object.values(LOOKS))
-      for (const tile of [look.top, look.side, look.bottom]) expect(TILE_NAMES).toContain(tile);
+    for (const appearance of Object.values(APPEARANCES))
+      for (const tile of [appearance.top, appearance.side, appearance.bottom]) expect(TILE_NAMES).toContain(tile);
   });
 });

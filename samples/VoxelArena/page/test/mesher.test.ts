@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { KINDS, lookTable } from '../src/blocks';
+import { KINDS, materialTable } from '../src/blocks';
 import {
   fillRegion,
   HEIGHT,
@@ -14,13 +14,13 @@ import {
 import { changedReach } from '../src/chunks';
 import { tileNumber } from '../src/tiles';
 
-const looks = lookTable(KINDS, tileNumber);
+const blockMaterials = materialTable(KINDS, tileNumber);
 const [GRASS, STONE, WATER, GLASS, LAMP] = [4, 2, 6, 13, 14];
 
 const region = (...blocks: [number, number, number, number][]) => {
-  const made = new Uint8Array(REGION_BYTES);
-  for (const [x, y, z, kind] of blocks) made[regionIndex(x, y, z)] = kind;
-  return made;
+  const cells = new Uint8Array(REGION_BYTES);
+  for (const [x, y, z, kind] of blocks) cells[regionIndex(x, y, z)] = kind;
+  return cells;
 };
 
 interface Vertex {
@@ -52,14 +52,14 @@ const vertices = (bytes: Uint8Array): Vertex[] =>
   });
 const faces = (bytes: Uint8Array) => bytes.length / (4 * VERTEX_BYTES);
 const floor = (kind = STONE) => {
-  const made = new Uint8Array(REGION_BYTES);
-  made.fill(kind, 0, REGION_BYTES / HEIGHT);
-  return made;
+  const cells = new Uint8Array(REGION_BYTES);
+  cells.fill(kind, 0, REGION_BYTES / HEIGHT);
+  return cells;
 };
 
 describe('faces', () => {
   it('draws six faces for a single block, with its tiles', () => {
-    const mesh = meshChunk(region([5, 10, 5, GRASS]), looks);
+    const mesh = meshChunk(region([5, 10, 5, GRASS]), blockMaterials);
     expect(faces(mesh.opaque)).toBe(6);
     const by = (face: number) => vertices(mesh.opaque).find((v) => v.face === face)!.tile;
     expect([by(2), by(0), by(3)]).toEqual(['grass', 'grassSide', 'dirt'].map(tileNumber));
@@ -67,28 +67,31 @@ describe('faces', () => {
   });
 
   it('culls touching faces: ten for two blocks, none for a buried one', () => {
-    expect(faces(meshChunk(region([5, 10, 5, STONE], [6, 10, 5, GRASS]), looks).opaque)).toBe(10);
+    expect(faces(meshChunk(region([5, 10, 5, STONE], [6, 10, 5, GRASS]), blockMaterials).opaque)).toBe(10);
     const cube: [number, number, number, number][] = [];
     for (let x = 4; x < 7; x++) for (let y = 9; y < 12; y++) for (let z = 4; z < 7; z++) cube.push([x, y, z, STONE]);
-    expect(faces(meshChunk(region(...cube), looks).opaque)).toBe(54);
+    expect(faces(meshChunk(region(...cube), blockMaterials).opaque)).toBe(54);
   });
 
   it('draws only the chunk itself, and sees the neighbours', () => {
-    expect(faces(meshChunk(region([-1, 10, 5, STONE]), looks).opaque)).toBe(0);
-    expect(faces(meshChunk(region([0, 10, 5, STONE], [-1, 10, 5, STONE]), looks).opaque)).toBe(5);
+    expect(faces(meshChunk(region([-1, 10, 5, STONE]), blockMaterials).opaque)).toBe(0);
+    expect(faces(meshChunk(region([0, 10, 5, STONE], [-1, 10, 5, STONE]), blockMaterials).opaque)).toBe(5);
   });
 
   it('draws no underside of the world and closes its top', () => {
-    expect(faces(meshChunk(region([5, 0, 5, STONE]), looks).opaque)).toBe(5);
-    expect(faces(meshChunk(region([5, HEIGHT - 1, 5, STONE]), looks).opaque)).toBe(6);
+    expect(faces(meshChunk(region([5, 0, 5, STONE]), blockMaterials).opaque)).toBe(5);
+    expect(faces(meshChunk(region([5, HEIGHT - 1, 5, STONE]), blockMaterials).opaque)).toBe(6);
   });
 
   it('draws a flat floor with one face per column', () => {
-    expect(faces(meshChunk(floor(), looks).opaque)).toBe(SIZE * SIZE);
+    expect(faces(meshChunk(floor(), blockMaterials).opaque)).toBe(SIZE * SIZE);
   });
 
   it('puts water and glass in the translucent part, without inner faces', () => {
-    const mesh = meshChunk(region([5, 10, 5, WATER], [5, 11, 5, WATER], [9, 10, 5, GLASS], [10, 10, 5, STONE]), looks);
+    const mesh = meshChunk(
+      region([5, 10, 5, WATER], [5, 11, 5, WATER], [9, 10, 5, GLASS], [10, 10, 5, STONE]),
+      blockMaterials,
+    );
     expect(faces(mesh.translucent)).toBe(10 + 5);
     expect(faces(mesh.opaque)).toBe(6);
     const water = vertices(mesh.translucent).filter((v) => v.tile === tileNumber('water'));
@@ -105,7 +108,7 @@ describe('faces', () => {
       [0, 0, 1],
       [0, 0, -1],
     ];
-    const all = vertices(meshChunk(region([5, 10, 5, STONE]), looks).opaque);
+    const all = vertices(meshChunk(region([5, 10, 5, STONE]), blockMaterials).opaque);
     for (let q = 0; q < all.length; q += 4) {
       const [a, b, c] = [all[q]!, all[q + 1]!, all[q + 2]!];
       const u = [b.x - a.x, b.y - a.y, b.z - a.z] as const;
@@ -125,13 +128,13 @@ describe('occlusion', () => {
     );
 
   it('is full on an open floor', () => {
-    expect(new Set(vertices(meshChunk(floor(), looks).opaque).map((v) => v.occlusion))).toEqual(new Set([3]));
+    expect(new Set(vertices(meshChunk(floor(), blockMaterials).opaque).map((v) => v.occlusion))).toEqual(new Set([3]));
   });
 
   it('darkens two vertices beside a wall and one beside a corner', () => {
     const world = floor();
     world[regionIndex(6, 1, 5)] = STONE;
-    const mesh = meshChunk(world, looks);
+    const mesh = meshChunk(world, blockMaterials);
     const beside = vertices(mesh.opaque).filter((v) => v.face === 2 && v.y === 1);
     const ofCell = (x: number, z: number) => {
       for (let q = 0; q < beside.length; q += 4) {
@@ -151,7 +154,7 @@ describe('occlusion', () => {
     const world = floor();
     world[regionIndex(6, 1, 5)] = STONE;
     world[regionIndex(5, 1, 6)] = STONE;
-    const corner = vertices(meshChunk(world, looks).opaque)
+    const corner = vertices(meshChunk(world, blockMaterials).opaque)
       .filter((v) => v.face === 2 && v.x === 6 && v.y === 1 && v.z === 6)
       .map((v) => v.occlusion);
     expect(Math.min(...corner)).toBe(0);
@@ -167,15 +170,15 @@ describe('light', () => {
   };
 
   it('is full under the sky and gone in a closed room', () => {
-    expect(new Set(vertices(meshChunk(floor(), looks).opaque).map((v) => v.sky))).toEqual(new Set([255]));
-    const inside = vertices(meshChunk(roofed(), looks).opaque).filter((v) => v.face === 2 && v.y === 1);
+    expect(new Set(vertices(meshChunk(floor(), blockMaterials).opaque).map((v) => v.sky))).toEqual(new Set([255]));
+    const inside = vertices(meshChunk(roofed(), blockMaterials).opaque).filter((v) => v.face === 2 && v.y === 1);
     expect(new Set(inside.map((v) => v.sky))).toEqual(new Set([0]));
   });
 
   it('fades from a hole in the roof', () => {
     const world = roofed();
     world[regionIndex(8, 4, 8)] = 0;
-    const ground = vertices(meshChunk(world, looks).opaque).filter((v) => v.face === 2 && v.y === 1);
+    const ground = vertices(meshChunk(world, blockMaterials).opaque).filter((v) => v.face === 2 && v.y === 1);
     const at = (x: number) => Math.max(...ground.filter((v) => v.x === x && v.z === 8).map((v) => v.sky));
     expect(at(8)).toBeGreaterThan(at(11));
     expect(at(11)).toBeGreaterThan(at(14));
@@ -185,7 +188,9 @@ describe('light', () => {
   it('comes from a lamp in a neighbouring chunk', () => {
     const world = roofed();
     world[regionIndex(-3, 1, 8)] = LAMP;
-    const ground = vertices(meshChunk(world, looks).opaque).filter((v) => v.face === 2 && v.y === 1 && v.z === 8);
+    const ground = vertices(meshChunk(world, blockMaterials).opaque).filter(
+      (v) => v.face === 2 && v.y === 1 && v.z === 8,
+    );
     expect(Math.max(...ground.filter((v) => v.x === 0).map((v) => v.lamp))).toBeGreaterThan(100);
     expect(Math.max(...ground.filter((v) => v.x === 12).map((v) => v.lamp))).toBe(0);
   });
@@ -194,8 +199,8 @@ describe('light', () => {
 describe('regions and changes', () => {
   it('copies the right edges of eight neighbours', () => {
     const chunk = (dx: number, dz: number) => new Uint8Array(SIZE * SIZE * HEIGHT).fill(5 + dx * 3 + dz);
-    const made = new Uint8Array(REGION_BYTES);
-    fillRegion(made, chunk);
+    const cells = new Uint8Array(REGION_BYTES);
+    fillRegion(cells, chunk);
     for (const [x, z, dx, dz] of [
       [-8, -8, -1, -1],
       [0, 0, 0, 0],
@@ -204,10 +209,10 @@ describe('regions and changes', () => {
       [23, 23, 1, 1],
       [4, -1, 0, -1],
     ] as const) {
-      expect(made[regionIndex(x, 63, z)]).toBe(5 + dx * 3 + dz);
+      expect(cells[regionIndex(x, 63, z)]).toBe(5 + dx * 3 + dz);
     }
-    fillRegion(made, (dx, dz) => (dx === 0 && dz === 0 ? chunk(0, 0) : undefined));
-    expect(made[regionIndex(-1, 10, 0)]).toBe(0);
+    fillRegion(cells, (dx, dz) => (dx === 0 && dz === 0 ? chunk(0, 0) : undefined));
+    expect(cells[regionIndex(-1, 10, 0)]).toBe(0);
   });
 
   it('finds the neighbours that a change affects', () => {

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { MeshBasicMaterial, Vector3 } from 'three';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Panorama, SceneryChunk } from '/modules/photos.js';
-import { KINDS, lookTable } from '../src/blocks';
+import { KINDS, materialTable } from '../src/blocks';
 import { ChunkField } from '../src/chunks';
 import { DistantView } from '../src/distant';
 import { fillRegion, HEIGHT, meshChunk, meshFaces, REGION_BYTES, SIZE, VERTEX_BYTES } from '../src/mesher';
@@ -20,10 +20,10 @@ afterEach(() => vi.unstubAllGlobals());
 
 describe('a chunk from helpers', () => {
   it("has the vertices of the page's own mesher", () => {
-    const looks = lookTable(KINDS, tileNumber);
+    const blockMaterials = materialTable(KINDS, tileNumber);
     const region = new Uint8Array(REGION_BYTES);
     fillRegion(region, () => HELPED.blocks);
-    const [own, helped] = [meshChunk(region, looks), meshFaces(HELPED.blocks, HELPED.faces, looks)];
+    const [own, helped] = [meshChunk(region, blockMaterials), meshFaces(HELPED.blocks, HELPED.faces, blockMaterials)];
     const size = 4 * VERTEX_BYTES;
     const quads = (bytes: Uint8Array) =>
       Array.from({ length: bytes.length / size }, (_, i) => bytes.subarray(i * size, (i + 1) * size).join()).sort();

@@ -2,7 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { blockOf } from '../src/blocks';
 import { clockText, daysAt, hourOf } from '../src/clock';
 import { Daylight } from '../src/daylight';
-import { ahead, apart, distanceBetween, faced, turnBetween, yawTowards } from '../src/facing';
+import {
+  pointAhead,
+  spreadByAngle,
+  distanceBetween,
+  nearestToCrosshair,
+  angleBetween,
+  yawTowards,
+} from '../src/facing';
 import { outfitOf } from '../src/outfits';
 import { Particles } from '../src/particles';
 import { parseSettings } from '../src/settings';
@@ -54,18 +61,18 @@ describe('the time of day', () => {
 describe('what the player faces', () => {
   it('turns in the shorter direction', () => {
     expect(yawTowards(HERE, at(-1, 0))).toBeCloseTo(Math.PI / 2);
-    expect(turnBetween(3, -3)).toBeCloseTo(2 * Math.PI - 6);
+    expect(angleBetween(3, -3)).toBeCloseTo(2 * Math.PI - 6);
   });
 
   it('is the candidate nearest to the crosshair, within reach and ahead', () => {
     const [front, aside, behind, far, above] = [at(0.2, -3), at(1, -1), at(0, 1), at(0, -5), at(0, -1, 6)];
-    expect(faced(HERE, 0, [aside, front, behind, far, above], 4, 1)).toBe(front);
-    expect(faced(HERE, 0, [behind, far, above], 4, 1)).toBeNull();
-    expect(faced(HERE, Math.PI, [front, behind], 4, 1)).toBe(behind);
+    expect(nearestToCrosshair(HERE, 0, [aside, front, behind, far, above], 4, 1)).toBe(front);
+    expect(nearestToCrosshair(HERE, 0, [behind, far, above], 4, 1)).toBeNull();
+    expect(nearestToCrosshair(HERE, Math.PI, [front, behind], 4, 1)).toBe(behind);
   });
 
   it("includes a candidate at the player's own position", () => {
-    expect(faced(HERE, 0, [at(0, 0.2)], 4, 1)).not.toBeNull();
+    expect(nearestToCrosshair(HERE, 0, [at(0, 0.2)], 4, 1)).not.toBeNull();
   });
 });
 
@@ -91,7 +98,7 @@ describe('walls', () => {
     const goal = at(0.5, -40);
     let me = at(0.5, 0);
     for (let step = 0; step < 220; step++) {
-      me = ahead(me, yawAround(me, goal, house), 0.2);
+      me = pointAhead(me, yawAround(me, goal, house), 0.2);
       expect(Math.max(Math.abs(me.x - 0.5), Math.abs(me.z + 9.5))).toBeGreaterThan(2.5);
     }
     expect(distanceBetween(me, goal)).toBeLessThan(1);
@@ -105,7 +112,7 @@ describe('walls', () => {
 describe('names', () => {
   it('show only for the nearer of two NPCs in one direction', () => {
     const [near, behindIt, aside, far] = [at(0, -3), at(0.5, -9), at(4, -9), at(-30, 0)];
-    expect(apart(HERE, [behindIt, far, aside, near], 18, 0.2)).toEqual([near, aside]);
+    expect(spreadByAngle(HERE, [behindIt, far, aside, near], 18, 0.2)).toEqual([near, aside]);
   });
 });
 

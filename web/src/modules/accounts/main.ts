@@ -4,7 +4,7 @@ import { cryptoStart } from '../../edge/crypto';
 import { device } from '../../edge/device';
 import { messageOf } from '../../edge/errors';
 import type { Refused } from '../../edge/session';
-import { DETOUR, restoreQuery, tabValue } from '../../edge/store';
+import { SIGN_IN_REDIRECT, restoreQuery, tabValue } from '../../edge/store';
 import './account.css';
 import { loadWallet, type AccountSection } from './section';
 import { connect } from './session';
@@ -17,7 +17,7 @@ const dialog = document.querySelector('dialog')!;
 let wallet: AccountSection | null = null;
 
 restoreQuery();
-tabValue(DETOUR, 'account');
+tabValue(SIGN_IN_REDIRECT, 'account');
 (byId('back') as HTMLAnchorElement).search = location.search;
 byId('add-passkey').onclick = () => run(account.addPasskey);
 byId('use-passkey').onclick = () => run(account.signInWithPasskey);

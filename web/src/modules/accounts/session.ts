@@ -1,7 +1,7 @@
 import type { Account, EgregoreError } from '../../../npm/api';
 import { fromBase64 } from '../../edge/bytes';
 import type { AccountSession, Device } from '../../edge/device';
-import { DETOUR, SIGN_IN, tabValue } from '../../edge/store';
+import { SIGN_IN_REDIRECT, SIGN_IN, tabValue } from '../../edge/store';
 import { runPasskey } from './passkeys';
 
 /** `LoginResponse` in modules/Accounts/Egregore.Accounts.Server/Api/PlayerApi.cs. */
@@ -46,17 +46,17 @@ export function connect(device: Device): AccountSession {
   return {
     account,
     load: () =>
-      inTurn(async () => {
+      enqueue(async () => {
         if (key) return;
         await finishSignIn();
         await refresh(undefined, (error) => (account.problem = error.message));
       }),
     check: async (onRevoked) => {
       if (changes === 0)
-        await inTurn(() => refresh(undefined, (error) => ((account.problem = error.message), onRevoked())));
+        await enqueue(() => refresh(undefined, (error) => ((account.problem = error.message), onRevoked())));
     },
     logIn: (token) =>
-      inTurn(async () => {
+      enqueue(async () => {
         let refusal: EgregoreError | undefined;
         await finishSignIn();
         await refresh(token, (error) => (account.problem = (refusal = error).message));
@@ -66,7 +66,7 @@ export function connect(device: Device): AccountSession {
   };
 
   /** One login at a time, since each may replace the key. */
-  function inTurn<T>(run: () => Promise<T>): Promise<T> {
+  function enqueue<T>(run: () => Promise<T>): Promise<T> {
     const result = queue.then(run);
     queue = result.catch(() => {});
     return result;
@@ -77,7 +77,7 @@ export function connect(device: Device): AccountSession {
     try {
       await run();
       account.problem = null;
-      await inTurn(() => refresh());
+      await enqueue(() => refresh());
     } finally {
       changes--;
     }
@@ -115,7 +115,7 @@ export function connect(device: Device): AccountSession {
     });
     if (!tabValue(SIGN_IN, location.href))
       throw device.error('sign-in-failed', 'This browser stores nothing for this page, so it cannot sign in.');
-    tabValue(DETOUR, 'provider');
+    tabValue(SIGN_IN_REDIRECT, 'provider');
     location.assign(device.address(`/api/account/start?state=${begun.state}`));
   }
 

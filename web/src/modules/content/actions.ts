@@ -120,17 +120,17 @@ function links(card: HTMLElement, asset: AssetInfo): HTMLElement {
     copy,
     objector(card, asset, 'Object', 'What is wrong with it?'),
     asset.author !== world.self &&
-      link('Report', () => askReason(card, 'Why are you reporting it?', 'Send the report', send)),
+      link('Report', () => promptForReason(card, 'Why are you reporting it?', 'Send the report', send)),
     asset.author !== world.self && link('Block author', () => block(asset.author, nameOf(asset))),
   );
 }
 
 export function objector(card: HTMLElement, asset: AssetInfo, text: string, question: string): HTMLElement {
   const send = (reason: string) => request('Appeal', asset.idBytes, reason).text || 'The vote is open.';
-  return link(text, () => askReason(card, question, 'Start a vote', send));
+  return link(text, () => promptForReason(card, question, 'Start a vote', send));
 }
 
-function askReason(card: HTMLElement, question: string, submit: string, send: (reason: string) => string): void {
+function promptForReason(card: HTMLElement, question: string, submit: string, send: (reason: string) => string): void {
   const actions = card.querySelector('.actions')!;
   const before = [...actions.children];
   const close = () => {

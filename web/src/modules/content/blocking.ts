@@ -7,7 +7,7 @@ import type { AssetInfo } from './wire';
 let blocked = new Map<string, string>();
 let onChange: () => void;
 
-export async function beginBlocking(changed: () => void): Promise<void> {
+export async function initBlocking(changed: () => void): Promise<void> {
   onChange = changed;
   const stored = await readStored(`blocked/${world.self}`).catch(() => null);
   if (stored instanceof Map) blocked = stored;

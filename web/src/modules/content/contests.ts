@@ -12,7 +12,7 @@ const POLL_MS = 1_000;
 const PODIUM = 3;
 const UINT_MAX = 2 ** 32 - 1;
 
-export function beginContests(): void {
+export function initContests(): void {
   const value = (id: string) => element<HTMLInputElement>(`contest-${id}`).value;
   const seconds = (id: string) => Math.min(Math.round(Number(value(id)) * 60), UINT_MAX);
   element('contest-kind').append(...kinds.map(({ name }) => new Option(labelOf(name), name)));

@@ -17,12 +17,12 @@ export function row(...children: (Node | string | false)[]): HTMLElement {
   return h('div', { className: 'actions' }, ...children);
 }
 
-/** A button that reads a file of up to 1 MiB. If that or `take` fails, `status` shows why. */
+/** A button that reads a file of up to 1 MiB. If that or `onFile` fails, `status` shows why. */
 export function fileButton(
   text: string,
   accept: string,
   status: HTMLElement,
-  take: (bytes: Uint8Array<ArrayBuffer>, name: string) => unknown,
+  onFile: (bytes: Uint8Array<ArrayBuffer>, name: string) => unknown,
 ): HTMLElement {
   const input = h('input', { type: 'file', accept, hidden: true });
   input.onchange = async () => {
@@ -32,7 +32,7 @@ export function fileButton(
     status.textContent = '';
     try {
       if (file.size > FILE_BYTES_MAX) throw new Error('The file is too large: the limit is 1 MiB.');
-      await take(new Uint8Array(await file.arrayBuffer()), file.name);
+      await onFile(new Uint8Array(await file.arrayBuffer()), file.name);
     } catch (error) {
       status.textContent = (error as Error).message;
     }

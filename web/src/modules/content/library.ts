@@ -11,7 +11,7 @@ const SHOWN_MAX = 60;
 const REFRESH_MS = 5_000;
 const library = element('library');
 
-export function beginLibrary(): void {
+export function initLibrary(): void {
   element('kind').append(new Option('All kinds', ''), ...kinds.map(({ name }) => new Option(labelOf(name), name)));
   for (const type of ['input', 'submit'])
     element('browse').addEventListener(type, (event) => {

@@ -3,18 +3,18 @@ import type { World } from '../../client/main';
 import { importScript } from '../../edge/http';
 import { detectLlmText, show, updateCards } from './actions';
 import { showAppeals } from './appeals';
-import { beginBlocking } from './blocking';
-import { beginContests } from './contests';
+import { initBlocking } from './blocking';
+import { initContests } from './contests';
 import { element, showNotice } from './dom';
-import { beginEditor } from './editor/editor';
-import { beginLibrary, showLibrary } from './library';
-import { beginMaking } from './make';
-import { beginMeeting } from './meet';
-import { beginMods } from './mods';
+import { initEditor } from './editor/editor';
+import { initLibrary, showLibrary } from './library';
+import { initGenerator } from './make';
+import { initMeeting } from './meet';
+import { initMods } from './mods';
 import { cachePage } from './offline';
 import { afterPress } from './press';
 import { connect, onAsset } from './session';
-import { beginPreferences } from './preferences';
+import { initPreferences } from './preferences';
 import type { AssetInfo } from './wire';
 
 declare global {
@@ -36,11 +36,11 @@ async function begin(): Promise<void> {
     const name = readItem('localStorage', 'egregore.name') ?? 'Maker';
     const world = await join({ name, early: true, onStatus: showStatus });
     if (!world.modules.includes('content')) {
-      say('This game has no studio.', 'lost');
+      setStatusText('This game has no studio.', 'lost');
       return;
     }
     await connect(world);
-    beginMeeting(world, element('meet'));
+    initMeeting(world, element('meet'));
     if (
       !location.search.includes('identity=') &&
       /^tab:(?!1$)/.test(readItem('sessionStorage', 'egregore.identity') ?? '')
@@ -49,17 +49,17 @@ async function begin(): Promise<void> {
     world.onNotice(showNotice);
     window.studio = { direct: () => world.figures().direct };
   } catch (error) {
-    say(error instanceof Error ? error.message : String(error), 'lost');
+    setStatusText(error instanceof Error ? error.message : String(error), 'lost');
     return;
   }
   void detectLlmText();
   const rebuildLibrary = () => showLibrary(true);
-  await Promise.all([beginMods(rebuildLibrary), beginBlocking(rebuildLibrary), beginEditor(show)]);
+  await Promise.all([initMods(rebuildLibrary), initBlocking(rebuildLibrary), initEditor(show)]);
   onAsset(update);
-  beginMaking();
-  beginPreferences();
-  beginLibrary();
-  beginContests();
+  initGenerator();
+  initPreferences();
+  initLibrary();
+  initContests();
   showAppeals();
   document.querySelector('main')!.hidden = false;
 }
@@ -72,13 +72,14 @@ function update(asset: AssetInfo): void {
 
 function showStatus({ status: now, text }: { status: string; text: string }): void {
   if (now === 'live') {
-    say('Other players see what you share.', 'live');
+    setStatusText('Other players see what you share.', 'live');
     // A new version of the server reloads the page, so these files are current.
     cached ??= cachePage().catch((error: Error) => {
       // A more important notice may have reported the full disk already.
       if (element('notice').hidden) showNotice(`This page cannot be cached for offline use (${error.message}).`);
     });
-  } else say(now === 'refused' ? text : `${text} Players can still vote and share without the server.`, 'lost');
+  } else
+    setStatusText(now === 'refused' ? text : `${text} Players can still vote and share without the server.`, 'lost');
 }
 
 function readItem(storage: 'localStorage' | 'sessionStorage', key: string): string | null {
@@ -90,7 +91,7 @@ function readItem(storage: 'localStorage' | 'sessionStorage', key: string): stri
   }
 }
 
-function say(text: string, state: string): void {
+function setStatusText(text: string, state: string): void {
   status.textContent = text;
   document.documentElement.dataset['state'] = state;
 }

@@ -12,7 +12,7 @@ const level = element<HTMLInputElement>('level');
 /** Counts the player's requests, so that a later one cancels an earlier one. */
 let requests = 0;
 
-export function beginMaking(): void {
+export function initGenerator(): void {
   element('kinds').append(
     ...kinds.map(({ name }, i) =>
       h('label', {}, h('input', { type: 'radio', name: 'make', value: name, checked: i === 0 }), labelOf(name)),
@@ -69,12 +69,12 @@ async function generate({ name }: Kind, isLearned: boolean): Promise<void> {
   status.textContent = text;
   drafts.replaceChildren(...assets.map(show));
   for (const generator of own.all.filter(({ isRule }) => !isRule && generatorInput.length > 0)) {
-    const made = await own.run(generator, generatorInput).catch((error: Error) => {
+    const generated = await own.run(generator, generatorInput).catch((error: Error) => {
       status.textContent = error.message;
     });
     if (number !== requests) return;
-    if (!made?.length) continue;
-    const imported = request('ImportDraft', generatorInput, made);
+    if (!generated?.length) continue;
+    const imported = request('ImportDraft', generatorInput, generated);
     drafts.append(...imported.assets.map(show));
     if (imported.text) status.textContent = `“${generator.name}”: ${imported.text}`;
   }

@@ -6,7 +6,7 @@ const POLL_MS = 500;
 const ID_BYTES = 16;
 
 /** The panel in which two people exchange the codes that link their pages. */
-export function beginMeeting(world: World, panel: HTMLDetailsElement): void {
+export function initMeeting(world: World, panel: HTMLDetailsElement): void {
   const mine = panel.querySelector('textarea')!;
   const theirs = panel.querySelector('input')!;
   const status = panel.querySelector('[role=status]')!;

@@ -10,7 +10,7 @@ const status = element('own-text');
 export const own = new InstalledKernels();
 let onChange: () => void;
 
-export async function beginMods(changed: () => void): Promise<void> {
+export async function initMods(changed: () => void): Promise<void> {
   onChange = changed;
   const adder = (text: string, isRule: boolean, done: string) =>
     fileButton(text, '.wasm', status, async (bytes, file) => {

@@ -1,5 +1,5 @@
 import { button, h } from '../../dashboard/dom';
-import { askAsOperator, keepKey, needsKey } from '../../dashboard/key';
+import { fetchAsOperator, storeKey, needsKey } from '../../dashboard/key';
 import { labelledValues } from '../../dashboard/model';
 import { showValues } from '../../dashboard/table';
 import markup from './panel.html?raw';
@@ -25,7 +25,7 @@ export function render(element: HTMLElement, report: unknown): void {
     panel.querySelector('form')!.onsubmit = (event) => {
       event.preventDefault();
       const { value } = panel.querySelector('input')!;
-      if (value) keepKey(value);
+      if (value) storeKey(value);
       void refresh();
     };
   }
@@ -33,18 +33,18 @@ export function render(element: HTMLElement, report: unknown): void {
 }
 
 /** Returns null after it has shown why the request failed. */
-async function ask(path: string, posted?: object): Promise<Response | null> {
-  const answer = await askAsOperator(`/api/content/${path}`, posted).catch(() => null);
+async function callApi(path: string, payload?: object): Promise<Response | null> {
+  const answer = await fetchAsOperator(`/api/content/${path}`, payload).catch(() => null);
   panel.querySelector('input')!.hidden = !needsKey(answer);
   if (answer?.ok) return answer;
-  say(needsKey(answer) ? 'Enter the key from the server’s /inspect link.' : 'The request failed. Try again.');
+  setStatusText(needsKey(answer) ? 'Enter the key from the server’s /inspect link.' : 'The request failed. Try again.');
   return null;
 }
 
 async function refresh(): Promise<void> {
-  const queue = (await (await ask('queue'))?.json()) as Queued[] | undefined;
+  const queue = (await (await callApi('queue'))?.json()) as Queued[] | undefined;
   if (!queue) return;
-  say(`Reported: ${queue.filter(({ reports }) => reports.length > 0).length} of ${queue.length}.`);
+  setStatusText(`Reported: ${queue.filter(({ reports }) => reports.length > 0).length} of ${queue.length}.`);
   panel.querySelector('ol')!.replaceChildren(...queue.map(item));
 }
 
@@ -69,12 +69,12 @@ function item({ id, kind, texts, author, authorWeight, sharedMs, plays, reports 
   );
 }
 
-function action(label: string, path: string, posted: object, question?: string): HTMLElement {
+function action(label: string, path: string, payload: object, question?: string): HTMLElement {
   return button(label, async () => {
-    if ((!question || confirm(question)) && (await ask(path, posted))) await refresh();
+    if ((!question || confirm(question)) && (await callApi(path, payload))) await refresh();
   });
 }
 
-function say(status: string): void {
+function setStatusText(status: string): void {
   panel.querySelector('[role=status]')!.textContent = status;
 }

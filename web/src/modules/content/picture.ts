@@ -98,7 +98,8 @@ function drawItem(item: Item, theme: string, random: Random): Pen {
 function drawQuest(quest: Quest, theme: string, random: Random): Pen {
   const pen = viewOf(theme, 30, random);
   const bend = random(2) ? 14 : -14;
-  const at = (way: number) => `${32 + bend * Math.asin(Math.sin(way * 7)) * (1 - way * 0.6)} ${60 - way * 30}`;
+  const at = (progress: number) =>
+    `${32 + bend * Math.asin(Math.sin(progress * 7)) * (1 - progress * 0.6)} ${60 - progress * 30}`;
   for (let i = 0; i < 24; i++) pen.draw(`line- gold/-6 ${at(i / 24)} ${at((i + 1) / 24)} ${4.5 - i / 8}`);
   const steps = Math.min(Math.max(quest.steps.length, 2), STEPS_MAX);
   for (let i = 0; i < steps; i++) pen.draw(`oval linen ${at(i / steps)} ${2.2 - i / steps}`);

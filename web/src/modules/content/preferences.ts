@@ -2,7 +2,7 @@ import { button, download, element, fileButton, plain } from './dom';
 import { request } from './session';
 
 /** Players can export, import and erase their preference profile. */
-export function beginPreferences(): void {
+export function initPreferences(): void {
   element('preferences')
     .querySelector('.actions')!
     .append(

@@ -5,7 +5,7 @@ import { Kernels } from './kernels';
 import { Lender } from './lender';
 import { Link, type SocketPort } from './link';
 import { RunnerPool } from './pool';
-import { receiptHolds } from './receipts';
+import { verifyReceipt } from './receipts';
 import { startRunner } from './runner';
 
 const TICK_MS = 50;
@@ -23,7 +23,7 @@ let reportedBusyMs = 0;
 const pool = new RunnerPool(startRunner);
 const link = new Link(() => new WebSocket(`${server}/work`.replace(/^http/, 'ws')) as unknown as SocketPort, logIn);
 const kernels = new Kernels((path, options) => sendRequest(server + path, options));
-const lender = new Lender(link, pool, kernels, receiptHolds);
+const lender = new Lender(link, pool, kernels, verifyReceipt);
 
 self.onmessage = ({ data }: MessageEvent<ToBackground>) => {
   if ('name' in data) link.start(data.name, 1);

@@ -25,7 +25,7 @@ export interface RunningHelper {
 }
 
 /** What {@link PlayerHelper} needs of the browser. */
-export interface Surroundings {
+export interface HelperEnvironment {
   conditions: Conditions;
   isHidden(): boolean;
   /** Requests or releases the lock that one tab of a browser holds. Returns whether this tab has it now. */
@@ -44,7 +44,7 @@ export class PlayerHelper implements Omit<Helping, 'showControl'> {
   tasks = 0;
   credits = 0;
   text = '';
-  private readonly around: Surroundings;
+  private readonly environment: HelperEnvironment;
   private readonly listeners = new Set<() => void>();
   private hasAgreed: boolean | null = null;
   private helper: RunningHelper | null = null;
@@ -52,8 +52,8 @@ export class PlayerHelper implements Omit<Helping, 'showControl'> {
   private workedAtMs = -Infinity;
   private published = '';
 
-  constructor(around: Surroundings) {
-    this.around = around;
+  constructor(environment: HelperEnvironment) {
+    this.environment = environment;
     this.loadAnswer();
   }
 
@@ -66,7 +66,7 @@ export class PlayerHelper implements Omit<Helping, 'showControl'> {
   }
 
   get reportsPower(): boolean {
-    return this.around.conditions.reportsPower;
+    return this.environment.conditions.reportsPower;
   }
 
   agree(share = this.share): void {
@@ -87,7 +87,10 @@ export class PlayerHelper implements Omit<Helping, 'showControl'> {
   /** Reads the stored answer, which another tab may have changed. */
   loadAnswer(): void {
     try {
-      const { agreed, share } = JSON.parse(this.around.storage.getItem(ANSWER_KEY) ?? '{}') as Record<string, unknown>;
+      const { agreed, share } = JSON.parse(this.environment.storage.getItem(ANSWER_KEY) ?? '{}') as Record<
+        string,
+        unknown
+      >;
       if (isShare(share)) this.share = share;
       // Without a battery status, only the player knows whether the computer is plugged in, so each visit asks.
       if (agreed === false || (agreed === true && this.reportsPower)) this.hasAgreed = agreed;
@@ -102,7 +105,7 @@ export class PlayerHelper implements Omit<Helping, 'showControl'> {
     const pause = this.devicePause();
     // A short pause keeps the connection and the compiled kernels. The others must not use the network at all.
     if (this.isAgreed && (pause === null || (pause === 'frames' && this.helper))) {
-      this.helper ??= this.around.start((activity) => this.onActivity(activity));
+      this.helper ??= this.environment.start((activity) => this.onActivity(activity));
       this.helper.set({ share: this.share, fuelPerMs: Infinity, isPaused: pause !== null });
     } else {
       this.helper?.stop();
@@ -123,12 +126,12 @@ export class PlayerHelper implements Omit<Helping, 'showControl'> {
   }
 
   private devicePause(): HelpingPause | null {
-    const { around } = this;
-    const { isOnBattery, isMetered } = around.conditions;
-    const pause = isOnBattery ? 'battery' : isMetered ? 'metered' : around.isHidden() ? 'hidden' : null;
-    const hasLock = around.holdLock(this.isAgreed && pause === null);
+    const { environment } = this;
+    const { isOnBattery, isMetered } = environment.conditions;
+    const pause = isOnBattery ? 'battery' : isMetered ? 'metered' : environment.isHidden() ? 'hidden' : null;
+    const hasLock = environment.holdLock(this.isAgreed && pause === null);
     if (!this.isAgreed) return null;
-    return pause ?? (!hasLock ? 'other-tab' : this.frames.allows(around.now()) ? null : 'frames');
+    return pause ?? (!hasLock ? 'other-tab' : this.frames.allows(environment.now()) ? null : 'frames');
   }
 
   private describe(): [Helping['status'], string] {
@@ -138,13 +141,15 @@ export class PlayerHelper implements Omit<Helping, 'showControl'> {
     if (this.pause === 'frames' && !this.frames.hasBaseline) return ['paused', 'Starting…'];
     if (this.pause) return ['paused', PAUSE_TEXT[this.pause]];
     if (this.activity?.state !== 'online') return ['connecting', 'Connecting…'];
-    return this.around.now() - this.workedAtMs < COMPUTING_MS ? ['computing', 'Helping'] : ['ready', 'Ready to help'];
+    return this.environment.now() - this.workedAtMs < COMPUTING_MS
+      ? ['computing', 'Helping']
+      : ['ready', 'Ready to help'];
   }
 
   private answer(agreed: boolean): void {
     this.hasAgreed = agreed;
     try {
-      this.around.storage.setItem(ANSWER_KEY, JSON.stringify({ agreed, share: this.share }));
+      this.environment.storage.setItem(ANSWER_KEY, JSON.stringify({ agreed, share: this.share }));
     } catch {
       // Storage is blocked, so the answer lasts for this visit.
     }
@@ -156,7 +161,7 @@ export class PlayerHelper implements Omit<Helping, 'showControl'> {
     this.credits += Math.max(0, activity.credits - (this.activity?.credits ?? 0));
     this.activity = activity;
     if (activity.hasWorked) {
-      this.workedAtMs = this.around.now();
+      this.workedAtMs = this.environment.now();
       this.frames.worked();
     }
     this.update();

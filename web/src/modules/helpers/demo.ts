@@ -1,4 +1,4 @@
-import { askAsOperator, keepKey, needsKey } from '../../dashboard/key';
+import { fetchAsOperator, storeKey, needsKey } from '../../dashboard/key';
 import { set } from '../../dashboard/table';
 import { sessionAddress, sessionTicketFor } from '../../edge/session';
 import { BackgroundHelper, type Activity, type Login } from './background';
@@ -109,14 +109,14 @@ async function blast(): Promise<void> {
   const note = element('demo-note');
   button.disabled = true;
   set(note, 'The rubble is flying. Move the sliders.');
-  const response = await askAsOperator('/api/demo/blast', {}).catch(() => null);
+  const response = await fetchAsOperator('/api/demo/blast', {}).catch(() => null);
   const body = ((await response?.json().catch(() => null)) ?? {}) as Record<string, number | string | undefined>;
   button.disabled = false;
   if (needsKey(response)) {
     set(note, 'A blast needs an API key with the role publisher.');
     const key = prompt('Paste an API key, or the link with a key that the server printed:');
     if (!key) return;
-    keepKey(key.replace(/.*#key=/, '').trim());
+    storeKey(key.replace(/.*#key=/, '').trim());
     await blast();
   } else if (!response?.ok) set(note, `No blast: ${body['detail'] ?? 'the server does not answer'}.`);
   else set(note, `${body['byHelpers']} tasks by helpers, ${body['byServer']} by the server, ${body['failed']} failed.`);

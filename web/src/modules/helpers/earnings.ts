@@ -15,7 +15,7 @@ interface Earnings {
 
 const HOUR_MS = 3_600_000;
 const HOURS_MAX = 24;
-const ASK_EVERY_MS = 10_000;
+const REFRESH_MS = 10_000;
 const DOLLARS: Currency = { currency: 'usd', creditsPerUnit: 100 };
 
 /** Lists the worlds that have asked for tasks in the last minutes. */
@@ -37,10 +37,10 @@ export class EarningsCard {
   readonly #hours = new Map<number, { busyMs: number; work: number }>();
   #counted = { busyMs: 0, earned: 0n };
   #earnings?: Earnings;
-  #askAtMs = 0;
+  #refreshAtMs = 0;
 
   constructor() {
-    this.#payTo.addEventListener('change', () => (this.#askAtMs = 0));
+    this.#payTo.addEventListener('change', () => (this.#refreshAtMs = 0));
   }
 
   /** Call it also while the page is hidden. */
@@ -51,9 +51,9 @@ export class EarningsCard {
     hour.work += Number(earned - this.#counted.earned) / 1e6;
     this.#hours.set(atMs, hour).delete(atMs - HOURS_MAX * HOUR_MS);
     this.#counted = { busyMs, earned };
-    if (Date.now() < this.#askAtMs) return;
-    this.#askAtMs = Date.now() + ASK_EVERY_MS;
-    this.#ask().catch((error: unknown) => text('pay-note', messageOf(error)));
+    if (Date.now() < this.#refreshAtMs) return;
+    this.#refreshAtMs = Date.now() + REFRESH_MS;
+    this.#refresh().catch((error: unknown) => text('pay-note', messageOf(error)));
   }
 
   show(): void {
@@ -79,7 +79,7 @@ export class EarningsCard {
     );
   }
 
-  async #ask(): Promise<void> {
+  async #refresh(): Promise<void> {
     if (!(await this.#hasPayments)) return;
     this.#payTo.parentElement!.hidden = false;
     const payTo = this.#payTo.value.trim();

@@ -27,7 +27,7 @@ export class FrameGuard {
   frame(nowMs: number): void {
     this.frames++;
     if (this.windowAtMs !== null && nowMs - this.windowAtMs < WINDOW_MS) return;
-    if (this.windowAtMs !== null) this.judge((this.frames * 1_000) / (nowMs - this.windowAtMs), nowMs);
+    if (this.windowAtMs !== null) this.evaluateWindow((this.frames * 1_000) / (nowMs - this.windowAtMs), nowMs);
     [this.frames, this.windowAtMs, this.hasWorked] = [0, nowMs, false];
   }
 
@@ -50,7 +50,7 @@ export class FrameGuard {
     return this.hasBaseline && !this.isSlow && nowMs >= this.pausedUntilMs;
   }
 
-  private judge(fps: number, nowMs: number): void {
+  private evaluateWindow(fps: number, nowMs: number): void {
     const { idleFps } = this;
     this.isSlow = fps < FPS_MIN;
     if (!this.hasWorked || idleFps === null) {

@@ -72,7 +72,7 @@ export class Lender {
   private isPaused = false;
   private lastId = 0;
   /** Offered slots that the server has not used yet. */
-  private parked = 0;
+  private offeredSlots = 0;
   private heldSent = '';
   /** Null until the kernels that the welcome names have been downloaded. */
   private warmUps: WarmUp[] | null = null;
@@ -108,7 +108,7 @@ export class Lender {
 
   /** @param share Of each worker's time, 0.1 to 1. */
   set(cores: number, share: number): void {
-    if (cores < this.cores) this.unpark();
+    if (cores < this.cores) this.withdrawSlots();
     this.cores = cores;
     this.pool.share = share;
     this.pool.resize(cores);
@@ -120,7 +120,7 @@ export class Lender {
     const nowMs = this.now();
     const wasPaused = this.isPaused;
     this.isPaused = wantsPause || this.ledger.bannedMs(nowMs) > 0;
-    if (this.isPaused && !wasPaused) this.unpark();
+    if (this.isPaused && !wasPaused) this.withdrawSlots();
     this.pool.tick(nowMs);
     for (const lease of this.leases.values()) {
       if (lease.record.state !== 'running' && nowMs > lease.deadlineMs)
@@ -131,7 +131,7 @@ export class Lender {
 
   /** Withdraws the offered slots, and abandons all tasks. */
   leave(): void {
-    this.unpark();
+    this.withdrawSlots();
     for (const lease of [...this.leases.values()]) {
       this.pool.drop(lease.id);
       this.fail(lease, Fault.Declined, 'the helper is stopping');
@@ -141,7 +141,7 @@ export class Lender {
   /** Prepares the kernels that the server expects to need, so that no task waits for a download or a compiler. */
   private async onWelcome(): Promise<void> {
     const { welcome } = this.link;
-    [this.parked, this.heldSent, this.speedsSent, this.notice] = [0, '', 0, ''];
+    [this.offeredSlots, this.heldSent, this.speedsSent, this.notice] = [0, '', 0, ''];
     const hashes = toHex(welcome?.kernels.slice(0, WARM_UPS_MAX * 32) ?? EMPTY).match(/.{64}/g);
     const warmUps = hashes ? await Promise.all(hashes.map((hash) => this.prepare(hash))) : [];
     if (this.link.welcome !== welcome || this.link.state !== 'online') return;
@@ -173,7 +173,7 @@ export class Lender {
 
   /** The server reassigns the tasks of a closed connection, and would refuse their results. */
   private onClosed(): void {
-    [this.parked, this.warmUps] = [0, null];
+    [this.offeredSlots, this.warmUps] = [0, null];
     for (const { id, record } of this.leases.values()) {
       this.pool.drop(id);
       this.ledger.ended(record, 'cancelled', 0);
@@ -186,7 +186,7 @@ export class Lender {
     this.runWaiting();
     if (!this.warmUps || this.link.state !== 'online' || this.isPaused) return;
     const [warmUp] = this.warmUps;
-    if (!warmUp) this.park(this.parkable());
+    if (!warmUp) this.offerSlots(this.offerableSlots());
     else if (this.warmUpId === null) {
       const task = { id: ++this.lastId, module: warmUp.module, shared: EMPTY, input: warmUp.input, ...SAMPLE_LIMITS };
       if (this.pool.run(task, this.now() + SAMPLE_RUN_MS_MAX)) this.warmUpId = task.id;
@@ -194,11 +194,11 @@ export class Lender {
   }
 
   /** How many more slots can be offered. */
-  private parkable(): number {
+  private offerableSlots(): number {
     if (this.isPaused) return 0;
     let free = this.pool.free + this.queueMax;
     for (const { record } of this.leases.values()) if (record.state !== 'running') free--;
-    return Math.max(0, Math.min(free, this.link.welcome?.creditsMax || this.cores) - this.parked);
+    return Math.max(0, Math.min(free, this.link.welcome?.creditsMax || this.cores) - this.offeredSlots);
   }
 
   /** Workers that never rest each have a task queued, so that they do not wait for the network. */
@@ -216,7 +216,7 @@ export class Lender {
   }
 
   /** Offers slots. The message also has the cached hashes if they changed, and the speeds that were not sent yet. */
-  private park(slots: number): void {
+  private offerSlots(slots: number): void {
     if (slots === 0) return;
     const hashes = [...this.kernels.held(), ...this.shared.keys()].slice(-HELD_MAX).join('');
     const speeds = [...this.speeds].slice(this.speedsSent, WARM_UPS_MAX);
@@ -225,15 +225,15 @@ export class Lender {
       new DataView(tried.buffer).setUint32(i * 36 + 32, Math.min(0xffffffff, speed), true),
     );
     const held = hashes === this.heldSent ? EMPTY : fromHex(hashes);
-    this.parked += slots;
+    this.offeredSlots += slots;
     this.heldSent = hashes;
     this.speedsSent += speeds.length;
     this.link.send(Kind.WorkPark, wire.WorkPark.write({ slots, held, tried }));
   }
 
-  private unpark(): void {
+  private withdrawSlots(): void {
     if (this.link.state !== 'online') return;
-    this.parked = 0;
+    this.offeredSlots = 0;
     this.link.send(Kind.WorkPark, wire.WorkPark.write({ paused: true }));
   }
 
@@ -249,7 +249,7 @@ export class Lender {
     const { input, fuel, outputMax, sharedBytes } = assign;
     const record = this.ledger.begin(assign.lease, toHex(assign.kernel), this.now(), sharedBytes.length + input.length);
     const lease: Lease = { id: ++this.lastId, deadlineMs: this.now() + assign.runMs, record };
-    this.parked = Math.max(0, this.parked - 1);
+    this.offeredSlots = Math.max(0, this.offeredSlots - 1);
     if (this.isPaused || this.leases.size >= LEASES_MAX)
       return this.fail(lease, Fault.Declined, this.isPaused ? 'the helper is paused' : 'too many tasks');
     this.leases.set(lease.id, lease);
@@ -299,8 +299,8 @@ export class Lender {
   private release(lease: Lease): number {
     const wasAccepted = this.leases.delete(lease.id);
     this.runWaiting();
-    const park = wasAccepted ? Math.min(1, this.parkable()) : 0;
-    this.parked += park;
+    const park = wasAccepted ? Math.min(1, this.offerableSlots()) : 0;
+    this.offeredSlots += park;
     return park;
   }
 

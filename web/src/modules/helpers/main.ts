@@ -13,7 +13,7 @@ import { Kernels } from './kernels';
 import { Lender } from './lender';
 import { Link, type SocketPort } from './link';
 import { RunnerPool } from './pool';
-import { receiptHolds } from './receipts';
+import { verifyReceipt } from './receipts';
 import { startRunner } from './runner';
 import { loadSettings, saveSettings } from './settings';
 import { element, showCores, showKernels, showTasks, showTiles } from './view';
@@ -30,7 +30,7 @@ const identity = new URLSearchParams(location.search).get('identity')?.slice(0, 
 const idle = new IdleDetection();
 const pool = new RunnerPool(startRunner);
 const link = new Link(() => new WebSocket(sessionAddress('/work').replace(/^http/, 'ws')) as unknown as SocketPort);
-const lender = new Lender(link, pool, new Kernels(), receiptHolds);
+const lender = new Lender(link, pool, new Kernels(), verifyReceipt);
 const earnings = new EarningsCard();
 let stopTicker: (() => void) | null = null;
 let release: () => void = () => {};
@@ -69,7 +69,7 @@ async function start(): Promise<void> {
   button.disabled = true;
   text('ask-problem', '');
   try {
-    if (!(await takeLock())) {
+    if (!(await acquireLock())) {
       steal = true;
       text('ask-problem', 'Another tab is already lending. Press the button again to lend from this one.');
       return;
@@ -108,7 +108,7 @@ function stop(): void {
 }
 
 /** Only one tab may lend for an identity. Resolves to false if another one has the lock. */
-function takeLock(): Promise<boolean> {
+function acquireLock(): Promise<boolean> {
   if (!navigator.locks) return Promise.resolve(true);
   return new Promise((resolve) => {
     const options = steal ? { steal: true } : { ifAvailable: true };
@@ -147,10 +147,10 @@ function tick(): void {
 }
 
 function showState(nowMs: number): void {
-  const [state, word, why] = stateOf(nowMs);
+  const [state, word, detail] = stateOf(nowMs);
   document.documentElement.dataset['state'] = state;
   text('state-word', word);
-  text('state-why', why);
+  text('state-why', detail);
   text('status', word);
   const waiting = link.state === 'waiting' || link.state === 'refused';
   element('retry').hidden = !waiting;
@@ -162,7 +162,7 @@ function showState(nowMs: number): void {
   document.title = `${word} · Egregore: lend`;
 }
 
-function stateOf(nowMs: number): [state: string, word: string, why: string] {
+function stateOf(nowMs: number): [state: string, word: string, detail: string] {
   switch (link.state) {
     case 'waiting':
       return ['away', 'Disconnected', `${sentence(link.text)} This page reconnects automatically.`];

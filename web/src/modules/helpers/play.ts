@@ -39,7 +39,7 @@ function watchWhileAgreed(helper: PlayerHelper): void {
     helper.frames.frame(nowMs);
     request = requestAnimationFrame(onFrame);
   };
-  const follow = () => {
+  const syncState = () => {
     if (helper.isAgreed === (timer !== undefined)) return;
     clearInterval(timer);
     cancelAnimationFrame(request);
@@ -47,20 +47,20 @@ function watchWhileAgreed(helper: PlayerHelper): void {
     timer = helper.isAgreed ? setInterval(() => helper.update(), UPDATE_MS) : undefined;
     if (helper.isAgreed) request = requestAnimationFrame(onFrame);
   };
-  helper.onChange(follow);
-  follow();
+  helper.onChange(syncState);
+  syncState();
 }
 
 /** Only one tab of a browser helps, so that the player's share holds for all of them together. */
 function tabLock(name: string, onGranted: () => void): (isWanted: boolean) => boolean {
-  let wish: AbortController | null = null;
+  let lockRequest: AbortController | null = null;
   let isHeld = false;
   return (isWanted) => {
     if (!isWanted) {
-      wish?.abort();
-      [wish, isHeld] = [null, false];
-    } else if (!wish) {
-      const { signal } = (wish = new AbortController());
+      lockRequest?.abort();
+      [lockRequest, isHeld] = [null, false];
+    } else if (!lockRequest) {
+      const { signal } = (lockRequest = new AbortController());
       const hold = () => {
         if (signal.aborted) return undefined;
         const released = new Promise((resolve) => signal.addEventListener('abort', resolve));

@@ -23,7 +23,7 @@ export function receiptBytes(receipt: WorkReceipt, owner: string): Uint8Array<Ar
 }
 
 /** Whether the key in the welcome has signed this receipt for this helper; null if it is unsigned. */
-export async function receiptHolds(receipt: WorkReceipt, welcome: HelperWelcome): Promise<boolean | null> {
+export async function verifyReceipt(receipt: WorkReceipt, welcome: HelperWelcome): Promise<boolean | null> {
   if (receipt.signature.byteLength === 0) return null;
   return (
     receipt.kernel.byteLength === 32 &&

@@ -1,4 +1,4 @@
-/** The module's report: modules/Helpers/Egregore.Helpers/WorkReport.cs. */
+/** Mirrors modules/Helpers/Egregore.Helpers/WorkReport.cs. */
 export interface WorkReport {
   enabled: boolean;
   stats: WorkStats;
@@ -27,7 +27,7 @@ export interface WorkStats {
   bans: number;
   rolledBack: number;
   failed: number;
-  /** Credits. */
+  /** In credits, as is serverPerHour. */
   paidPerHour: number;
   serverPerHour: number;
 }

@@ -8,7 +8,7 @@ export const hostNpcs: typeof api.hostNpcs = (world, help, count = 8) => {
   let offered: number | null = null;
   let isCalling = false;
 
-  const follow = async (): Promise<void> => {
+  const syncOffer = async (): Promise<void> => {
     if (world.status !== 'live') offered = null;
     const wanted = help.mayWork ? count : 0;
     if (world.status !== 'live' || isCalling || wanted === offered) return;
@@ -23,14 +23,14 @@ export const hostNpcs: typeof api.hostNpcs = (world, help, count = 8) => {
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     }
     isCalling = false;
-    await follow();
+    await syncOffer();
   };
 
-  const subscriptions = [help.onChange(follow), world.onStatus(follow)];
-  void follow();
+  const subscriptions = [help.onChange(syncOffer), world.onStatus(syncOffer)];
+  void syncOffer();
   return () => {
     for (const unsubscribe of subscriptions) unsubscribe();
     count = 0;
-    void follow();
+    void syncOffer();
   };
 };

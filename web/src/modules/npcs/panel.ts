@@ -1,4 +1,4 @@
-import { askAsOperator, needsKey } from '../../dashboard/key';
+import { fetchAsOperator, needsKey } from '../../dashboard/key';
 import { formatCount, labelledValues } from '../../dashboard/model';
 import { showValues, table, text } from '../../dashboard/table';
 import markup from './panel.html?raw';
@@ -49,7 +49,7 @@ function field(name: string): HTMLInputElement {
 async function refresh(): Promise<void> {
   if (isAsking || isRefused) return;
   isAsking = true;
-  const answer = await askAsOperator(`/api/npcs/minds?${query}`).catch(() => null);
+  const answer = await fetchAsOperator(`/api/npcs/minds?${query}`).catch(() => null);
   const minds = answer?.ok ? ((await answer.json().catch(() => null)) as Minds | null) : null;
   isAsking = false;
   isRefused = needsKey(answer) || answer?.status === 404;

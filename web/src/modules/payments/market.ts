@@ -7,11 +7,11 @@ import { device } from '../../edge/device';
 import { messageOf } from '../../edge/errors';
 import { importScript } from '../../edge/http';
 import { Refused } from '../../edge/session';
-import { DETOUR, tabValue } from '../../edge/store';
+import { SIGN_IN_REDIRECT, tabValue } from '../../edge/store';
 import { connect } from './client';
 import './market.css';
 import type { AssetView, Order, Storefront } from './types';
-import { afterHold, askToReturn, between, field, inCredits, note, price, type Cell } from './widgets';
+import { afterHold, returnConfirmation, between, field, inCredits, note, price, type Cell } from './widgets';
 
 const LICENCE = 'You buy the right to use a creation on this server. Its data is public, and others can see it too.';
 const FADE = { delay: 4_000, duration: 300, fill: 'forwards' } as const;
@@ -24,13 +24,13 @@ let shop: Storefront;
 let page = 0;
 let fading: Animation | undefined;
 
-tabValue(DETOUR, 'account');
+tabValue(SIGN_IN_REDIRECT, 'account');
 for (const id of ['wallet', 'back']) byId<HTMLAnchorElement>(id).search = location.search;
 if (location.hash === '#sell') view.value = 'mine';
 else search.value = decoded(location.hash.slice(1));
-search.form!.onsubmit = view.onchange = (event) => (event.preventDefault(), turnTo(0));
-byId('previous').onclick = () => turnTo(page - 1);
-byId('next').onclick = () => turnTo(page + 1);
+search.form!.onsubmit = view.onchange = (event) => (event.preventDefault(), goToPage(0));
+byId('previous').onclick = () => goToPage(page - 1);
+byId('next').onclick = () => goToPage(page + 1);
 void run(() => cryptoStart(location.search, true));
 
 function decoded(fragment: string): string {
@@ -41,7 +41,7 @@ function decoded(fragment: string): string {
   }
 }
 
-function turnTo(next: number): void {
+function goToPage(next: number): void {
   void run(async () => (page = next));
 }
 
@@ -132,7 +132,11 @@ function creation(shown: AssetView): HTMLElement {
     h('h3', {}, asset.name),
     note(facts.filter(Boolean).join(' · ')),
     (isMine || !!order) && asset.playUrl !== '' && h('a', { href: asset.playUrl }, 'Play'),
-    ...(isMine ? selling(shown) : order ? owning(order) : [buyButton(asset.id, asset.name, listing!.price, licence)]),
+    ...(isMine
+      ? selling(shown)
+      : order
+        ? ownerControls(order)
+        : [buyButton(asset.id, asset.name, listing!.price, licence)]),
   );
 }
 
@@ -167,9 +171,9 @@ function buyButton(item: string, title: string, credits: number, conditions: str
   return button(credits ? `Buy for ${price(credits, shop.terms)}` : 'Get it free', confirm, { className: 'primary' });
 }
 
-function owning(owned: Order): Cell[] {
+function ownerControls(owned: Order): Cell[] {
   const { id: order, stars: given, isReturnable } = owned;
-  const giveBack = () => run(() => ask('return', { order }), 'You have your credits back.');
+  const returnOrder = () => run(() => ask('return', { order }), 'You have your credits back.');
   const star = (stars: number) =>
     button(stars <= given ? '★' : '☆', () => run(() => ask('rate', { order, stars }), 'Thank you for rating.'), {
       ariaLabel: `Rate ${stars} of 5`,
@@ -177,7 +181,7 @@ function owning(owned: Order): Cell[] {
     });
   return [
     h('div', { className: 'stars' }, ...[1, 2, 3, 4, 5].map(star)),
-    isReturnable && button('Return', () => confirmThen(...askToReturn(owned), giveBack)),
+    isReturnable && button('Return', () => confirmThen(...returnConfirmation(owned), returnOrder)),
   ];
 }
 

@@ -1,8 +1,8 @@
 import { button, h } from '../../dashboard/dom';
-import { askAsOperator, hasKey, keepKey, needsKey } from '../../dashboard/key';
+import { fetchAsOperator, hasKey, storeKey, needsKey } from '../../dashboard/key';
 import { formatMoney } from '../../dashboard/money';
 import type { Deposit, Order, Overview, Terms, Wallet } from './types';
-import { day, entry, field, figures, inCredits, note, number, warning, type Cell } from './widgets';
+import { day, entry, field, statList, inCredits, note, number, warning, type Cell } from './widgets';
 
 interface Problem {
   detail: string;
@@ -14,7 +14,7 @@ const REFRESH_MS = 30_000;
 const books = h('div', { className: 'payments' });
 const status = h('p', { role: 'status' });
 const login = field('API key', { type: 'password', autocomplete: 'off' }, 'Show the books', (key) => {
-  keepKey(key);
+  storeKey(key);
   void refresh();
 });
 const lookup = field('A player’s id, or the reference of a deposit', {}, 'Look up', (text) => lookUp(text.trim()));
@@ -29,20 +29,20 @@ export function render(element: HTMLElement): void {
 }
 
 /** Returns null after it has shown why the request failed. */
-async function ask(path: string, posted?: object): Promise<Response | null> {
-  const answer = await askAsOperator(`/api/payments/${path}`, posted).catch(() => null);
+async function callApi(path: string, payload?: object): Promise<Response | null> {
+  const answer = await fetchAsOperator(`/api/payments/${path}`, payload).catch(() => null);
   login.parentElement!.hidden = !needsKey(answer);
   if (needsKey(answer)) refreshAtMs = Infinity;
   const problem = (answer?.ok ? { detail: '' } : await answer?.json().catch(() => null)) as Problem | null;
   const canForce = problem && ['spent', 'reference', 'unpaid'].includes(problem.code ?? '');
-  if (canForce && confirm(`${problem.detail} Force it?`)) return ask(path, { ...posted, force: true });
+  if (canForce && confirm(`${problem.detail} Force it?`)) return callApi(path, { ...payload, force: true });
   status.textContent = answer?.status === 401 ? 'That key is not valid.' : (problem?.detail ?? 'No answer.');
   return answer?.ok ? answer : null;
 }
 
 async function refresh(): Promise<void> {
   refreshAtMs = Date.now() + REFRESH_MS;
-  const overview = (await (await ask('overview'))?.json()) as Overview | undefined;
+  const overview = (await (await callApi('overview'))?.json()) as Overview | undefined;
   if (!overview) return;
   draw(books, [...totals(overview), ...queues(overview)]);
   if (!lookup.isConnected) status.after(lookup, found);
@@ -50,7 +50,7 @@ async function refresh(): Promise<void> {
 }
 
 async function lookUp(id: string): Promise<void> {
-  const wallet = (await (await ask(`players/${encodeURIComponent(id)}`))?.json()) as Wallet | undefined;
+  const wallet = (await (await callApi(`players/${encodeURIComponent(id)}`))?.json()) as Wallet | undefined;
   shownId = wallet ? id : '';
   draw(found, wallet ? walletOf(wallet) : []);
 }
@@ -67,7 +67,7 @@ function totals(overview: Overview): Cell[] {
   return [
     ...alerts.map(warning),
     terms.provider === 'PlayMoney' && note('No payment provider is set up, so players use play money.'),
-    figures([
+    statList([
       ['Money taken in, net', money(-balances.Provider)],
       ['Liabilities', money(liabilities)],
       ['of which held', money(balances.Escrow)],
@@ -78,7 +78,7 @@ function totals(overview: Overview): Cell[] {
       ['Free credits', number(-balances.Grants)],
     ]),
     h('h3', {}, `The last 30 days: ${number(playerHours)} player-hours`),
-    figures([
+    statList([
       ['Income per player-hour', hourly(income)],
       ['Cost per player-hour', hourly(creators + helpers + fees)],
       ['Income', money(income)],
@@ -91,7 +91,11 @@ function totals(overview: Overview): Cell[] {
     terms.provider === 'Manual' &&
       note(
         'Block each payment that you send back, or its player could show it again. ',
-        action('Block a reference', 'references/block', asked('The reference of the payment that you had received:')),
+        action(
+          'Block a reference',
+          'references/block',
+          confirmation('The reference of the payment that you had received:'),
+        ),
       ),
     note(
       isPaused
@@ -168,10 +172,11 @@ function queues(overview: Overview): Cell[] {
               ? warning(`Do not send it before ${new Date(dueMs(atMs)).toLocaleString()}.`)
               : '',
         ),
-        provider === 'Manual' && action('Sent', `payouts/${id}/record`, asked('The reference of your transfer:')),
+        provider === 'Manual' &&
+          action('Sent', `payouts/${id}/record`, confirmation('The reference of your transfer:')),
         reference && provider !== 'Manual'
           ? 'Being declined'
-          : action('Decline', `payouts/${id}/decline`, asked('The reason, which the player reads:')),
+          : action('Decline', `payouts/${id}/decline`, confirmation('The reason, which the player reads:')),
       ),
     ),
   ];
@@ -180,7 +185,7 @@ function queues(overview: Overview): Cell[] {
 function walletOf({ player, terms, balances, isFrozen, purchases, deposits }: Wallet): Cell[] {
   return [
     h('h3', {}, `Player ${player}`),
-    figures([
+    statList([
       ['Bought', number(balances.bought)],
       ['Granted', number(balances.granted)],
       ['Earned', number(balances.earned)],
@@ -221,7 +226,7 @@ function deposit({ id, atMs, credits, credited, state, provider, player }: Depos
       action(
         'Cancel',
         `deposits/${id}/record`,
-        asked('The id of the payment if you send one back, or else the reason:', 0),
+        confirmation('The id of the payment if you send one back, or else the reason:', 0),
       ),
     !isManual && state === 'Paid' && action('Refund', `deposits/${id}/refund`, confirmed(`Refund ${money}?`)),
   );
@@ -256,14 +261,14 @@ function action(label: string, path: string, form: () => object | null = () => (
   return button(label, async () => {
     const body = form();
     if (!body) return;
-    if (await ask(path, body)) await refresh();
+    if (await callApi(path, body)) await refresh();
     else status.scrollIntoView({ block: 'nearest' });
   });
 }
 
 const confirmed = (question: string) => () => (confirm(question) ? {} : null);
 
-const asked = (question: string, credits?: number) => () => {
+const confirmation = (question: string, credits?: number) => () => {
   const reference = prompt(question);
   return reference === null ? null : { reference, credits };
 };
@@ -283,5 +288,5 @@ function lostPayout(): object | null {
 function withCredits(question: string, suggested: number, then: string): object | null {
   const credits = prompt(question, `${suggested}`);
   // The server explains what it accepts in place of -1.
-  return credits === null ? null : asked(then, /^\s*\d{1,9}\s*$/.test(credits) ? Number(credits) : -1)();
+  return credits === null ? null : confirmation(then, /^\s*\d{1,9}\s*$/.test(credits) ? Number(credits) : -1)();
 }

@@ -7,12 +7,12 @@ import { connect } from './client';
 import type { Deposit, HistoryLine, Order, Payout, Wallet } from './types';
 import {
   afterHold,
-  askToReturn,
+  returnConfirmation,
   between,
   day,
   entry,
   field,
-  figures,
+  statList,
   inCredits,
   note,
   number,
@@ -141,14 +141,14 @@ export function createSection(device: Device, { run, confirmThen }: AccountPage)
         : `Refunded in part: ${order.note} The operator can repay the rest when the seller has paid it.`;
     const refund = order.isWithheld ? withheld : `Refunded: ${order.note}`;
     const state = order.state === 'Refunded' ? refund : order.isDelivered ? '' : 'On its way.';
-    const giveBack = () => ask('return', { order: order.id }).then(() => refresh());
+    const returnOrder = () => ask('return', { order: order.id }).then(() => refresh());
     const isPrize = order.kind === 'Prize';
     return entry(
       isPrize ? `🏆 ${order.title}` : order.title,
       [day(order.atMs), order.id, isPrize && order.state === 'Held' ? 'The prize awaits approval.' : state]
         .filter(Boolean)
         .join(' · '),
-      order.isReturnable && button('Return', () => confirmThen(...askToReturn(order), giveBack)),
+      order.isReturnable && button('Return', () => confirmThen(...returnConfirmation(order), returnOrder)),
       number(order.credits),
     );
   }
@@ -209,7 +209,7 @@ function summary({ balances, terms, isFrozen }: Wallet): Cell[] {
     isFrozen && warning('Your wallet is frozen. Contact the operator of this game.'),
     terms.provider === 'PlayMoney'
       ? balances.heldGranted > 0 && note(`${held} more from sales are held.`)
-      : figures([
+      : statList([
           ['Bought', number(balances.bought)],
           ['Granted', number(balances.granted)],
           ['Earned', number(balances.earned)],

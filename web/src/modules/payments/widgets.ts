@@ -26,7 +26,7 @@ export function price(credits: number, terms: Terms): string {
 export const afterHold = ({ holdDays }: Terms) => (holdDays > 0 ? `after ${counted(holdDays, 'day')}` : 'at once');
 
 /** The question, its consequence and the button's label, for a dialog. */
-export const askToReturn = ({ title }: Order): [string, string, string] => [
+export const returnConfirmation = ({ title }: Order): [string, string, string] => [
   `Return “${title}”?`,
   'You get your credits back. If you buy it again, that purchase is final.',
   'Return it',
@@ -38,7 +38,7 @@ export const note = (...parts: Cell[]) => h('p', { className: 'small' }, ...part
 
 export const warning = (text: string) => h('p', { className: 'warning' }, text);
 
-export function figures(values: [label: string, value: string][]): HTMLElement {
+export function statList(values: [label: string, value: string][]): HTMLElement {
   return h('dl', {}, ...values.map(([label, value]) => h('div', {}, h('dt', {}, label), h('dd', {}, value))));
 }
 

@@ -61,10 +61,10 @@ export function dialogEditor(binding: Binding): HTMLElement {
     highlight();
   });
   host.reveal.set(path, ({ message }) => {
-    const place = locate(nodes, message);
-    if (!place) return;
-    select(place.node);
-    body.setSelectionRange(place.start, place.end);
+    const position = locate(nodes, message);
+    if (!position) return;
+    select(position.node);
+    body.setSelectionRange(position.start, position.end);
   });
   select(view.selected);
   requestAnimationFrame(() => (viewport.scrollLeft = (viewport.scrollWidth - viewport.clientWidth) / 2));

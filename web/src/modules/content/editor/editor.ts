@@ -23,8 +23,8 @@ interface Draft {
 const section = element('editor');
 /** It spans drafts, so undo also brings back a draft that another has replaced. */
 const history = new History<Draft>();
-const undo = button('Undo', () => travel(-1));
-const redo = button('Redo', () => travel(1));
+const undo = button('Undo', () => moveInHistory(-1));
+const redo = button('Redo', () => moveInHistory(1));
 const playButton = button(
   'Play',
   ifValid((asset) => void play(asset, section)),
@@ -37,7 +37,7 @@ let source: HTMLElement | undefined;
 export let validDraft: AssetInfo | undefined;
 
 /** Restores the stored draft. `show` makes the card for a finished one. */
-export async function beginEditor(show: (asset: AssetInfo) => HTMLElement): Promise<void> {
+export async function initEditor(show: (asset: AssetInfo) => HTMLElement): Promise<void> {
   const shareDraft = ({ bytes }: AssetInfo) => {
     const { text } = request('Share', bytes);
     if (text) setStatus(section, text);
@@ -134,7 +134,7 @@ function validate(): void {
   redo.ariaDisabled = String(!history.canMove(1));
 }
 
-function travel(step: -1 | 1): void {
+function moveInHistory(step: -1 | 1): void {
   const state = history.move(step);
   if (!state) return;
   draft = state;
@@ -174,7 +174,7 @@ function store(): void {
 function onKey(event: KeyboardEvent): void {
   const shortcut = event.ctrlKey || event.metaKey ? event.key.toLowerCase() : '';
   if (event.key === 'Escape') close();
-  else if (shortcut === 'z' || shortcut === 'y') travel(shortcut === 'y' || event.shiftKey ? 1 : -1);
+  else if (shortcut === 'z' || shortcut === 'y') moveInHistory(shortcut === 'y' || event.shiftKey ? 1 : -1);
   else return;
   event.preventDefault();
 }

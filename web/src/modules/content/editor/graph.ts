@@ -12,14 +12,14 @@ export function drawGraph(nodes: YarnNode[], select: (index: number) => void): H
   );
   const layers = layersOf(edges);
   const columns = Math.max(...layers.map((layer) => layer.length));
-  const places: [number, number][] = [];
+  const positions: [number, number][] = [];
   layers.forEach((layer, y) =>
-    layer.forEach((node, x) => (places[node] = [(x + (columns - layer.length + 1) / 2) * COLUMN, y * ROW + 24])),
+    layer.forEach((node, x) => (positions[node] = [(x + (columns - layer.length + 1) / 2) * COLUMN, y * ROW + 24])),
   );
   const svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
   edges.forEach((targets, from) =>
     targets.forEach((to) => {
-      const [[x0, y0], [x1, y1]] = [places[from]!, places[to]!];
+      const [[x0, y0], [x1, y1]] = [positions[from]!, positions[to]!];
       const path = svg.appendChild(document.createElementNS(svg.namespaceURI, 'path'));
       // Arrows that do not lead down end at the bottom of their target.
       const [x, y, side] = y1 > y0 ? [x1, y1, -1] : [x1 + WIDTH / 3, y1 + HEIGHT, 1];
@@ -32,7 +32,7 @@ export function drawGraph(nodes: YarnNode[], select: (index: number) => void): H
   );
   const buttons = nodes.map(({ title }, i) => {
     const node = button(title, () => select(i), { title });
-    const [x, y] = places[i]!;
+    const [x, y] = positions[i]!;
     node.style.cssText = `left: ${x - WIDTH / 2}px; top: ${y}px; width: ${WIDTH}px; height: ${HEIGHT}px`;
     return node;
   });

@@ -8,8 +8,8 @@ export class History<T> {
 
   /** Consecutive changes of one group, such as the keystrokes in a field, are one step. */
   push(state: T, group = ''): void {
-    const kept = group && group === this.#group ? this.#index : this.#index + 1;
-    this.#states = [...this.#states.slice(0, kept).slice(-STEPS_MAX), structuredClone(state)];
+    const retainedCount = group && group === this.#group ? this.#index : this.#index + 1;
+    this.#states = [...this.#states.slice(0, retainedCount).slice(-STEPS_MAX), structuredClone(state)];
     this.#index = this.#states.length - 1;
     this.#group = group;
   }

@@ -96,7 +96,7 @@ function board(binding: Binding, grid: Grid, view: View, position: HTMLElement):
       else drawLine(grid, from, view.cursor, symbol);
       drawGrid(canvas, grid, palette);
     }
-    place(cursor, view.cursor);
+    positionMarker(cursor, view.cursor);
     position.textContent = `${x}, ${y}: ${palette.find(({ symbol }) => symbol === grid[y]![x])?.label}.`;
   };
   const commit = () => {
@@ -130,14 +130,16 @@ function board(binding: Binding, grid: Grid, view: View, position: HTMLElement):
     commit();
   };
   host.onValidated.push((problems) =>
-    marks.replaceChildren(...problems.flatMap(tileOf).map((tile) => place(h('i', { className: 'mark' }), tile))),
+    marks.replaceChildren(
+      ...problems.flatMap(tileOf).map((tile) => positionMarker(h('i', { className: 'mark' }), tile)),
+    ),
   );
   host.reveal.set(path, (problem) => moveTo(tileOf(problem)[0] ?? view.cursor));
   moveTo(view.cursor);
   return surface;
 }
 
-function place(marker: HTMLElement, [x, y]: Point): HTMLElement {
+function positionMarker(marker: HTMLElement, [x, y]: Point): HTMLElement {
   marker.style.translate = `${x * 100}% ${y * 100}%`;
   return marker;
 }
