@@ -230,7 +230,7 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
     private void SendHandshake()
     {
         Span<byte> datagram = stackalloc byte[DtlsSession.DatagramBytesMax];
-        for (int length; (length = _dtls.TakeRecord(datagram)) > 0; )
+        for (int length; (length = _dtls.DequeueRecord(datagram)) > 0; )
             _socket?.Send(_client, datagram[..length]);
     }
 

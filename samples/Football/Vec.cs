@@ -1,4 +1,4 @@
-/// <summary>A point or a direction, in units. These operations give the same bits on every machine.</summary>
+/// <summary>A point or a direction, in units. Results are bit-identical on every machine.</summary>
 public readonly record struct Vec(float X, float Y)
 {
     public static Vec operator +(Vec a, Vec b) => new(a.X + b.X, a.Y + b.Y);

@@ -52,14 +52,14 @@ internal static class Architect
     private static void OpenGate(Map map, byte[][] columns, int tile, byte floor)
     {
         var (x, z) = (tile % map.Width, tile / map.Width);
-        (int Tiles, int Step)[] ways =
+        (int Tiles, int Step)[] directions =
         [
             (x, -1),
             (map.Width - 1 - x, 1),
             (z, -map.Width),
             (map.Height - 1 - z, map.Width),
         ];
-        var (tiles, step) = ways.MinBy(way => way.Tiles);
+        var (tiles, step) = directions.MinBy(direction => direction.Tiles);
         for (; tiles >= 0; tiles--, tile += step)
             columns[tile] = [floor];
     }

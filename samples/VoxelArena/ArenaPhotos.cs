@@ -25,7 +25,7 @@ public sealed class ArenaPhotos : IPhotoSource
     /// The mean colours of the page's textures (page/src/tiles.ts) in linear space, brightened slightly where grain
     /// darkens them.
     /// </remarks>
-    public IReadOnlyList<PhotoLook> Looks { get; } = MakeLooks();
+    public IReadOnlyList<PhotoLook> Looks { get; } = CreateLooks();
 
     /// <inheritdoc/>
     /// <remarks>The page's sun and sky (page/src/sky.ts).</remarks>
@@ -56,7 +56,7 @@ public sealed class ArenaPhotos : IPhotoSource
                 VoxelWorld.CopyChunk(_game.Terrain, world.Table<Block, ulong>(), chunkX, chunkZ, _chunk);
                 Copy(bounds, chunkX << 4, chunkZ << 4, low, high, kinds);
                 foreach (var body in world.Table<Body, ulong>().InCell(new Cell(chunkX, chunkZ)))
-                    Stand(bounds, body, kinds);
+                    AddBody(bounds, body, kinds);
             }
         }
 
@@ -82,7 +82,7 @@ public sealed class ArenaPhotos : IPhotoSource
         }
     }
 
-    private static void Stand(in PhotoBounds bounds, Body body, Span<byte> kinds)
+    private static void AddBody(in PhotoBounds bounds, Body body, Span<byte> kinds)
     {
         (var x, var y, var z) = (
             (body.Rigid.At.RawX >> 8) - bounds.X,
@@ -104,7 +104,7 @@ public sealed class ArenaPhotos : IPhotoSource
             cell = CrateKind;
     }
 
-    private static PhotoLook[] MakeLooks()
+    private static PhotoLook[] CreateLooks()
     {
         var looks = new PhotoLook[CrateKind + 1];
         Solid(BlockKind.Bedrock, 16, 16, 19, 120);

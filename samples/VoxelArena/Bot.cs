@@ -13,7 +13,7 @@ namespace VoxelArena;
 [ServerOnly]
 internal sealed class Bot : NpcKind
 {
-    private const int LookDown = -60;
+    private const int DownPitch = -60;
     private const int RoamBlocks = 24;
 
     // A player's view is never still: it drifts by up to 0.2 radians per tick, and up to 0.75 radians from the heading.
@@ -54,16 +54,16 @@ internal sealed class Bot : NpcKind
 
     private static ReducerCall? Build(Mind npc, TerrainCache terrain)
     {
-        var eyes = npc.State<MoveState>() with { Pitch = LookDown };
+        var eyes = npc.State<MoveState>() with { Pitch = DownPitch };
         var reach = ReachBlocks * MoveState.BlockUnits;
-        if (!VoxelRaycast.Look(eyes, reach, new Seen(npc, terrain), MovementLimits.Default, out var hit))
+        if (!VoxelRaycast.Look(eyes, reach, new VisibleVoxels(npc, terrain), MovementLimits.Default, out var hit))
             return null;
         return npc.Random.Chance(1, 2)
             ? Calls.DigBlock(hit.X, hit.Y, hit.Z)
             : Calls.PlaceBlock(hit.X + hit.NormalX, hit.Y + hit.NormalY, hit.Z + hit.NormalZ, BlockKind.Planks);
     }
 
-    private readonly struct Seen(Mind npc, TerrainCache terrain) : IVoxelSource
+    private readonly struct VisibleVoxels(Mind npc, TerrainCache terrain) : IVoxelSource
     {
         public VoxelClass At(int x, int y, int z)
         {

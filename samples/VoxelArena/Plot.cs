@@ -81,7 +81,7 @@ public readonly record struct Plot(PlotKind Kind, int X, int Z)
     /// The blocks of the undamaged plot, from the bottom up. A new field also gets its fence, and level ground around
     /// that.
     /// </summary>
-    internal IEnumerable<(BlockAt At, BlockKind Kind)> Blocks(TerrainCache land, bool isNew)
+    internal IEnumerable<(BlockAt At, BlockKind Kind)> Blocks(TerrainCache terrain, bool isNew)
     {
         var radius = isNew && Kind == PlotKind.Field ? Radius + 2 : Radius;
         var side = (2 * radius) + 1;
@@ -91,12 +91,12 @@ public readonly record struct Plot(PlotKind Kind, int X, int Z)
             {
                 var (dx, dz) = ((i % side) - radius, (i / side) - radius);
                 var at = new BlockAt(X + dx, VillagePlan.Floor + up, Z + dz);
-                yield return (at, up < 0 ? Ground(at, land.At(at.X, at.Y, at.Z)) : Above(dx, up, dz));
+                yield return (at, up < 0 ? Ground(at, terrain.At(at.X, at.Y, at.Z)) : Above(dx, up, dz));
             }
         }
     }
 
-    private BlockKind Ground(BlockAt at, BlockKind land) =>
+    private BlockKind Ground(BlockAt at, BlockKind terrain) =>
         at.Y == TerrainGenerator.PlazaLevel && RingOf(at) <= Radius
             ? Kind switch
             {
@@ -104,7 +104,7 @@ public readonly record struct Plot(PlotKind Kind, int X, int Z)
                 PlotKind.Quarry or PlotKind.Smithy => BlockKind.Cobble,
                 _ => BlockKind.Planks,
             }
-        : VoxelWorld.Class(land) == Egregore.Voxels.VoxelClass.Solid ? land
+        : VoxelWorld.Class(terrain) == Egregore.Voxels.VoxelClass.Solid ? terrain
         : BlockKind.Dirt;
 
     private BlockKind Above(int dx, int up, int dz)

@@ -17,7 +17,7 @@ public partial class VoxelArenaGame
 
     private const int BlastRadiusMin = 3;
     private const int BlastRadiusMax = 4;
-    private const long BlastTakesMs = 1_000;
+    private const long BlastCostMs = 1_000;
     private const long BlastBurstMs = 2_000;
 
     // The rubble's speed at the centre and at the rim, in 1/4096 block per second.
@@ -36,7 +36,7 @@ public partial class VoxelArenaGame
             ctx.Reject("A blast reaches 3 or 4 blocks.");
         CheckReach(ctx, BodyOf(ctx), middle, BlastReachBlocks);
         var pace = PaceOf(ctx);
-        Keep(ctx, pace with { BlastsUntil = BusyUntil(ctx, pace.BlastsUntil, BlastTakesMs, BlastBurstMs) });
+        StorePace(ctx, pace with { BlastsUntil = BusyUntil(ctx, pace.BlastsUntil, BlastCostMs, BlastBurstMs) });
 
         var centre = Triple.MiddleOf(middle);
         Push(centre, radius);
@@ -54,11 +54,11 @@ public partial class VoxelArenaGame
             if (broken == BlastBodiesMax)
                 break;
             SetBlock(ctx, at, BlockKind.Air);
-            var away = new Triple(dx << 12, dy << 12, dz << 12);
+            var offset = new Triple(dx << 12, dy << 12, dz << 12);
             var spin = new Triple(dz << 12, dx << 12, -(dy << 12)).WithLength(BlastSpin);
             var rubble = Rubble(Triple.MiddleOf(at), kind) with
             {
-                Velocity = Flung(away, radius).ToPosition(),
+                Velocity = BlastVelocity(offset, radius).ToPosition(),
                 Spin = spin.ToPosition(),
             };
             Insert(ctx, id + (ulong)broken++, BodyKind.Rubble, kind, rubble);
@@ -94,7 +94,7 @@ public partial class VoxelArenaGame
                 var (at, mass) = (Triple.Of(body.Rigid.At), body.Rigid.Mass);
                 if (at.SquareTo(centre) > (long)reach * reach)
                     continue;
-                var by = Flung(new Triple(at.X - centre.X, at.Y - centre.Y, at.Z - centre.Z), 2 * radius).ToPosition();
+                var by = BlastVelocity(new Triple(at.X - centre.X, at.Y - centre.Y, at.Z - centre.Z), 2 * radius).ToPosition();
                 Bodies.Update(
                     body with
                     {
@@ -107,11 +107,11 @@ public partial class VoxelArenaGame
 
     // The velocity of rubble: outwards and slightly up, and slower farther out. A downward velocity is reflected by the
     // ground.
-    private static Triple Flung(Triple away, int radius)
+    private static Triple BlastVelocity(Triple offset, int radius)
     {
-        long distance = IntegerMath.Sqrt((ulong)away.SquareTo(default));
+        long distance = IntegerMath.Sqrt((ulong)offset.SquareTo(default));
         var speed = BlastSpeed - ((BlastSpeed - BlastRimSpeed) * Math.Min(distance, radius << 12) / (radius << 12));
-        var velocity = away.WithLength((int)speed);
+        var velocity = offset.WithLength((int)speed);
         return velocity with { Y = (velocity.Y < 0 ? -velocity.Y / 2 : velocity.Y) + BlastLift };
     }
 

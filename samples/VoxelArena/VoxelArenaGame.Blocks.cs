@@ -10,7 +10,7 @@ public partial class VoxelArenaGame
     /// <summary>How far a player's eyes may be from the centre of a block, in blocks.</summary>
     public const int ReachBlocks = 6;
 
-    private const long ChangeTakesMs = 100;
+    private const long ChangeCostMs = 100;
     private const long BurstMs = 1000;
 
     [Reducer(Predicted = true), Gone(4, 5, 6)]
@@ -22,7 +22,7 @@ public partial class VoxelArenaGame
         CheckReach(ctx, BodyOf(ctx), at);
         if (KindAt(at) is not (BlockKind.Air or BlockKind.Water))
             ctx.Reject("There is already a block there.");
-        if (IsInsideSomebody(ctx, at))
+        if (IsOccupied(ctx, at))
             ctx.Reject("Somebody is standing there.");
         if (TopOfBodies(BodyBox.Of(at).Grown(-OverlapUnits)) is not null)
             ctx.Reject("Something is in the way.");
@@ -51,8 +51,8 @@ public partial class VoxelArenaGame
     private void Change(ReducerContext ctx, BlockAt at, BlockKind kind)
     {
         var pace = PaceOf(ctx);
-        Keep(ctx, pace with { BusyUntil = BusyUntil(ctx, pace.BusyUntil, ChangeTakesMs, BurstMs) });
-        CheckLand(ctx, at, kind);
+        StorePace(ctx, pace with { BusyUntil = BusyUntil(ctx, pace.BusyUntil, ChangeCostMs, BurstMs) });
+        CheckVillageBlock(ctx, at, kind);
         if (!ctx.IsPrediction)
             CountWork(ctx, at, kind);
         SetBlock(ctx, at, kind);
@@ -109,7 +109,7 @@ public partial class VoxelArenaGame
 
     private Pace PaceOf(ReducerContext ctx) => Paces.Find(ctx.Sender) ?? new Pace(ctx.Sender);
 
-    private void Keep(ReducerContext ctx, Pace pace)
+    private void StorePace(ReducerContext ctx, Pace pace)
     {
         if (!ctx.IsPrediction)
             Paces.Put(pace);
@@ -117,9 +117,9 @@ public partial class VoxelArenaGame
 
     // Rate-limits a player's actions. Each has a time cost, and unused time allows a burst: a block costs 0.1 s, with a
     // burst of one second.
-    private static long BusyUntil(ReducerContext ctx, long busyUntil, long takesMs, long burstMs)
+    private static long BusyUntil(ReducerContext ctx, long busyUntil, long costMs, long burstMs)
     {
-        busyUntil = Math.Max(ctx.WorldTimeMs, busyUntil) + takesMs;
+        busyUntil = Math.Max(ctx.WorldTimeMs, busyUntil) + costMs;
         if (busyUntil > ctx.WorldTimeMs + burstMs)
             ctx.Reject("Not so fast.");
         return busyUntil;
@@ -131,14 +131,14 @@ public partial class VoxelArenaGame
     {
         var columns = new byte[TerrainGenerator.ChunkBytes];
         VoxelWorld.CopyChunk(Terrain, Blocks, x, z, columns);
-        var picture = new byte[TerrainGenerator.ChunkBytes];
+        var blocks = new byte[TerrainGenerator.ChunkBytes];
         for (var column = 0; column < 256; column++)
         {
             for (var y = 0; y < TerrainGenerator.Height; y++)
-                picture[(y << 8) | column] = columns[(column * TerrainGenerator.Height) + y];
+                blocks[(y << 8) | column] = columns[(column * TerrainGenerator.Height) + y];
         }
 
-        return picture;
+        return blocks;
     }
 
     private VoxelWorld Voxels => new(Terrain, Blocks);
@@ -161,7 +161,7 @@ public partial class VoxelArenaGame
             VoxelWorld.Class(voxels.KindAt(at.X + dx, at.Y + dy, at.Z + dz)) == VoxelClass.Solid;
     }
 
-    private static bool IsInsideSomebody(ReducerContext ctx, BlockAt at)
+    private static bool IsOccupied(ReducerContext ctx, BlockAt at)
     {
         // The feet of a body that touches a block are less than three blocks from its centre.
         var middle = Position.At(at.X + 0.5, at.Y + 0.5, at.Z + 0.5);

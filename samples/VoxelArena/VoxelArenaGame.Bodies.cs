@@ -15,10 +15,10 @@ public partial class VoxelArenaGame
     public const int BodiesMax = 1024;
 
     /// <summary>Rubble is removed after it has been asleep for this long.</summary>
-    public const long RubbleRestsMs = 30_000;
+    public const long RubbleSleepMs = 30_000;
 
     private const long SweepEveryMs = 5_000;
-    private const long CrateTakesMs = 250;
+    private const long CrateCostMs = 250;
     private const long CrateBurstMs = 1_000;
     private const int ThrowSpeed = 12 * MoveState.BlockUnits;
     private const int ThrowLift = 2 * MoveState.BlockUnits;
@@ -42,11 +42,11 @@ public partial class VoxelArenaGame
     {
         var body = BodyOf(ctx);
         CheckInWorld(ctx, body.X >> 12, 1, body.Z >> 12);
-        var look = Direction(yaw, pitch);
+        var aim = Direction(yaw, pitch);
         var eye = new Triple(body.X, body.Y + MovementLimits.Default.EyeHeight, body.Z);
         foreach (var distance in ThrowFrom)
         {
-            var at = eye + look.WithLength(distance);
+            var at = eye + aim.WithLength(distance);
             var crate = Crate(at) with { Rotation = Rotation.FromYaw(yaw) };
             var box = BodyBox.Of(crate);
             if (
@@ -58,9 +58,9 @@ public partial class VoxelArenaGame
                 continue;
             }
 
-            TakeTimeForCrate(ctx);
-            var spin = new Triple(look.Z, 0, -look.X).WithLength(look.X == 0 && look.Z == 0 ? 0 : ThrowSpin);
-            var velocity = look.WithLength(ThrowSpeed) + new Triple(0, ThrowLift, 0);
+            ChargeCrate(ctx);
+            var spin = new Triple(aim.Z, 0, -aim.X).WithLength(aim.X == 0 && aim.Z == 0 ? 0 : ThrowSpin);
+            var velocity = aim.WithLength(ThrowSpeed) + new Triple(0, ThrowLift, 0);
             crate = crate with { Velocity = velocity.ToPosition(), Spin = spin.ToPosition() };
             Insert(ctx, NextBodyId(ctx), BodyKind.Crate, BlockKind.Planks, crate);
             return;
@@ -84,7 +84,7 @@ public partial class VoxelArenaGame
         CheckReach(ctx, body, new BlockAt(cell.X, at.Y >> 12, cell.Z));
         if (IsSolidIn(BodyBox.Of(Crate(at))))
             ctx.Reject("There is no room.");
-        TakeTimeForCrate(ctx);
+        ChargeCrate(ctx);
         Insert(ctx, NextBodyId(ctx), BodyKind.Crate, BlockKind.Planks, Crate(at));
     }
 
@@ -96,7 +96,7 @@ public partial class VoxelArenaGame
     {
         foreach (var body in BodiesByRubble(true).ToArray())
         {
-            if (body.Rigid.IsAsleep && ctx.WorldTimeMs - body.Rigid.MovedAtMs >= RubbleRestsMs)
+            if (body.Rigid.IsAsleep && ctx.WorldTimeMs - body.Rigid.MovedAtMs >= RubbleSleepMs)
                 Bodies.Delete(body.Id);
         }
         Sweeps.Delete(0);
@@ -163,10 +163,10 @@ public partial class VoxelArenaGame
         return false;
     }
 
-    private void TakeTimeForCrate(ReducerContext ctx)
+    private void ChargeCrate(ReducerContext ctx)
     {
         var pace = PaceOf(ctx);
-        Keep(ctx, pace with { CratesUntil = BusyUntil(ctx, pace.CratesUntil, CrateTakesMs, CrateBurstMs) });
+        StorePace(ctx, pace with { CratesUntil = BusyUntil(ctx, pace.CratesUntil, CrateCostMs, CrateBurstMs) });
     }
 
     // The direction vector for a yaw and a pitch, with length 2^14. It matches VoxelRaycast.Look.

@@ -18,7 +18,7 @@ public partial class VoxelArenaGame
 
     // The height that is cleared above the ground. No tree is taller.
     private const int ClearedBlocks = 10;
-    private const long BuildingTakesMs = 60_000;
+    private const long BuildingCostMs = 60_000;
 
     private void Build(ReducerContext ctx, in MoveState body, ReadOnlyMemory<byte> map)
     {
@@ -30,7 +30,7 @@ public partial class VoxelArenaGame
         var (left, back) = ((body.X >> 12) - plan.EntryX, (body.Z >> 12) - plan.EntryZ);
         CheckFree(ctx, plan, left, level, back);
         var pace = PaceOf(ctx);
-        Keep(ctx, pace with { BuildingUntil = BusyUntil(ctx, pace.BuildingUntil, BuildingTakesMs, BuildingTakesMs) });
+        StorePace(ctx, pace with { BuildingUntil = BusyUntil(ctx, pace.BuildingUntil, BuildingCostMs, BuildingCostMs) });
 
         var changed = 0;
         for (var tile = 0; tile < plan.Width * plan.Height; tile++)
@@ -41,13 +41,13 @@ public partial class VoxelArenaGame
             var (x, z) = (left + (tile % plan.Width), back + (tile / plan.Width));
             for (var y = level - SlopeMax; y < Math.Min(level + ClearedBlocks, TerrainGenerator.Height); y++)
             {
-                var land = Terrain.At(x, y, z);
+                var natural = Terrain.At(x, y, z);
                 var wanted =
                     y >= level + column.Length ? BlockKind.Air
                     : y >= level ? (BlockKind)column[y - level]
-                    : VoxelWorld.Class(land) == VoxelClass.Solid ? land
+                    : VoxelWorld.Class(natural) == VoxelClass.Solid ? natural
                     : BlockKind.Cobble;
-                if (wanted == land)
+                if (wanted == natural)
                     continue;
                 if (++changed > BuildingBlocksMax)
                     ctx.Reject("The ground is too uneven here.");

@@ -34,7 +34,7 @@ public partial class VoxelArenaGame
             throw ctx.Reject("There is nothing to steal.");
         SetVillageBlock(ctx, crop, BlockKind.Air);
         CountCrops();
-        Sound(ctx, CueKind.Stolen, ctx.Sender);
+        EmitSound(ctx, CueKind.Stolen, ctx.Sender);
     }
 
     [YarnFunction]
@@ -112,15 +112,15 @@ public partial class VoxelArenaGame
     /// <summary>Without this, one complete fence would end the raids for good. Returns whether there was one.</summary>
     private bool TearFences(ReducerContext ctx)
     {
-        var whole = VillagePlan.Fields.Where(plot => !GapsOf(plot).Any()).ToArray();
-        foreach (var plot in whole)
+        var intact = VillagePlan.Fields.Where(plot => !GapsOf(plot).Any()).ToArray();
+        foreach (var plot in intact)
         {
             var tops = plot.FenceTops.ToArray();
             foreach (var at in tops.Skip(ctx.Random.Next(tops.Length - TornGaps)).Take(TornGaps))
                 SetVillageBlock(ctx, at, BlockKind.Air);
         }
 
-        return whole.Length > 0;
+        return intact.Length > 0;
     }
 
     /// <summary>The blocks that a field's fence lacks to be two high.</summary>
@@ -134,7 +134,7 @@ public partial class VoxelArenaGame
         {
             foreach (var at in (BlockAt[])[top with { Y = top.Y - 1 }, top])
             {
-                if (!IsSolid(at) && !IsInsideSomebody(ctx, at))
+                if (!IsSolid(at) && !IsOccupied(ctx, at))
                     SetVillageBlock(ctx, at, BlockKind.Wood);
             }
         }

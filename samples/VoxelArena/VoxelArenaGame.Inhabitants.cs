@@ -21,7 +21,7 @@ public partial class VoxelArenaGame
     [Table]
     public partial record Inhabitant([Key] PeerId Npc, [Index] ulong Thing);
 
-    private void Welcome(ReducerContext ctx, Thing character)
+    private void AddInhabitant(ReducerContext ctx, Thing character)
     {
         if (ThingsByMaker(ctx.Sender).Count(thing => thing.Kind == ThingKind.Character) > InhabitantsPerPlayerMax)
             throw ctx.Reject($"You have brought {InhabitantsPerPlayerMax} characters. Send one of them away first.");
@@ -43,7 +43,7 @@ public partial class VoxelArenaGame
         Inhabitants.Insert(new Inhabitant(ctx.Spawn(kind, character.Name, home), character.Id));
     }
 
-    private void SendAway(ReducerContext ctx, Thing character)
+    private void RemoveInhabitant(ReducerContext ctx, Thing character)
     {
         foreach (var inhabitant in InhabitantsByThing(character.Id).ToArray())
         {

@@ -22,7 +22,7 @@ public partial class VoxelArenaGame
     private const int GoblinHealth = 6;
     private const int SwordDamage = 3;
     private const int GoblinBounty = 2;
-    private const int StrikeTakesMs = 400;
+    private const int StrikeCostMs = 400;
     private const int RecoveryMs = 5_000;
     private const int AlarmBlocks = 22;
     private const int OutlawMs = 120_000;
@@ -77,7 +77,7 @@ public partial class VoxelArenaGame
         else if (village.IsNight)
             EndNight(ctx, village);
         // Goals depend on the night.
-        foreach (var objective in InTurn(Objectives.Rows, Objectives.Count, nowMs / 1_000))
+        foreach (var objective in RoundRobin(Objectives.Rows, Objectives.Count, nowMs / 1_000))
             Save(AdventurerOf(objective.Player));
     }
 
@@ -92,14 +92,14 @@ public partial class VoxelArenaGame
         {
             var player = AdventurerOf(ctx.Sender);
             // Half of the time may be saved up, because calls do not arrive evenly.
-            var nextMs = BusyUntil(ctx, player.StrikesAtMs, StrikeTakesMs, StrikeTakesMs * 3 / 2);
+            var nextMs = BusyUntil(ctx, player.StrikesAtMs, StrikeCostMs, StrikeCostMs * 3 / 2);
             Save(player with { StrikesAtMs = nextMs, HasHelped = player.HasHelped || goblin.IsRaider() });
             damage = (player.HasSword ? SwordDamage : 1) + (ItemsOf(ctx.Sender).Attack > 0 ? 1 : 0);
             damage = player.HasBlade ? GoblinHealth : damage;
             goblin = goblin with { Attackers = goblin.Attackers.Remove(ctx.Sender).Add(ctx.Sender) };
         }
 
-        Sound(ctx, goblin.Health > damage ? CueKind.Struck : CueKind.Slain, npc);
+        EmitSound(ctx, goblin.Health > damage ? CueKind.Struck : CueKind.Slain, npc);
         if (goblin.Health > damage)
         {
             Creatures.Put(goblin with { Health = goblin.Health - damage });
@@ -136,7 +136,7 @@ public partial class VoxelArenaGame
         }
 
         var health = victim.Health - 1;
-        Sound(ctx, CueKind.Hurt, player);
+        EmitSound(ctx, CueKind.Hurt, player);
         if (health <= 0)
         {
             var lost = victim.Gold / 5;
@@ -194,7 +194,7 @@ public partial class VoxelArenaGame
         if (!Outlaws.Contains(ctx.Sender))
             ctx.Emit(new Cue(CueKind.Alarm, at, ctx.Sender, $"The guards are after {NameOfPlayer(ctx.Sender)}!"));
         Outlaws.Put(new Outlaw(ctx.Sender, ctx.WorldTimeMs + OutlawMs));
-        ctx.RememberDeed(village.Smith, ctx.Sender, "blasted the village of", -40, seconds: DayTakesMs / 1_000);
+        ctx.RememberDeed(village.Smith, ctx.Sender, "blasted the village of", -40, seconds: DayLengthMs / 1_000);
         var hit = VillagePlan.Plots.Index().Where(one => one.Item.RingOf(middle) <= Plot.Radius + BlastRadiusMax);
         Villages.Put(village with { Damaged = village.Damaged | hit.Sum(one => 1 << one.Index) });
         CountCrops();
@@ -282,6 +282,6 @@ public partial class VoxelArenaGame
     {
         var spawn = Spawn(player);
         ctx.Teleport(player, Position.FromRaw(spawn.X >> 4, spawn.Y >> 4, spawn.Z >> 4));
-        Tell(ctx, player, kind, text);
+        Notify(ctx, player, kind, text);
     }
 }

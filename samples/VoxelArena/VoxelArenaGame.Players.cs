@@ -41,7 +41,7 @@ public partial class VoxelArenaGame
         if (Errands.Find(ctx.Sender) is { } errand)
             EndQuest(ctx, errand);
 #pragma warning disable EGGAME105 // A rate limit that has to survive rejections.
-        _looksUntil.Remove(ctx.Sender);
+        _validationsUntil.Remove(ctx.Sender);
 #pragma warning restore EGGAME105
     }
 

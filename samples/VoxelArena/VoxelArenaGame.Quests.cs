@@ -82,13 +82,13 @@ public partial class VoxelArenaGame
     {
         if (Errands.Count == 0)
             return;
-        foreach (var errand in InTurn(Errands.Rows, Errands.Count, ctx.WorldTimeMs / 500))
+        foreach (var errand in RoundRobin(Errands.Rows, Errands.Count, ctx.WorldTimeMs / 500))
         {
             if (errand.Thing != 0 && !Things.Contains(errand.Thing))
             {
                 EndQuest(ctx, errand);
                 Save(AdventurerOf(errand.Player));
-                Tell(ctx, errand.Player, CueKind.Progress, "Your quest has been taken out of the world.");
+                Notify(ctx, errand.Player, CueKind.Progress, "Your quest has been taken out of the world.");
             }
             else if (ctx.PositionOf(errand.Player) is { } here)
             {
@@ -97,8 +97,8 @@ public partial class VoxelArenaGame
         }
     }
 
-    private static T[] InTurn<T>(IEnumerable<T> rows, int count, long turn) =>
-        [.. rows.Skip((int)(turn % (((count - 1) / WatchedMax) + 1)) * WatchedMax).Take(WatchedMax)];
+    private static T[] RoundRobin<T>(IEnumerable<T> rows, int count, long round) =>
+        [.. rows.Skip((int)(round % (((count - 1) / WatchedMax) + 1)) * WatchedMax).Take(WatchedMax)];
 
     [YarnFunction]
     private bool IsOnQuest(ReducerContext ctx) => Errands.Contains(ctx.Sender);
@@ -158,7 +158,7 @@ public partial class VoxelArenaGame
         {
             Stone = player.Stone - errand.StoneNeeded(),
             QuestsDone = player.QuestsDone + (errand.Thing == 0 ? 1 : 0),
-            WorksAtMs = isRepeatable ? ctx.WorldTimeMs + DayTakesMs : player.WorksAtMs,
+            WorksAtMs = isRepeatable ? ctx.WorldTimeMs + DayLengthMs : player.WorksAtMs,
         };
         Pay(ctx, player, errand.Gold, $"\"{errand.Title}\"");
         // Only the village's quests earn a vote in the studio: anybody can write an easy one.
@@ -170,7 +170,7 @@ public partial class VoxelArenaGame
         if (Things.Find(errand.Thing) is { } quest && BelongingsByOwner(ctx.Sender).Count < BagMax)
         {
             var (_, _, item, name) = PlainContent.Reward(quest.Creation, ctx.Random.NextUInt64());
-            Carry(ctx, new Belonging(ctx.Transaction, ctx.Sender, name, item));
+            AddToBag(ctx, new Belonging(ctx.Transaction, ctx.Sender, name, item));
         }
     }
 
@@ -210,10 +210,10 @@ public partial class VoxelArenaGame
     private void Watch(ReducerContext ctx, Errand errand, Position here)
     {
         var step = errand.Next();
-        var away = VillagePlan.Across(here, step.At);
+        var distance = VillagePlan.Across(here, step.At);
         switch (step.Deed)
         {
-            case Deed.Visit when away <= SiteBlocks:
+            case Deed.Visit when distance <= SiteBlocks:
             case Deed.Escort
                 when ctx.PositionOf(errand.Pilgrim) is { } at && VillagePlan.Across(at, step.At) <= SiteBlocks:
                 Advance(ctx, errand, hasArrived: true);
@@ -230,7 +230,7 @@ public partial class VoxelArenaGame
                 else if (gaps.MinBy(gap => VillagePlan.Across(here, gap)) is var nearest && nearest != step.At)
                     Advance(ctx, errand with { Steps = errand.Steps.SetItem(errand.Step, step with { At = nearest }) });
                 break;
-            case Deed.Defend when away <= AmbushBlocks && ctx.WorldTimeMs >= errand.AmbushAtMs:
+            case Deed.Defend when distance <= AmbushBlocks && ctx.WorldTimeMs >= errand.AmbushAtMs:
                 var (before, untilMs) = (Creatures.Count, ctx.WorldTimeMs + AmbushMs);
                 SpawnGoblins(ctx, step.At, AmbushBlocks, step.Count - errand.Progress, untilMs);
                 if (Creatures.Count > before)
@@ -270,7 +270,7 @@ public partial class VoxelArenaGame
         var (player, step) = (AdventurerOf(errand.Player), errand.Next());
         if (hasArrived || (step.Count > 0 && ProgressOf(errand, player) >= step.Count))
         {
-            Tell(ctx, errand.Player, CueKind.Progress, errand.Stories[errand.Step]);
+            Notify(ctx, errand.Player, CueKind.Progress, errand.Stories[errand.Step]);
             errand = errand with { Step = errand.Step + 1, Progress = 0, Counted = [], AmbushAtMs = 0 };
             if (errand.HasPilgrim && errand.Next().Deed == Deed.Return)
             {

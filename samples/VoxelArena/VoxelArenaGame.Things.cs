@@ -22,7 +22,7 @@ public partial class VoxelArenaGame
     /// <summary>How far a player may be from an item to take it, or from a character to talk, in blocks.</summary>
     public const int NearBlocks = 4;
 
-    private static readonly (int X, int Z)[] Beside =
+    private static readonly (int X, int Z)[] NearbyOffsets =
     [
         (0, 0),
         (0, -2),
@@ -35,12 +35,12 @@ public partial class VoxelArenaGame
         (-2, 2),
     ];
 
-    private const long LookTakesMs = 500;
-    private const long LookBurstMs = 2_000;
+    private const long ValidationCostMs = 500;
+    private const long ValidationBurstMs = 2_000;
 
     // Validating an asset costs the server at least a millisecond, even if it is rejected. A rejected call writes no
     // row, so this rate limit is stored outside the tables. That is safe, because a replay runs only accepted calls.
-    private readonly Dictionary<PeerId, long> _looksUntil = [];
+    private readonly Dictionary<PeerId, long> _validationsUntil = [];
 
     /// <summary>A player-made asset that was placed in the world.</summary>
     /// <param name="Id">The number of the transaction that added it, so ids increase.</param>
@@ -81,10 +81,10 @@ public partial class VoxelArenaGame
         var body = BodyOf(ctx);
         CheckInWorld(ctx, body.X >> 12, 1, body.Z >> 12);
 #pragma warning disable EGGAME105 // A rate limit that has to survive rejections.
-        _looksUntil[ctx.Sender] = BusyUntil(ctx, _looksUntil.GetValueOrDefault(ctx.Sender), LookTakesMs, LookBurstMs);
+        _validationsUntil[ctx.Sender] = BusyUntil(ctx, _validationsUntil.GetValueOrDefault(ctx.Sender), ValidationCostMs, ValidationBurstMs);
 #pragma warning restore EGGAME105
-        if (PlainContent.Check(creation.Span, out var type, out var name) is { } wrong)
-            throw ctx.Reject(wrong);
+        if (PlainContent.Check(creation.Span, out var type, out var name) is { } problem)
+            throw ctx.Reject(problem);
 
         var kind = (ThingKind)type;
         if (kind == ThingKind.Map)
@@ -93,19 +93,19 @@ public partial class VoxelArenaGame
             return;
         }
 
-        var at = RoomNear(body);
+        var at = FreePositionNear(body);
         var speaker = 0ul;
         if (kind is ThingKind.Quest or ThingKind.Dialog)
         {
-            var character = NearestCharacter(ctx) ?? throw ctx.Reject("Stand next to the character that gets it.");
+            var character = NearestCharacter(ctx) ?? throw ctx.Reject("Stand next to the character you want to give this to.");
             (speaker, at) = (character.Id, character.At);
             name = PlainContent.Texts(creation, character.Name)[0];
         }
 
         var thing = new Thing(ctx.Transaction, kind, at, ctx.Sender, speaker, name, creation.ToArray());
-        Lay(ctx, thing);
+        AddToWorld(ctx, thing);
         if (kind == ThingKind.Character)
-            Welcome(ctx, thing);
+            AddInhabitant(ctx, thing);
     }
 
     [Reducer(Predicted = true)]
@@ -118,7 +118,7 @@ public partial class VoxelArenaGame
         if (BelongingsByOwner(ctx.Sender).Count >= BagMax)
             throw ctx.Reject("Your bag is full.");
         Things.Delete(id);
-        Carry(ctx, new Belonging(id, ctx.Sender, thing.Name, thing.Creation));
+        AddToBag(ctx, new Belonging(id, ctx.Sender, thing.Name, thing.Creation));
     }
 
     [Reducer(Predicted = true)]
@@ -127,8 +127,8 @@ public partial class VoxelArenaGame
         if (Belongings.Find(id) is not { } item || item.Owner != ctx.Sender)
             throw ctx.Reject("You do not have that.");
         Belongings.Delete(id);
-        var at = RoomNear(BodyOf(ctx));
-        Lay(ctx, new Thing(id, ThingKind.Item, at, ctx.Sender, Speaker: 0, item.Name, item.Creation));
+        var at = FreePositionNear(BodyOf(ctx));
+        AddToWorld(ctx, new Thing(id, ThingKind.Item, at, ctx.Sender, Speaker: 0, item.Name, item.Creation));
     }
 
     [Reducer(Predicted = true)]
@@ -136,7 +136,7 @@ public partial class VoxelArenaGame
     {
         var thing = Things.Find(id) ?? throw ctx.Reject("It has already been removed.");
         if (thing.Maker != ctx.Sender)
-            throw ctx.Reject("Only the player who put it there can send it away.");
+            throw ctx.Reject("Only the player who placed it can remove it.");
         Remove(ctx, thing);
     }
 
@@ -147,10 +147,10 @@ public partial class VoxelArenaGame
             ? PlainContent.Texts(thing.Creation, Things.Find(thing.Speaker)?.Name ?? "")
             : PlainContent.Texts(Belongings.Find(id)?.Creation ?? default);
 
-    private void Lay(ReducerContext ctx, Thing thing)
+    private void AddToWorld(ReducerContext ctx, Thing thing)
     {
         if (ThingsByMaker(ctx.Sender).Count >= ThingsPerPlayerMax)
-            throw ctx.Reject($"You have put {ThingsPerPlayerMax} things into the world. Take one of them back first.");
+            throw ctx.Reject($"You have already placed {ThingsPerPlayerMax} assets. Remove one first.");
         if (Things.Count >= ThingsMax)
         {
             var oldest = Things.Rows.FirstOrDefault(other => IsAway(other.Maker));
@@ -160,12 +160,12 @@ public partial class VoxelArenaGame
         Things.Insert(thing);
     }
 
-    private void Carry(ReducerContext ctx, Belonging item)
+    private void AddToBag(ReducerContext ctx, Belonging item)
     {
         if (Belongings.Count >= ThingsMax)
         {
             var oldest = Belongings.Rows.FirstOrDefault(other => IsAway(other.Owner));
-            Belongings.Delete((oldest ?? throw ctx.Reject("All bags are full.")).Id);
+            Belongings.Delete((oldest ?? throw ctx.Reject("The world has reached its limit of carried items.")).Id);
         }
 
         Belongings.Insert(item);
@@ -173,11 +173,11 @@ public partial class VoxelArenaGame
 
     private void Remove(ReducerContext ctx, Thing thing)
     {
-        foreach (var told in ThingsBySpeaker(thing.Id).ToArray())
-            Things.Delete(told.Id);
+        foreach (var spoken in ThingsBySpeaker(thing.Id).ToArray())
+            Things.Delete(spoken.Id);
         Things.Delete(thing.Id);
         if (!ctx.IsPrediction)
-            SendAway(ctx, thing);
+            RemoveInhabitant(ctx, thing);
     }
 
     private bool IsAway(PeerId player) => Players.Find(player) is not { Online: true };
@@ -204,9 +204,9 @@ public partial class VoxelArenaGame
         (at with { Y = 0 }).SquareTo(other with { Y = 0 }) <= (long)blocks * blocks << 24;
 
     // Finds a free position at the player's feet, or next to them if that one is taken.
-    private Triple RoomNear(in MoveState body)
+    private Triple FreePositionNear(in MoveState body)
     {
-        foreach (var (dx, dz) in Beside)
+        foreach (var (dx, dz) in NearbyOffsets)
         {
             var (x, y, z) = (body.X + (dx << 12), body.Y >> 12, body.Z + (dz << 12));
             if (VoxelWorld.Class(KindAt(new BlockAt(x >> 12, y, z >> 12))) == VoxelClass.Solid)

@@ -113,7 +113,7 @@ public partial class VoxelArenaGame
         if (eater.Health == HealthMax)
             throw ctx.Reject("You are not hurt.");
         Save(eater with { Bread = eater.Bread - 1, Health = Math.Min(HealthMax, eater.Health + BreadHealth) });
-        Sound(ctx, CueKind.Ate, ctx.Sender);
+        EmitSound(ctx, CueKind.Ate, ctx.Sender);
     }
 
     [YarnFunction]
@@ -183,7 +183,7 @@ public partial class VoxelArenaGame
                 Bread = buyer.Bread + (ware == Ware.Bread ? 1 : 0),
             }
         );
-        Tell(ctx, ctx.Sender, CueKind.Bought, "");
+        Notify(ctx, ctx.Sender, CueKind.Bought, "");
     }
 
     /// <summary>The stone that the smith would buy now: one load a day, and none that a quest needs.</summary>
@@ -197,7 +197,7 @@ public partial class VoxelArenaGame
     private void SellStone(ReducerContext ctx)
     {
         var (seller, count) = (AdventurerOf(ctx.Sender), SpareStone(ctx));
-        seller = seller with { Stone = seller.Stone - count, SellsAtMs = ctx.WorldTimeMs + DayTakesMs };
+        seller = seller with { Stone = seller.Stone - count, SellsAtMs = ctx.WorldTimeMs + DayLengthMs };
         Pay(ctx, seller, count, "stone");
     }
 
@@ -207,7 +207,7 @@ public partial class VoxelArenaGame
     {
         Save(player with { Gold = player.Gold + gold });
         if (gold > 0)
-            Tell(ctx, player.Player, CueKind.Paid, $"{gold} gold for {reason}.");
+            Notify(ctx, player.Player, CueKind.Paid, $"{gold} gold for {reason}.");
     }
 
     /// <summary>Stores a player's row, and the objective that follows from it.</summary>
@@ -216,13 +216,13 @@ public partial class VoxelArenaGame
         if (Adventurers.Find(player.Player) != player)
             Adventurers.Put(player);
         var (errand, village) = (Errands.Find(player.Player), Villages.Find(0));
-        var isHere = !IsAway(player.Player) || Objectives.Contains(player.Player);
-        var isNeeded = isHere && player.HasPickaxe && errand?.CanWait() != false;
+        var isPresent = !IsAway(player.Player) || Objectives.Contains(player.Player);
+        var isNeeded = isPresent && player.HasPickaxe && errand?.CanWait() != false;
         var next =
             isNeeded && village is { IsNight: true, Target: not NoField }
                 ? NightGoal(village, player, errand is not null)
             : errand is not null ? ObjectiveOf(errand, player)
-            : isHere && village is not null ? NextGoal(village, player)
+            : isPresent && village is not null ? NextGoal(village, player)
             : null;
         if (next is null)
             Objectives.Delete(player.Player);

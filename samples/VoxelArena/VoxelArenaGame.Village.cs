@@ -10,7 +10,7 @@ public partial class VoxelArenaGame
     /// <summary>The number of crops when both fields are full.</summary>
     public const int CropsMax = 16;
 
-    private const int DayTakesMs = 300_000;
+    private const int DayLengthMs = 300_000;
     private const int FirstHour = 7;
     private const int MendedBlocksMax = 48;
     private const int CueBlocks = 32;
@@ -114,8 +114,8 @@ public partial class VoxelArenaGame
         }
 
         var (smith, traveller) = SpawnVillagers(ctx);
-        var midnightMs = ctx.WorldTimeMs - (FirstHour * DayTakesMs / 24);
-        Villages.Insert(new Village(0, midnightMs, DayTakesMs, smith, traveller, CropsMax));
+        var midnightMs = ctx.WorldTimeMs - (FirstHour * DayLengthMs / 24);
+        Villages.Insert(new Village(0, midnightMs, DayLengthMs, smith, traveller, CropsMax));
         foreach (var player in Players.Rows.Where(player => player.Online))
             Save(AdventurerOf(player.Peer));
     }
@@ -169,7 +169,7 @@ public partial class VoxelArenaGame
         var hasSeeds = Crops(ctx) < CropsMax - LostCrops(ctx) + SeedsPerDay;
         foreach (var (at, kind) in plot.Blocks(Terrain, isNew: false))
         {
-            if (left <= 0 || KindAt(at) == kind || (kind == BlockKind.Leaves && !hasSeeds) || IsInsideSomebody(ctx, at))
+            if (left <= 0 || KindAt(at) == kind || (kind == BlockKind.Leaves && !hasSeeds) || IsOccupied(ctx, at))
                 continue;
             SetVillageBlock(ctx, at, kind);
             left -= kind == BlockKind.Leaves ? MendedBlocksMax : 1;
@@ -177,7 +177,7 @@ public partial class VoxelArenaGame
 
         CountCrops();
         if (left < MendedBlocksMax)
-            Sound(ctx, CueKind.Hammer, ctx.Sender);
+            EmitSound(ctx, CueKind.Hammer, ctx.Sender);
         else if (Villages.Find(0) is { } village && (village.Damaged & (1 << index)) != 0)
             Villages.Put(village with { Damaged = village.Damaged & ~(1 << index) });
     }
@@ -187,7 +187,7 @@ public partial class VoxelArenaGame
     private void Hammer(ReducerContext ctx)
     {
         RequireNpc(ctx, "smith");
-        Sound(ctx, CueKind.Hammer, ctx.Sender);
+        EmitSound(ctx, CueKind.Hammer, ctx.Sender);
     }
 #pragma warning restore CA1822
 
@@ -208,7 +208,7 @@ public partial class VoxelArenaGame
     }
 
     /// <summary>Rejects a player's change of a block that belongs to the village.</summary>
-    private void CheckLand(ReducerContext ctx, BlockAt at, BlockKind kind)
+    private void CheckVillageBlock(ReducerContext ctx, BlockAt at, BlockKind kind)
     {
         if (Villages.Count == 0)
             return;
@@ -247,13 +247,13 @@ public partial class VoxelArenaGame
     }
 
     /// <summary>Emits a sound cue for everyone near a player or an NPC.</summary>
-    private static void Sound(ReducerContext ctx, CueKind kind, PeerId who)
+    private static void EmitSound(ReducerContext ctx, CueKind kind, PeerId source)
     {
-        if (ctx.PositionOf(who) is { } at)
-            ctx.Emit(new Cue(kind, at, who, ""), at, CueBlocks);
+        if (ctx.PositionOf(source) is { } at)
+            ctx.Emit(new Cue(kind, at, source, ""), at, CueBlocks);
     }
 
-    private static void Tell(ReducerContext ctx, PeerId player, CueKind kind, string text)
+    private static void Notify(ReducerContext ctx, PeerId player, CueKind kind, string text)
     {
         if (ctx.PositionOf(player) is { } at)
             ctx.Emit(new Cue(kind, at, player, text), to: player);

@@ -34,7 +34,7 @@ internal static class CommandsReference
             Table(text, [.. new ServeCommand([module]).Options.Where(one => names.Contains(one.Name)).Select(Row)]);
         }
 
-        foreach (var command in EgregoreCli.OwnCommands())
+        foreach (var command in EgregoreCli.BuiltInCommands())
             Append(text, command, "", "");
         foreach (var module in modules)
         {

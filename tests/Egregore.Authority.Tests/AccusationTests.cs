@@ -12,7 +12,7 @@ public sealed class AccusationTests
     private const long Now = 10_000 * HourMs;
 
     private static readonly PeerId Accused = Player(99);
-    private static readonly PeerId[] Everybody = [.. Enumerable.Range(0, 30).Select(Player)];
+    private static readonly PeerId[] AllPlayers = [.. Enumerable.Range(0, 30).Select(Player)];
 
     private readonly PenaltyTable _penalties = new(removalMinutes: 60);
     private readonly Accusations _accusations;
@@ -21,7 +21,7 @@ public sealed class AccusationTests
     {
         var reputations = new ReputationTable();
         _accusations = new Accusations(reputations, _penalties);
-        foreach (var player in Everybody)
+        foreach (var player in AllPlayers)
             reputations.Merge(player, new Reputation(10, 0, Now));
     }
 
@@ -29,9 +29,9 @@ public sealed class AccusationTests
     public void A_warning_needs_a_third_of_the_weight_within_ten_seconds()
     {
         for (var i = 0; i < 9; i++)
-            Assert.False(Vote(Everybody[i])!.IsSeconded);
-        Assert.True(Vote(Everybody[9])!.IsSeconded);
-        Assert.False(Vote(Everybody[10], Now + 10_000)!.IsSeconded);
+            Assert.False(Vote(AllPlayers[i])!.IsSeconded);
+        Assert.True(Vote(AllPlayers[9])!.IsSeconded);
+        Assert.False(Vote(AllPlayers[10], Now + 10_000)!.IsSeconded);
     }
 
     [Fact]
@@ -43,14 +43,14 @@ public sealed class AccusationTests
         _accusations.OnConvicted(Player(1_000));
         Assert.Equal((true, false), (Counts(Player(5_000)), Counts(Player(5_001))));
 
-        bool Counts(PeerId accused) => _accusations.Add(Everybody[0], accused, Offence.Aim, Everybody, Now) is not null;
+        bool Counts(PeerId accused) => _accusations.Add(AllPlayers[0], accused, Offence.Aim, AllPlayers, Now) is not null;
     }
 
     [Fact]
     public void Second_votes_and_votes_of_the_accused_or_of_absent_players_do_not_count()
     {
-        Assert.NotNull(Vote(Everybody[0]));
-        Assert.All([Everybody[0], Player(500), Accused], voter => Assert.Null(Vote(voter)));
+        Assert.NotNull(Vote(AllPlayers[0]));
+        Assert.All([AllPlayers[0], Player(500), Accused], voter => Assert.Null(Vote(voter)));
     }
 
     [Fact]
@@ -58,14 +58,14 @@ public sealed class AccusationTests
     {
         PeerId[] sybils = [.. Enumerable.Range(5_000, 4_000).Select(Player)];
         Assert.All(sybils, sybil =>
-            Assert.False(_accusations.Add(sybil, Accused, Offence.Aim, Everybody.Concat(sybils), Now)!.IsSeconded)
+            Assert.False(_accusations.Add(sybil, Accused, Offence.Aim, AllPlayers.Concat(sybils), Now)!.IsSeconded)
         );
     }
 
     [Fact]
     public void Penalties_rise_step_by_step_take_the_vote_away_and_expire()
     {
-        var (cheater, time) = (Everybody[0], Now);
+        var (cheater, time) = (AllPlayers[0], Now);
         foreach (var step in Enum.GetValues<PenaltyStep>())
         {
             time += 10_000;
@@ -83,5 +83,5 @@ public sealed class AccusationTests
     private static PeerId Player(int number) => new(1, (ulong)number);
 
     private VoteRound? Vote(PeerId voter, long nowMs = Now) =>
-        _accusations.Add(voter, Accused, Offence.Aim, Everybody, nowMs);
+        _accusations.Add(voter, Accused, Offence.Aim, AllPlayers, nowMs);
 }

@@ -14,7 +14,7 @@ public sealed class ActionTests
         var watcher = RawClient.Join(world);
         watcher.Send(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
         watcher.Receive(Kind.Delta, r => r.As<Delta>().Initial == 1);
-        actor.Act(1, "set-mark", new SetMark { Id = 3, Text = "hello" }.ToArray());
+        actor.SendCall(1, "set-mark", new SetMark { Id = 3, Text = "hello" }.ToArray());
         var result = actor.Receive(Kind.CallResult).As<CallResult>();
         Assert.Equal((RefusalCode.None, 1u), (result.Code, result.Request));
         Assert.NotEqual(0UL, result.Transaction);
@@ -49,9 +49,9 @@ public sealed class ActionTests
         var world = LineWorld.Start();
         var client = RawClient.Join(world);
         var arguments = new SetMark { Id = 1, Text = "x" }.ToArray();
-        client.Act(1, "set-mark", arguments);
+        client.SendCall(1, "set-mark", arguments);
         var first = client.Receive(Kind.CallResult).As<CallResult>();
-        client.Act(1, "set-mark", arguments);
+        client.SendCall(1, "set-mark", arguments);
         var second = client.Receive(Kind.CallResult).As<CallResult>();
         Assert.Equal(first, second);
     }
@@ -76,7 +76,7 @@ public sealed class ActionTests
 
     private static RefusalCode Result(RawClient client, uint request, string reducer, byte[] arguments)
     {
-        client.Act(request, reducer, arguments);
+        client.SendCall(request, reducer, arguments);
         var result = client.Receive(Kind.CallResult, r => r.As<CallResult>().Request == request).As<CallResult>();
         Assert.Equal(result.Code == RefusalCode.None, result.Transaction != 0);
         return result.Code;

@@ -35,7 +35,7 @@ public sealed class AddressQuotaTests
         var taken = addresses.Where(address => shared.TryTake(address) == SlotResult.Taken).ToList();
         Assert.Equal(slots, taken.Count);
         Assert.Equal(requests, addresses.Count(address => capped.TryTake(address) == SlotResult.Taken));
-        Assert.Equal(SlotResult.Taken, shared.Look(neighbour));
+        Assert.Equal(SlotResult.Taken, shared.Check(neighbour));
         taken.ForEach(shared.Return);
         Assert.Equal(slots, addresses.Count(address => shared.TryTake(address) == SlotResult.Taken));
     }
@@ -169,7 +169,7 @@ public sealed class AddressQuotaTests
 
         Assert.InRange(run * 10, expectedMs - 20u, expectedMs + 20u);
         Assert.InRange(adaWaitedMs, hasVictim ? 0 : -1, 250);
-        while (queue.TryTake(out var command, takesAll: true))
+        while (queue.TryTake(out var command, isDraining: true))
             Assert.Equal(run++, command.Sequence);
         Assert.Equal(2_000u, run);
     }

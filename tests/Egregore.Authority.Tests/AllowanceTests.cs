@@ -20,7 +20,7 @@ public sealed class AllowanceTests
         {
             for (var i = 0; i < ProtocolLimits.ChatBurst; i++)
             {
-                eve.Act(++request, "set-mark", new SetMark { Id = request }.ToArray());
+                eve.SendCall(++request, "set-mark", new SetMark { Id = request }.ToArray());
                 eve.Send(Kind.Chat, "spam"u8.ToArray());
             }
 

@@ -17,11 +17,11 @@ public sealed class ChatTests
     {
         var world = Start(side, new() { DirectLinks = hasLinks });
         var (ada, bob, eve) = (world.Join("Ada", "red"), world.Join("Bob", "red"), world.Join("Eve"));
-        var (own, heard, elsewhere) = (Listen(ada), Listen(bob), Listen(eve));
+        var (own, received, elsewhere) = (Listen(ada), Listen(bob), Listen(eve));
         Assert.True(ada.ClientCore.Say("Hello\n", world.NowMs));
         world.Advance(seconds: 0.3);
-        Assert.Equal([(ada.Id, "Hello ")], heard);
-        Assert.Equal(heard, own);
+        Assert.Equal([(ada.Id, "Hello ")], received);
+        Assert.Equal(received, own);
         Assert.Empty(elsewhere);
         Assert.True(!ada.ClientCore.HasMesh || ada.ClientCore.Mesh.LinkCount == 0);
     }
@@ -32,7 +32,7 @@ public sealed class ChatTests
         var world = Start();
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         world.AdvanceUntil(() => ada.ClientCore.IsDirect(bob.Id));
-        var heard = Listen(bob);
+        var received = Listen(bob);
         Say("before", overMesh: 0);
         world.StopServer(kill: true);
         world.Advance(seconds: 0.2);
@@ -46,7 +46,7 @@ public sealed class ChatTests
         ada.IsOffline = false;
         world.AdvanceUntil(() => ada.IsConnected);
         Say("after", overMesh: 3);
-        Assert.Equal(["before", "at once", "during", "still reconnecting", "after"], heard.Select(said => said.Text));
+        Assert.Equal(["before", "at once", "during", "still reconnecting", "after"], received.Select(message => message.Text));
 
         void Say(string text, int overMesh)
         {
@@ -61,12 +61,12 @@ public sealed class ChatTests
     {
         var world = Start(side: 0);
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
-        var heard = Listen(bob);
+        var received = Listen(bob);
         ada.Client.Connection!.Break();
         world.AdvanceUntil(() => !ada.IsConnected);
         Assert.True(ada.ClientCore.Say("Hello", world.NowMs));
         world.Advance(seconds: 1);
-        Assert.Single(heard);
+        Assert.Single(received);
 
         world.StopServer();
         world.Advance(seconds: 3);
@@ -103,14 +103,14 @@ public sealed class ChatTests
         var world = Start();
         var (eve, bob) = (world.Join("Eve"), world.Join("Bob"));
         world.AdvanceUntil(() => eve.ClientCore.IsDirect(bob.Id));
-        var heard = Listen(bob);
+        var received = Listen(bob);
         eve.ClientCore.Mesh.Publish(Mesh.GossipTopic.Chat, "by gossip"u8);
         eve.Client.SendLink(bob.Id, LinkChannel.Reliable, Envelopes.Write(Kind.Chat, 1, "by a link"u8));
         var bytes = new byte[1_024];
         eve.Client.Batch(bytes.AsSpan(0, EnvelopeCodec.Write(bytes, Kind.Chat, 1, "relayed"u8, target: bob.Id)));
         eve.Client.Batch(bytes.AsSpan(0, EnvelopeCodec.Write(bytes, Kind.Chat, 1, "as Ada"u8, sender: new(1, 2))));
         world.Advance(seconds: 2);
-        Assert.Equal([(eve.Id, "as Ada")], heard);
+        Assert.Equal([(eve.Id, "as Ada")], received);
         Assert.Equal(1, bob.ClientCore.Stats.ChatRefused);
     }
 
@@ -118,7 +118,7 @@ public sealed class ChatTests
     public void The_server_relays_only_valid_messages_within_the_senders_rate()
     {
         var world = Start();
-        var heard = Listen(world.Join("Bob"));
+        var received = Listen(world.Join("Bob"));
         var eve = RawClient.Join(world);
         foreach (
             var invalid in (byte[][])
@@ -134,7 +134,7 @@ public sealed class ChatTests
         for (var i = 0; i < 100; i++)
             eve.Send(Kind.Chat, Encoding.UTF8.GetBytes($"{i}".PadRight(1_024)));
         world.Advance(seconds: 1);
-        Assert.Equal(["0", "1", "2", "3", "4", "5", "6", "7"], heard.Select(said => said.Text.Trim()));
+        Assert.Equal(["0", "1", "2", "3", "4", "5", "6", "7"], received.Select(message => message.Text.Trim()));
     }
 
     [Theory]
@@ -143,13 +143,13 @@ public sealed class ChatTests
     public void The_chat_of_a_world_has_a_limit_and_a_refused_sender_is_told(int bytesPerSecond, int delivered)
     {
         var world = Start(side: 0, new() { ChatBytesPerSecond = bytesPerSecond });
-        var (ada, heard) = (world.Join("Ada"), Listen(world.Join("Bob")));
+        var (ada, received) = (world.Join("Ada"), Listen(world.Join("Bob")));
         var refusals = new List<string>();
         ada.ClientCore.RefusedByServer += refusal => refusals.Add(refusal.Text);
         for (var i = 0; i < 4; i++)
             Assert.True(ada.ClientCore.Say(new string('x', 1_024), world.NowMs));
         world.Advance(seconds: 2);
-        Assert.Equal((delivered, 4 - delivered), (heard.Count, refusals.Count(text => text.Contains("too busy"))));
+        Assert.Equal((delivered, 4 - delivered), (received.Count, refusals.Count(text => text.Contains("too busy"))));
     }
 
     private static TestWorld Start(int side = 40, AuthorityOptions? options = null) =>
@@ -157,8 +157,8 @@ public sealed class ChatTests
 
     private static List<(PeerId Sender, string Text)> Listen(TestPlayer player)
     {
-        var heard = new List<(PeerId, string)>();
-        player.ClientCore.ChatReceived += (sender, text) => heard.Add((sender, text));
-        return heard;
+        var received = new List<(PeerId, string)>();
+        player.ClientCore.ChatReceived += (sender, text) => received.Add((sender, text));
+        return received;
     }
 }

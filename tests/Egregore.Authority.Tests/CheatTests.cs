@@ -73,11 +73,11 @@ public sealed class CheatTests
     /// <summary>Everybody runs back and forth, for at most a minute.</summary>
     private void RunUntil(Func<bool> condition)
     {
-        for (var turn = 0; !condition(); turn++)
+        for (var leg = 0; !condition(); leg++)
         {
-            Assert.True(turn < 120, "Mallory is still there.");
+            Assert.True(leg < 120, "Mallory is still there.");
             foreach (var player in _world.Players)
-                player.Move(new TopDownInput((sbyte)(turn % 2 == 0 ? 127 : -127), 0));
+                player.Move(new TopDownInput((sbyte)(leg % 2 == 0 ? 127 : -127), 0));
             for (var frame = 0; frame < 10; frame++, _world.Advance(seconds: 0.05))
                 _mallory.Client.ClockAheadMs += 100;
         }

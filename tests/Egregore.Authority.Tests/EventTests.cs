@@ -19,12 +19,12 @@ public sealed class EventTests
         ada.Move(new TopDownInput(-127, -127));
         bob.Move(new TopDownInput(127, 127));
         _world.Advance(seconds: 12);
-        var apart = ada.Position.DistanceTo(bob.Position);
+        var distance = ada.Position.DistanceTo(bob.Position);
 
         ada.Call(Calls.Fire(Audience.Everybody, "all"));
         ada.Call(Calls.Fire(Audience.Near, "here", radius: 0));
-        ada.Call(Calls.Fire(Audience.Near, "short", radius: apart - 0.1));
-        ada.Call(Calls.Fire(Audience.Near, "long", radius: apart + 0.1));
+        ada.Call(Calls.Fire(Audience.Near, "short", radius: distance - 0.1));
+        ada.Call(Calls.Fire(Audience.Near, "long", radius: distance + 0.1));
         ada.Call(Calls.Fire(Audience.Near, "huge", radius: double.MaxValue));
         ada.Call(Calls.Fire(Audience.One, "bob", bob.Id));
         ada.Call(Calls.Fire(Audience.One, "eve", eve.Id));

@@ -45,11 +45,11 @@ public sealed class HiddenRowLeakTests
             foreach (var schema in (ulong[])[table.Schema.Hash, 0])
             {
                 var all = new Subscribe { TableName = table.Name, RowSchema = schema };
-                Ask(all);
+                SubscribeAndWait(all);
                 foreach (var index in table.IndexNames)
-                    Ask(all with { Index = index, Key = KeyOf(1) });
+                    SubscribeAndWait(all with { Index = index, Key = KeyOf(1) });
                 if (table.HasCells)
-                    Ask(all with { Area = true, CellX = 14, Radius = 4 });
+                    SubscribeAndWait(all with { Area = true, CellX = 14, Radius = 4 });
             }
         }
 
@@ -86,7 +86,7 @@ public sealed class HiddenRowLeakTests
             world.Advance(seconds: 0.5);
         }
 
-        void Ask(Subscribe subscribe)
+        void SubscribeAndWait(Subscribe subscribe)
         {
             var answers = toEve.Answers;
             Send(subscribe with { Id = ++id });

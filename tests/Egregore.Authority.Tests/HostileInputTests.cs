@@ -54,7 +54,7 @@ public sealed class HostileInputTests
         var world = LineWorld.Start(LineWorld.Unlinked with { CallsPerSecond = 2 });
         var client = RawClient.Join(world);
         for (var request = 1u; request <= 20; request++)
-            client.Act(request, "set-mark", new SetMark { Id = request, Text = "x" }.ToArray());
+            client.SendCall(request, "set-mark", new SetMark { Id = request, Text = "x" }.ToArray());
         Assert.Equal(RefusalCode.RateLimited, client.Receive(Kind.Refusal).As<Refusal>().Code);
         client.Ping(1);
     }

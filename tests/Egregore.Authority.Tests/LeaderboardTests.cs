@@ -83,12 +83,12 @@ public sealed class LeaderboardTests
             });
             var sorted = model.OrderByDescending(one => one.Value).ToArray();
             var at = random.Next(sorted.Length);
-            var expected = $"{sorted.Length} {RankAt(at)} {Part(0, 3)} {Part(Math.Max(0, at - 1), at + 2)}";
+            var expected = $"{sorted.Length} {RankAt(at)} {Slice(0, 3)} {Slice(Math.Max(0, at - 1), at + 2)}";
             Assert.Equal(expected, _world.Call(League.Calls.Report(sorted[at].Key)));
 
             int RankAt(int i) => Array.FindIndex(sorted, one => one.Value == sorted[i].Value) + 1;
 
-            string Part(int from, int to) =>
+            string Slice(int from, int to) =>
                 string.Join(
                     ',',
                     Enumerable.Range(from, Math.Min(to, sorted.Length) - from).Select(i => RankAt(i) + sorted[i].Key)

@@ -88,7 +88,7 @@ public sealed partial class LoopTests
     public void A_player_cannot_call_a_loop()
     {
         var client = RawClient.Join(new TestWorld<Horde>());
-        client.Act(1, "tick", Horde.Calls.Tick().Arguments.ToArray());
+        client.SendCall(1, "tick", Horde.Calls.Tick().Arguments.ToArray());
         Assert.Equal(RefusalCode.UnknownReducer, client.Receive(Kind.CallResult).As<CallResult>().Code);
     }
 

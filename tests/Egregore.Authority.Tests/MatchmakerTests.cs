@@ -59,9 +59,9 @@ public sealed class MatchmakerTests : IMatchHost
             _clock.Run(_clock.NowUs + 1_000_000);
         }
 
-        var placed = _matches.SelectMany(match => match).Select(member => member.Low).ToArray();
-        Assert.Distinct(placed);
-        Assert.InRange(_players.Count - placed.Length, 0, 2 * players);
+        var matched = _matches.SelectMany(match => match).Select(member => member.Low).ToArray();
+        Assert.Distinct(matched);
+        Assert.InRange(_players.Count - matched.Length, 0, 2 * players);
     }
 
     [Theory]

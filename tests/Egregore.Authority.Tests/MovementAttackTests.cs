@@ -67,7 +67,7 @@ public sealed class MovementAttackTests
                 (uint)random.Next()
             );
             eve.Send(Kind.LinkedPlayers, new LinkedPlayers { Handles = [(ushort)Number(), (ushort)Number()] });
-            eve.Act(round, "mark-near", new SetMark().ToArray(), Tick());
+            eve.SendCall(round, "mark-near", new SetMark().ToArray(), Tick());
             Assert.InRange(Math.Abs(eve.Position.RawX), 0, (eve.Tick - eve.Welcome.StateTick) * Step);
         }
 
@@ -178,7 +178,7 @@ public sealed class MovementAttackTests
         for (var round = 1u; round <= 100; round++)
         {
             eve.SendInputs(eve.Tick + 10, Right, ticks: 10);
-            eve.Act(round, "mark-here", new SetMark { Id = round }.ToArray(), eve.Tick + 10);
+            eve.SendCall(round, "mark-here", new SetMark { Id = round }.ToArray(), eve.Tick + 10);
             world.NextTick();
             Assert.Equal((eve.Tick - first) * Step, eve.Position.RawX);
             Assert.Equal(Math.Max(0, round - 9L), world.Rows<Mark>().Count);
@@ -232,7 +232,7 @@ public sealed class MovementAttackTests
         eve = eve.ResumeAfterOutage();
 
         // Otherwise she could act at one position, and claim later to have been at another.
-        eve.Act(2, "mark-here", new SetMark().ToArray());
+        eve.SendCall(2, "mark-here", new SetMark().ToArray());
         eve.SendInputs(eve.Tick, Right, ticks: 60);
         world.Advance(seconds: 3);
 
@@ -427,8 +427,8 @@ public sealed class MovementAttackTests
 
         bool IsIntroduced() =>
             ada.Drain()
-                .Any(told =>
-                    told.Kind == Kind.Neighbours && told.As<Neighbours>().Peers.Any(one => one.Peer == eve.Id)
+                .Any(envelope =>
+                    envelope.Kind == Kind.Neighbours && envelope.As<Neighbours>().Peers.Any(one => one.Peer == eve.Id)
                 );
     }
 
@@ -488,7 +488,7 @@ public sealed class MovementAttackTests
     {
         var world = LineWorld.Start();
         var eve = RawClient.Join(world);
-        eve.Act(1, "mark-here", new SetMark().ToArray(), eve.Tick + 15);
+        eve.SendCall(1, "mark-here", new SetMark().ToArray(), eve.Tick + 15);
         world.NextTick();
 
         RawClient.Join(world, eve.Key, eve.Welcome.Session);

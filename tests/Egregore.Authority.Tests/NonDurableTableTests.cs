@@ -10,7 +10,7 @@ namespace Egregore.Authority.Tests;
 /// <summary>Tables with <c>Durable = false</c>.</summary>
 public sealed partial class NonDurableTableTests(ITestOutputHelper output)
 {
-    private static readonly string[] Reads = ["find", "contains", "count", "index", "all", "mixed"];
+    private static readonly string[] ReadKinds = ["find", "contains", "count", "index", "all", "mixed"];
 
     private readonly TestWorld<Horde> _world = new();
 
@@ -57,10 +57,10 @@ public sealed partial class NonDurableTableTests(ITestOutputHelper output)
         for (var life = 1; life <= 3; life++)
         {
             ada.Call(Horde.Calls.Spawn(20));
-            foreach (var how in Reads)
+            foreach (var readKind in ReadKinds)
             {
                 _world.Advance(seconds: 0.2);
-                ada.Call(Horde.Calls.Record(how, life));
+                ada.Call(Horde.Calls.Record(readKind, life));
             }
 
             // Later runs of the server start from a snapshot, while the replay starts from the previous one.
@@ -89,10 +89,10 @@ public sealed partial class NonDurableTableTests(ITestOutputHelper output)
         Assert.InRange(BytesOf("index"), 25 * 30, 25 * 70);
         Assert.InRange(BytesOf("all"), 100 * 30, 100 * 60);
 
-        long BytesOf(string how)
+        long BytesOf(string readKind)
         {
             var before = JournalBytes;
-            _world.Call(Horde.Calls.Record(how, 1));
+            _world.Call(Horde.Calls.Record(readKind, 1));
             return JournalBytes - before;
         }
     }

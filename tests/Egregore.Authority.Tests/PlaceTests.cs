@@ -17,22 +17,22 @@ public sealed class PlaceTests
     {
         var world = LineWorld.Start(new() { DirectLinks = hasLinks });
         var client = RawClient.Join(world);
-        Assert.Equal(0, Ask(world, client, 1));
+        Assert.Equal(0, CallAndRead(world, client, 1));
         client.Walk(new(Block), ticks: 5);
-        Assert.Equal(5 * Block, Ask(world, client, 2));
+        Assert.Equal(5 * Block, CallAndRead(world, client, 2));
 
         // The inputs arrive early, with a call among them. The call waits for its tick, and later inputs wait for the
         // call.
         var (tick, startMs) = (client.Tick, world.NowMs);
         client.SendInputs(tick + 8, new(Block), ticks: 8);
         client.SendInputs(tick + 9, default);
-        Assert.Equal(9 * Block, Ask(world, client, 3, tick + 5));
+        Assert.Equal(9 * Block, CallAndRead(world, client, 3, tick + 5));
         Assert.InRange(world.NowMs - startMs, 130, 300);
         world.Advance(seconds: 1);
 
         // Claiming a past or a future tick does not change the sender's position.
-        Assert.Equal(13 * Block, Ask(world, client, 4, tick));
-        Assert.Equal(13 * Block, Ask(world, client, 5, tick + 100_000));
+        Assert.Equal(13 * Block, CallAndRead(world, client, 4, tick));
+        Assert.Equal(13 * Block, CallAndRead(world, client, 5, tick + 100_000));
     }
 
     [Fact]
@@ -49,9 +49,9 @@ public sealed class PlaceTests
         var second = RawClient.Join(world, first.Key, first.Welcome.Session);
         Assert.True(second.Welcome.Resumed);
         Assert.Equal(LineGame.State(3 * Block, 0), second.Welcome.State.ToArray());
-        Assert.Equal(3 * Block, Ask(world, second, 1));
+        Assert.Equal(3 * Block, CallAndRead(world, second, 1));
         second.Walk(new(Block), ticks: 2);
-        Assert.Equal(5 * Block, Ask(world, second, 2));
+        Assert.Equal(5 * Block, CallAndRead(world, second, 2));
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class PlaceTests
             world.Advance(seconds: 1.1);
             var isNear = round % 2 == 0;
             bob.Walk(new(isNear ? (short)-Block : (short)Block));
-            Assert.Equal(isNear ? 2 : 1, Ask(world, ada, round, reducer: "mark-near"));
+            Assert.Equal(isNear ? 2 : 1, CallAndRead(world, ada, round, reducer: "mark-near"));
         }
     }
 
@@ -92,7 +92,7 @@ public sealed class PlaceTests
     }
 
     /// <summary>The number that the reducer wrote: by default, the x of its sender.</summary>
-    private static int Ask(
+    private static int CallAndRead(
         TestWorld world,
         RawClient client,
         uint request,
@@ -100,7 +100,7 @@ public sealed class PlaceTests
         string reducer = "mark-here"
     )
     {
-        client.Act(request, reducer, new SetMark { Id = request }.ToArray(), tick);
+        client.SendCall(request, reducer, new SetMark { Id = request }.ToArray(), tick);
         Assert.Equal(RefusalCode.None, client.Receive(Kind.CallResult).As<CallResult>().Code);
         return int.Parse(world.Rows<Mark>().Single(mark => mark.Id == request).Text, CultureInfo.InvariantCulture);
     }

@@ -34,15 +34,15 @@ public sealed class ProofTests
     [Fact]
     public void Signed_inputs_that_the_server_refutes_convict_once_unless_they_are_forged()
     {
-        var lie = _honest with { Inputs = LineGame.Inputs(Decoy) };
+        var forged = _honest with { Inputs = LineGame.Inputs(Decoy) };
         Show(Sign(_honest, _dora.Key));
-        Show(Sign(lie, _ada.Key));
+        Show(Sign(forged, _ada.Key));
         Assert.Empty(_world.Reputation().Incidents);
 
-        var proof = Sign(lie, _dora.Key);
+        var proof = Sign(forged, _dora.Key);
         Show(proof);
         Show(proof);
-        Show(Sign(lie, _dora.Key));
+        Show(Sign(forged, _dora.Key));
 
         var incident = Assert.Single(_world.Reputation().Incidents);
         var steps = incident.Steps.Select(step => step.Type).Where(type => type != IncidentType.Corrected);

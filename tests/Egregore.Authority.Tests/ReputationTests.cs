@@ -54,10 +54,10 @@ public sealed class ReputationTests
         var other = new ReputationTable();
         Play(Old, 10);
         other.Charge(Old, 20, Now);
-        var (good, wrong) = (_table.All.Single().Value, other.All.Single().Value);
+        var (good, bad) = (_table.All.Single().Value, other.All.Single().Value);
         for (var i = 0; i < 3; i++)
         {
-            _table.Merge(Old, wrong);
+            _table.Merge(Old, bad);
             other.Merge(Old, good);
         }
 

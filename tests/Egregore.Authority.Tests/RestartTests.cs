@@ -166,8 +166,8 @@ public sealed partial class RestartTests
         Add("positions", world.Rows<Attic.Visitor>(room).Select(one => world.PositionOf(one.Player, room)));
         return lines;
 
-        void Add(string what, IEnumerable rows) =>
-            lines.AddRange(rows.Cast<object>().Select((row, i) => $"{what} {i}: {Describe(row)}"));
+        void Add(string label, IEnumerable rows) =>
+            lines.AddRange(rows.Cast<object>().Select((row, i) => $"{label} {i}: {Describe(row)}"));
 
         void AddTables(string name, Database db)
         {

@@ -23,7 +23,7 @@ public sealed class SessionTests
     {
         var world = LineWorld.Start();
         var early = new RawClient(world);
-        early.Act(1, "set-mark", []);
+        early.SendCall(1, "set-mark", []);
         Assert.Equal(RefusalCode.Unauthenticated, early.ReceiveUntilClosed().Code);
 
         var silent = new RawClient(world);
@@ -55,7 +55,7 @@ public sealed class SessionTests
         first.Receive(Kind.Delta, r => r.As<Delta>().Initial == 1);
         first.Abort();
 
-        watcher.Act(1, "set-mark", new SetMark { Id = 5, Text = "while away" }.ToArray());
+        watcher.SendCall(1, "set-mark", new SetMark { Id = 5, Text = "while away" }.ToArray());
         Assert.Equal(RefusalCode.None, watcher.Receive(Kind.CallResult).As<CallResult>().Code);
 
         var thief = RawClient.Join(world, session: first.Welcome.Session);
@@ -105,7 +105,7 @@ public sealed class SessionTests
         var watcher = RawClient.Join(world);
         watcher.Send(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
         var first = RawClient.Join(world);
-        watcher.Receive(Kind.Delta, PresenceGame.Says(first.Id, "+"));
+        watcher.Receive(Kind.Delta, PresenceGame.HasRecord(first.Id, "+"));
         first.Abort();
         world.AdvanceUntil(() => world.Sessions().ConnectionCount == 1);
         var second = RawClient.Join(world, first.Key);
@@ -129,10 +129,10 @@ public sealed class SessionTests
         first.Send(Kind.PeerLeave, new PeerLeave { Peer = first.Id });
         first.ReceiveUntilClosed();
         Assert.Equal(CloseStatus.Normal, first.Connection.Status);
-        watcher.Receive(Kind.Delta, PresenceGame.Says(first.Id, "+-"));
+        watcher.Receive(Kind.Delta, PresenceGame.HasRecord(first.Id, "+-"));
         var second = RawClient.Join(world, first.Key, first.Welcome.Session);
         Assert.False(second.Welcome.Resumed);
         Assert.NotEqual(first.Welcome.Session, second.Welcome.Session);
-        watcher.Receive(Kind.Delta, PresenceGame.Says(first.Id, "+-+"));
+        watcher.Receive(Kind.Delta, PresenceGame.HasRecord(first.Id, "+-+"));
     }
 }

@@ -403,11 +403,11 @@ public sealed partial class SharedTableTests
 
         protected override IReadOnlyList<Area> Areas => [new("goal", Position.At(50, 0), Position.At(52, 16))];
 
-        protected override void OnEnter(ReducerContext ctx, Area area) => Note(ctx, "enter");
+        protected override void OnEnter(ReducerContext ctx, Area area) => AppendToDiary(ctx, "enter");
 
-        protected override void OnExit(ReducerContext ctx, Area area) => Note(ctx, "exit");
+        protected override void OnExit(ReducerContext ctx, Area area) => AppendToDiary(ctx, "exit");
 
-        protected override void OnLeave(ReducerContext ctx) => Note(ctx, "leave");
+        protected override void OnLeave(ReducerContext ctx) => AppendToDiary(ctx, "leave");
 
         // Only the room with the player pays, and not the main world.
         protected override void OnJoin(ReducerContext ctx) => Runners.Put(new(ctx.Sender));
@@ -419,8 +419,8 @@ public sealed partial class SharedTableTests
                 Paydays.Put(new(0, (Paydays.Find(0)?.Count ?? 0) + 1));
         }
 
-        private void Note(ReducerContext ctx, string what) =>
-            Diaries.Put(new(ctx.Sender, $"{Diaries.Find(ctx.Sender)?.Text} {what}".Trim()));
+        private void AppendToDiary(ReducerContext ctx, string entry) =>
+            Diaries.Put(new(ctx.Sender, $"{Diaries.Find(ctx.Sender)?.Text} {entry}".Trim()));
     }
 
     internal sealed partial class Wide : Game

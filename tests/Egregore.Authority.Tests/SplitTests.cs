@@ -91,8 +91,8 @@ public sealed partial class SplitTests
             {
                 foreach (var (player, column) in workers)
                 {
-                    var away = (column * 16) + 8 - (int)player.Position.X;
-                    player.Move(new TopDownInput((sbyte)Math.Clamp(away * 10, -127, 127), 0));
+                    var offset = (column * 16) + 8 - (int)player.Position.X;
+                    player.Move(new TopDownInput((sbyte)Math.Clamp(offset * 10, -127, 127), 0));
                 }
 
                 return calls.All(call => call.IsDone);

@@ -150,7 +150,7 @@ public sealed partial class StepBudgetTests
         Assert.IsAssignableFrom<TimeoutException>(error.InnerException);
         Assert.Contains("RateLimited", Assert.Throws<InvalidOperationException>(() => eve.Call(Calls.Dive(1))).Message);
 
-        _world.World(null).Transactor.Db.Meter.Clock = new Hurried();
+        _world.World(null).Transactor.Db.Meter.Clock = new FastClock();
         Assert.Contains($"{At("match")} ran for more", Overrun(() => ada.Call(Calls.Match("a", 30))).Message);
     }
 
@@ -230,7 +230,7 @@ public sealed partial class StepBudgetTests
     {
         var ada = _world.Join("Ada");
         var transactor = _world.World(null).Transactor;
-        transactor.Db.Meter.Clock = new Hurried();
+        transactor.Db.Meter.Clock = new FastClock();
 
         var error = Overrun(() => ada.Call(Calls.Walk(100_000, 1)));
         Assert.Contains($"{At("loop")} ran for more than 2,000 ms", error.Message, StringComparison.Ordinal);
@@ -294,7 +294,7 @@ public sealed partial class StepBudgetTests
         Assert.Contains(_world.Log, line => line.Contains(text, StringComparison.Ordinal));
 
     /// <summary>A clock that advances by 100 ms on every read.</summary>
-    private sealed class Hurried : TimeProvider
+    private sealed class FastClock : TimeProvider
     {
         private long _reads;
 
@@ -342,9 +342,9 @@ public sealed partial class StepBudgetTests
 
     private sealed class Leech : Module
     {
-        public override WorldModule CreateWorld(IWorldHost world) => new Part();
+        public override WorldModule CreateWorld(IWorldHost world) => new ServerSide();
 
-        private sealed class Part : WorldModule
+        private sealed class ServerSide : WorldModule
         {
             public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs)
             {

@@ -34,13 +34,13 @@ public sealed partial class TestPlayerTests
     public void It_exchanges_messages_with_both_parts_of_a_module()
     {
         var ada = _world.Join("Ada", "red");
-        var heard = new List<string>();
-        ada.ModuleMessageReceived += (module, bytes) => heard.Add($"{module} {bytes.Span[0]}");
-        ada.ModuleEmitted += (module, bytes) => heard.Add($"page {bytes.Span[0]}");
+        var received = new List<string>();
+        ada.ModuleMessageReceived += (module, bytes) => received.Add($"{module} {bytes.Span[0]}");
+        ada.ModuleEmitted += (module, bytes) => received.Add($"page {bytes.Span[0]}");
         Assert.Equal([1], ada.RequestModule("echo", [1]));
         Assert.True(ada.SendToModule("echo", [2]));
         _world.Advance(seconds: 1);
-        Assert.Equal(["page 1", "echo 2"], heard);
+        Assert.Equal(["page 1", "echo 2"], received);
         ada.Leave();
         Assert.False(ada.SendToModule("echo", [3]));
     }

@@ -116,7 +116,7 @@ public sealed class VoteTests
             ada.Send(Kind.Gossip, new Ping(), target: eve.Id, time: ahead);
         }
 
-        ada.Act(1, "set-mark", new SetMark { Id = 1 }.ToArray());
+        ada.SendCall(1, "set-mark", new SetMark { Id = 1 }.ToArray());
         Assert.Equal(RefusalCode.None, ada.Receive(Kind.CallResult).As<CallResult>().Code);
     }
 
@@ -149,7 +149,7 @@ public sealed class VoteTests
         for (var request = 1u; request <= 20; request++)
         {
             // One call in five is a lucky guess, which any player could make.
-            ada.Act(request, reducer, new SetMark { Id = request % 5 == 0 ? 0 : noted }.ToArray());
+            ada.SendCall(request, reducer, new SetMark { Id = request % 5 == 0 ? 0 : noted }.ToArray());
             ada.Receive(Kind.CallResult);
         }
 

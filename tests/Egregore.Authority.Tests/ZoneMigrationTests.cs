@@ -48,7 +48,7 @@ public sealed partial class ZoneMigrationTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_player_between_two_zones_is_converted_once(bool hasArrived)
+    public void A_player_in_mid_handoff_is_migrated_once(bool hasArrived)
     {
         WalkEast();
         var (west, east) = (_world.World(null).Transactor, _world.World(East).Transactor);
@@ -69,7 +69,7 @@ public sealed partial class ZoneMigrationTests
     }
 
     [Fact]
-    public void A_region_between_two_zones_is_converted()
+    public void A_region_in_mid_handoff_is_migrated()
     {
         _ada.Call(Frontier.Calls.Plant(2, 0));
         var flag = Assert.Single(_world.Rows<Frontier.Flag>());

@@ -28,14 +28,14 @@ public sealed class AccountTests(BrowserFixture browser) : IClassFixture<Browser
         await using var phone = await browser.VisitAsync($"{server.Address}/account?room=red", isPhone: true);
         await authenticator.SyncToAsync(phone.Page);
         await SeesAsync(phone, "#state", "You are playing as a guest.");
-        await phone.PictureAsync("account-guest");
+        await phone.ScreenshotAsync("account-guest");
         await phone.Page.ClickAsync("#use-passkey");
         await Expect(phone.Page.Locator("#devices li")).ToHaveCountAsync(2);
-        await phone.PictureAsync("account-devices");
+        await phone.ScreenshotAsync("account-devices");
         Assert.True(await phone.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"));
 
         await phone.Page.ClickAsync("#devices >> text=Revoke");
-        await phone.PictureAsync("account-revoke");
+        await phone.ScreenshotAsync("account-revoke");
         await phone.Page.ClickAsync("#confirm");
         await SeesAsync(desktop, "#state", "signed-out");
         await SeesAsync(desktop, "#who", "This device was signed out");

@@ -8,7 +8,7 @@ public sealed class ArenaControlsTests(BrowserFixture browser, ServerFixture fix
     : IClassFixture<BrowserFixture>,
         IClassFixture<ServerFixture>
 {
-    private const string Place = "(({ x, z }) => [x, z])(window.egregore.position())";
+    private const string PositionScript = "(({ x, z }) => [x, z])(window.egregore.position())";
 
     private readonly string _address = fixture.Server.Address;
 
@@ -116,10 +116,10 @@ public sealed class ArenaControlsTests(BrowserFixture browser, ServerFixture fix
         await using var ada = await browser.VisitAsync(_address + "/icon.svg");
         var runtime = new TaskCompletionSource<IRoute>(TaskCreationOptions.RunContinuationsAsynchronously);
         await ada.Page.RouteAsync("**/dotnet.native*.wasm", runtime.SetResult);
-        var picture = ada.Page.WaitForResponseAsync("**/village-*.webp");
+        var image = ada.Page.WaitForResponseAsync("**/village-*.webp");
         await ada.Page.GotoAsync(_address + "/?draw=off");
 
-        Assert.Equal("image/webp", (await picture).Headers["content-type"]);
+        Assert.Equal("image/webp", (await image).Headers["content-type"]);
         await ada.UntilAsync($"{Progress} > 0.5 && {Progress} < 1");
         await (await runtime.Task).ContinueAsync();
         await ada.UntilAsync($"{Progress} === 1");
@@ -134,14 +134,14 @@ public sealed class ArenaControlsTests(BrowserFixture browser, ServerFixture fix
 
     private static async Task WalksAsync(Player player)
     {
-        var from = await player.EvaluateAsync<double[]>(Place);
-        await player.UntilAsync($"(([x, z]) => Math.hypot(x - {from[0]}, z - {from[1]}) > 0.3)({Place})");
+        var from = await player.EvaluateAsync<double[]>(PositionScript);
+        await player.UntilAsync($"(([x, z]) => Math.hypot(x - {from[0]}, z - {from[1]}) > 0.3)({PositionScript})");
     }
 
     /// <summary>Waits until the player is where they were a quarter of a second before.</summary>
     private static Task RestsAsync(Player player) =>
         player.UntilAsync(
-            $"(async (from) => (await new Promise((on) => setTimeout(on, 250)), String({Place}) === from))"
-                + $"(String({Place}))"
+            $"(async (from) => (await new Promise((on) => setTimeout(on, 250)), String({PositionScript}) === from))"
+                + $"(String({PositionScript}))"
         );
 }

@@ -25,9 +25,9 @@ internal sealed class ArenaVillage : IDisposable
 
     /// <summary>Walks around the well to the point that a JavaScript expression gives, and faces it.</summary>
     /// <remarks>The walk ends when the player is there, and the expression <paramref name="arrive"/> is true.</remarks>
-    public static async Task WalkAsync(Player player, string place, double within, string arrive = "true")
+    public static async Task WalkAsync(Player player, string target, double within, string arrive = "true")
     {
-        await player.UntilAsync(place);
+        await player.UntilAsync(target);
         await player.HoldAsync(
             "w",
             $$"""
@@ -39,7 +39,7 @@ internal sealed class ArenaVillage : IDisposable
               const side = me.x * dz - me.z * dx < 0 ? -1 : 1;
               egregore.look(isBlocked ? Math.atan2(side * me.z, -side * me.x) : Math.atan2(-dx, -dz), 0);
               return isThere && {{arrive}};
-            })(egregore.position(), {{place}})
+            })(egregore.position(), {{target}})
             """
         );
     }

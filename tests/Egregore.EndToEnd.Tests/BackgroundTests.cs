@@ -39,7 +39,7 @@ public sealed class BackgroundTests(BrowserFixture browser) : IClassFixture<Brow
         {
             await bob.UntilAsync("window.egregore.others().some(o => o.name === 'Ada' && !o.direct)");
             // While waiting for the server to drop Ada, test a page that is only hidden.
-            await AHiddenPageGoesOnAsync(eve, "Eve", bob, "Bob");
+            await AssertHiddenPageRunsAsync(eve, "Eve", bob, "Bob");
             await bob.UntilAsync("!window.egregore.others().some(o => o.name === 'Ada')");
         }
 
@@ -51,7 +51,7 @@ public sealed class BackgroundTests(BrowserFixture browser) : IClassFixture<Brow
             Assert.Empty(player.Errors);
     }
 
-    private static async Task AHiddenPageGoesOnAsync(Player hidden, string name, Player other, string otherName)
+    private static async Task AssertHiddenPageRunsAsync(Player hidden, string name, Player other, string otherName)
     {
         await hidden.Page.EvaluateAsync(Hide);
         var tick = await hidden.EvaluateAsync<double>("window.egregore.stats().tick");
@@ -74,11 +74,11 @@ public sealed class BackgroundTests(BrowserFixture browser) : IClassFixture<Brow
 
     private static async Task MovesAsync(Player walker, string name, Player viewer)
     {
-        var where =
+        var position =
             $"(() => {{ const o = window.egregore.others().find(o => o.name === '{name}'); "
             + "return o ? [o.x, o.z] : null; })()";
-        await viewer.UntilAsync($"{where} !== null");
-        var before = await viewer.EvaluateAsync<double[]?>(where);
+        await viewer.UntilAsync($"{position} !== null");
+        var before = await viewer.EvaluateAsync<double[]?>(position);
         Assert.NotNull(before);
         // The walker keeps turning, in case something stands in its way.
         await walker.Page.EvaluateAsync(
@@ -91,7 +91,7 @@ public sealed class BackgroundTests(BrowserFixture browser) : IClassFixture<Brow
             }
             """
         );
-        await viewer.UntilAsync($"((at) => at && Math.hypot(at[0] - {before[0]}, at[1] - {before[1]}) > 0.7)({where})");
+        await viewer.UntilAsync($"((at) => at && Math.hypot(at[0] - {before[0]}, at[1] - {before[1]}) > 0.7)({position})");
         await walker.Page.EvaluateAsync("clearInterval(window.walking)");
     }
 }

@@ -120,8 +120,8 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
         await Task.WhenAll(others);
         // Each helper was told the reason, and none was paid for wrong, late or repeated results.
         Assert.True(
-            liar.Standing is { BannedMs: > 0, Reason.Length: > 0 },
-            $"the liar was told '{liar.Standing.Reason}'"
+            liar.Reputation is { BannedMs: > 0, Reason.Length: > 0 },
+            $"the liar was told '{liar.Reputation.Reason}'"
         );
         Assert.Contains(liar.Receipts, receipt => receipt is { Verdict: WorkVerdict.Wrong, Text.Length: > 0 });
         Assert.Equal(0, liar.Receipts.Sum(receipt => receipt.Credits));
@@ -138,10 +138,10 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
         Assert.Empty(lend.Errors);
     }
 
-    private void PrintLateFrames(JsonElement before, JsonElement after, string what)
+    private void PrintLateFrames(JsonElement before, JsonElement after, string label)
     {
         var (frames, late) = FramesBetween(before, after);
-        output.WriteLine($"{late} of {frames} frames {what} were late");
+        output.WriteLine($"{late} of {frames} frames {label} were late");
     }
 
     private static (long Helped, long Transactor) AnswersBetween(JsonElement before, JsonElement after) =>
@@ -246,12 +246,12 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
         return (awake, late);
     }
 
-    private async Task WaitAsync(Func<JsonElement, bool> that, string what)
+    private async Task WaitAsync(Func<JsonElement, bool> that, string label)
     {
         var work = await WorkAsync();
         for (var i = 0; !that(work); i++)
         {
-            Assert.True(i < 300, $"waited 90 s for {what}\n{work}");
+            Assert.True(i < 300, $"waited 90 s for {label}\n{work}");
             await Task.Delay(300);
             work = await WorkAsync();
         }

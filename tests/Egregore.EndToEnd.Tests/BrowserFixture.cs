@@ -48,11 +48,11 @@ public sealed class BrowserFixture : IAsyncLifetime
     /// else.
     /// </param>
     public async Task<Player> OpenAsync(string address, string name, string script = "", bool drawn = false) =>
-        await Player.WalkInAsync(await NewContextAsync(script), drawn ? address : Undrawn(address), name);
+        await Player.WalkInAsync(await NewContextAsync(script), drawn ? address : WithoutRendering(address), name);
 
     /// <summary>Like <see cref="OpenAsync"/>, for a player who may not be let in.</summary>
-    public async Task<Player> ComeAsync(string address, string name) =>
-        await Player.ComeAsync(await NewContextAsync(""), Undrawn(address), name);
+    public async Task<Player> TryJoinAsync(string address, string name) =>
+        await Player.TryJoinAsync(await NewContextAsync(""), WithoutRendering(address), name);
 
     /// <summary>Opens the page of a game that joins automatically.</summary>
     public async Task<Player> PlayAsync(string address, string name) => await VisitAsync($"{address}/?name={name}");
@@ -63,9 +63,9 @@ public sealed class BrowserFixture : IAsyncLifetime
 
     /// <summary>Like <see cref="OpenAsync"/>, on a phone.</summary>
     public async Task<Player> OpenOnPhoneAsync(string address, string name) =>
-        await Player.WalkInAsync(await NewContextAsync("", isPhone: true), Undrawn(address), name);
+        await Player.WalkInAsync(await NewContextAsync("", isPhone: true), WithoutRendering(address), name);
 
-    private static string Undrawn(string address) => address + (address.Contains('?') ? "&" : "/?") + "draw=off";
+    private static string WithoutRendering(string address) => address + (address.Contains('?') ? "&" : "/?") + "draw=off";
 
     private async Task<IBrowserContext> NewContextAsync(string script, bool isPhone = false)
     {

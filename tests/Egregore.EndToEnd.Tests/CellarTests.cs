@@ -84,7 +84,7 @@ public sealed class CellarTests(BrowserFixture browser) : IClassFixture<BrowserF
         await page.Locator("#arguments input").FillAsync("1");
         await page.Keyboard.PressAsync("Enter");
         await Assertions.Expect(page.Locator("#history samp")).ToHaveTextAsync("→ true");
-        await maker.PictureAsync("inspect-as-a-player");
+        await maker.ScreenshotAsync("inspect-as-a-player");
         Assert.Empty(maker.Errors);
     }
 

@@ -20,12 +20,12 @@ public sealed class CoinRushTests(BrowserFixture browser)
             await player.UntilAsync("/^Ada: [1-9]/m.test(document.querySelector('#scores').innerText)");
 
         // They chat, and the other page shows markup as plain text.
-        const string Words = "<img src=x onerror=alert(1)> Grüße!";
+        const string ChatText = "<img src=x onerror=alert(1)> Grüße!";
         await bob.EvaluateAsync<string>(
             $"(async () => void (await {CoinRushPlayer.World}).onSay((said) => (window.said = said)))()"
         );
-        Assert.True(await ada.EvaluateAsync<bool>($"(async () => (await {CoinRushPlayer.World}).say('{Words}'))()"));
-        await bob.UntilAsync($"window.said?.name === 'Ada' && window.said.text === '{Words}'");
+        Assert.True(await ada.EvaluateAsync<bool>($"(async () => (await {CoinRushPlayer.World}).say('{ChatText}'))()"));
+        await bob.UntilAsync($"window.said?.name === 'Ada' && window.said.text === '{ChatText}'");
 
         // The server is killed: both are notified, and still see each other move.
         foreach (var player in new[] { ada, bob })
@@ -90,8 +90,8 @@ public sealed class CoinRushTests(BrowserFixture browser)
             );
             if (coins < 3 || isPictured)
                 continue;
-            await ada.PictureAsync("coin-rush-desktop");
-            await bob.PictureAsync("coin-rush-phone");
+            await ada.ScreenshotAsync("coin-rush-desktop");
+            await bob.ScreenshotAsync("coin-rush-phone");
             isPictured = true;
         }
 

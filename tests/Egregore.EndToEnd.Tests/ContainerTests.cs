@@ -11,7 +11,7 @@ public sealed class ContainerTests(BrowserFixture browser) : IClassFixture<Brows
         using var maker = new Maker();
         var archive = await PublishAsync(maker);
         using var server = Container(maker, "run", archive, "--url", maker.Address);
-        await server.SaysAsync(maker.Address);
+        await server.WaitForOutputAsync(maker.Address);
 
         await using var ada = await browser.PlayAsync(maker.Address, "Ada");
         await CoinRushPlayer.CollectAsync(ada);

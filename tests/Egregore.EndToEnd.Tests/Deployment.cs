@@ -221,7 +221,7 @@ internal sealed partial class Deployment : IDisposable
         // The guide puts this setting in the game's appsettings.json.
         environment["Egregore__Accounts__SignInPages"] = $"{Address}/";
         _processes.Add(new(_folder, _folder, [ServerProcess.Cli, "serve", .. arguments], variables: environment));
-        await _processes[^1].SaysAsync("Open it in two windows");
+        await _processes[^1].WaitForOutputAsync("Open it in two windows");
     }
 
     [GeneratedRegex(@"\$\{(\w+)(?::\?)?\}")]

@@ -45,9 +45,9 @@ public sealed class DesktopWindowTests(BrowserFixture browser) : IClassFixture<B
     public async Task Without_a_server_the_window_prints_a_one_line_error()
     {
         using var window = Start("http://127.0.0.1:9", "");
-        var said = await window.StandardError.ReadToEndAsync().WaitAsync(TimeSpan.FromSeconds(30));
+        var errors = await window.StandardError.ReadToEndAsync().WaitAsync(TimeSpan.FromSeconds(30));
         await window.WaitForExitAsync();
-        Assert.Equal("error: http://127.0.0.1:9/: Connection refused (127.0.0.1:9)\n", said);
+        Assert.Equal("error: http://127.0.0.1:9/: Connection refused (127.0.0.1:9)\n", errors);
         Assert.Equal(69, window.ExitCode);
     }
 
@@ -55,14 +55,14 @@ public sealed class DesktopWindowTests(BrowserFixture browser) : IClassFixture<B
     private static async Task LinkedAsync(ServerProcess server)
     {
         using var http = server.NewOperator();
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         while (true)
         {
-            var mesh = await http.GetFromJsonAsync<JsonElement>("api/mesh", patience.Token);
+            var mesh = await http.GetFromJsonAsync<JsonElement>("api/mesh", timeout.Token);
             var links = mesh.GetProperty("links").EnumerateArray();
             if (links.Any(link => link.GetProperty("kind").GetString() == "direct"))
                 return;
-            await Task.Delay(200, patience.Token);
+            await Task.Delay(200, timeout.Token);
         }
     }
 

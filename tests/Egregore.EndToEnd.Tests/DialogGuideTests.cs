@@ -18,7 +18,7 @@ public sealed partial class DialogGuideTests(BrowserFixture browser) : IClassFix
         await WriteGameAsync(maker);
         using var model = new FakeModel { Answer = """{"say": "Short of <b>gold</b>?", "choice": 1}""" };
         using var server = maker.Start("run", "--", "--url", maker.Address, "--npc-model", $"{model.Address}");
-        await server.SaysAsync("/inspect#key=");
+        await server.WaitForOutputAsync("/inspect#key=");
 
         await using (var ada = await OpenAsync($"{maker.Address}/#Ada", isPhone: false))
         {
@@ -26,13 +26,13 @@ public sealed partial class DialogGuideTests(BrowserFixture browser) : IClassFix
             await keys.PressAsync("1");
             await Expect(box).ToContainTextAsync("You have 3 gold left.");
             await keys.PressAsync("ArrowDown");
-            await ada.PictureAsync("dialog");
+            await ada.ScreenshotAsync("dialog");
             await keys.PressAsync("Enter");
             await Expect(box.GetByRole(AriaRole.Textbox)).ToBeFocusedAsync();
             await keys.TypeAsync("I need 20 gold");
             await keys.PressAsync("Enter");
             await Expect(box).ToContainTextAsync("Short of <b>gold</b>?");
-            Assert.Contains("I need 20 gold", model.Asked.ToString(), StringComparison.Ordinal);
+            Assert.Contains("I need 20 gold", model.LastRequest.ToString(), StringComparison.Ordinal);
             await keys.PressAsync("Escape");
             await Expect(box).ToBeHiddenAsync();
             await ada.UntilAsync("world.conversations.size === 0");
@@ -46,7 +46,7 @@ public sealed partial class DialogGuideTests(BrowserFixture browser) : IClassFix
             await box.GetByRole(AriaRole.Button, new() { Name = "Any news?" }).TapAsync();
             await Expect(box).ToContainTextAsync("Ada robbed me.");
             await Expect(box).ToBeInViewportAsync(new() { Ratio = 1 });
-            await bob.PictureAsync("dialog-phone");
+            await bob.ScreenshotAsync("dialog-phone");
             await box.GetByRole(AriaRole.Button, new() { Name = "Close" }).TapAsync();
             await Expect(box).ToBeHiddenAsync();
         }
@@ -56,7 +56,7 @@ public sealed partial class DialogGuideTests(BrowserFixture browser) : IClassFix
         await using var dashboard = await browser.VisitAsync($"{maker.Address}/dashboard");
         var panel = dashboard.Page.Locator("[data-module=npcs]");
         await Expect(dashboard.Page.Locator("#unlock-why")).ToContainTextAsync("The dashboard is for operators.");
-        await dashboard.PictureAsync("dashboard-locked");
+        await dashboard.ScreenshotAsync("dashboard-locked");
         await dashboard
             .Page.Locator("#unlock input")
             .FillAsync(Regex.Match(server.Output, @"/inspect#key=([\w-]+)").Groups[1].Value);
@@ -66,7 +66,7 @@ public sealed partial class DialogGuideTests(BrowserFixture browser) : IClassFix
                 new Regex(@"Mirasmithtend the forge.*serverAda robbed me \(-40\)"),
                 new Regex(@"Osksmith.*Ada robbed Mira \(-20, a rumour\)"),
             ]);
-        await dashboard.PictureAsync("dashboard-npcs", "[data-module=npcs]");
+        await dashboard.ScreenshotAsync("dashboard-npcs", "[data-module=npcs]");
 
         await AssertSecretsStayAsync(maker);
     }

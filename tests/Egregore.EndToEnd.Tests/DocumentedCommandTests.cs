@@ -68,7 +68,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
     private readonly string _folder = Directory.CreateTempSubdirectory("egregore-command-").FullName;
 
     /// <summary><c>new</c> belongs to the clone's script. <c>./test --full</c> runs it as a step of its own.</summary>
-    public static TheoryData<string> Lines => new(DocumentedCommands.All().Where(line => WordsOf(line)[0] != "new"));
+    public static TheoryData<string> Lines => new(DocumentedCommands.All().Where(line => ArgumentsOf(line)[0] != "new"));
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
@@ -77,7 +77,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
     {
         Assert.Contains("bench cluster", DocumentedCommands.All());
         Assert.All(DocumentedCommands.All(), line =>
-            Assert.True(WordsOf(line)[0] == "new" || NameOf(line) is not null)
+            Assert.True(ArgumentsOf(line)[0] == "new" || NameOf(line) is not null)
         );
     }
 
@@ -86,7 +86,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
     [MemberData(nameof(Lines))]
     public async Task It_works(string line)
     {
-        var (name, words) = (NameOf(line)!, WordsOf(line));
+        var (name, words) = (NameOf(line)!, ArgumentsOf(line));
         var run = Runs[name];
         if (line == name)
             words.AddRange(Split(run.Bare));
@@ -108,7 +108,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
             {
                 _ when i > 0 && words[i - 1] == "--cluster" => postgres!.Database,
                 "LISTEN" => listen,
-                var word => await StandInAsync(word, run, name),
+                var word => await SubstituteAsync(word, run, name),
             };
         }
 
@@ -132,22 +132,22 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
         else if (run.Says is null)
             await command.EndsAsync();
         else
-            await command.SaysAsync(new Regex(run.Says));
+            await command.WaitForOutputAsync(new Regex(run.Says));
     }
 
     private static List<string> Split(string line) => [.. CommandLineParser.SplitCommandLine(line)];
 
     // A published server needs no command.
-    private static List<string> WordsOf(string line) => Split(line.StartsWith('-') ? $"serve {line}" : line);
+    private static List<string> ArgumentsOf(string line) => Split(line.StartsWith('-') ? $"serve {line}" : line);
 
     private static string? NameOf(string line) =>
         Runs
-            .Keys.Where(name => Split(name).SequenceEqual(WordsOf(line).Take(Split(name).Count)))
+            .Keys.Where(name => Split(name).SequenceEqual(ArgumentsOf(line).Take(Split(name).Count)))
             .MaxBy(name => name.Length);
 
     private static async Task OpenPageAsync(MakerCommand server, string address)
     {
-        await server.SaysAsync("Open it in two windows");
+        await server.WaitForOutputAsync("Open it in two windows");
         using var handler = new HttpClientHandler
         {
             ServerCertificateCustomValidationCallback = HttpClientHandler.DangerousAcceptAnyServerCertificateValidator,
@@ -169,7 +169,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
     }
 
     /// <summary>Returns the test's replacement for a placeholder, or for an example's address or file.</summary>
-    private async Task<string> StandInAsync(string word, ShortRun run, string name) =>
+    private async Task<string> SubstituteAsync(string word, ShortRun run, string name) =>
         word switch
         {
             "URL" or "http://127.0.0.1:5170" or "https://game.example" or "https://world.example" => (

@@ -39,7 +39,7 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
             .. provider.Arguments,
         ];
         using var first = maker.StartPublished(serve);
-        await first.SaysAsync(Started);
+        await first.WaitForOutputAsync(Started);
         // Passkeys need a host name.
         var address = maker.Address.Replace("127.0.0.1", "localhost", Ordinal);
 
@@ -51,7 +51,7 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
         await ada.Page.GetByLabel("60").CheckAsync();
         await ClickAsync(ada, "Open the table");
         await Expect(bob.Page.Locator(".tables")).ToContainTextAsync("7 cards · 60 s");
-        await bob.PictureAsync("eights-lobby-phone");
+        await bob.ScreenshotAsync("eights-lobby-phone");
         await ClickAsync(bob, "Join");
         await ada.Page.WaitForURLAsync("**/?room=*");
         await using var cay = await EnterAsync(ada.Page.Url, "Cay", isPhone: true);
@@ -73,8 +73,8 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
         foreach (var player in players)
             await player.UntilAsync($"(await {CoinRushPlayer.World}).waiting === 0");
         var hands = await Task.WhenAll(players.Select(HandAsync));
-        await ada.PictureAsync("eights-round-desktop");
-        await bob.PictureAsync("eights-round-phone");
+        await ada.ScreenshotAsync("eights-round-desktop");
+        await bob.ScreenshotAsync("eights-round-phone");
 
         first.Kill();
         foreach (var player in all)
@@ -93,7 +93,7 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
         foreach (var other in all.Except([winner]))
             await Expect(other.Page.Locator(".result h1")).ToHaveTextAsync($"{name} wins");
         await Expect(sam.Page.Locator(".result .left")).ToHaveCountAsync(2);
-        await winner.PictureAsync("eights-result");
+        await winner.ScreenshotAsync("eights-result");
         var announced = await wins.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1));
         Assert.EndsWith($"\"winner\":\"{name}\",\"wins\":1}}", announced, Ordinal);
 
@@ -117,7 +117,7 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
         await ClickAsync(elsewhere, "Use my passkey");
         await ExpectSignedInAsync(elsewhere);
         await Expect(elsewhere.Page.Locator(".leaders [aria-current=true] b")).ToHaveTextAsync("1");
-        await elsewhere.PictureAsync("eights-lobby-desktop");
+        await elsewhere.ScreenshotAsync("eights-lobby-desktop");
 
         var loser = players.First(player => player != winner);
         await ClickAsync(loser, "Leave");
@@ -135,24 +135,24 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
         string[] dev = [.. $"run dev -- --host 127.0.0.1 --port {new Uri(maker.Address).Port}".Split(' ')];
         using (var vite = new MakerCommand(maker.Folder, page, dev, "npm"))
         {
-            await vite.SaysAsync("ready in");
+            await vite.WaitForOutputAsync("ready in");
             await using var ada = await EnterAsync(maker.Address, "Ada", isPhone: false);
             // The server is still being built, so the page abandons the lobby's join for this one.
             await ClickAsync(ada, "Play with bots");
-            await vite.SaysAsync(Started);
+            await vite.WaitForOutputAsync(Started);
             await ada.UntilAsync("document.querySelectorAll('.place:not(.empty)').length === 3");
 
             await maker.ChangeAsync("page/src/Room.tsx", text => text.Replace(">Leave<", ">Go home<", Ordinal));
             await Expect(ada.Page.Locator("nav")).ToContainTextAsync("Go home");
             await maker.ChangeAsync("MyGame.cs", text => text.Replace("void Draw(", "void Fish(", Ordinal));
-            await vite.SaysAsync(Started, times: 2);
+            await vite.WaitForOutputAsync(Started, times: 2);
             await ada.UntilAsync($"document.querySelector('.seats') && 'fish' in (await {CoinRushPlayer.World})");
             Assert.Empty(ada.Errors);
         }
 
         // The page still calls the old reducer.
         using var build = maker.Start("build");
-        await build.SaysAsync("Property 'draw' does not exist on type 'World'");
+        await build.WaitForOutputAsync("Property 'draw' does not exist on type 'World'");
     }
 
     private static async Task<Maker> CreateAsync()
@@ -217,8 +217,8 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
     /// </summary>
     private static async Task<Player?> MoveAsync(Player[] players)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        for (var i = 0; ; await Task.Delay(10, patience.Token))
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        for (var i = 0; ; await Task.Delay(10, timeout.Token))
         {
             var player = players[i++ % players.Length];
             if (await player.Page.IsVisibleAsync(".result.own"))

@@ -28,17 +28,17 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
         var window = ServerProcess.Game("CoinRush.Desktop");
         using var bob = games.Start("dotnet", [window, server.Address, "Bob", "blue"], screen.Display);
         using var mo = games.Start("mono", [inMono, server.Address, "Mo", "blue"]);
-        await mo.SaysAsync("Mo has scored.");
+        await mo.WaitForOutputAsync("Mo has scored.");
         using var cy = games.Start(inC, [server.Address, "Cy", "blue"]);
 
         // Together, these are all six links.
-        await cy.SaysAsync("4 players, 3 direct links");
-        await mo.SaysAsync("4 players, 3 direct links");
+        await cy.WaitForOutputAsync("4 players, 3 direct links");
+        await mo.WaitForOutputAsync("4 players, 3 direct links");
         await ada.UntilAsync($"(async () => {Players}.filter((p) => p.way === 'direct').length === 3)()");
-        await cy.SaysAsync("Took a coin.");
-        await mo.SaysAsync("Cy has scored.");
-        await cy.SaysAsync("has won the round.");
-        await mo.SaysAsync("has won the round.");
+        await cy.WaitForOutputAsync("Took a coin.");
+        await mo.WaitForOutputAsync("Cy has scored.");
+        await cy.WaitForOutputAsync("has won the round.");
+        await mo.WaitForOutputAsync("has won the round.");
 
         await server.KillAsync();
         await ada.UntilAsync(CoinRushPlayer.IsConnecting);
@@ -140,7 +140,7 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
         );
         using var server = await games.ServeAsync("CoinRush");
         using var session = games.Start("dotnet", [program, server.Address]);
-        await session.SaysAsync("Ready to lose the server.");
+        await session.WaitForOutputAsync("Ready to lose the server.");
         await server.KillAsync();
         await session.EndsAsync();
     }
@@ -162,7 +162,7 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
     {
         string[] arguments = [ServerProcess.Cli, "export", ServerProcess.Game("CoinRush"), "--out", "Pantry"];
         using var export = games.Start("dotnet", arguments);
-        await export.SaysAsync("error: cannot export to Pantry: it is neither empty nor an earlier export for c");
+        await export.WaitForOutputAsync("error: cannot export to Pantry: it is neither empty nor an earlier export for c");
     }
 
     private static string XOf(string name) => $"(async () => {Players}.find((p) => p.name === '{name}').x)()";

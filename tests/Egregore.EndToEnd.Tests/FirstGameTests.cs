@@ -12,7 +12,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
 {
     private const long FirstVisitBytesMax = 1_650_000;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(120);
 
     [Fact]
     public async Task The_first_game_works_as_its_page_says()
@@ -31,7 +31,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
 
         // The first player there gets the coin.
         using var first = maker.Start("run", "--", "--url", maker.Address);
-        await first.SaysAsync("Open it in two windows");
+        await first.WaitForOutputAsync("Open it in two windows");
         await using var ada = await browser.PlayAsync(maker.Address, "Ada");
         await using var bob = await browser.PlayAsync(maker.Address, "Bob");
         var twoPlayersAfter = started.Elapsed;
@@ -45,7 +45,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         // After a kill and a restart, both players resume, and the score is still there.
         first.Kill();
         using var second = maker.Start("watch", "--non-interactive", "run", "--", "--url", maker.Address);
-        await second.SaysAsync("Open it in two windows");
+        await second.WaitForOutputAsync("Open it in two windows");
         await bob.UntilAsync(CoinRushPlayer.IsLive);
         await bob.UntilAsync("/^Ada: [1-9]/m.test(document.querySelector('#scores').innerText)");
 
@@ -62,7 +62,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
             Assert.Contains(change[1].Value, text, StringComparison.Ordinal);
             return text.Replace(change[1].Value, change[2].Value, StringComparison.Ordinal);
         });
-        await second.SaysAsync("Open it in two windows", times: 2);
+        await second.WaitForOutputAsync("Open it in two windows", times: 2);
         foreach (var player in new[] { ada, bob })
         {
             await player.UntilAsync("window.isOld === undefined");
@@ -84,7 +84,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         await bob.UntilAsync(
             $"(async () => [...(await {CoinRushPlayer.World}).shouts].some((shout) => shout.text === 'Hello!'))()"
         );
-        Assert.True(twoPlayersAfter < Patience, $"two players after {twoPlayersAfter.TotalSeconds:0} s");
+        Assert.True(twoPlayersAfter < WaitTimeout, $"two players after {twoPlayersAfter.TotalSeconds:0} s");
 
         // One line more, and players have a studio.
         const string Studio =
@@ -103,7 +103,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         await maker.PublishAsync("server");
         await maker.BundleAsync();
         using var server = maker.StartPublished("egregore.dll", "serve", "MyGame.dll", "--url", maker.Address);
-        await server.SaysAsync("Open it in two windows");
+        await server.WaitForOutputAsync("Open it in two windows");
         await bob.UntilAsync(CoinRushPlayer.IsLive);
         await using var eve = await browser.PlayAsync(maker.Address, "Eve");
         await CoinRushPlayer.MovesAsync(eve, bob, "Eve");
@@ -115,7 +115,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         Assert.InRange(loaded, 1_000_000, FirstVisitBytesMax);
 
         using var kim = maker.StartDesktop(maker.Address);
-        await kim.SaysAsync("Kim sees Eve and 20 coins");
+        await kim.WaitForOutputAsync("Kim sees Eve and 20 coins");
         await using var max = await browser.VisitAsync(maker.Address + "/bundled/index.html");
         await max.UntilAsync("/Eve.*Kim|Kim.*Eve/.test(document.body.innerText)");
 
@@ -125,7 +125,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
             foreach (var player in new[] { ada, bob })
                 await player.EvaluateAsync<bool>("window.isOld = true");
             await maker.ChangeAsync("MyGame.cs", text => text[..text.LastIndexOf('}')] + member + "\n}\n");
-            await second.SaysAsync("Open it in two windows", starts);
+            await second.WaitForOutputAsync("Open it in two windows", starts);
             foreach (var player in new[] { ada, bob })
             {
                 await player.UntilAsync("window.isOld === undefined");

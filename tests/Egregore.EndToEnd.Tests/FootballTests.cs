@@ -43,7 +43,7 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
         await using var ada = await chromium.VisitAsync(server.Address);
         await ada.Page.SetViewportSizeAsync(1100, 700);
         await ada.Page.FillAsync("[name=name]", "Ada");
-        await ada.PictureAsync("football-lobby");
+        await ada.ScreenshotAsync("football-lobby");
         await ada.Page.ClickAsync("text=Play with friends");
         await ada.UntilAsync("location.search.includes('room=')");
         var room = await ada.Page.EvaluateAsync<string>(Watch, "");
@@ -58,7 +58,7 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
         cay.ClientCore.Rollback!.Replica.Differed = differences.Add;
 
         await PlayAsync(seconds: 15);
-        await ada.PictureAsync("football");
+        await ada.ScreenshotAsync("football");
         Assert.Contains("ms direct", await ada.Page.InnerTextAsync("#pings"), StringComparison.Ordinal);
         await server.KillAsync();
         await server.RestartAsync(ServerProcess.Game("Football"));
@@ -91,7 +91,7 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
         await maker.RunAsync("test", "MyGame/tests");
         await maker.PublishAsync("out");
         using var server = maker.StartPublished("egregore.dll", "serve", "MyGame.dll", "--url", maker.Address);
-        await server.SaysAsync(maker.Address);
+        await server.WaitForOutputAsync(maker.Address);
         await using var ada = await chromium.VisitAsync(maker.Address + "/?name=Ada");
         await ada.UntilAsync("location.search.includes('room=')");
         var room = await ada.Page.EvaluateAsync<string>(Watch, "");
@@ -102,7 +102,7 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
         await using var bob = await chromium.VisitAsync($"{maker.Address}/?room={room}&at={moment[0]}");
         await bob.Page.SetViewportSizeAsync(1100, 700);
         await bob.UntilAsync("document.body.dataset.replay === 'whole'");
-        await bob.PictureAsync("football-replay");
+        await bob.ScreenshotAsync("football-replay");
         await bob.Page.EvaluateAsync<string>(Watch, "");
         const string Seek = """
             async (timeMs) => {
@@ -159,7 +159,7 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
         Assert.Equal((180, 400), (Math.Round(knob.X + (knob.Width / 2)), Math.Round(knob.Y + (knob.Height / 2))));
         await ada.Page.TapAsync("#power");
         await ada.UntilAsync("(world.discs.get(0)?.power ?? 'None') !== 'None'");
-        await ada.PictureAsync("football-phone");
+        await ada.ScreenshotAsync("football-phone");
 
         Assert.Empty(await ada.EvaluateAsync<string[]>("errors"));
         Assert.Empty(ada.Errors);

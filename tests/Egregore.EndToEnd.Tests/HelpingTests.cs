@@ -26,7 +26,7 @@ public sealed class HelpingTests(BrowserFixture browser) : IClassFixture<Browser
 
         await ada.Page.Keyboard.PressAsync("Escape");
         await ada.Page.Locator("#menu-helping summary").ClickAsync();
-        await ada.PictureAsync("helping-asked");
+        await ada.ScreenshotAsync("helping-asked");
         await ada.Page.Locator("#menu-helping #agree").ClickAsync();
         await ada.UntilAsync($"{server.WorkScript}.then(({{ helpers: all }}) => all[0]?.name === 'player')");
         await ada.EvaluateAsync<object?>(
@@ -87,7 +87,7 @@ public sealed class HelpingTests(BrowserFixture browser) : IClassFixture<Browser
         await dashboard.UntilAsync($"{rows}[0].load === '0.90'");
         var before = await dashboard.EvaluateAsync<JsonElement>($"{rows}.map(row => +row.tasks)");
         await dashboard.UntilAsync($"{rows}[1].tasks > {before[1]}");
-        await dashboard.PictureAsync("load-balancing", "#demo");
+        await dashboard.ScreenshotAsync("load-balancing", "#demo");
         Assert.Equal(before[0].GetInt32(), await dashboard.EvaluateAsync<int>($"+{rows}[0].tasks"));
 
         await dashboard.Page.ClickAsync("#demo-start");

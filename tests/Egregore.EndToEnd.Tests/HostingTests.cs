@@ -92,7 +92,7 @@ public sealed class HostingTests(BrowserFixture browser) : IClassFixture<Browser
             }
         };
         foreach (
-            var (page, asks) in new[]
+            var (page, apiPath) in new[]
             {
                 ("inspect", "api/inspect"),
                 ("dashboard", "api/stream"),
@@ -104,7 +104,7 @@ public sealed class HostingTests(BrowserFixture browser) : IClassFixture<Browser
         {
             await ada.Page.RunAndWaitForRequestAsync(
                 () => ada.Page.GotoAsync(address + page),
-                request => request.Url.StartsWith(address + asks, StringComparison.Ordinal)
+                request => request.Url.StartsWith(address + apiPath, StringComparison.Ordinal)
             );
         }
 

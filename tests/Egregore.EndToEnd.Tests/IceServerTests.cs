@@ -3,7 +3,7 @@ namespace Egregore.EndToEnd.Tests;
 [Trait("Suite", "Full")]
 public sealed class IceServerTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
-    private const string KeepLinks = """
+    private const string RecordLinks = """
         const Connection = window.RTCPeerConnection;
         window.links = [];
         window.RTCPeerConnection = class extends Connection {
@@ -31,16 +31,16 @@ public sealed class IceServerTests(BrowserFixture browser) : IClassFixture<Brows
         );
         File.Delete(secret);
         await using var first = await browser.OpenAsync(server.Address, "First");
-        await using var second = await browser.VisitAsync(server.Address, KeepLinks);
+        await using var second = await browser.VisitAsync(server.Address, RecordLinks);
         await second.Page.EvaluateAsync(
             "async () => void (await import('/egregore.js')).join({ name: 'Second', hideAddress: true })"
         );
         await first.UntilAsync("window.egregore.others().some(o => o.direct)");
-        var told = await second.EvaluateAsync<string>(
+        var sdp = await second.EvaluateAsync<string>(
             "links.find(link => link.connectionState === 'connected').localDescription.sdp"
         );
-        Assert.Contains("typ relay", told, StringComparison.Ordinal);
-        Assert.DoesNotContain("typ host", told, StringComparison.Ordinal);
+        Assert.Contains("typ relay", sdp, StringComparison.Ordinal);
+        Assert.DoesNotContain("typ host", sdp, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -29,7 +29,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
     {
         using var server = await ServerProcess.StartAsync();
         using var http = server.NewOperator();
-        await using var ada = await browser.OpenAsync(server.Address, "Ada", drawn: Player.TakesPictures);
+        await using var ada = await browser.OpenAsync(server.Address, "Ada", drawn: Player.TakesScreenshots);
         await using var bob = await browser.OpenAsync(server.Address, "Bob");
         await using var host = await browser.VisitAsync(server.Address + "/dashboard" + server.KeyFragment);
         using var bot = CommandProcess.Bots(server.Address, "--count", "1", "--cheat", "speed", "--walk-only");
@@ -45,7 +45,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         foreach (var step in (string[])["corrected", "penalty", "removed"])
         {
             await Assertions.Expect(host.Page.Locator($"#incidents .{step}").First).ToBeVisibleAsync();
-            await host.PictureAsync($"immunity-3-{step}", Incidents);
+            await host.ScreenshotAsync($"immunity-3-{step}", Incidents);
         }
 
         Assert.Contains(steps, step =>
@@ -141,17 +141,17 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
     /// <summary>The removed player objects, the operator agrees, and she goes back to the game.</summary>
     private static async Task AppealAsync(Player player, Player host)
     {
-        const string Words = "My <b>clock</b> was broken.";
-        await player.PictureAsync("immunity-4-removed");
+        const string AppealText = "My <b>clock</b> was broken.";
+        await player.ScreenshotAsync("immunity-4-removed");
         await player.Page.GetByRole(AriaRole.Button, new() { Name = "Appeal" }).ClickAsync();
-        await player.Page.GetByLabel("What happened?").FillAsync(Words);
-        await player.PictureAsync("immunity-5-appeal", "main");
+        await player.Page.GetByLabel("What happened?").FillAsync(AppealText);
+        await player.ScreenshotAsync("immunity-5-appeal", "main");
         await player.Page.GetByRole(AriaRole.Button, new() { Name = "Send the appeal" }).ClickAsync();
         await Assertions.Expect(player.Page.GetByRole(AriaRole.Status)).ToContainTextAsync("has not reviewed");
 
         await host.Page.GetByRole(AriaRole.Button, new() { Name = "Show appeals" }).ClickAsync();
-        await Assertions.Expect(host.Page.Locator("#appeals blockquote")).ToHaveTextAsync(Words);
-        await host.PictureAsync("immunity-6-appeals", Incidents);
+        await Assertions.Expect(host.Page.Locator("#appeals blockquote")).ToHaveTextAsync(AppealText);
+        await host.ScreenshotAsync("immunity-6-appeals", Incidents);
         await host.Page.GetByRole(AriaRole.Button, new() { Name = "Lift the penalty" }).ClickAsync();
         await Assertions.Expect(player.Page.GetByRole(AriaRole.Status)).ToContainTextAsync("You can play again");
         await player.Page.GetByRole(AriaRole.Link, new() { Name = "Back to the game" }).ClickAsync();
@@ -170,7 +170,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
             }
             """
         );
-        await player.PictureAsync($"immunity-{step}");
+        await player.ScreenshotAsync($"immunity-{step}");
     }
 
     /// <summary>Turns to a player, and presses the report key.</summary>

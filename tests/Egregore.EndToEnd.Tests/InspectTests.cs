@@ -13,7 +13,7 @@ public sealed class InspectTests(BrowserFixture browser) : IClassFixture<Browser
     {
         using var server = await ServerProcess.StartAsync(typeof(Parlour).Assembly.Location);
         var link = server.Address + "/inspect" + server.KeyFragment;
-        await server.SaysAsync(link);
+        await server.WaitForOutputAsync(link);
         await using var maker = await browser.VisitAsync(link);
         var page = maker.Page;
 

@@ -42,7 +42,7 @@ public sealed class JourneyTests(BrowserFixture browser)
             """
         );
         using var server = maker.Start("run", "--", "--url", maker.Address);
-        await server.SaysAsync("Open it in two windows");
+        await server.WaitForOutputAsync("Open it in two windows");
 
         await using var ada = await browser.PlayAsync(maker.Address, "Ada");
         await using var bob = await browser.PlayAsync(maker.Address, "Bob");

@@ -57,16 +57,16 @@ public sealed class KernelTemplateTests
         // A server that computes nothing itself keeps the task pending until it is killed.
         using (var first = maker.Start("run", "--no-build", "--", "--set", "Helpers:Coordinator:LocalRunsMax=0"))
         {
-            await first.SaysAsync(maker.Address);
+            await first.WaitForOutputAsync(maker.Address);
             await StartAsync(1);
         }
 
         using var server = maker.Start("run", "--no-build");
-        await server.SaysAsync("task 1 gave 9, from a helper: False");
+        await server.WaitForOutputAsync("task 1 gave 9, from a helper: False");
         using var lend = maker.Start("run", "--no-build", "--", "lend", maker.Address, "--json", "--busy", "100");
-        await lend.SaysAsync("\"ready\"");
+        await lend.WaitForOutputAsync("\"ready\"");
         await StartAsync(2);
-        await server.SaysAsync("task 2 gave 9, from a helper: True");
+        await server.WaitForOutputAsync("task 2 gave 9, from a helper: True");
 
         using var http = new HttpClient { BaseAddress = new Uri(maker.Address) };
         using var image = new PEReader(new MemoryStream(await http.GetByteArrayAsync("/_egregore/game/MyGame.dll")));

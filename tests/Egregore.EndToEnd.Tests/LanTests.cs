@@ -10,7 +10,7 @@ public sealed partial class LanTests(BrowserFixture browser) : IClassFixture<Bro
     public async Task Another_device_joins_over_https()
     {
         using var server = await ServerProcess.StartAsync("--lan");
-        await server.SaysAsync("Proceed");
+        await server.WaitForOutputAsync("Proceed");
         var port = Address().Match(server.Log).Groups["port"].Value;
         await using var phone = await browser.OpenAsync($"https://another.test:{port}", "Ada", drawn: true);
         Assert.True(await phone.EvaluateAsync<bool>("isSecureContext && crypto.subtle !== undefined"));

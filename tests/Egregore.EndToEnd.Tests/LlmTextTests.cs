@@ -25,8 +25,8 @@ public sealed class LlmTextTests
         Assert.Equal(("The Kind Blade", "It never cut anybody. It is proud of that."), (item.Name, item.Lore));
         Assert.Equal(((Item)Sword.Data.Value).Stats, item.Stats);
         Assert.Equal("Bearer secret", model.Key);
-        Assert.Equal("small", model.Asked.GetProperty("model").GetString());
-        Assert.Contains(((Item)Sword.Data.Value).Name, model.Asked.ToString(), StringComparison.Ordinal);
+        Assert.Equal("small", model.LastRequest.GetProperty("model").GetString());
+        Assert.Contains(((Item)Sword.Data.Value).Name, model.LastRequest.ToString(), StringComparison.Ordinal);
 
         foreach (
             var answer in (string[])
@@ -89,7 +89,7 @@ internal sealed class FakeModel : IDisposable
 
     public string? Key { get; private set; }
 
-    public JsonElement Asked { get; private set; }
+    public JsonElement LastRequest { get; private set; }
 
     public void Dispose() => _listener.Close();
 
@@ -102,7 +102,7 @@ internal sealed class FakeModel : IDisposable
                 var context = await _listener.GetContextAsync();
                 Assert.Equal("/v1/chat/completions", context.Request.Url!.AbsolutePath);
                 Key = context.Request.Headers["Authorization"];
-                Asked = await JsonSerializer.DeserializeAsync<JsonElement>(context.Request.InputStream);
+                LastRequest = await JsonSerializer.DeserializeAsync<JsonElement>(context.Request.InputStream);
                 if (IsSilent)
                     continue;
                 var answer = new { choices = new[] { new { message = new { role = "assistant", content = Answer } } } };

@@ -193,7 +193,7 @@ internal sealed class Maker : IDisposable
         await File.WriteAllTextAsync(Path.Combine(page, "vite.config.mjs"), settings);
         string[] arguments = [Vite, "--host", "127.0.0.1", "--port", $"{new Uri(Address).Port}", "--strictPort"];
         var vite = new MakerCommand(_folder, page, arguments, "node");
-        await vite.SaysAsync("ready in");
+        await vite.WaitForOutputAsync("ready in");
         return vite;
     }
 

@@ -8,10 +8,10 @@ namespace Egregore.EndToEnd.Tests;
 internal sealed class MakerCommand : IDisposable
 {
     // The timeout. A command takes about half a minute on an idle machine.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(400);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(400);
 
     private readonly Process _process;
-    private readonly StringBuilder _said = new();
+    private readonly StringBuilder _output = new();
     private TaskCompletionSource _more = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _openStreams = 2;
 
@@ -39,8 +39,8 @@ internal sealed class MakerCommand : IDisposable
         foreach (var (name, value) in variables ?? [])
             start.Environment[name] = value;
         _process = new Process { StartInfo = start };
-        _process.OutputDataReceived += (_, line) => Hear(line.Data);
-        _process.ErrorDataReceived += (_, line) => Hear(line.Data);
+        _process.OutputDataReceived += (_, line) => OnLine(line.Data);
+        _process.ErrorDataReceived += (_, line) => OnLine(line.Data);
         _process.Start();
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
@@ -51,8 +51,8 @@ internal sealed class MakerCommand : IDisposable
     {
         get
         {
-            lock (_said)
-                return _said.ToString();
+            lock (_output)
+                return _output.ToString();
         }
     }
 
@@ -61,34 +61,34 @@ internal sealed class MakerCommand : IDisposable
     /// <summary>Waits for its exit code.</summary>
     public async Task<int> ExitAsync()
     {
-        await _process.WaitForExitAsync().WaitAsync(Patience);
+        await _process.WaitForExitAsync().WaitAsync(WaitTimeout);
         return _process.ExitCode;
     }
 
     /// <summary>Waits until the command has printed a text the given number of times.</summary>
-    public Task SaysAsync(string text, int times = 1) => SaysAsync(new Regex(Regex.Escape(text)), times);
+    public Task WaitForOutputAsync(string text, int times = 1) => WaitForOutputAsync(new Regex(Regex.Escape(text)), times);
 
-    public async Task SaysAsync(Regex text, int times = 1)
+    public async Task WaitForOutputAsync(Regex text, int times = 1)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(WaitTimeout);
         while (true)
         {
             Task more;
-            lock (_said)
+            lock (_output)
             {
-                if (text.Count(_said.ToString()) >= times)
+                if (text.Count(_output.ToString()) >= times)
                     return;
-                Assert.True(_openStreams > 0, $"it exited before printing '{text}' {times} times:\n{_said}");
+                Assert.True(_openStreams > 0, $"it exited before printing '{text}' {times} times:\n{_output}");
                 more = _more.Task;
             }
 
             try
             {
-                await more.WaitAsync(patience.Token);
+                await more.WaitAsync(timeout.Token);
             }
             catch (OperationCanceledException)
             {
-                Assert.Fail($"it did not print '{text}' {times} times:\n{_said}");
+                Assert.Fail($"it did not print '{text}' {times} times:\n{_output}");
             }
         }
     }
@@ -107,14 +107,14 @@ internal sealed class MakerCommand : IDisposable
         _process.Dispose();
     }
 
-    private void Hear(string? line)
+    private void OnLine(string? line)
     {
-        lock (_said)
+        lock (_output)
         {
             if (line is null)
                 _openStreams--;
             else
-                _said.AppendLine(line);
+                _output.AppendLine(line);
             _more.SetResult();
             _more = new(TaskCreationOptions.RunContinuationsAsynchronously);
         }

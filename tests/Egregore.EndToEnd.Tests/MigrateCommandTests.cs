@@ -23,13 +23,13 @@ public sealed partial class MigrateCommandTests : ITransactorOutput, IDisposable
         string[] worlds = [Write("", calls: 1), Write("rooms/a", calls: 40), Write("rooms/b", calls: 1)];
         var before = worlds.Select(File.ReadAllBytes).ToArray();
 
-        var said = await RunAsync(0, "--dry-run");
+        var printed = await RunAsync(0, "--dry-run");
         Assert.Contains(
             "the room or zone a:\n  WidenField: coins: X from sbyte to int",
-            said,
+            printed,
             StringComparison.Ordinal
         );
-        Assert.EndsWith("3 of 3 journals would be migrated. Nothing was changed.\n", said, StringComparison.Ordinal);
+        Assert.EndsWith("3 of 3 journals would be migrated. Nothing was changed.\n", printed, StringComparison.Ordinal);
         Assert.Equal(before, worlds.Select(File.ReadAllBytes));
         using (new SqliteJournalStore(worlds[0]))
         {

@@ -30,7 +30,7 @@ public sealed partial class ModuleGuideTests(BrowserFixture browser) : IClassFix
         await maker.ChangeAsync("MyGame.cs", text => text[..text.LastIndexOf('}')] + modules + "\n}\n");
 
         using (var invalid = maker.Start("run", "--", "--url", maker.Address, "--set", "GuestBook:BellIntervalMs=-1"))
-            await invalid.SaysAsync("BellIntervalMs is -1");
+            await invalid.WaitForOutputAsync("BellIntervalMs is -1");
 
         using (var server = maker.Start("run", "--no-build", "--", "--url", maker.Address))
             await UseAsync(server, maker.Address);
@@ -42,7 +42,7 @@ public sealed partial class ModuleGuideTests(BrowserFixture browser) : IClassFix
 
     private async Task UseAsync(MakerCommand server, string address)
     {
-        await server.SaysAsync("/inspect#key=");
+        await server.WaitForOutputAsync("/inspect#key=");
         await using var ada = await OpenAsync($"{address}/guest-book?room=red");
         await using var bob = await OpenAsync($"{address}/guest-book?room=red");
         await ada.Page.FillAsync("#note", "Hello");

@@ -21,13 +21,13 @@ public sealed class NativePeersTests(BrowserFixture browser) : IClassFixture<Bro
         // Up to twelve members form a full mesh: each pair is linked, and none through the server.
         const int Links = (Bots + Pages) * (Bots + Pages - 1) / 2;
         using var http = server.NewOperator();
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(90));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(90));
         var direct = 0;
         var rest = "";
         while (direct < Links)
         {
             Assert.False(
-                patience.IsCancellationRequested,
+                timeout.IsCancellationRequested,
                 $"of {Links} pairs {direct} are linked directly; by relay: {rest}"
             );
             await Task.Delay(500);

@@ -26,8 +26,8 @@ public sealed class NodesTests(BrowserFixture browser) : IClassFixture<BrowserFi
         await bob.UntilAsync($"(async () => (await (await import('/egregore.js')).find('{self}'))?.room === '')()");
 
         using var http = new HttpClient();
-        var place = await http.GetFromJsonAsync<Place>($"{first.Url}/where");
-        var (lost, left) = place!.Node == first.Url ? (first, second) : (second, first);
+        var placement = await http.GetFromJsonAsync<Placement>($"{first.Url}/where");
+        var (lost, left) = placement!.Node == first.Url ? (first, second) : (second, first);
         lost.Kill();
         foreach (var player in new[] { ada, bob })
             await player.UntilAsync(CoinRushPlayer.IsConnecting);
@@ -46,7 +46,7 @@ public sealed class NodesTests(BrowserFixture browser) : IClassFixture<BrowserFi
 
         await dashboard.Page.GetByText("Orleans' dashboard").ClickAsync();
         await dashboard.UntilAsync("/active silos\\s+1\\b/i.test(document.body.innerText)");
-        await dashboard.PictureAsync("orleans");
+        await dashboard.ScreenshotAsync("orleans");
         using var stranger = await http.GetAsync(new Uri($"{left.Url}/orleans/DashboardCounters"));
         Assert.Equal(System.Net.HttpStatusCode.Unauthorized, stranger.StatusCode);
     }
@@ -61,7 +61,7 @@ public sealed class NodesTests(BrowserFixture browser) : IClassFixture<BrowserFi
         await File.WriteAllBytesAsync(next, [.. await File.ReadAllBytesAsync(game), 0]);
         using var old = await Node.StartAsync(postgres.Database, game);
         using var http = new HttpClient();
-        Assert.Equal(old.Url, (await http.GetFromJsonAsync<Place>($"{old.Url}/where"))!.Node);
+        Assert.Equal(old.Url, (await http.GetFromJsonAsync<Placement>($"{old.Url}/where"))!.Node);
         using var upgraded = await Node.StartAsync(postgres.Database, next);
 
         await using var ada = await browser.PlayAsync(upgraded.Url, "Ada");
@@ -71,5 +71,5 @@ public sealed class NodesTests(BrowserFixture browser) : IClassFixture<BrowserFi
         Assert.Equal("navigate", await ada.EvaluateAsync<string>("performance.getEntriesByType('navigation')[0].type"));
     }
 
-    private sealed record Place(string Node);
+    private sealed record Placement(string Node);
 }

@@ -146,7 +146,7 @@ public sealed class PackagedGameTests(PackagedGame game, BrowserFixture browser)
             "game-error: The game could not let you in. Its code failed; the server's log has the error.",
             await bob.EvaluateAsync<string>("`${failure.code}: ${failure.message}`")
         );
-        await server.SaysAsync("the trap has sprung");
+        await server.WaitForOutputAsync("the trap has sprung");
     }
 
     [Fact]

@@ -48,7 +48,7 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
         await _maker.RunAsync("build", "MyGame");
         Directory.Delete(Path.Combine(_maker.Game, "bin/Debug/net10.0/runtimes"), recursive: true);
         using var server = _maker.Start("run", "--no-build", "--", "--url", _maker.Address);
-        await server.SaysAsync(Listens);
+        await server.WaitForOutputAsync(Listens);
 
         using var task = await _http.PostAsJsonAsync("api/tasks", new TaskSubmitted(new('0', 64), "AA==", null, null));
         Assert.Equal(HttpStatusCode.ServiceUnavailable, task.StatusCode);
@@ -57,7 +57,7 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
         Assert.Equal(HttpStatusCode.OK, health.StatusCode);
 
         using var lend = _maker.Start("run", "--no-build", "--", "lend", _maker.Address);
-        await lend.SaysAsync("error: " + Missing);
+        await lend.WaitForOutputAsync("error: " + Missing);
     }
 
     [Fact]
@@ -76,13 +76,13 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
         Assert.InRange(files.Sum(file => file.Length), 1, 25_000_000);
         Assert.Contains(files, file => file.Name == "appsettings.json");
         using var server = _maker.StartPublished("egregore.dll", "MyGame.dll", "--url", _maker.Address);
-        await server.SaysAsync(Listens);
+        await server.WaitForOutputAsync(Listens);
 
         // It has no modules, and says which package brings them.
         using var lend = _maker.StartPublished("egregore.dll", "lend");
-        await lend.SaysAsync("dotnet add package Egregore.Helpers");
+        await lend.WaitForOutputAsync("dotnet add package Egregore.Helpers");
         using var node = _maker.StartPublished("egregore.dll", "serve", "MyGame.dll", "--cluster", "Host=db");
-        await node.SaysAsync("dotnet add package Egregore.Cluster");
+        await node.WaitForOutputAsync("dotnet add package Egregore.Cluster");
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
         using var postgres = new Postgres();
         string[] cluster = ["--cluster", postgres.Database, "--node-endpoint", $"127.0.0.1:{Postgres.FreePort()}"];
         using var server = _maker.StartPublished(["egregore.dll", "MyGame.dll", "--url", _maker.Address, .. cluster]);
-        await server.SaysAsync(Listens);
+        await server.WaitForOutputAsync(Listens);
         Assert.Contains(_maker.Address, await _http.GetStringAsync("where"), StringComparison.Ordinal);
 
         string[] lend = ["lend", _maker.Address, "--cores", "1", "--busy", "100", "--json"];
@@ -103,7 +103,7 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
         using var tool = new MakerCommand(_maker.Folder, _maker.Folder, lend, command);
         foreach (var helper in new[] { game, tool })
         {
-            await helper.SaysAsync("\"state\":\"ready\"");
+            await helper.WaitForOutputAsync("\"state\":\"ready\"");
             Assert.DoesNotContain("warning", helper.Output, StringComparison.Ordinal);
         }
     }
@@ -149,7 +149,7 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
             """
         );
         using var server = new MakerCommand(_maker.Folder, app, ["run", "--", "--urls", _maker.Address]);
-        await server.SaysAsync("Now listening on");
+        await server.WaitForOutputAsync("Now listening on");
 
         Assert.Equal("[]", await _http.GetStringAsync("coins"));
         (await _http.PostAsync("coins/7", null)).EnsureSuccessStatusCode();
@@ -171,8 +171,8 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
         );
         using (var server = _maker.Start("run", "--", "--url", _maker.Address))
         {
-            await server.SaysAsync("QRCoder.Class1");
-            await server.SaysAsync(Listens);
+            await server.WaitForOutputAsync("QRCoder.Class1");
+            await server.WaitForOutputAsync(Listens);
             using var served = new PEReader([.. await _http.GetByteArrayAsync("_egregore/game/QRCoder.dll")]);
             Assert.Equal(99, served.GetMetadataReader().GetAssemblyDefinition().Version.Major);
         }
@@ -184,8 +184,8 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
         );
         await _maker.PublishAsync("server");
         using var published = _maker.StartPublished("egregore.dll", "serve", "MyGame.dll", "--url", _maker.Address);
-        await published.SaysAsync("rebuilt QRCoder.Class1");
-        await published.SaysAsync(Listens);
+        await published.WaitForOutputAsync("rebuilt QRCoder.Class1");
+        await published.WaitForOutputAsync(Listens);
         var inBrowser = Directory.GetFiles(Path.Combine(_maker.Published, "wwwroot", "_egregore"), "QRCoder*.wasm");
         Assert.True(File.ReadAllBytes(inBrowser.Single()).AsSpan().IndexOf(Encoding.Unicode.GetBytes("rebuilt")) >= 0);
     }

@@ -58,7 +58,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
             await Expect(player.Page.Locator("#wallet")).ToContainTextAsync(new Regex("Paid.*tr_"));
         }
         await creator.Page.GetByText("History").ClickAsync();
-        await creator.PictureAsync("wallet-creator", "main");
+        await creator.ScreenshotAsync("wallet-creator", "main");
         await stripe.UseAsync(fake =>
         {
             Assert.Equal([340, 1], fake.Transfers.Select(one => one.Amount));
@@ -70,7 +70,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await buyer.Page.GotoAsync($"{site}/account");
         await Expect(buyer.Page.Locator("#wallet")).ToContainTextAsync("You owe 450 credits ($4.50)");
         await buyer.Page.GetByText("Purchases").ClickAsync();
-        await buyer.PictureAsync("wallet-buyer", "main");
+        await buyer.ScreenshotAsync("wallet-buyer", "main");
         await CheckBooksAsync(server);
         Assert.Empty(creator.Errors.Concat(helper.Errors));
     }
@@ -80,7 +80,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
     {
         using var server = await ServerProcess.StartAsync(Labyrinth);
         using var ada = new Customer(new(server.Address));
-        await ada.AskAsync("claim");
+        await ada.RequestAsync("claim");
         for (var round = 1; round <= 3; round++)
         {
             var orders = Buy(6 * round)[^6..];
@@ -101,7 +101,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
                 .. Enumerable
                     .Range(0, count)
                     .Select(i =>
-                        ada.AskAsync(
+                        ada.RequestAsync(
                             "buy",
                             new
                             {
@@ -140,7 +140,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Bought500");
         await PressAsync(admin, "Freeze");
         await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Unfreeze");
-        await admin.PictureAsync("dashboard-manual", "[data-module=payments]");
+        await admin.ScreenshotAsync("dashboard-manual", "[data-module=payments]");
         await PressAsync(buyer, "Buy for 50 credits", "Buy now");
         await Expect(buyer.Page.Locator("#message")).ToContainTextAsync("Your wallet is frozen");
         await PressAsync(admin, "Pause payments");
@@ -152,7 +152,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         Assert.True(blocked.Ok);
         await PressAsync(admin, "Book a lost payout");
         await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Bought0");
-        await admin.PictureAsync("dashboard-paused", "[data-module=payments]");
+        await admin.ScreenshotAsync("dashboard-paused", "[data-module=payments]");
         await PressAsync(admin, "Resume payments");
         await Expect(admin.Page.GetByText("Payments are paused")).ToHaveCountAsync(0);
     }
@@ -177,7 +177,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
             await dialog.AcceptAsync();
         };
         await Expect(admin.Page.GetByText("Orders in doubt")).ToBeVisibleAsync();
-        await admin.PictureAsync("dashboard-fraud", "[data-module=payments]");
+        await admin.ScreenshotAsync("dashboard-fraud", "[data-module=payments]");
         await PressAsync(admin, "Release");
         await Expect(admin.Page.GetByText("Orders in doubt")).ToHaveCountAsync(0);
         Assert.Equal("Released", Query(server, "SELECT state FROM payment_order"));
@@ -215,7 +215,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
             await admin.Page.ReloadAsync();
             await Expect(admin.Page.GetByText("$1.40 to DE00 1234")).ToBeVisibleAsync();
             await Expect(admin.Page.GetByText("Do not send it before")).ToBeVisibleAsync();
-            await admin.PictureAsync("dashboard-payout", "[data-module=payments]");
+            await admin.ScreenshotAsync("dashboard-payout", "[data-module=payments]");
             await PressAsync(admin, "Pause payments");
             await Expect(admin.Page.GetByText("Do not send it.")).ToBeVisibleAsync();
             await PressAsync(admin, "Resume payments");
@@ -252,7 +252,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         Query(server, "UPDATE account_device SET added = 1", "accounts.db");
         await BuyAsync();
         await Expect(buyer.Page.Locator("#message")).ToContainTextAsync("needs a recent sign-in");
-        await buyer.PictureAsync("market-sign-in");
+        await buyer.ScreenshotAsync("market-sign-in");
         await buyer.Page.GetByText("Sign in again").ClickAsync();
         await PressAsync(buyer, "Confirm with a passkey");
         await Expect(buyer.Page.Locator("#export")).ToBeEnabledAsync();
@@ -290,17 +290,17 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await PressAsync(buyer, "Buy now", "Return", "Cancel");
         await Expect(page.Locator("#wallet")).ToContainTextAsync("600 credits");
         await buyer.UntilAsync("getComputedStyle(document.getElementById('message')).opacity < 0.01");
-        await buyer.PictureAsync("market-phone", "body");
+        await buyer.ScreenshotAsync("market-phone", "body");
 
         await page.GotoAsync($"{site}/account");
         await page.GetByText("Purchases").ClickAsync();
         await PressAsync(buyer, "Return");
-        await buyer.PictureAsync("wallet-return");
+        await buyer.ScreenshotAsync("wallet-return");
         await PressAsync(buyer, "Return it");
         await Expect(page.Locator("#balance")).ToHaveTextAsync("1,000");
         await page.GetByText("History").ClickAsync();
         await Expect(page.GetByText($"Refund: {name}")).ToBeVisibleAsync();
-        await buyer.PictureAsync("wallet-history", "#wallet");
+        await buyer.ScreenshotAsync("wallet-history", "#wallet");
 
         await page.GetByText("Go to the marketplace").ClickAsync();
         await PressAsync(buyer, "Buy for 400 credits");
@@ -389,7 +389,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await page.GetByLabel("Price in credits").FillAsync("400");
         await PressAsync(creator, "List");
         await Expect(page.Locator("#message")).ToContainTextAsync("is listed");
-        await creator.PictureAsync("market-sell", "body");
+        await creator.ScreenshotAsync("market-sell", "body");
         return (await page.InnerTextAsync("#assets h3"), (await page.GetAttributeAsync("#assets a", "href"))!);
     }
 
@@ -408,10 +408,10 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await page.GotoAsync($"{site}/account");
         await DepositAndBuyHintsAsync(buyer);
         await PressAsync(buyer, "Buy for 400 credits");
-        await buyer.PictureAsync("market-confirm");
+        await buyer.ScreenshotAsync("market-confirm");
         await PressAsync(buyer, "Buy now", "Rate 4 of 5");
         await Expect(page.Locator("#assets")).ToContainTextAsync("1 sold · ★ 4.0 (1)");
-        await buyer.PictureAsync("market-bought", "body");
+        await buyer.ScreenshotAsync("market-bought", "body");
         await page.ClickAsync("#assets a");
         await Expect(page.GetByText($"{name} · escapes: 0")).ToBeVisibleAsync();
     }
@@ -424,8 +424,8 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         for (var hints = 5; hints > 0; hints--)
             await PressAsync(buyer, $"Show the way ({hints} hints)");
         await Expect(machine.Page.Locator("#hours")).ToContainTextAsync("up to $");
-        await machine.PictureAsync("lend-pay", "#work");
-        await buyer.PictureAsync("labyrinth");
+        await machine.ScreenshotAsync("lend-pay", "#work");
+        await buyer.ScreenshotAsync("labyrinth");
     }
 
     private async Task CheckBooksAsync(ServerProcess server)
@@ -436,7 +436,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         var panel = admin.Page.Locator("[data-module=payments]");
         await Expect(panel).ToContainTextAsync(new Regex(@"Players’ debts\$4.50.*Fees\$1.94.*DisputesLost"));
         await Expect(panel).Not.ToContainTextAsync("Mismatches");
-        await admin.PictureAsync("dashboard-doubt", "[data-module=payments]");
+        await admin.ScreenshotAsync("dashboard-doubt", "[data-module=payments]");
         admin.Page.Dialog += async (_, dialog) => await dialog.AcceptAsync("7");
         await PressAsync(admin, "Repay");
         await Expect(panel).ToContainTextAsync("Players’ debts$4.01");
@@ -447,7 +447,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Debt340");
         await PressAsync(admin, "Grant credits");
         await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Granted7");
-        await admin.PictureAsync("dashboard-payments", "[data-module=payments]");
+        await admin.ScreenshotAsync("dashboard-payments", "[data-module=payments]");
         Assert.Contains("\"problems\":[]", await ReadAsync(server, "payments/verify"));
         Assert.Contains(",Provider,usd-test,500,500\r\n", await ReadAsync(server, "payments/ledger.csv"));
     }

@@ -21,9 +21,9 @@ public sealed class Player : IAsyncDisposable
         Page = page;
     }
 
-    public static bool TakesPictures => PictureFolder is not null;
+    public static bool TakesScreenshots => ScreenshotFolder is not null;
 
-    private static string? PictureFolder => Environment.GetEnvironmentVariable("EGREGORE_PICTURES");
+    private static string? ScreenshotFolder => Environment.GetEnvironmentVariable("EGREGORE_PICTURES");
 
     public IPage Page { get; }
 
@@ -32,16 +32,16 @@ public sealed class Player : IAsyncDisposable
 
     public static async Task<Player> WalkInAsync(IBrowserContext context, string address, string name)
     {
-        var player = await ComeAsync(context, address, name);
+        var player = await TryJoinAsync(context, address, name);
         await player.UntilAsync("window.egregore?.walking() === true");
         return player;
     }
 
     /// <summary>Opens the page and tries to join, without checking the outcome.</summary>
-    public static async Task<Player> ComeAsync(IBrowserContext context, string address, string name)
+    public static async Task<Player> TryJoinAsync(IBrowserContext context, string address, string name)
     {
         var player = await PlayAsync(context, address);
-        await player.AskAsync(name);
+        await player.SubmitNameAsync(name);
         return player;
     }
 
@@ -58,11 +58,11 @@ public sealed class Player : IAsyncDisposable
     /// <summary>Joins from the page's start screen.</summary>
     public async Task EnterAsync(string name)
     {
-        await AskAsync(name);
+        await SubmitNameAsync(name);
         await UntilAsync("window.egregore?.walking() === true");
     }
 
-    private async Task AskAsync(string name)
+    private async Task SubmitNameAsync(string name)
     {
         await Page.GetByRole(AriaRole.Textbox).First.FillAsync(name);
         await Page.GetByRole(AriaRole.Button, new PageGetByRoleOptions { Name = "Walk in" }).ClickAsync();
@@ -155,11 +155,11 @@ public sealed class Player : IAsyncDisposable
     }
 
     /// <summary>Saves a screenshot of the page, or of one element, to the folder in <c>EGREGORE_PICTURES</c>.</summary>
-    public async Task PictureAsync(string name, string? selector = null)
+    public async Task ScreenshotAsync(string name, string? selector = null)
     {
-        if (PictureFolder is null)
+        if (ScreenshotFolder is null)
             return;
-        var path = Path.Combine(PictureFolder, name + ".png");
+        var path = Path.Combine(ScreenshotFolder, name + ".png");
         if (selector is null)
             await Page.ScreenshotAsync(new() { Path = path });
         else

@@ -33,7 +33,7 @@ public sealed class PortalTests(BrowserFixture browser) : IClassFixture<BrowserF
         {
             await frame.GetByText("Try again").ClickAsync();
             await Assertions.Expect(frame.Locator("dialog")).ToContainTextAsync($"--origin {portal.Urls.Single()}");
-            await ada.PictureAsync("portal-refused");
+            await ada.ScreenshotAsync("portal-refused");
         }
 
         using var server = await StartAsync("--origin", portal.Urls.Single(), "--origin", app.Urls.Single());
@@ -56,12 +56,12 @@ public sealed class PortalTests(BrowserFixture browser) : IClassFixture<BrowserF
         await bob.UntilAsync($"Math.abs({KimsX} - start) > 5");
         await CoinRushPlayer.CollectAsync(bob);
         await webKit.UntilAsync("document.body.innerText.includes('Bob: ')");
-        await bob.PictureAsync("portal-app");
+        await bob.ScreenshotAsync("portal-app");
 
         async Task<MakerCommand> StartAsync(params string[] flags)
         {
             var started = new MakerCommand(maker.Folder, published, ["egregore.dll", "--url", maker.Address, .. flags]);
-            await started.SaysAsync($":{new Uri(maker.Address).Port}");
+            await started.WaitForOutputAsync($":{new Uri(maker.Address).Port}");
             return started;
         }
     }

@@ -35,9 +35,9 @@ public sealed class SampleTests(BrowserFixture browser) : IClassFixture<BrowserF
         // A village would protect the plaza from blasts.
         maker.Variables["Egregore__Config__Village"] = "off";
         using var server = Run(maker, "--url", maker.Address);
-        await server.SaysAsync("Open it in two windows");
+        await server.WaitForOutputAsync("Open it in two windows");
         using var lend = Run(maker, "lend", maker.Address, "--cores", "1", "--busy", "100", "--json");
-        await lend.SaysAsync("\"state\":\"ready\"");
+        await lend.WaitForOutputAsync("\"state\":\"ready\"");
         await using var ada = await browser.OpenAsync(maker.Address + "/?room=quarry", "Ada");
 
         using var http = new HttpClient { BaseAddress = new Uri(maker.Address) };

@@ -16,7 +16,7 @@ public sealed class SceneryTests(BrowserFixture browser) : IClassFixture<Browser
 
         await using var lender = await browser.LendAsync(server.Address);
         await ada.UntilAsync($"{Stats}.panoramaShown && {Stats}.triangles < {alone}");
-        await ada.PictureAsync("panorama");
+        await ada.ScreenshotAsync("panorama");
 
         await ada.EvaluateAsync<object?>("window.egregore.press(['forward', 'jump'], 60_000)");
         // She zigzags, because otherwise a tree in line with her random spawn point would stop her.

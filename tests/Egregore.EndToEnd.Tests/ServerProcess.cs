@@ -75,17 +75,17 @@ internal sealed class ServerProcess : IDisposable
     }
 
     /// <summary>Waits until it has printed a text.</summary>
-    public Task SaysAsync(string text)
+    public Task WaitForOutputAsync(string text)
     {
-        var said = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var printed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_log)
         {
             if (_log.ToString().Contains(text, StringComparison.Ordinal))
                 return Task.CompletedTask;
-            _awaited = (text, said);
+            _awaited = (text, printed);
         }
 
-        return said.Task.WaitAsync(TimeSpan.FromSeconds(60));
+        return printed.Task.WaitAsync(TimeSpan.FromSeconds(60));
     }
 
     /// <summary>Sends SIGKILL, so no handler runs and nothing is flushed.</summary>

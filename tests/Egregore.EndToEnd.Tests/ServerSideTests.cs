@@ -54,11 +54,11 @@ public sealed class ServerSideTests(BrowserFixture browser) : IClassFixture<Brow
         );
         using (var run = maker.Start("run"))
         {
-            await run.SaysAsync(maker.Address);
+            await run.WaitForOutputAsync(maker.Address);
             Assert.DoesNotContain("warning", run.Output, StringComparison.Ordinal);
             AssertClean([await http.GetByteArrayAsync("/_egregore/game/MyGame.dll")]);
             await WriteAsync(maker, service, status: 200);
-            await run.SaysAsync("announce: announced 1");
+            await run.WaitForOutputAsync("announce: announced 1");
         }
 
         await maker.PublishAsync("out");
@@ -68,14 +68,14 @@ public sealed class ServerSideTests(BrowserFixture browser) : IClassFixture<Brow
         string key;
         using (var server = maker.StartPublished("egregore.dll", "MyGame.dll"))
         {
-            await server.SaysAsync(maker.Address);
+            await server.WaitForOutputAsync(maker.Address);
             AssertClean([await http.GetByteArrayAsync("/_egregore/game/MyGame.dll")]);
             key = await WriteAsync(maker, service, status: null);
         }
 
         using var again = maker.StartPublished("egregore.dll");
         Assert.Equal(key, await service.NextAsync(200));
-        await again.SaysAsync("announce: announced 1");
+        await again.WaitForOutputAsync("announce: announced 1");
         using var call = maker.StartPublished("egregore.dll", "call", "read", "id=1", "--room", "den");
         await call.EndsAsync();
         Assert.Equal("\"announced\"", call.Output.Trim());

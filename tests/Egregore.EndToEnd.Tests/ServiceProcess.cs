@@ -55,12 +55,12 @@ internal sealed class ServiceProcess : IDisposable
     }
 
     /// <summary>Waits until it has written a text to its standard error.</summary>
-    public async Task SaysAsync(string text)
+    public async Task WaitForOutputAsync(string text)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         while (!_errors.Any(line => line.Contains(text, StringComparison.Ordinal)))
         {
-            Assert.False(patience.IsCancellationRequested, $"it did not print {text}:\n{string.Join('\n', _errors)}");
+            Assert.False(timeout.IsCancellationRequested, $"it did not print {text}:\n{string.Join('\n', _errors)}");
             await Task.Delay(50);
         }
     }

@@ -21,7 +21,7 @@ public sealed class SkirmishTemplateTests(BrowserFixture browser) : IClassFixtur
         );
         await maker.RunAsync("build", "MyGame", "-warnaserror");
         using var server = maker.Start("run", "--no-build", "--", "--url", maker.Address);
-        await server.SaysAsync("Open it in two windows");
+        await server.WaitForOutputAsync("Open it in two windows");
 
         await FightAsync(maker);
         await PaintAsync(maker);
@@ -50,7 +50,7 @@ public sealed class SkirmishTemplateTests(BrowserFixture browser) : IClassFixtur
         await using var dora = await EnterAsync(maker.Address, "Dora", isPhone: true);
         await dora.Page.TapAsync("#new-room");
         await dora.Page.SelectOptionAsync("[name=map]", new SelectOptionValue { Label = "Pillar" });
-        await dora.PictureAsync("skirmish-picker");
+        await dora.ScreenshotAsync("skirmish-picker");
         await StudioTests.PressAsync(dora.Page.Locator("#picker"), "Start");
         await dora.Page.WaitForURLAsync(address => address.Contains("?room=", StringComparison.Ordinal));
         await dora.UntilAsync($"{World}.levelText().split('\\n')[1].startsWith('#.#.') && {World}.rounds.get(0)");
@@ -98,12 +98,12 @@ public sealed class SkirmishTemplateTests(BrowserFixture browser) : IClassFixtur
             $"(document.body.dispatchEvent(new KeyboardEvent('keydown', {{ code: 'KeyG', bubbles: true }})), "
                 + $"[...{World}.grenades].some((g) => g.body.movedAtMs > 0))"
         );
-        await ada.PictureAsync("skirmish-Ada-fight");
-        await bob.PictureAsync("skirmish-Bob-fight");
+        await ada.ScreenshotAsync("skirmish-Ada-fight");
+        await bob.ScreenshotAsync("skirmish-Bob-fight");
 
         await ada.Page.Keyboard.DownAsync("Tab");
         await Assertions.Expect(ada.Page.Locator("#scores")).ToContainTextAsync("Bob");
-        await ada.PictureAsync("skirmish-Ada-scores");
+        await ada.ScreenshotAsync("skirmish-Ada-scores");
         Assert.All([ada, bob], player => Assert.Empty(player.Errors));
     }
 
@@ -115,7 +115,7 @@ public sealed class SkirmishTemplateTests(BrowserFixture browser) : IClassFixtur
         await player.Page.FillAsync("#name", name);
         await player.Page.ClickAsync("#start button");
         await player.UntilAsync("/Shoot the (red|blue) team/.test(document.querySelector('#banner').innerText)");
-        await player.PictureAsync($"skirmish-{name}-briefing");
+        await player.ScreenshotAsync($"skirmish-{name}-briefing");
         return player;
     }
 }

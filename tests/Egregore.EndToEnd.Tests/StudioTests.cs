@@ -62,9 +62,9 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         const string Markup = "<img src=x onerror=alert(1)><script>alert(2)</script>";
         await last.GetByLabel("What is wrong with it?").FillAsync(Markup);
         await last.GetByText("Start a vote").ClickAsync();
-        var asked = bob.Page.Locator("#appeals li");
-        await Expect(asked.Locator(".state")).ToHaveTextAsync($"A player objects: “{Markup}”");
-        await PressAsync(asked, "Remove it");
+        var appeal = bob.Page.Locator("#appeals li");
+        await Expect(appeal.Locator(".state")).ToHaveTextAsync($"A player objects: “{Markup}”");
+        await PressAsync(appeal, "Remove it");
         await PressAsync(dan.Page.Locator("#appeals"), "Remove it");
         foreach (var player in (Player[])[ada, bob, eve])
             await player.UntilAsync("document.querySelectorAll('#library li').length === 5");
@@ -107,7 +107,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await Expect(Field(ada, "name")).ToBeFocusedAsync();
         await ada.Page.Keyboard.PressAsync("Escape");
         await EditsOnASmallScreenAsync(ada, bob);
-        await SendsWhatIsTooStrongAsync(bob);
+        await SendOverpoweredAssetAsync(bob);
 
         // Click sixty times as fast as the page allows, since the quota refills by one asset every three seconds.
         await ada.Page.EvaluateAsync(
@@ -163,7 +163,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await Expect(drafts.Locator(".stars [aria-pressed=true]")).ToHaveCountAsync(20);
         await page.Locator("#preferences summary").ClickAsync();
         await Expect(page.Locator("#preferences-text")).ToContainTextAsync("You seem to like sea");
-        await ada.PictureAsync("studio-rated-draft", "#drafts li:first-child");
+        await ada.ScreenshotAsync("studio-rated-draft", "#drafts li:first-child");
 
         await page.Locator("#theme").SelectOptionAsync("");
         var tags = new List<string>();
@@ -237,7 +237,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             await Expect(from.Page.Locator("#meet [role=status]")).ToContainTextAsync(hint);
             // A person reads that, and takes a moment to copy the code.
             await Task.Delay(2_000);
-            await from.PictureAsync("studio-meet");
+            await from.ScreenshotAsync("studio-meet");
             var code = await from.Page.GetByLabel("Your code").InputValueAsync();
             await PasteAsync(to, code);
         }
@@ -273,14 +273,14 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         var (page, problems) = (maker.Page, maker.Page.Locator("#problems"));
         await page.SetViewportSizeAsync(360, 740);
         await PressAsync("Tab", "Enter");
-        await TellAsync("She is full of 5h1t.");
+        await TypeStoryAsync("She is full of 5h1t.");
         await Expect(problems).ToContainTextAsync("English");
         Assert.True(await maker.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"));
-        await maker.PictureAsync("studio-edit");
-        await TellAsync("She reads \u202Ebackwards.");
+        await maker.ScreenshotAsync("studio-edit");
+        await TypeStoryAsync("She reads \u202Ebackwards.");
         await Expect(problems).Not.ToContainTextAsync("English");
         await Expect(problems).ToContainTextAsync("backstory");
-        await TellAsync("She breeds axolotls.");
+        await TypeStoryAsync("She breeds axolotls.");
         // Past Undo, Redo and Share to Done, and then Share on the card.
         await PressAsync("Tab", "Tab", "Tab", "Tab", "Enter", "Enter");
         await other.Page.GetByRole(AriaRole.Searchbox).FillAsync("axolotl");
@@ -290,7 +290,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await other.Page.GetByRole(AriaRole.Searchbox).FillAsync("okapi");
         await Expect(other.Page.Locator("#library li")).ToHaveCountAsync(0);
 
-        async Task TellAsync(string story)
+        async Task TypeStoryAsync(string story)
         {
             for (var i = 0; i < 40 && await page.Locator("textarea:focus").CountAsync() == 0; i++)
                 await PressAsync("Tab");
@@ -306,10 +306,10 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
     }
 
     /// <summary>No button makes such an asset: a script in the page sends it, ten times.</summary>
-    private static async Task SendsWhatIsTooStrongAsync(Player player)
+    private static async Task SendOverpoweredAssetAsync(Player player)
     {
-        var made = ContentGenerator.Make(new Recipe(AssetDataType.Item, 1) { Wanted = ["item:sword"] });
-        var sword = made with { Data = AssetData.Item((Item)made.Data.Value! with { Stats = new(9_000, 0, 0, 0) }) };
+        var generated = ContentGenerator.Make(new Recipe(AssetDataType.Item, 1) { Wanted = ["item:sword"] });
+        var sword = generated with { Data = AssetData.Item((Item)generated.Data.Value! with { Stats = new(9_000, 0, 0, 0) }) };
         var question = new StudioRequest { Request = Request.Share(new Share { Asset = sword.ToArray() }) }.ToArray();
         var answers = await player.Page.EvaluateAsync<string[]>(
             """
@@ -440,7 +440,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             await Expect(player.Page.Locator("#contests li .state").First).ToContainTextAsync("2 won, 0 lost");
             Assert.Empty(player.Errors);
         }
-        await bob.PictureAsync("studio-contest", "#contests-card");
+        await bob.ScreenshotAsync("studio-contest", "#contests-card");
     }
 
     [Fact]
@@ -465,7 +465,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await PressAsync(editor, "Treasure");
         await board.ClickAsync();
         await Expect(board.Locator(".mark")).ToHaveCountAsync(1);
-        await ada.PictureAsync("studio-map");
+        await ada.ScreenshotAsync("studio-map");
         await PressAsync(editor, "Undo");
         await Expect(board.Locator(".mark")).ToHaveCountAsync(0);
 

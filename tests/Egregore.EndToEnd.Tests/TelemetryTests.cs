@@ -26,14 +26,14 @@ public sealed class TelemetryTests
         using var http = new HttpClient();
         await http.GetStringAsync(server.Address + "/health");
 
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         bool metrics = false,
             traces = false;
         while (!metrics || !traces)
         {
-            var request = await collector.GetContextAsync().WaitAsync(patience.Token);
+            var request = await collector.GetContextAsync().WaitAsync(timeout.Token);
             using var body = new MemoryStream();
-            await request.Request.InputStream.CopyToAsync(body, patience.Token);
+            await request.Request.InputStream.CopyToAsync(body, timeout.Token);
             var text = Encoding.Latin1.GetString(body.ToArray());
             // The body is Protobuf, in which names appear as plain text.
             metrics |=

@@ -82,7 +82,7 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
         await ArenaVillage.TalkAsync(ada, "Mira", "Buy a pickaxe");
         await Expect(ada.Page.Locator(".egregore-dialog")).ToBeHiddenAsync();
         await ada.Page.DispatchEventAsync("#open-menu", "click");
-        await ada.PictureAsync("arena-account-guest");
+        await ada.ScreenshotAsync("arena-account-guest");
         await ada.Page.ClickAsync("#add-passkey");
         await Expect(ada.Page.Locator("#menu-account .signed-in")).ToBeVisibleAsync();
 
@@ -92,7 +92,7 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
         await village.Server.KillAsync();
         await village.Server.RestartAsync("--set", "Config:Village=on");
         await phone.Page.ReloadAsync();
-        await phone.PictureAsync("arena-account-start");
+        await phone.ScreenshotAsync("arena-account-start");
         await phone.Page.TapAsync("#use-passkey");
         await Expect(phone.Page.Locator("#start-account .signed-in")).ToBeVisibleAsync();
         await phone.EnterAsync("Ada");
@@ -100,7 +100,7 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
         await Expect(phone.Page.Locator("#gold")).ToHaveTextAsync("3");
         await Expect(phone.Page.Locator("#item-pickaxe")).ToBeVisibleAsync();
         await phone.Page.TapAsync("#open-menu");
-        await phone.PictureAsync("arena-account-menu");
+        await phone.ScreenshotAsync("arena-account-menu");
         await phone.Page.TapAsync("#menu-account .signed-in a");
         await Expect(phone.Page.Locator("#devices li")).ToHaveCountAsync(2);
     }
@@ -172,8 +172,8 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
         {
             var minds = await village.Operator.GetFromJsonAsync<JsonElement>("api/npcs/minds?find=smith");
             var smith = Assert.Single(minds.GetProperty("npcs").EnumerateArray());
-            var isThere = smith.GetProperty("host").GetString()!.Contains(host, StringComparison.Ordinal);
-            if (isThere && smith.GetProperty("plan").GetArrayLength() > 0)
+            var isOnHost = smith.GetProperty("host").GetString()!.Contains(host, StringComparison.Ordinal);
+            if (isOnHost && smith.GetProperty("plan").GetArrayLength() > 0)
                 return;
         }
     }

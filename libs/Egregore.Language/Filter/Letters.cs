@@ -9,10 +9,10 @@ internal static class Letters
     public const char Space = ' ';
 
     /// <summary>Stands for an invisible character.</summary>
-    public const char Nothing = '\0';
+    public const char Invisible = '\0';
 
     /// <summary>The digit 1, which can be an i or an l.</summary>
-    public const char One = '1';
+    public const char DigitOne = '1';
 
     // From U+00C0, from U+0100 and from U+1E00: a letter and how many characters in a row look like it.
     private static readonly string Latin1 = Repeat("a7c1e4i4d1n1o5x1o1u4y1p1s1");
@@ -35,13 +35,13 @@ internal static class Letters
     );
 
     // Symbols and digits that can stand for letters.
-    private static readonly Dictionary<char, char> Signs = Pairs("0o112z3e4a5s6g7t8b9g@a$s!1|1(c+t€e£l¢c¡i¥y");
+    private static readonly Dictionary<char, char> LetterSymbols = Pairs("0o112z3e4a5s6g7t8b9g@a$s!1|1(c+t€e£l¢c¡i¥y");
 
     /// <summary>Folds the character at <paramref name="at"/> and advances. Accepts unpaired surrogates.</summary>
     /// <param name="text">The text.</param>
     /// <param name="at">The index to read at. It advances to the next character.</param>
     /// <param name="isSign">Whether it is a digit or a symbol, which may also end a word.</param>
-    /// <returns>A lower-case letter, <see cref="Space"/> or <see cref="Nothing"/>.</returns>
+    /// <returns>A lower-case letter, <see cref="Space"/> or <see cref="Invisible"/>.</returns>
     public static char Fold(ReadOnlySpan<char> text, ref int at, out bool isSign)
     {
         isSign = false;
@@ -51,13 +51,13 @@ internal static class Letters
         if (char.IsSurrogate(letter))
         {
             if (!char.IsHighSurrogate(letter) || at == text.Length || !char.IsLowSurrogate(text[at]))
-                return Nothing;
+                return Invisible;
             return FoldRune(char.ConvertToUtf32(letter, text[at++]));
         }
         // The full-width forms are ASCII with an offset.
         if (letter is > '\uFF00' and < '\uFF5F')
             letter = (char)(letter - 0xFEE0);
-        if (Signs.TryGetValue(letter, out var meant))
+        if (LetterSymbols.TryGetValue(letter, out var meant))
         {
             isSign = true;
             return meant;
@@ -67,7 +67,7 @@ internal static class Letters
 
     private static char FoldAscii(char letter) =>
         char.IsAsciiLetter(letter) ? (char)(letter | 0x20)
-        : letter == '\u00AD' ? Nothing
+        : letter == '\u00AD' ? Invisible
         : Space;
 
     private static char FoldOther(char letter)
@@ -79,7 +79,7 @@ internal static class Letters
         if (letter >= 0x1E00 && letter - 0x1E00 < Additional.Length)
             return Additional[letter - 0x1E00];
         if (IsInvisible(letter))
-            return Nothing;
+            return Invisible;
         // Letters in circles.
         if (letter is >= '\u24B6' and <= '\u24E9')
             return (char)('a' + ((letter - 0x24B6) % 26));
@@ -102,7 +102,7 @@ internal static class Letters
             >= 0x1F170 and < 0x1F18A => (char)('a' + rune - 0x1F170),
             >= 0x1F1E6 and < 0x1F200 => (char)('a' + rune - 0x1F1E6),
             // Tags and variation selectors.
-            >= 0xE0000 and < 0xE0200 => Nothing,
+            >= 0xE0000 and < 0xE0200 => Invisible,
             _ => Space,
         };
 

@@ -16,7 +16,7 @@ internal readonly record struct Run(char Letter, int Count, bool IsSign)
         for (var at = 0; at < text.Length; )
         {
             var letter = Letters.Fold(text, ref at, out var isSign);
-            if (letter != Letters.Nothing)
+            if (letter != Letters.Invisible)
                 Add(runs, new(letter, 1, isSign));
         }
         return runs;

@@ -12,7 +12,7 @@ internal sealed class WordTree
     private const int LengthMinSpelled = 4;
     private const int CountMax = 3;
     private const int Offensive = 0;
-    private const int Innocent = 1;
+    private const int Allowed = 1;
 
     private readonly Dictionary<long, int> _next = [];
 
@@ -22,7 +22,7 @@ internal sealed class WordTree
     /// <summary>Adds an entry in the syntax of <see cref="WordList"/>.</summary>
     public void Add(string entry, string language)
     {
-        var (node, length) = (entry.StartsWith('!') ? Innocent : Offensive, 0);
+        var (node, length) = (entry.StartsWith('!') ? Allowed : Offensive, 0);
         foreach (var run in Run.Of(entry.AsSpan().TrimStart('!').Trim('*')))
         {
             length += run.Count;
@@ -70,7 +70,7 @@ internal sealed class WordTree
     // An allowed word must be spelled exactly: with a repeated letter, it may be an offensive one.
     private int EndOfAllowed(List<Run> text, int at)
     {
-        var (node, end) = (Innocent, 0);
+        var (node, end) = (Allowed, 0);
         for (; at < text.Count && _next.TryGetValue(Edge(node, text[at].Letter, text[at].Count), out node); at++)
         {
             if (_entries[node] is not null)
@@ -90,7 +90,7 @@ internal sealed class WordTree
         hasLetter |= !run.IsSign && !run.IsSpace;
         return run.Letter switch
         {
-            Letters.One => Step(search, at, node, 'i', hasLetter) ?? Step(search, at, node, 'l', hasLetter),
+            Letters.DigitOne => Step(search, at, node, 'i', hasLetter) ?? Step(search, at, node, 'l', hasLetter),
             'v' => Step(search, at, node, 'v', hasLetter) ?? Step(search, at, node, 'u', hasLetter),
             _ => Step(search, at, node, run.Letter, hasLetter),
         };

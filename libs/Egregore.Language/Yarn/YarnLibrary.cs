@@ -10,11 +10,11 @@ internal static class YarnLibrary
     {
         ["visited"] = new(new(typeof(bool), [typeof(string)]), (runner, a) => runner.Visits((string)a[0]) > 0),
         ["visited_count"] = new(new(Number, [typeof(string)]), (runner, a) => runner.Visits((string)a[0])),
-        ["random"] = new(new(Number, []), (runner, _) => (double)runner.Draw(RandomSteps) / RandomSteps),
+        ["random"] = new(new(Number, []), (runner, _) => (double)runner.NextRandom(RandomSteps) / RandomSteps),
         ["random_range"] = new(new(Number, [typeof(int), typeof(int)]), (runner, a) =>
-            (double)(int)a[0] + runner.Draw((long)(int)a[1] - (int)a[0] + 1)
+            (double)(int)a[0] + runner.NextRandom((long)(int)a[1] - (int)a[0] + 1)
         ),
-        ["dice"] = new(new(Number, [typeof(int)]), (runner, a) => 1.0 + runner.Draw((int)a[0])),
+        ["dice"] = new(new(Number, [typeof(int)]), (runner, a) => 1.0 + runner.NextRandom((int)a[0])),
         ["round"] = Of(Math.Round),
         ["round_places"] = Of((number, places) => Math.Round(number, (int)Math.Clamp(places, 0, 10))),
         ["floor"] = Of(Math.Floor),

@@ -59,7 +59,7 @@ internal sealed partial class YarnParser
             Add(plain.ToString());
             plain.Clear();
             parts.Add(ReadExpression());
-            if (!Take("}"))
+            if (!TryConsume("}"))
                 Fail("has an expression without a closing brace");
         }
 
@@ -100,7 +100,7 @@ internal sealed partial class YarnParser
         {
             SkipSpaces();
             var start = _at;
-            var name = Rest.StartsWith(">>") ? null : Array.Find(Operators, one => TakeWord(one.Spelling)).Operator;
+            var name = Rest.StartsWith(">>") ? null : Array.Find(Operators, one => TryConsumeWord(one.Spelling)).Operator;
             if (name is null || YarnBinary.PrecedenceOf(name) <= precedence)
             {
                 _at = start;
@@ -114,11 +114,11 @@ internal sealed partial class YarnParser
     {
         if (++_operands > OperandsMax)
             Fail($"has an expression with more than {OperandsMax} parts");
-        if (Take("("))
-            return Closed(ReadBinary(0));
-        if (Take("!") || TakeWord("not"))
+        if (TryConsume("("))
+            return ExpectCloseParen(ReadBinary(0));
+        if (TryConsume("!") || TryConsumeWord("not"))
             return new YarnUnary("not", ReadOperand());
-        if (Take("-"))
+        if (TryConsume("-"))
         {
             var operand = ReadOperand();
             return operand is YarnLiteral { Value: double number }
@@ -139,22 +139,22 @@ internal sealed partial class YarnParser
         var name = ReadName();
         if (name is "true" or "false")
             return new YarnLiteral(name == "true");
-        if (name.Length == 0 || !Take("("))
+        if (name.Length == 0 || !TryConsume("("))
         {
             Fail("lacks a value: a number, true, false, a \"string\", a $variable or a function()");
             return new YarnLiteral(false);
         }
-        if (Take(")"))
+        if (TryConsume(")"))
             return new YarnCall(name, []);
         var arguments = ImmutableArray.CreateBuilder<YarnExpression>();
         do arguments.Add(ReadBinary(0));
-        while (Take(","));
-        return Closed(new YarnCall(name, arguments.ToImmutable()));
+        while (TryConsume(","));
+        return ExpectCloseParen(new YarnCall(name, arguments.ToImmutable()));
     }
 
-    private YarnExpression Closed(YarnExpression expression)
+    private YarnExpression ExpectCloseParen(YarnExpression expression)
     {
-        if (!Take(")"))
+        if (!TryConsume(")"))
             Fail("lacks a closing parenthesis");
         return expression;
     }
@@ -172,27 +172,27 @@ internal sealed partial class YarnParser
         var text = new StringBuilder();
         for (_at++; Rest is [not '"', ..]; _at++)
             text.Append(Rest is ['\\', _, ..] ? _line[++_at] : Rest[0]);
-        if (!Take("\""))
+        if (!TryConsume("\""))
             Fail("has a string without a closing quote");
         return new YarnLiteral(text.ToString());
     }
 
     private YarnVariable ReadVariable()
     {
-        var name = Take("$") ? ReadWhile(IsInName) : "";
+        var name = TryConsume("$") ? ReadWhile(IsNameChar) : "";
         if (!IsName(name))
             Fail("has an invalid variable name; use $ followed by letters, digits and underscores");
         return new YarnVariable("$" + name);
     }
 
-    private static bool IsName(string text) => text.Length > 0 && !char.IsDigit(text[0]) && text.All(IsInName);
+    private static bool IsName(string text) => text.Length > 0 && !char.IsDigit(text[0]) && text.All(IsNameChar);
 
-    private static bool IsInName(char letter) => char.IsLetterOrDigit(letter) || letter == '_';
+    private static bool IsNameChar(char letter) => char.IsLetterOrDigit(letter) || letter == '_';
 
     private string ReadName()
     {
         SkipSpaces();
-        return ReadWhile(IsInName);
+        return ReadWhile(IsNameChar);
     }
 
     private string ReadWhile(Func<char, bool> belongs)
@@ -204,7 +204,7 @@ internal sealed partial class YarnParser
     }
 
     /// <summary>Skips spaces, and then the text if it comes next.</summary>
-    private bool Take(string text)
+    private bool TryConsume(string text)
     {
         SkipSpaces();
         var isNext = Rest.StartsWith(text);
@@ -213,10 +213,10 @@ internal sealed partial class YarnParser
     }
 
     /// <summary>Skips spaces, and then the word if it comes next and is not the start of a longer word.</summary>
-    private bool TakeWord(string word)
+    private bool TryConsumeWord(string word)
     {
         SkipSpaces();
-        return !(IsInName(word[0]) && Rest.Length > word.Length && IsInName(Rest[word.Length])) && Take(word);
+        return !(IsNameChar(word[0]) && Rest.Length > word.Length && IsNameChar(Rest[word.Length])) && TryConsume(word);
     }
 
     private void SkipSpaces() => _at = _line.Length - Rest.TrimStart().Length;

@@ -7,7 +7,7 @@ internal sealed partial class YarnParser
 {
     private const int DepthMax = 32;
     private const int TabColumns = 8;
-    private const StringComparison AnyCase = StringComparison.OrdinalIgnoreCase;
+    private const StringComparison IgnoreCase = StringComparison.OrdinalIgnoreCase;
 
     private readonly string[] _lines;
     private int _index = -1;
@@ -50,10 +50,10 @@ internal sealed partial class YarnParser
     {
         var title = "";
         var headers = ImmutableArray.CreateBuilder<(string, string)>();
-        while (!IsAtEnd && !Take("---"))
+        while (!IsAtEnd && !TryConsume("---"))
         {
             var name = ReadName();
-            if (name.Length == 0 || !Take(":"))
+            if (name.Length == 0 || !TryConsume(":"))
                 Fail("is neither a header nor ---");
             else if (name == "when")
                 Fail("begins a node group, which is not supported; use <<if>> and <<jump>>");
@@ -68,7 +68,7 @@ internal sealed partial class YarnParser
             Fail("begins a node without a title of letters, digits and underscores");
         Advance();
         var body = ReadBody(-1);
-        if (!Take("==="))
+        if (!TryConsume("==="))
             Fail("is unexpected here, or the === that ends the node is missing");
         Advance();
         return new YarnNode(title, body) { Headers = headers.ToImmutable() };
@@ -110,7 +110,7 @@ internal sealed partial class YarnParser
     {
         var branches = ImmutableArray.CreateBuilder<YarnBranch>();
         var (column, isOption) = (_column, arrow == "->");
-        while (_column == column && (branches.Count == 0 || _blankColumn > column) && Take(arrow))
+        while (_column == column && (branches.Count == 0 || _blankColumn > column) && TryConsume(arrow))
         {
             var branch = ReadLine(hasSpeaker: !isOption);
             var body = ReadBody(column);
@@ -151,7 +151,7 @@ internal sealed partial class YarnParser
         var tags = ImmutableArray.CreateBuilder<string>();
         for (SkipSpaces(); !Rest.IsEmpty && !Rest.StartsWith("//"); SkipSpaces())
         {
-            if (Take("#"))
+            if (TryConsume("#"))
                 tags.Add(ReadWhile(letter => !char.IsWhiteSpace(letter) && letter is not ('#' or '<')));
             else if (Keyword() is "if" or "once" && branch is { If: null, IsOnce: false })
                 branch = ReadCondition();
@@ -187,9 +187,9 @@ internal sealed partial class YarnParser
     private YarnBranch ReadCondition()
     {
         var number = LineNumber;
-        Take("<<");
+        TryConsume("<<");
         var keyword = ReadName();
-        var condition = keyword is "if" or "elseif" || (keyword == "once" && TakeWord("if")) ? ReadExpression() : null;
+        var condition = keyword is "if" or "elseif" || (keyword == "once" && TryConsumeWord("if")) ? ReadExpression() : null;
         EndCommand();
         return new YarnBranch(condition, []) { IsOnce = keyword == "once", LineNumber = number };
     }
@@ -197,7 +197,7 @@ internal sealed partial class YarnParser
     private YarnStatement ReadCommand()
     {
         var keyword = Keyword();
-        Take("<<");
+        TryConsume("<<");
         SkipSpaces();
         var start = _at;
         ReadName();
@@ -228,9 +228,9 @@ internal sealed partial class YarnParser
         var words = ImmutableArray.CreateBuilder<YarnExpression>();
         for (SkipSpaces(); !Rest.IsEmpty && !Rest.StartsWith(">>"); SkipSpaces())
         {
-            var isQuoted = Take("\"");
+            var isQuoted = TryConsume("\"");
             words.Add(ReadText(isQuoted ? TextEnd.Quote : TextEnd.Word));
-            if (isQuoted && !Take("\""))
+            if (isQuoted && !TryConsume("\""))
                 Fail("has a string without a closing quote");
         }
         if (words is [YarnLiteral { Value: string { Length: > 0 } name }, ..])
@@ -253,7 +253,7 @@ internal sealed partial class YarnParser
         var variable = ReadVariable();
         foreach (var name in (string[])["+", "-", "*", "/", "%"])
         {
-            if (Take(name + "="))
+            if (TryConsume(name + "="))
                 return new YarnSet(variable.Name, new YarnBinary(name, variable, ReadExpression()));
         }
         return new YarnSet(variable.Name, ReadAssigned());
@@ -265,21 +265,21 @@ internal sealed partial class YarnParser
         var value = ReadAssigned() as YarnLiteral;
         if (value is null)
             Fail("declares a variable whose value is not a constant; use <<set>>");
-        else if (TakeWord("as") && !ReadName().Equals(YarnValues.NameOf(value.Value.GetType()), AnyCase))
+        else if (TryConsumeWord("as") && !ReadName().Equals(YarnValues.NameOf(value.Value.GetType()), IgnoreCase))
             Fail("declares a variable whose value does not match its type");
         return new YarnDeclare(variable.Name, value ?? new YarnLiteral(false));
     }
 
     private YarnExpression ReadAssigned()
     {
-        if (!Take("=") && !TakeWord("to"))
+        if (!TryConsume("=") && !TryConsumeWord("to"))
             Fail("has no = or 'to' after its variable");
         return ReadExpression();
     }
 
     private void EndCommand()
     {
-        if (!Take(">>"))
+        if (!TryConsume(">>"))
             Fail(Rest.IsEmpty ? "has a command without a closing >>" : "has extra text in its command; expected >>");
     }
 
@@ -287,7 +287,7 @@ internal sealed partial class YarnParser
     private string? Keyword()
     {
         var start = _at;
-        var word = Take("<<") ? ReadName() : null;
+        var word = TryConsume("<<") ? ReadName() : null;
         _at = start;
         return word;
     }

@@ -29,7 +29,7 @@ public sealed partial class YarnProgram
             known = _initial.Count;
             foreach (var set in _steps.Select(step => step.Statement).OfType<YarnSet>())
             {
-                if (Guess(set.Value) is { } type)
+                if (InferType(set.Value) is { } type)
                 {
                     _initial.TryAdd(
                         set.Variable,
@@ -48,14 +48,14 @@ public sealed partial class YarnProgram
     }
 
     /// <summary>The type of a valid expression; null if it depends on a variable of unknown type.</summary>
-    private Type? Guess(YarnExpression expression) =>
+    private Type? InferType(YarnExpression expression) =>
         expression switch
         {
             YarnLiteral literal => literal.Value.GetType(),
             YarnVariable variable => _initial.GetValueOrDefault(variable.Name)?.GetType(),
             YarnCall call => SignatureOf(call.Name) is { } signature ? YarnValues.TypeFor(signature.Result) : null,
             YarnUnary unary => unary.Operator == "-" ? Number : Flag,
-            YarnBinary { Operator: "+" } sum => Guess(sum.Left) ?? Guess(sum.Right),
+            YarnBinary { Operator: "+" } sum => InferType(sum.Left) ?? InferType(sum.Right),
             YarnBinary binary => binary.Operator is "-" or "*" or "/" or "%" ? Number : Flag,
             _ => Text,
         };
@@ -74,7 +74,7 @@ public sealed partial class YarnProgram
                 break;
             case YarnJump jump:
                 Check(jump.Title);
-                _ = Named(jump.Title);
+                _ = FindNode(jump.Title);
                 break;
             case YarnEvaluate evaluate:
                 Check(evaluate.Call);
@@ -110,7 +110,7 @@ public sealed partial class YarnProgram
                 CheckCall(call.Name, call.Arguments, isCommand: false);
                 break;
             case YarnUnary unary:
-                Expect(Guess(unary)!, unary.Operand, $"'{unary.Operator}'");
+                Expect(InferType(unary)!, unary.Operand, $"'{unary.Operator}'");
                 break;
             case YarnBinary binary:
                 var left = Check(binary.Left);
@@ -125,7 +125,7 @@ public sealed partial class YarnProgram
                 Expect(wanted, binary.Right, $"'{binary.Operator}'");
                 break;
         }
-        return Guess(expression)!;
+        return InferType(expression)!;
     }
 
     private void CheckCall(string name, ImmutableArray<YarnExpression> arguments, bool isCommand)
@@ -146,29 +146,29 @@ public sealed partial class YarnProgram
         }
         for (var i = 0; i < arguments.Length; i++)
         {
-            var (type, what) = (Check(arguments[i]), $"argument {i + 1} of {name}");
+            var (type, subject) = (Check(arguments[i]), $"argument {i + 1} of {name}");
             if (!isCommand && YarnValues.TypeFor(parameters[i]) is { } wanted)
-                Expect(wanted, type, what);
+                Expect(wanted, type, subject);
             if (arguments[i] is YarnLiteral { Value: var value } && YarnValues.To(parameters[i], value) is null)
-                throw Error($"{what} needs a {YarnValues.NameOf(parameters[i])}, not '{YarnValues.Format(value)}'");
+                throw Error($"{subject} needs a {YarnValues.NameOf(parameters[i])}, not '{YarnValues.Format(value)}'");
         }
-        if (name is "visited" or "visited_count" && !IsOfHost(name))
+        if (name is "visited" or "visited_count" && !IsHostFunction(name))
         {
-            foreach (var node in Named(arguments[0]) is { } one ? [one] : _nodes.Values.ToArray())
+            foreach (var node in FindNode(arguments[0]) is { } one ? [one] : _nodes.Values.ToArray())
                 node.IsCounted = true;
         }
     }
 
     /// <summary>The node that a constant names; null for other expressions.</summary>
-    private Node? Named(YarnExpression title) =>
+    private Node? FindNode(YarnExpression title) =>
         title is YarnLiteral { Value: string name } ? NodeOf(name) ?? throw Error($"there is no node {name}") : null;
 
-    private void Expect(Type wanted, YarnExpression expression, string what) => Expect(wanted, Check(expression), what);
+    private void Expect(Type wanted, YarnExpression expression, string subject) => Expect(wanted, Check(expression), subject);
 
-    private void Expect(Type wanted, Type type, string what)
+    private void Expect(Type wanted, Type type, string subject)
     {
         if (type != wanted)
-            throw Error($"{what} needs a {YarnValues.NameOf(wanted)}, not a {YarnValues.NameOf(type)}");
+            throw Error($"{subject} needs a {YarnValues.NameOf(wanted)}, not a {YarnValues.NameOf(type)}");
     }
 
     private YarnException Error(string text) => _node.Error(_lineNumber, text);

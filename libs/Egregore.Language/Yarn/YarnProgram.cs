@@ -52,7 +52,7 @@ public sealed partial class YarnProgram
     internal YarnSignature? SignatureOf(string name) =>
         _methods.GetValueOrDefault(name) ?? YarnLibrary.Functions.GetValueOrDefault(name)?.Signature;
 
-    internal bool IsOfHost(string name) => _methods.ContainsKey(name);
+    internal bool IsHostFunction(string name) => _methods.ContainsKey(name);
 
     /// <summary>Adds a step for each statement, in the file's order, and returns the first.</summary>
     /// <param name="node">The node that they are in.</param>

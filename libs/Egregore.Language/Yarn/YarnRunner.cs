@@ -3,13 +3,13 @@ using System.Diagnostics;
 
 namespace Egregore.Language;
 
-/// <summary>A line that has been said.</summary>
+/// <summary>One line of dialog output.</summary>
 /// <param name="Speaker">Empty for narration.</param>
 /// <param name="Text">The text, with its expressions evaluated.</param>
 /// <param name="Tags">Its hashtags, without their <c>#</c>.</param>
 public sealed record YarnSpeech(string Speaker, string Text, ImmutableArray<string> Tags);
 
-/// <summary>What a dialog has said up to its next options, or up to its end.</summary>
+/// <summary>A dialog's output up to the next choice or the end.</summary>
 /// <param name="Lines">The lines, at most 100.</param>
 /// <param name="Options">The available options, with their indices in their group; empty at the end.</param>
 /// <param name="Position">Where the dialog waits. It is valid for the same program only.</param>
@@ -35,7 +35,7 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
     private const int DetoursMax = 16;
     private const int TextLengthMax = 1_000;
 
-    // The step that runs, and the steps of the detours that led to it.
+    // The current step, and the detour return stack.
     private YarnProgram.Step _step = null!;
     private ImmutableArray<int> _detours;
     private int _operations;
@@ -67,12 +67,12 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
     public YarnTurn? Choose(ImmutableArray<int> position, int index)
     {
         (_step, _detours, _operations) = (program.StepAt(position[^1]), position[..^1], 0);
-        return (uint)index < _step.Branches.Count && IsAvailable(index) ? Run(_step.Node, Take(index)) : null;
+        return (uint)index < _step.Branches.Count && IsAvailable(index) ? Run(_step.Node, EnterBranch(index)) : null;
     }
 
     internal double Visits(string title) => host.Load($"visits {title}") as double? ?? 0;
 
-    internal int Draw(long count) =>
+    internal int NextRandom(long count) =>
         count is >= 1 and <= int.MaxValue ? host.Draw((int)count) : throw Error("the random range is invalid");
 
     internal object Convert(Type type, object value) =>
@@ -122,10 +122,10 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
                     (next, _detours) = (YarnProgram.End, _step.Statement is YarnStop ? [] : _detours);
                     break;
                 case YarnIf when Available().FirstOrDefault(-1) is >= 0 and var first:
-                    next = Take(first);
+                    next = EnterBranch(first);
                     break;
                 case YarnLineGroup when Available().ToArray() is [_, ..] available:
-                    next = Take(available[host.Draw(available.Length)]);
+                    next = EnterBranch(available[host.Draw(available.Length)]);
                     break;
                 case YarnOptions options when Available().ToArray() is [_, ..] available:
                     var offered = available.Select(one => (one, TextOf(options.Branches[one].Text!)));
@@ -165,7 +165,7 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
         return (once is null || host.Load(once) is null) && (branch.If is null || (bool)Evaluate(branch.If));
     }
 
-    private int Take(int index)
+    private int EnterBranch(int index)
     {
         var (_, start, once) = _step.Branches[index];
         if (once is not null)
@@ -237,7 +237,7 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
     {
         var types = program.SignatureOf(name)!.Parameters;
         object[] values = [.. arguments.Select((argument, i) => Convert(types[i], Evaluate(argument)))];
-        return program.IsOfHost(name) ? host.Invoke(name, values) : YarnLibrary.Functions[name].Run(this, values);
+        return program.IsHostFunction(name) ? host.Invoke(name, values) : YarnLibrary.Functions[name].Run(this, values);
     }
 
     private YarnException Error(string text) => _step.Node.Error(_step.Statement.LineNumber, text);

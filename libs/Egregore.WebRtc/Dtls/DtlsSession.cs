@@ -75,7 +75,7 @@ internal sealed unsafe class DtlsSession : IDisposable
 
         _ssl = OpenSsl.SSL_new(Context.Value);
         if (_ssl == 0)
-            throw new RtcException(RtcErrorKind.System, "OpenSSL: " + OpenSsl.TakeError());
+            throw new RtcException(RtcErrorKind.System, "OpenSSL: " + OpenSsl.PopError());
         try
         {
             certificate.Loaded.Use(_ssl);
@@ -113,7 +113,7 @@ internal sealed unsafe class DtlsSession : IDisposable
     }
 
     /// <summary>
-    /// Handles one datagram. Then call <see cref="Read"/> and <see cref="TakeRecord"/>, each until it returns 0.
+    /// Handles one datagram. Then call <see cref="Read"/> and <see cref="DequeueRecord"/>, each until it returns 0.
     /// </summary>
     public void Receive(ReadOnlySpan<byte> datagram)
     {
@@ -159,7 +159,7 @@ internal sealed unsafe class DtlsSession : IDisposable
                 // The BIO reports an incomplete record. The session continues.
                 break;
             default:
-                Fail(OpenSsl.TakeError());
+                Fail(OpenSsl.PopError());
                 break;
         }
 
@@ -196,7 +196,7 @@ internal sealed unsafe class DtlsSession : IDisposable
     /// Takes the next record of the handshake or of an alert, to be sent as a datagram. Returns its length; 0 if there
     /// is none.
     /// </summary>
-    public int TakeRecord(Span<byte> to)
+    public int DequeueRecord(Span<byte> to)
     {
         if (
             _ssl == 0
@@ -252,10 +252,10 @@ internal sealed unsafe class DtlsSession : IDisposable
             return;
         OpenSsl.ERR_clear_error();
         if (OpenSsl.SSL_ctrl(_ssl, OpenSsl.CtrlDtlsHandleTimeout, 0, 0) < 0)
-            Fail("the peer did not answer: " + OpenSsl.TakeError());
+            Fail("the peer did not answer: " + OpenSsl.PopError());
     }
 
-    /// <summary>Queues close_notify for <see cref="TakeRecord"/>.</summary>
+    /// <summary>Queues close_notify for <see cref="DequeueRecord"/>.</summary>
     public void Close()
     {
         if (State == DtlsState.Connected)
@@ -328,7 +328,7 @@ internal sealed unsafe class DtlsSession : IDisposable
                 State = DtlsState.Closed;
                 break;
             default:
-                Fail("the handshake failed: " + OpenSsl.TakeError());
+                Fail("the handshake failed: " + OpenSsl.PopError());
                 break;
         }
     }
@@ -372,7 +372,7 @@ internal sealed unsafe class DtlsSession : IDisposable
         OpenSsl.Require();
         var context = OpenSsl.SSL_CTX_new(OpenSsl.DTLS_method());
         if (context == 0)
-            throw new RtcException(RtcErrorKind.System, "OpenSSL: " + OpenSsl.TakeError());
+            throw new RtcException(RtcErrorKind.System, "OpenSSL: " + OpenSsl.PopError());
         OpenSsl.SSL_CTX_ctrl(context, OpenSsl.CtrlMinVersion, OpenSsl.Dtls12, 0);
         OpenSsl.SSL_CTX_ctrl(context, OpenSsl.CtrlSessionCache, 0, 0);
         // Sizes the write buffer of each connection: 4 KB instead of 17.
@@ -382,7 +382,7 @@ internal sealed unsafe class DtlsSession : IDisposable
             OpenSsl.OptionNoQueryMtu | OpenSsl.OptionNoTicket | OpenSsl.OptionNoRenegotiation
         );
         if (OpenSsl.SSL_CTX_set_cipher_list(context, Ciphers) != 1)
-            throw new RtcException(RtcErrorKind.System, "OpenSSL supports none of the ciphers: " + OpenSsl.TakeError());
+            throw new RtcException(RtcErrorKind.System, "OpenSSL supports none of the ciphers: " + OpenSsl.PopError());
         fixed (byte* groups = Groups)
         {
             // A system without X25519, such as one in FIPS mode, keeps its own list.
@@ -392,7 +392,7 @@ internal sealed unsafe class DtlsSession : IDisposable
 
         // No media flows here, but pion refuses a handshake without the extension. 0 is success.
         if (OpenSsl.SSL_CTX_set_tlsext_use_srtp(context, "SRTP_AEAD_AES_128_GCM:SRTP_AES128_CM_SHA1_80") != 0)
-            throw new RtcException(RtcErrorKind.System, "OpenSSL has no use_srtp: " + OpenSsl.TakeError());
+            throw new RtcException(RtcErrorKind.System, "OpenSSL has no use_srtp: " + OpenSsl.PopError());
         OpenSsl.SSL_CTX_set_verify(context, OpenSsl.VerifyPeer | OpenSsl.VerifyFailIfNone, &AcceptCertificate);
         return context;
     }

@@ -27,7 +27,7 @@ internal sealed unsafe class LoadedCertificate : CriticalFinalizerObject
         }
 
         if (_certificate == 0 || _key == 0)
-            throw new RtcException(RtcErrorKind.System, Refused + OpenSsl.TakeError());
+            throw new RtcException(RtcErrorKind.System, RejectedPrefix + OpenSsl.PopError());
     }
 
     ~LoadedCertificate()
@@ -38,15 +38,15 @@ internal sealed unsafe class LoadedCertificate : CriticalFinalizerObject
             OpenSsl.EVP_PKEY_free(_key);
     }
 
-    private static string Refused => "OpenSSL rejects the certificate: ";
+    private static string RejectedPrefix => "OpenSSL rejects the certificate: ";
 
     /// <summary>Makes a session present the certificate. The session holds its own references.</summary>
     /// <exception cref="RtcException">The key is not the certificate's.</exception>
     public void Use(nint ssl)
     {
-        var isTaken = OpenSsl.SSL_use_certificate(ssl, _certificate) == 1 && OpenSsl.SSL_use_PrivateKey(ssl, _key) == 1;
+        var isAccepted = OpenSsl.SSL_use_certificate(ssl, _certificate) == 1 && OpenSsl.SSL_use_PrivateKey(ssl, _key) == 1;
         GC.KeepAlive(this);
-        if (!isTaken)
-            throw new RtcException(RtcErrorKind.System, Refused + OpenSsl.TakeError());
+        if (!isAccepted)
+            throw new RtcException(RtcErrorKind.System, RejectedPrefix + OpenSsl.PopError());
     }
 }

@@ -151,7 +151,7 @@ internal static unsafe partial class OpenSsl
     public static partial void ERR_error_string_n(ulong error, byte* to, nuint length);
 
     /// <summary>Returns the first error in this thread's queue as text, and clears the queue.</summary>
-    public static string TakeError()
+    public static string PopError()
     {
         var error = ERR_get_error();
         if (error == 0)
@@ -170,13 +170,13 @@ internal static unsafe partial class OpenSsl
                 continue;
             return NativeLibrary.TryGetExport(handle, nameof(SSL_get1_peer_certificate), out _)
                 ? null
-                : $"{name} is older than OpenSSL 3: {HowToGet}";
+                : $"{name} is older than OpenSSL 3: {InstallHint}";
         }
 
-        return $"OpenSSL 3 ({Candidates(Ssl)[0]}) was not found: {HowToGet}";
+        return $"OpenSSL 3 ({Candidates(Ssl)[0]}) was not found: {InstallHint}";
     }
 
-    private const string HowToGet =
+    private const string InstallHint =
         "install it from the system's packages (Debian and Ubuntu: libssl3 or libssl3t64; Fedora: openssl-libs; "
         + "Alpine: libssl3; "
         + "macOS: brew install openssl@3; Windows: an OpenSSL 3 whose libssl-3-x64.dll is on PATH)";

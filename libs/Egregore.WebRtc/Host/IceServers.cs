@@ -7,7 +7,7 @@ namespace Egregore.WebRtc.Host;
 
 /// <summary>
 /// The STUN and TURN servers of one connection: it resolves their names, and adds the allocations to the ICE agent.
-/// Its callers hold the connection's lock.
+/// Callers must hold the connection's lock.
 /// </summary>
 internal sealed class IceServers(PeerTransport transport, RtcConfiguration configuration)
 {

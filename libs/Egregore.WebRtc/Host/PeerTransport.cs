@@ -253,7 +253,7 @@ internal sealed class PeerTransport : IHostClient, IIceOutput
     private void SendRecords()
     {
         Span<byte> datagram = stackalloc byte[DtlsSession.DatagramBytesMax];
-        for (int length; (length = _dtls?.TakeRecord(datagram) ?? 0) > 0; )
+        for (int length; (length = _dtls?.DequeueRecord(datagram) ?? 0) > 0; )
             Agent.Selected?.Send(datagram[..length]);
     }
 

@@ -40,8 +40,8 @@ internal sealed class DatagramAssociation(RtcDatagramHandler send)
     {
         for (var chunks = ChunksOf(packet); chunks.Next(); )
         {
-            var isWhole = chunks.Type == ChunkType.Data && (chunks.Flags & DataFlags.Whole) == DataFlags.Whole;
-            if (isWhole && chunks.Value.Length is > DataFixedBytes and <= DataFixedBytes + MessageBytesMax)
+            var isUnfragmented = chunks.Type == ChunkType.Data && (chunks.Flags & DataFlags.Unfragmented) == DataFlags.Unfragmented;
+            if (isUnfragmented && chunks.Value.Length is > DataFixedBytes and <= DataFixedBytes + MessageBytesMax)
                 onMessage(chunks.Value[DataFixedBytes..]);
         }
     }
@@ -98,7 +98,7 @@ internal sealed class DatagramAssociation(RtcDatagramHandler send)
             WriteUInt32BigEndian(writer.Chunk(ChunkType.ForwardTsn, 0, sizeof(uint)), _sentTsn);
         _hasPeerGaps = false;
         if (!message.IsEmpty)
-            writer.Data(DataFlags.Whole | DataFlags.Unordered, ++_sentTsn, SctpStream.Unreliable, 0, message);
+            writer.Data(DataFlags.Unfragmented | DataFlags.Unordered, ++_sentTsn, SctpStream.Unreliable, 0, message);
         send(writer.Finish(_peerTag));
     }
 

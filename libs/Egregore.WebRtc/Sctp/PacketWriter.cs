@@ -36,7 +36,7 @@ internal ref struct PacketWriter(Span<byte> buffer)
     public int Length { get; private set; } = HeaderBytes;
 
     /// <summary>The longest value that one more chunk can have; negative if no chunk fits.</summary>
-    public readonly int Room => ((_buffer.Length - Length) & ~3) - ChunkHeaderBytes;
+    public readonly int FreeBytes => ((_buffer.Length - Length) & ~3) - ChunkHeaderBytes;
 
     public readonly bool IsEmpty => Length == HeaderBytes;
 

@@ -24,7 +24,7 @@ internal static class DataFlags
     public const byte Begin = 2;
     public const byte Unordered = 4;
     public const byte Immediate = 8;
-    public const byte Whole = Begin | End;
+    public const byte Unfragmented = Begin | End;
 }
 
 /// <summary>Parameter types of INIT, INIT ACK and RE-CONFIG (RFC 9260, RFC 3758, RFC 5061, RFC 6525).</summary>

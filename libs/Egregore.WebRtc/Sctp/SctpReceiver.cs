@@ -65,7 +65,7 @@ internal sealed class SctpReceiver(uint initialTsn, SctpMessageHandler deliver)
         var cost = value.Length + ChunkOverheadBytes;
         if (tsn - _cumulativeTsn is 0 or > TsnsAheadMax || _heldBytes + cost > BufferBytesMax || !TryRecord(tsn))
             return true;
-        if ((flags & DataFlags.Whole) == DataFlags.Whole && (!IsOrdered(flags, value) || IsNextInOrder(value)))
+        if ((flags & DataFlags.Unfragmented) == DataFlags.Unfragmented && (!IsOrdered(flags, value) || IsNextInOrder(value)))
         {
             Deliver(flags, value, value[PacketWriter.DataFixedBytes..]);
         }
@@ -110,7 +110,7 @@ internal sealed class SctpReceiver(uint initialTsn, SctpMessageHandler deliver)
     /// <summary>Adds a SACK to an empty packet. <see cref="SctpSender.OnSack"/> shows the layout.</summary>
     public void WriteSack(ref PacketWriter writer)
     {
-        var gaps = Math.Min(_ranges.Count, (writer.Room - 12) / 4);
+        var gaps = Math.Min(_ranges.Count, (writer.FreeBytes - 12) / 4);
         var value = writer.Chunk(ChunkType.Sack, 0, 12 + (4 * gaps));
         WriteUInt32BigEndian(value, _cumulativeTsn);
         WriteUInt32BigEndian(value[4..], (uint)(BufferBytesMax - _heldBytes));

@@ -98,13 +98,13 @@ internal sealed class SctpSender(uint initialTsn, uint peerWindow)
     /// <summary>Adds a FORWARD-TSN if one is due, and as much data as the packet and both windows allow.</summary>
     public void Write(ref PacketWriter writer, long nowUs)
     {
-        if (nowUs >= ForwardAtUs && writer.Room >= sizeof(uint))
+        if (nowUs >= ForwardAtUs && writer.FreeBytes >= sizeof(uint))
         {
             _forward = (ForwardTsn, nowUs);
             WriteUInt32BigEndian(writer.Chunk(ChunkType.ForwardTsn, 0, sizeof(uint)), ForwardTsn);
         }
 
-        while (NextSendable() is { } chunk && PacketWriter.DataFixedBytes + chunk.Payload.Length <= writer.Room)
+        while (NextSendable() is { } chunk && PacketWriter.DataFixedBytes + chunk.Payload.Length <= writer.FreeBytes)
         {
             writer.Data(chunk.Flags, _firstTsn + (uint)_pendingFrom, chunk.Stream, chunk.Sequence, chunk.Payload.Span);
             SetState(chunk, ChunkState.InFlight);
@@ -172,7 +172,7 @@ internal sealed class SctpSender(uint initialTsn, uint peerWindow)
         {
             // If the first chunk was in a gap block, the peer has discarded it since.
             if (i == 0 || _chunks[i].State == ChunkState.InFlight)
-                Lose(i);
+                MarkLost(i);
         }
 
         UpdateSkipped();
@@ -270,11 +270,11 @@ internal sealed class SctpSender(uint initialTsn, uint peerWindow)
                 _recoveryEnd = _transmissions;
             }
 
-            Lose(i);
+            MarkLost(i);
         }
     }
 
-    private void Lose(int index)
+    private void MarkLost(int index)
     {
         if (_chunks[index].Stream == SctpStream.Reliable)
         {

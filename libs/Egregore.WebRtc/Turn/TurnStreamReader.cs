@@ -21,19 +21,19 @@ internal sealed class TurnStreamReader
         if (_used < 4)
             return 0;
         int length = BinaryPrimitives.ReadUInt16BigEndian(_buffer.AsSpan(2));
-        int whole;
+        int frameBytes;
         if (_buffer[0] < 4)
-            whole = 20 + length;
+            frameBytes = 20 + length;
         else if (_buffer[0] is >= 0x40 and < 0x50)
-            whole = (4 + length + 3) & ~3;
+            frameBytes = (4 + length + 3) & ~3;
         else
             return -1;
-        if (whole > _buffer.Length)
+        if (frameBytes > _buffer.Length)
             return -1;
-        if (whole > _used)
+        if (frameBytes > _used)
             return 0;
-        message = _buffer.AsSpan(0, whole);
-        return whole;
+        message = _buffer.AsSpan(0, frameBytes);
+        return frameBytes;
     }
 
     /// <summary>Removes the message that <see cref="Next"/> returned.</summary>

@@ -17,7 +17,7 @@ internal sealed partial class AccountUpkeep(
     /// </summary>
     private const int EraseAfterMs = 5_000;
 
-    private const int ErasedAtOnce = 1_000;
+    private const int EraseBatchSize = 1_000;
     private const int PurgeEveryMs = 600_000;
 
     /// <summary>
@@ -92,7 +92,7 @@ internal sealed partial class AccountUpkeep(
             sql.Rows<PeerId>(
                 $"""
                 SELECT player FROM account WHERE erased = 0 AND deleted > 0 AND deleted <= {sql.NowMs - EraseAfterMs}
-                LIMIT {ErasedAtOnce}
+                LIMIT {EraseBatchSize}
                 """
             )
         );

@@ -68,13 +68,13 @@ public sealed record ClusterOptions : IValidatableObject
     /// <exception cref="EgregoreEnvironmentException">An option is invalid.</exception>
     internal ClusterOptions For(ServerOptions server)
     {
-        const int PortsApart = 10_000;
+        const int PortOffset = 10_000;
         var url = new Uri(server.Url);
         var host = url.Host == "localhost" ? "127.0.0.1" : url.Host;
         var options = this with
         {
             NodeUrl = (NodeUrl.Length > 0 ? NodeUrl : server.Url).TrimEnd('/'),
-            Endpoint = Endpoint.Length > 0 ? Endpoint : $"{host}:{url.Port + PortsApart}",
+            Endpoint = Endpoint.Length > 0 ? Endpoint : $"{host}:{url.Port + PortOffset}",
         };
         List<ValidationResult> problems = [];
         return Validator.TryValidateObject(options, new(options), problems, validateAllProperties: true)

@@ -80,16 +80,16 @@ internal sealed class ContentTryCommand : Command
                     Level = 1 + (i % Recipe.LevelMax),
                 };
                 var isRule = result.GetValue(_isRule);
-                var made = isRule ? ContentGenerator.Make(recipe) : null;
-                var input = made?.ToArray() ?? ContentKernel.InputOf(recipe);
+                var generated = isRule ? ContentGenerator.Make(recipe) : null;
+                var input = generated?.ToArray() ?? ContentKernel.InputOf(recipe);
                 var run = sandbox.Run(kernel, [], input, (ulong)ContentKernel.FuelMax, ContentKernel.OutputBytesMax);
                 var problem =
                     run.Fault != WorkFault.None ? $"it failed: {run.Text}"
                     : isRule ? ContentKernel.ReadVerdict(run.Output)
                     : run.Output.Length == 0 ? null
-                    : ContentKernel.ReadAsset(new(StandardContent.All, new()), input, run.Output, out made);
+                    : ContentKernel.ReadAsset(new(StandardContent.All, new()), input, run.Output, out generated);
                 hasFailed |= problem is not null && !isRule;
-                var name = made is null ? "nothing" : ContentTexts.Of(made).FirstOrDefault().Text ?? "a map";
+                var name = generated is null ? "nothing" : ContentTexts.Of(generated).FirstOrDefault().Text ?? "a map";
                 Console.WriteLine($"{kind, -10} {name, -40} {run.Fuel, 10:N0} fuel  {problem}");
             }
         }

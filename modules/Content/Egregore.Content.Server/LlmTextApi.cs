@@ -11,11 +11,11 @@ internal sealed class LlmTextApi(LlmTextWriter writer) : IDisposable
 {
     public const int PerAddressPerMinuteMax = 10;
 
-    private const int AtOnceMax = 4;
+    private const int ConcurrentMax = 4;
     private const int PerMinuteMax = 30;
     private const string Bytes = "application/octet-stream";
 
-    private readonly ConcurrencyLimiter _slots = new(new() { PermitLimit = AtOnceMax });
+    private readonly ConcurrencyLimiter _slots = new(new() { PermitLimit = ConcurrentMax });
     private readonly FixedWindowRateLimiter _rate = new(
         new() { PermitLimit = PerMinuteMax, Window = TimeSpan.FromMinutes(1) }
     );

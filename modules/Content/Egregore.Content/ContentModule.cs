@@ -199,7 +199,7 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
         if (Catalog.Check(proposal.Asset.Span, out var read).FirstMessage is { } problem)
             throw ctx.Reject(problem);
         if (ContentTakedowns.Contains(id.A))
-            throw ctx.Reject(ContentCatalog.TakenDown);
+            throw ctx.Reject(ContentCatalog.TakenDownMessage);
         if (Catalog.IsServerFirst && ContentAssets.Find(id.A) is { } first && first.Author != proposal.Author)
             throw ctx.Reject("Another player has shared the same asset first, and can sell it. Change it.");
         var words = $"{ContentTexts.NameOf(read)}\n{string.Join(' ', ContentTags.Of(read))}";

@@ -10,7 +10,7 @@ public static class ContentTags
 
     /// <summary>
     /// The tags of a valid asset, such as <c>kind:item</c>, <c>theme:forest</c>, <c>item:bow</c> and
-    /// <c>rarity:rare</c>. A <see cref="Recipe"/> can request any of them except the first.
+    /// <c>rarity:rare</c>. A <see cref="Recipe"/> can request any of them except <c>kind</c>.
     /// </summary>
     public static ImmutableArray<string> Of(Asset asset)
     {

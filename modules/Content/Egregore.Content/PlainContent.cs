@@ -76,15 +76,15 @@ public static class PlainContent
     public static ImmutableArray<(string Kind, string Text)> Steps(ReadOnlyMemory<byte> bytes, ulong seed, string giver)
     {
         var (quest, random, inventory) = (ReadQuest(bytes), new DeterministicRandom(seed), 0);
-        List<QuestStep> way = [quest.Steps[0]];
-        while (!way[^1].Next.IsEmpty)
+        List<QuestStep> path = [quest.Steps[0]];
+        while (!path[^1].Next.IsEmpty)
         {
-            inventory = QuestSolver.InventoryAfter(way[^1], inventory) ?? inventory;
-            way.Add(quest.Steps[random.Pick(QuestSolver.OpenPaths(way[^1], inventory)).Step]);
+            inventory = QuestSolver.InventoryAfter(path[^1], inventory) ?? inventory;
+            path.Add(quest.Steps[random.Pick(QuestSolver.OpenPaths(path[^1], inventory)).Step]);
         }
 
-        var kinds = way.Select(step => step.Kind.ToString().ToLowerInvariant());
-        return [.. kinds.Zip(WithGiver(quest, way.Select(step => step.Text), giver))];
+        var kinds = path.Select(step => step.Kind.ToString().ToLowerInvariant());
+        return [.. kinds.Zip(WithGiver(quest, path.Select(step => step.Text), giver))];
     }
 
     /// <summary>The reward of a valid quest: gold, experience, and an item that fits its difficulty.</summary>

@@ -82,7 +82,7 @@ internal sealed class HelperSession(ModuleSocket socket, WorkHost host) : ISocke
         _isStandingStale = true;
         Send(Kind.WorkReceipt, host.Signer.Sign(Entry!.Profile.Owner, receipt, host.NowMs).ToArray());
         if (receipt.Verdict is WorkVerdict.Wrong or WorkVerdict.Refused or WorkVerdict.Late)
-            host.NoteRefusal(this, receipt.Kernel, receipt.Verdict.ToString(), receipt.Text ?? "");
+            host.RecordRefusal(this, receipt.Kernel, receipt.Verdict.ToString(), receipt.Text ?? "");
     }
 
     public void SendStanding()
@@ -90,7 +90,7 @@ internal sealed class HelperSession(ModuleSocket socket, WorkHost host) : ISocke
         (_isStandingStale, _standingSentMs) = (false, host.NowMs);
         var standing = host.Read((coordinator, nowUs) => coordinator.StandingOf(Entry!.Profile.Owner, nowUs))!;
         if (standing.BannedMs > 0)
-            host.NoteRefusal(this, default, "Banned", standing.Reason);
+            host.RecordRefusal(this, default, "Banned", standing.Reason);
         Send(Kind.WorkStanding, standing.ToArray());
     }
 

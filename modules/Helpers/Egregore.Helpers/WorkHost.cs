@@ -27,7 +27,7 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
 
     // The clock thread's maximum sleep time, with and without helpers.
     private const long IdleUs = 250_000;
-    private const long AloneUs = 2_000_000;
+    private const long NoHelpersIdleUs = 2_000_000;
 
     private readonly Lock _gate = new();
     private readonly TimeProvider _time;
@@ -224,7 +224,7 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
     public void FlushLater(HelperSession session) => _unflushed.Add(session);
 
     /// <summary>Remembers a refusal for the dashboard. Call it under the lock.</summary>
-    public void NoteRefusal(HelperSession session, KernelHash kernel, string verdict, string reason)
+    public void RecordRefusal(HelperSession session, KernelHash kernel, string verdict, string reason)
     {
         if (Refusals.Count == RefusalsMax)
             Refusals.Dequeue();
@@ -279,7 +279,7 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
                     _coordinator.Tick(nowUs);
                     if (nowUs >= refreshAtUs)
                     {
-                        refreshAtUs = nowUs + (Sessions.Count > 0 ? IdleUs : AloneUs);
+                        refreshAtUs = nowUs + (Sessions.Count > 0 ? IdleUs : NoHelpersIdleUs);
                         foreach (var session in Sessions)
                             session.RefreshStanding(NowMs);
                     }

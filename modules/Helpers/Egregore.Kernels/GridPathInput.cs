@@ -186,8 +186,8 @@ public readonly ref struct GridPathInput
     private bool HasShortcut(int at, int to, int cost)
     {
         var (x, z) = Offset(at, to);
-        var (least, most) = (Math.Min(Math.Abs(x), Math.Abs(z)), Math.Max(Math.Abs(x), Math.Abs(z)));
-        if (cost <= (Diagonal * least) + (Straight * (most - least)))
+        var (shorter, longer) = (Math.Min(Math.Abs(x), Math.Abs(z)), Math.Max(Math.Abs(x), Math.Abs(z)));
+        if (cost <= (Diagonal * shorter) + (Straight * (longer - shorter)))
             return false;
         while (x != 0 || z != 0)
         {

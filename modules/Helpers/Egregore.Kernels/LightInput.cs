@@ -21,7 +21,7 @@ public readonly ref struct LightInput
 
     private const int CellsMax = 262_144;
 
-    private readonly ReadOnlySpan<byte> _looks;
+    private readonly ReadOnlySpan<byte> _kindFlags;
 
     /// <summary>Parses an input.</summary>
     /// <exception cref="ArgumentException">The kernel would refuse it.</exception>
@@ -30,10 +30,10 @@ public readonly ref struct LightInput
         var reader = new LayoutReader(bytes);
         Size = reader.Size(128, CellsMax);
         Fade = reader.U8("fade", 1, LightMax);
-        _looks = reader.Array<byte>(256);
+        _kindFlags = reader.Array<byte>(256);
         Cells = reader.Array<byte>(Size.X * Size.Y * Size.Z);
         reader.End();
-        LayoutReader.Require(!_looks.ContainsAnyInRange((byte)64, byte.MaxValue), "A look must be below 64.");
+        LayoutReader.Require(!_kindFlags.ContainsAnyInRange((byte)64, byte.MaxValue), "A look must be below 64.");
     }
 
     /// <summary>1 to 128 cells along each axis, and at most 262,144 in all. The sky is above the highest y.</summary>
@@ -63,7 +63,7 @@ public readonly ref struct LightInput
             .ToArray(bytes => new LightInput(bytes));
 
     /// <summary>The lighting flags of a cell's kind.</summary>
-    public int Look(int cell) => _looks[Cells[cell]];
+    public int Look(int cell) => _kindFlags[Cells[cell]];
 
     internal static KernelManifest Manifest(ulong salt) =>
         StandardKernels.Manifest("voxel-light", Check, salt) with
@@ -104,8 +104,8 @@ public readonly ref struct LightInput
     }
 
     /// <summary>The sky light that is left after it has fallen into a block.</summary>
-    private static int Fall(int sky, int look) =>
-        (look & Opaque) != 0 ? 0 : sky - ((look & Dims) != 0 && sky > 0 ? 1 : 0);
+    private static int Fall(int sky, int flags) =>
+        (flags & Opaque) != 0 ? 0 : sky - ((flags & Dims) != 0 && sky > 0 ? 1 : 0);
 
     private bool CoversSources(ReadOnlySpan<byte> output, int layer)
     {
@@ -116,7 +116,7 @@ public readonly ref struct LightInput
             var kinds = Cells.Slice(first, layer);
             var levels = output.Slice(first, layer);
             // Many layers are only air under the open sky, which a vectorized search can check.
-            if (_looks[0] == 0 && !sky.ContainsAnyExcept((byte)LightMax) && !kinds.ContainsAnyExcept((byte)0))
+            if (_kindFlags[0] == 0 && !sky.ContainsAnyExcept((byte)LightMax) && !kinds.ContainsAnyExcept((byte)0))
             {
                 if (levels.ContainsAnyInRange((byte)0, (byte)0xEF))
                     return false;
@@ -125,9 +125,9 @@ public readonly ref struct LightInput
 
             for (var i = 0; i < layer; i++)
             {
-                var look = _looks[kinds[i]];
-                sky[i] = (byte)Fall(sky[i], look);
-                if (levels[i] >> 4 < sky[i] || (levels[i] & 15) < (look & 15))
+                var flags = _kindFlags[kinds[i]];
+                sky[i] = (byte)Fall(sky[i], flags);
+                if (levels[i] >> 4 < sky[i] || (levels[i] & 15) < (flags & 15))
                     return false;
             }
         }
@@ -150,10 +150,10 @@ public readonly ref struct LightInput
         ];
         for (int cell = Cells.Length - layer + column, falling = LightMax; cell >= 0; cell -= layer)
         {
-            var look = Look(cell);
-            falling = Fall(falling, look);
-            var (sky, lamp) = (falling, look & LightMax);
-            foreach (var offset in (look & Opaque) == 0 ? offsets : [])
+            var flags = Look(cell);
+            falling = Fall(falling, flags);
+            var (sky, lamp) = (falling, flags & LightMax);
+            foreach (var offset in (flags & Opaque) == 0 ? offsets : [])
             {
                 var light = (uint)(cell + offset) < output.Length ? output[cell + offset] : 0;
                 (sky, lamp) = (Math.Max(sky, (light >> 4) - Fade), Math.Max(lamp, (light & 15) - Fade));

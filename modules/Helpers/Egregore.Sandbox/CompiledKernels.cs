@@ -67,7 +67,7 @@ public sealed class CompiledKernels : ICompiledKernels
                 file.Write(compiled.Span);
             }
 
-            MakeRoom();
+            Evict();
             File.Move(partial, Path.Combine(_folder, name), overwrite: true);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -119,7 +119,7 @@ public sealed class CompiledKernels : ICompiledKernels
         }
     }
 
-    private void MakeRoom()
+    private void Evict()
     {
         var files = new DirectoryInfo(_folder)
             .EnumerateFiles()

@@ -34,16 +34,16 @@ public sealed class LightLevels : ITaskResult<LightLevels>
         int fade = 1
     )
     {
-        var looks = new byte[kinds.Length];
+        var kindFlags = new byte[kinds.Length];
         for (var i = 0; i < kinds.Length; i++)
         {
             var (isOpaque, glow, dimsSky) = kinds[i];
             if (glow is < 0 or > LightInput.LightMax)
                 throw Kernel.OutOfRange(nameof(BlockLight.Glow), glow, "0 to 15");
-            looks[i] = (byte)(glow | (isOpaque ? LightInput.Opaque : 0) | (dimsSky ? LightInput.Dims : 0));
+            kindFlags[i] = (byte)(glow | (isOpaque ? LightInput.Opaque : 0) | (dimsSky ? LightInput.Dims : 0));
         }
 
-        var input = LightInput.Encode(size, fade, looks, cells);
+        var input = LightInput.Encode(size, fade, kindFlags, cells);
         return new(input) { FuelExpected = 5_000 + (CellFuel * cells.Length) };
     }
 

@@ -13,29 +13,29 @@ internal sealed partial class Failures(TimeProvider time, ILogger log)
             .Where(one => one.Value.LoggedAt.AddMinutes(10) > time.GetUtcNow())
             .Select(one => $"The last attempt at {one.Key} failed: {one.Value.Why}");
 
-    /// <param name="what">One of a few fixed names.</param>
+    /// <param name="operation">One of a few fixed names.</param>
     /// <param name="work">The work.</param>
-    public async Task<bool> TryAsync(string what, Func<Task> work)
+    public async Task<bool> TryAsync(string operation, Func<Task> work)
     {
         try
         {
             await work();
-            _failing.TryRemove(what, out _);
+            _failing.TryRemove(operation, out _);
             return true;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            Note(what, e);
+            Record(operation, e);
             return false;
         }
     }
 
-    public void Note(string what, Exception failure)
+    public void Record(string operation, Exception failure)
     {
-        if (_failing.TryGetValue(what, out var last) && last.LoggedAt.AddMinutes(1) > time.GetUtcNow())
+        if (_failing.TryGetValue(operation, out var last) && last.LoggedAt.AddMinutes(1) > time.GetUtcNow())
             return;
-        _failing[what] = (failure.Message, time.GetUtcNow());
-        LogFailure(log, what, failure);
+        _failing[operation] = (failure.Message, time.GetUtcNow());
+        LogFailure(log, operation, failure);
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "payments: {What} has failed")]

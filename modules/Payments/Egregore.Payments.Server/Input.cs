@@ -16,17 +16,17 @@ internal static class Input
     }
 
     /// <summary>Refuses control characters too, since PostgreSQL cannot store all of them.</summary>
-    public static string Text(string? text, string what, int lengthMin = 1, int lengthMax = 200) =>
+    public static string Text(string? text, string fieldName, int lengthMin = 1, int lengthMax = 200) =>
         (text ??= "").Length >= lengthMin && text.Length <= lengthMax && !text.Any(char.IsControl)
             ? text
-            : throw PaymentRefusal.Bad($"The {what} must be one line of {lengthMin} to {lengthMax} characters.");
+            : throw PaymentRefusal.Bad($"The {fieldName} must be one line of {lengthMin} to {lengthMax} characters.");
 
     /// <summary>Normalizes a bank's reference or a transaction's hash.</summary>
     public static string Normalize(string reference) =>
         string.Concat(reference.Where(char.IsLetterOrDigit)).ToLowerInvariant().Replace("0x", "");
 
-    public static long Number(long value, string what, long min, long max) =>
-        value >= min && value <= max ? value : throw PaymentRefusal.Bad($"The {what} must be {min} to {max}.");
+    public static long Number(long value, string fieldName, long min, long max) =>
+        value >= min && value <= max ? value : throw PaymentRefusal.Bad($"The {fieldName} must be {min} to {max}.");
 
     public static PeerId Player(string? id) =>
         PeerId.TryParse(id ?? "", out var player) && !player.IsNone

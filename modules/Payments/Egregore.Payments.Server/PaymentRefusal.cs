@@ -13,14 +13,14 @@ internal sealed class PaymentRefusal(int status, string code, string message) : 
 
     public static PaymentRefusal Bad(string message) => new(StatusCodes.Status400BadRequest, "bad-arguments", message);
 
-    public static PaymentRefusal Unknown(string what) =>
-        new(StatusCodes.Status404NotFound, "not-found", $"There is no such {what}.");
+    public static PaymentRefusal Unknown(string subject) =>
+        new(StatusCodes.Status404NotFound, "not-found", $"There is no such {subject}.");
 
     public static PaymentRefusal Conflict(string code, string message) =>
         new(StatusCodes.Status409Conflict, code, message);
 
-    public static PaymentRefusal SignInRequired(string what) =>
-        new(StatusCodes.Status403Forbidden, "sign-in-required", $"{what} needs a recent sign-in. Nothing has changed.");
+    public static PaymentRefusal SignInRequired(string subject) =>
+        new(StatusCodes.Status403Forbidden, "sign-in-required", $"{subject} needs a recent sign-in. Nothing has changed.");
 
     public static PaymentRefusal IdReused() => Conflict("id-reused", "That id was used for something else.");
 }

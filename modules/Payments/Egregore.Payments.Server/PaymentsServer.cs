@@ -38,7 +38,7 @@ public sealed class PaymentsServer : ServerModule
             .MapGroup("/api/payments")
             .WithTags("payments")
             .WithCost(25)
-            .AddEndpointFilter(new Answers(payments.Failures));
+            .AddEndpointFilter(new ResponseFilter(payments.Failures));
         routes.ServiceProvider.GetRequiredService<WalletApi>().Map(api);
         BooksApi.Map(api, payments);
         api.MapPost("/webhook", async (HttpRequest request) =>

@@ -5,8 +5,9 @@ using Egregore.Tasks;
 namespace Egregore.Photos.Server;
 
 /// <summary>
-/// One chunk for a device: the kernel <c>voxel-light</c> spreads its light, and <c>voxel-mesh</c> finds its faces. The
-/// answer has the chunk's blocks, and each face with the light at its corners (<c>SceneryChunk</c> in photos.d.ts).
+/// Builds one chunk for a client: the kernel <c>voxel-light</c> spreads its light, and <c>voxel-mesh</c> finds its
+/// faces. The response contains the chunk's blocks, and each face with the light at its corners (<c>SceneryChunk</c> in
+/// photos.d.ts).
 /// </summary>
 internal sealed class ChunkJob(SceneryCaller caller, SceneryBlocks blocks, SceneryRequest request) : SceneryJob(caller)
 {
@@ -14,15 +15,17 @@ internal sealed class ChunkJob(SceneryCaller caller, SceneryBlocks blocks, Scene
         FaceBytes = 14;
 
     /// <summary>Light loses two of its 15 levels with each block, so it reaches no farther than the margin.</summary>
-    private const int Fade = 2,
+    private const int LightFalloff = 2,
         Margin = 8;
 
     /// <summary>The region is the chunk with its margin: the area of four chunks.</summary>
     private const int RegionSide = Side + (2 * Margin),
         RegionLayer = RegionSide * RegionSide;
 
-    /// <summary>The region touches nine chunks. The rest is for the tasks' checks and for the answer.</summary>
-    private const int Work = 12;
+    /// <summary>
+    /// The cost in work units: nine for the chunks read, and three for verification and the response.
+    /// </summary>
+    private const int WorkCost = 12;
 
     private readonly ArrayBufferWriter<byte> _answer = new();
 
@@ -38,7 +41,7 @@ internal sealed class ChunkJob(SceneryCaller caller, SceneryBlocks blocks, Scene
     {
         if (_region.Length > 0)
             return;
-        workLeft -= Work;
+        workLeft -= WorkCost;
         var layers = blocks.Source.Layers;
         var all = blocks.Read(
             new PhotoBounds(
@@ -71,7 +74,7 @@ internal sealed class ChunkJob(SceneryCaller caller, SceneryBlocks blocks, Scene
             return;
         }
 
-        Submit(LightLevels.Spread((RegionSide, height + 2, RegionSide), _region, blocks.Lights, Fade), light =>
+        Submit(LightLevels.Spread((RegionSide, height + 2, RegionSide), _region, blocks.Lights, LightFalloff), light =>
         {
             _light = light;
             TryFinish();
@@ -109,7 +112,7 @@ internal sealed class ChunkJob(SceneryCaller caller, SceneryBlocks blocks, Scene
     {
         if (_light is null || _quads is null)
             return;
-        // Overlapping quads could turn a small false result into a huge response. A checkerboard has three faces for
+        // Overlapping quads could turn a small forged result into a huge response. A checkerboard has three faces for
         // each block.
         if (_quads.All.Sum(quad => (long)quad.Wide * quad.High) > 6 * Side * Side * (_region.Length / RegionLayer))
         {
@@ -129,7 +132,7 @@ internal sealed class ChunkJob(SceneryCaller caller, SceneryBlocks blocks, Scene
         Finish(_answer.WrittenSpan, new SceneryPart { Height = (ushort)blocks.Source.Layers });
     }
 
-    /// <summary>The steps in the region to the cell before a face, and along the face's two axes.</summary>
+    /// <summary>Index strides in the region: to the cell in front of a face, and along the face's two axes.</summary>
     private static (int Ahead, int U, int V) Axes(int face)
     {
         var sign = (face & 1) == 0 ? 1 : -1;

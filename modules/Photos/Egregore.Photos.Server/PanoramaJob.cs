@@ -9,14 +9,14 @@ namespace Egregore.Photos.Server;
 /// The distant view of one player, traced by <c>ray-tile</c> (<c>Panorama</c> in photos.d.ts). Each of its four faces
 /// looks from the corner of a scene of its own, a quadrant, so that a helper receives only a quarter of the terrain.
 /// </summary>
-internal sealed class PanoramaJob(SceneryCaller caller, CoarseLand land, SceneryRequest request, Position feet)
+internal sealed class PanoramaJob(SceneryCaller caller, CoarseTerrain terrain, SceneryRequest request, Position feet)
     : SceneryJob(caller)
 {
     private const int Faces = 4,
         Samples = 2,
         PixelBytes = 4,
-        ChunkCells = CoarseLand.ChunkCells,
-        CellBlocks = CoarseLand.CellBlocks;
+        ChunkCells = CoarseTerrain.ChunkCells,
+        CellBlocks = CoarseTerrain.CellBlocks;
 
     /// <summary>The measured fuel of a ray, for each cell between the eye and the haze.</summary>
     private const long RayCellFuel = 60;
@@ -47,14 +47,14 @@ internal sealed class PanoramaJob(SceneryCaller caller, CoarseLand land, Scenery
     // In cells. A surface lies half a block higher in cells, on average, so the eye rises with it.
     private readonly (double X, double Y, double Z) _eye = (
         feet.X / CellBlocks,
-        (feet.Y + request.EyeHeight + 0.5 - land.Source.LowestY) / CellBlocks,
+        (feet.Y + request.EyeHeight + 0.5 - terrain.Source.LowestY) / CellBlocks,
         feet.Z / CellBlocks
     );
 
     private readonly float _near = (float)request.Near / CellBlocks,
         _far = (float)request.Far / CellBlocks;
 
-    private readonly Vector3 _sky = Bright(land.Source.Light.Horizon);
+    private readonly Vector3 _sky = Bright(terrain.Source.Light.Horizon);
     private (float Up, float Down) _slopes = (SlopeMin, SlopeMin);
     private byte[] _pixels = [];
     private int _height;
@@ -70,7 +70,7 @@ internal sealed class PanoramaJob(SceneryCaller caller, CoarseLand land, Scenery
             {
                 if (_chunks.ContainsKey((x, z)) || DistanceTo(x, z) > _far)
                     continue;
-                if (land.Find(x, z, ref workLeft, nowMs) is not { } chunk)
+                if (terrain.Find(x, z, ref workLeft, nowMs) is not { } chunk)
                     return;
                 _chunks.Add((x, z), chunk);
             }
@@ -81,7 +81,7 @@ internal sealed class PanoramaJob(SceneryCaller caller, CoarseLand land, Scenery
 
     private static int ChunkOf(double cell) => (int)Math.Floor(cell / ChunkCells);
 
-    private static Vector3 Bright(Vector3 light) => Vector3.Min(light * CoarseLand.Exposure, new Vector3(LightMax));
+    private static Vector3 Bright(Vector3 light) => Vector3.Min(light * CoarseTerrain.Exposure, new Vector3(LightMax));
 
     /// <summary>From the eye to the nearest column of a chunk, in cells.</summary>
     private float DistanceTo(int x, int z) =>
@@ -132,8 +132,8 @@ internal sealed class PanoramaJob(SceneryCaller caller, CoarseLand land, Scenery
                 Forward = ahead with { Y = (_slopes.Up - _slopes.Down) / 2 },
                 Right = right - left,
                 Down = -Vector3.UnitY * (_slopes.Up + _slopes.Down),
-                Sun = land.Source.Light.Sun,
-                SunLight = Bright(land.Source.Light.SunLight),
+                Sun = terrain.Source.Light.Sun,
+                SunLight = Bright(terrain.Source.Light.SunLight),
                 // One colour, by which the sky is recognised: the page draws its own.
                 Zenith = _sky,
                 Horizon = _sky,
@@ -174,7 +174,7 @@ internal sealed class PanoramaJob(SceneryCaller caller, CoarseLand land, Scenery
             }
         }
 
-        var scene = RayScene.Encode((box.Width, box.Height, box.Depth), land.Looks, cells);
+        var scene = RayScene.Encode((box.Width, box.Height, box.Depth), terrain.Looks, cells);
         return new SharedBlock(scene);
     }
 
@@ -201,7 +201,7 @@ internal sealed class PanoramaJob(SceneryCaller caller, CoarseLand land, Scenery
         for (var i = 0; i < rows * request.Width; i++)
         {
             var light = tile.Pixel(i % request.Width, i / request.Width);
-            var index = Vector3.Clamp(light / CoarseLand.Exposure, Vector3.Zero, Vector3.One) * (Srgb.Length - 1);
+            var index = Vector3.Clamp(light / CoarseTerrain.Exposure, Vector3.Zero, Vector3.One) * (Srgb.Length - 1);
             var pixel = pixels.Slice(i * PixelBytes, PixelBytes);
             (pixel[0], pixel[1], pixel[2]) = (Srgb[(int)index.X], Srgb[(int)index.Y], Srgb[(int)index.Z]);
             pixel[3] = light == _sky ? (byte)0 : byte.MaxValue;

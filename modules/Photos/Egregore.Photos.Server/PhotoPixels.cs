@@ -22,20 +22,20 @@ internal static class PhotoPixels
     /// <summary>Writes a pixel. Light that is not positive, or is NaN, is black.</summary>
     public static void Pack(Vector3 light, Span<byte> pixel)
     {
-        var most = MathF.Max(light.X, MathF.Max(light.Y, light.Z));
+        var brightest = MathF.Max(light.X, MathF.Max(light.Y, light.Z));
         pixel.Clear();
         // These are within the exponent's range, and far beyond what the kernel's invariant accepts.
-        if (!(most > 1e-30f) || most > 1e30f)
+        if (!(brightest > 1e-30f) || brightest > 1e30f)
             return;
-        var exponent = MathF.ILogB(most) + 1;
+        var exponent = MathF.ILogB(brightest) + 1;
         var scale = MathF.ScaleB(256, -exponent);
         (pixel[0], pixel[1], pixel[2], pixel[3]) = (
-            Part(light.X),
-            Part(light.Y),
-            Part(light.Z),
+            Channel(light.X),
+            Channel(light.Y),
+            Channel(light.Z),
             (byte)(exponent + 128)
         );
 
-        byte Part(float value) => (byte)Math.Clamp(value * scale, 0, 255);
+        byte Channel(float value) => (byte)Math.Clamp(value * scale, 0, 255);
     }
 }

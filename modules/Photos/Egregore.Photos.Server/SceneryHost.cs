@@ -45,7 +45,7 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
 
     private TaskQueue Tasks => _tasks ??= new TaskQueue(world);
 
-    private CoarseLand Land => field ??= new CoarseLand(_blocks);
+    private CoarseTerrain Terrain => field ??= new CoarseTerrain(_blocks);
 
     public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs)
     {
@@ -63,7 +63,7 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
         for (var i = _jobs.Count - 1; i >= 0; i = Math.Min(i, _jobs.Count) - 1)
         {
             var job = _jobs[i];
-            while (job.Answer is { Count: > 0 } && (job.HasFailed || HasRoom(job.Player)))
+            while (job.Answer is { Count: > 0 } && (job.HasFailed || HasOutboxSpace(job.Player)))
                 world.Send(job.Player, job.Answer.Dequeue().ToArray());
             if (job.Answer is { Count: 0 })
                 _jobs.Remove(job);
@@ -101,7 +101,7 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
 
     public override void Stop() => _tasks?.Dispose();
 
-    private bool HasRoom(PeerId player) => world.BytesQueued(player) < Photo.OutboxBytesMax;
+    private bool HasOutboxSpace(PeerId player) => world.BytesQueued(player) < Photo.OutboxBytesMax;
 
     private void Advance(SceneryJob job, long nowMs)
     {
@@ -137,7 +137,7 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
             return "your budget for scenery is used up";
 
         var caller = new SceneryCaller(player, request.Request, nowMs, Tasks);
-        _jobs.Add(isChunk ? new ChunkJob(caller, _blocks, request) : new PanoramaJob(caller, Land, request, feet));
+        _jobs.Add(isChunk ? new ChunkJob(caller, _blocks, request) : new PanoramaJob(caller, Terrain, request, feet));
         return null;
     }
 

@@ -55,15 +55,15 @@ internal sealed class BodyRecord(ulong id, TrackedBody tracked, Database db)
 
     public static BodyMove MoveOf(in BodyState state, MoveKind kind, int keyBytes)
     {
-        var turn = Quaternion.Normalize(state.Rotation) * BodyTable.RotationOne;
+        var rotation = Quaternion.Normalize(state.Rotation) * BodyTable.RotationOne;
         return new(
             new(Round(state.X), Round(state.Y), Round(state.Z)),
             Raw(state.Velocity),
             Raw(state.Spin),
-            (short)MathF.Round(turn.X),
-            (short)MathF.Round(turn.Y),
-            (short)MathF.Round(turn.Z),
-            (short)MathF.Round(turn.W),
+            (short)MathF.Round(rotation.X),
+            (short)MathF.Round(rotation.Y),
+            (short)MathF.Round(rotation.Z),
+            (short)MathF.Round(rotation.W),
             (ushort)keyBytes,
             kind
         );
@@ -114,10 +114,10 @@ internal sealed class BodyRecord(ulong id, TrackedBody tracked, Database db)
         state with
         {
             Awake = true,
-            Velocity = AtMost(tuning.IsFlat ? velocity with { Z = 0 } : velocity, tuning.SpeedMax),
-            Spin = AtMost(tuning.IsFlat ? new(0, 0, spin.Z) : spin, SpinMax),
+            Velocity = ClampLength(tuning.IsFlat ? velocity with { Z = 0 } : velocity, tuning.SpeedMax),
+            Spin = ClampLength(tuning.IsFlat ? new(0, 0, spin.Z) : spin, SpinMax),
         };
 
-    public static Vector3 AtMost(Vector3 value, float length) =>
+    public static Vector3 ClampLength(Vector3 value, float length) =>
         value.Length() > length ? value * (length / value.Length()) : value;
 }

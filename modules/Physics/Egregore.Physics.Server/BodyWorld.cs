@@ -184,7 +184,7 @@ internal sealed class BodyWorld : IBodies
         foreach (var state in bodies)
         {
             if (Find(state.Id) is { } body)
-                NoteAwake(body);
+                UpdateAwake(body);
         }
 
         foreach (var (id, touched, otherId, speed, normal) in impacts)
@@ -268,7 +268,7 @@ internal sealed class BodyWorld : IBodies
         }
 
         body.Known = now;
-        NoteAwake(body);
+        UpdateAwake(body);
         if (!body.IsLocal)
             return;
         _arePlayersStale |= body.Tracked.StopsPlayers && (now != known || now.MovedAtMs == 0);
@@ -319,7 +319,7 @@ internal sealed class BodyWorld : IBodies
         body.Kick = body.Kick is { } earlier ? state => kick(earlier(state)) : kick;
     }
 
-    private void NoteAwake(BodyRecord body)
+    private void UpdateAwake(BodyRecord body)
     {
         if (body.Tracked.Body.IsAsleep)
             _awake.Remove(body.Id);
@@ -328,15 +328,15 @@ internal sealed class BodyWorld : IBodies
     }
 
     /// <summary>Wakes the bodies that may have rested on a body that is no longer there.</summary>
-    private void WakeAround(in RigidBody gone, BodyRecord except)
+    private void WakeAround(in RigidBody removed, BodyRecord except)
     {
         if (_tuning.Gravity == 0)
             return;
-        var (min, max) = gone.Bounds;
-        foreach (var tracked in Touching(gone))
+        var (min, max) = removed.Bounds;
+        foreach (var tracked in Touching(removed))
         {
-            var (least, most) = tracked.Body.Bounds;
-            var isBelow = _tuning.IsFlat ? least.Y > max.Y - Margin : most.Y < min.Y + Margin;
+            var (low, high) = tracked.Body.Bounds;
+            var isBelow = _tuning.IsFlat ? low.Y > max.Y - Margin : high.Y < min.Y + Margin;
             if (!isBelow && _records[tracked] is { Ground: not null } body && body != except)
                 _toWake.Add(body.Id);
         }
@@ -382,10 +382,10 @@ internal sealed class BodyWorld : IBodies
         _index.Collect(BodyRecord.BlocksOf(body, _tuning.IsFlat), _found);
         _found.RemoveAll(tracked =>
         {
-            var (least, most) = tracked.Body.Bounds;
-            return Math.Max(least.X - max.X, min.X - most.X) >= Margin
-                || Math.Max(least.Y - max.Y, min.Y - most.Y) >= Margin
-                || Math.Max(least.Z - max.Z, min.Z - most.Z) >= Margin;
+            var (low, high) = tracked.Body.Bounds;
+            return Math.Max(low.X - max.X, min.X - high.X) >= Margin
+                || Math.Max(low.Y - max.Y, min.Y - high.Y) >= Margin
+                || Math.Max(low.Z - max.Z, min.Z - high.Z) >= Margin;
         });
         return _found;
     }
@@ -408,12 +408,12 @@ internal sealed class BodyWorld : IBodies
     // These blocks are narrower than a cell, so their corners reach all of their cells.
     private bool IsInChangedCell(in BlockBounds blocks)
     {
-        var (least, most) = _tuning.IsFlat ? (blocks.MinY, blocks.MaxY) : (blocks.MinZ, blocks.MaxZ);
+        var (low, high) = _tuning.IsFlat ? (blocks.MinY, blocks.MaxY) : (blocks.MinZ, blocks.MaxZ);
         for (var i = 0; i < 4; i++)
         {
             if (
                 _changedWalls.Contains(
-                    new Cell((i < 2 ? blocks.MinX : blocks.MaxX) >> 4, (i % 2 == 0 ? least : most) >> 4)
+                    new Cell((i < 2 ? blocks.MinX : blocks.MaxX) >> 4, (i % 2 == 0 ? low : high) >> 4)
                 )
             )
             {
@@ -437,11 +437,11 @@ internal sealed class BodyWorld : IBodies
             if (speed < PushSpeedMin)
                 continue;
             if (Cascade.IsMoving(body.Id, body.Touched))
-                AddKick(body, AtLeast);
+                AddKick(body, WithMinSpeed);
             else if (body.State(_tuning) is var state && Vector3.Dot(state.Velocity, direction) < speed * 0.9f)
-                _writer.Add(body, AtLeast(state), MoveKind.Woken);
+                _writer.Add(body, WithMinSpeed(state), MoveKind.Woken);
 
-            BodyState AtLeast(BodyState state) =>
+            BodyState WithMinSpeed(BodyState state) =>
                 BodyRecord.Moving(
                     state,
                     state.Velocity + (direction * Math.Max(0, speed - Vector3.Dot(state.Velocity, direction))),

@@ -59,7 +59,7 @@ internal sealed class Cascade(IBodies bodies, IIslandWork work, CascadeTuning tu
     public long StartingAtMs { get; private set; }
 
     /// <summary>The longest that a frame has been late since the last call, in milliseconds.</summary>
-    public long TakeLateMs() => Interlocked.Exchange(ref _lateMs, 0);
+    public long ReadAndResetLateMs() => Interlocked.Exchange(ref _lateMs, 0);
 
     /// <summary>
     /// Takes note of the game's changes, and starts frames. Call it in each tick and after results, after

@@ -27,13 +27,13 @@ internal sealed record Island(List<BodyState> Bodies, int Moving)
         var needed = 0f;
         for (var i = 0; i < bodies.Length; i++)
         {
-            var (speed, half) = (bodies[i].Velocity.Length(), LeastHalf(bodies[i]));
+            var (speed, half) = (bodies[i].Velocity.Length(), MinHalfExtent(bodies[i]));
             if (speed * seconds <= half * tuning.StepsPerFrame)
                 continue;
             for (var j = 0; j < bodies.Length; j++)
             {
                 if (j != i && bodies[j].Velocity.Length() is > 0 and var other)
-                    needed = Math.Max(needed, (speed + other) * seconds / Math.Min(half, LeastHalf(bodies[j])));
+                    needed = Math.Max(needed, (speed + other) * seconds / Math.Min(half, MinHalfExtent(bodies[j])));
             }
         }
 
@@ -41,5 +41,5 @@ internal sealed record Island(List<BodyState> Bodies, int Moving)
         return Math.Max(tuning.StepsPerFrame, (int)Math.Min(MathF.Ceiling(needed), allowed));
     }
 
-    private static float LeastHalf(in BodyState body) => Math.Min(body.Half.X, Math.Min(body.Half.Y, body.Half.Z));
+    private static float MinHalfExtent(in BodyState body) => Math.Min(body.Half.X, Math.Min(body.Half.Y, body.Half.Z));
 }

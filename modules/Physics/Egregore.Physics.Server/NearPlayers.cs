@@ -114,14 +114,14 @@ internal sealed class NearPlayers(Transactor transactor, BodyIndex index, Walls 
     /// <summary>How far a player can move along an axis before a wall or a body stops it, in 1/4096 unit.</summary>
     private int Lead(in Player player, in BodyState body, int axis, double units, long nowMs)
     {
-        var way = (int)Math.Clamp(units * Extent.PerUnit, -LeadMax, LeadMax);
-        if (way == 0)
+        var distance = (int)Math.Clamp(units * Extent.PerUnit, -LeadMax, LeadMax);
+        if (distance == 0)
             return 0;
-        var front = Math.Sign(way) * (int)((body.Half[axis] + (2 * Skin)) * Extent.PerUnit);
+        var front = Math.Sign(distance) * (int)((body.Half[axis] + (2 * Skin)) * Extent.PerUnit);
         var (x, y, z) = (axis == 0 ? front : 0, axis == 1 ? front : 0, axis == 2 ? front : 0);
         return walls.IsSolid((body.X + x) >> 12, (body.Y + y) >> 12, (body.Z + z) >> 12)
             ? 0
-            : index.Sweep(nowMs + index.DelayMs, player.Box, axis, way);
+            : index.Sweep(nowMs + index.DelayMs, player.Box, axis, distance);
     }
 
     private BodyState AsBody(in Player player)

@@ -93,7 +93,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork
             metrics.Frames,
             metrics.FramesLate,
             metrics.LateMsMax,
-            _cascade.TakeLateMs(),
+            _cascade.ReadAndResetLateMs(),
             metrics.Tasks,
             metrics.TasksDiscarded,
             _byHelpers,
@@ -269,9 +269,9 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork
     }
 
     // Stopping one island keeps the other bodies from waiting for ever.
-    private void Freeze(Pending pending, string why)
+    private void Freeze(Pending pending, string reason)
     {
-        _failure = $"An island of {pending.Task.Moving} bodies is frozen: {why}.";
+        _failure = $"An island of {pending.Task.Moving} bodies is frozen: {reason}.";
         pending.Completed = true;
         _cascade.Freeze(pending.Task.Key);
     }

@@ -58,7 +58,7 @@ internal readonly record struct Rest(int Frames, int Age, BodyState? Support, Bo
             return before;
         if (After(before, solved, tuning).Frames >= FramesToSleep)
             return solved.Asleep();
-        var velocity = BodyRecord.AtMost(solved.Velocity, tuning.SpeedMax) * tuning.Damping;
+        var velocity = BodyRecord.ClampLength(solved.Velocity, tuning.SpeedMax) * tuning.Damping;
         return solved with
         {
             Awake = true,

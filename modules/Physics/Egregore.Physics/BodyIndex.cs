@@ -98,7 +98,7 @@ public sealed class BodyIndex : IObstacles
             body.Update(after);
         }
 
-        Place(body);
+        UpdateSquare(body);
         BodyChanged?.Invoke(body);
     }
 
@@ -150,10 +150,10 @@ public sealed class BodyIndex : IObstacles
     private void Collect(BlockBounds blocks, bool areSolid, List<TrackedBody> found)
     {
         blocks = blocks.Grown(_reachUnits);
-        var (least, most) = _isFlat ? (blocks.MinY, blocks.MaxY) : (blocks.MinZ, blocks.MaxZ);
+        var (min, max) = _isFlat ? (blocks.MinY, blocks.MaxY) : (blocks.MinZ, blocks.MaxZ);
         for (var x = blocks.MinX >> SquareShift; x <= blocks.MaxX >> SquareShift; x++)
         {
-            for (var z = least >> SquareShift; z <= most >> SquareShift; z++)
+            for (var z = min >> SquareShift; z <= max >> SquareShift; z++)
             {
                 if (!_squares.TryGetValue(KeyOf(x, z, areSolid), out var square))
                     continue;
@@ -167,7 +167,7 @@ public sealed class BodyIndex : IObstacles
         }
     }
 
-    private void Place(TrackedBody body)
+    private void UpdateSquare(TrackedBody body)
     {
         const int Shift = 8 + SquareShift;
         var (at, size) = (body.Body.At, body.Body.Size);

@@ -40,8 +40,8 @@ internal readonly struct Collider
 
     public double DistanceTo(double x, double y, double z)
     {
-        var way = new Vec(x, y, z) - _centre;
-        var local = new Vec(way.Dot(_u), way.Dot(_v), way.Dot(_w));
+        var offset = new Vec(x, y, z) - _centre;
+        var local = new Vec(offset.Dot(_u), offset.Dot(_v), offset.Dot(_w));
         return _shape == BodyShape.Box
             ? local.DistanceToBox(_half)
             : Math.Max(0, local.DistanceToBox(new Vec(0, HalfSegment, 0)) - _half.X);
@@ -53,16 +53,16 @@ internal readonly struct Collider
     public int Sweep(in Extent box, int axis, int distance)
     {
         var (min, max) = (new Vec(box.MinX, box.MinY, box.MinZ), new Vec(box.MaxX, box.MaxY, box.MaxZ));
-        var (way, half) = (((min + max) * (0.5 / PerUnit)) - _centre, (max - min) * (0.5 / PerUnit));
-        if (!OverlapsOnTheWay(way, half, axis, distance))
+        var (offset, half) = (((min + max) * (0.5 / PerUnit)) - _centre, (max - min) * (0.5 / PerUnit));
+        if (!OverlapsSwept(offset, half, axis, distance))
             return distance;
-        if (Overlaps(way, half))
-            return IsInwards(way, half, axis, distance) ? 0 : distance;
+        if (Overlaps(offset, half))
+            return IsInwards(offset, half, axis, distance) ? 0 : distance;
         var (free, blocked) = (0, distance);
         while (Math.Abs(blocked - free) > 1)
         {
             var middle = free + ((blocked - free) / 2);
-            if (OverlapsOnTheWay(way, half, axis, middle))
+            if (OverlapsSwept(offset, half, axis, middle))
                 blocked = middle;
             else
                 free = middle;
@@ -75,31 +75,31 @@ internal readonly struct Collider
     /// A body that has moved into a player does not trap it. It blocks only movement inwards along the axis of least
     /// penetration.
     /// </summary>
-    private bool IsInwards(Vec way, Vec half, int axis, int distance)
+    private bool IsInwards(Vec offset, Vec half, int axis, int distance)
     {
-        var (shortest, least) = (0, double.MaxValue);
+        var (shortest, depthMin) = (0, double.MaxValue);
         for (var i = 0; i < 3; i++)
         {
-            var depth = ReachAlong(Vec.Axis(i)) + half.Dot(Vec.Axis(i)) - Math.Abs(way.Dot(Vec.Axis(i)));
-            if (depth < least)
-                (shortest, least) = (i, depth);
+            var depth = ReachAlong(Vec.Axis(i)) + half.Dot(Vec.Axis(i)) - Math.Abs(offset.Dot(Vec.Axis(i)));
+            if (depth < depthMin)
+                (shortest, depthMin) = (i, depth);
         }
 
-        return axis == shortest && way.Dot(Vec.Axis(axis)) * distance < 0;
+        return axis == shortest && offset.Dot(Vec.Axis(axis)) * distance < 0;
     }
 
-    private bool OverlapsOnTheWay(Vec way, Vec half, int axis, int distance) =>
+    private bool OverlapsSwept(Vec offset, Vec half, int axis, int distance) =>
         Overlaps(
-            way + (Vec.Axis(axis) * (distance / PerUnit / 2)),
+            offset + (Vec.Axis(axis) * (distance / PerUnit / 2)),
             half + (Vec.Axis(axis) * (Math.Abs(distance) / PerUnit / 2))
         );
 
     /// <summary>Whether it overlaps an axis-aligned box whose centre is at this offset from its own.</summary>
-    private bool Overlaps(Vec way, Vec half)
+    private bool Overlaps(Vec offset, Vec half)
     {
         for (var i = 0; i < 3; i++)
         {
-            if (IsApart(Vec.Axis(i), way, half))
+            if (IsSeparated(Vec.Axis(i), offset, half))
                 return false;
         }
 
@@ -109,7 +109,7 @@ internal readonly struct Collider
             var steps = (int)Math.Min(32, Math.Ceiling(2 * HalfSegment / _half.X));
             for (var i = -steps; i <= steps; i++)
             {
-                if ((way + (_v * (steps == 0 ? 0 : HalfSegment * i / steps))).DistanceToBox(half) < _half.X)
+                if ((offset + (_v * (steps == 0 ? 0 : HalfSegment * i / steps))).DistanceToBox(half) < _half.X)
                     return true;
             }
 
@@ -124,15 +124,15 @@ internal readonly struct Collider
                 : i % 3 == 1 ? _v
                 : _w;
             var along = i < 3 ? own : own.Cross(Vec.Axis((i / 3) - 1));
-            if (along.Dot(along) > 1e-6 && IsApart(along, way, half))
+            if (along.Dot(along) > 1e-6 && IsSeparated(along, offset, half))
                 return false;
         }
 
         return true;
     }
 
-    private bool IsApart(Vec along, Vec way, Vec half) =>
-        Math.Abs(way.Dot(along)) >= ReachAlong(along) + half.Dot(along.Abs());
+    private bool IsSeparated(Vec along, Vec offset, Vec half) =>
+        Math.Abs(offset.Dot(along)) >= ReachAlong(along) + half.Dot(along.Abs());
 
     /// <summary>For a sphere or a capsule, the direction must have the length 1.</summary>
     private double ReachAlong(Vec direction) =>

@@ -151,9 +151,9 @@ public readonly record struct RigidBody(
     {
         const double StepMin = 1.0 / 32;
         var (collider, length) = (new Collider(this), from.DistanceTo(to));
-        for (var way = 0.0; way <= length; )
+        for (var travelled = 0.0; travelled <= length; )
         {
-            var t = length > 0 ? way / length : 0;
+            var t = length > 0 ? travelled / length : 0;
             var (x, y, z) = (
                 from.X + ((to.X - from.X) * t),
                 from.Y + ((to.Y - from.Y) * t),
@@ -162,7 +162,7 @@ public readonly record struct RigidBody(
             var distance = collider.DistanceTo(x, y, z);
             if (distance < 1.0 / Position.RawPerUnit)
                 return Position.At(x, y, z);
-            way += Math.Max(distance, StepMin);
+            travelled += Math.Max(distance, StepMin);
         }
 
         return null;
@@ -171,8 +171,8 @@ public readonly record struct RigidBody(
     /// <summary>Describes the first value that is out of range; null if there is none.</summary>
     internal string? FindProblem()
     {
-        var (least, most) = (Math.Min(Size.X, Math.Min(Size.Y, Size.Z)), Math.Max(Size.X, Math.Max(Size.Y, Size.Z)));
-        if (least < 0.099 || most > 8)
+        var (shortest, longest) = (Math.Min(Size.X, Math.Min(Size.Y, Size.Z)), Math.Max(Size.X, Math.Max(Size.Y, Size.Z)));
+        if (shortest < 0.099 || longest > 8)
             return $"its Size is {Size}; each side must be 0.1 to 8. Create it with RigidBody.Box, Sphere or Capsule";
         if (Shape > BodyShape.Capsule || (Shape == BodyShape.Capsule && Size.Y <= Size.X))
             return "it must be a box, a sphere, or a capsule that is taller than twice its radius";

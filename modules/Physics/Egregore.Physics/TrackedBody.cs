@@ -8,7 +8,7 @@ namespace Egregore.Physics;
 public sealed class TrackedBody(Table table, object row)
 {
     // A step is computed or replayed for up to two seconds after its tick.
-    private const int KeptMs = 2_500;
+    private const int HistoryMs = 2_500;
     private const int PosesMax = 128;
 
     // A body that has rested starts to move this long before its new pose.
@@ -59,7 +59,7 @@ public sealed class TrackedBody(Table table, object row)
             if (_poses.Count == 0)
                 _poses.Add(new Pose(before));
             _poses.Add(new Pose(Body));
-            while (_poses.Count > PosesMax || _poses[1].SinceMs < Body.MovedAtMs - KeptMs)
+            while (_poses.Count > PosesMax || _poses[1].SinceMs < Body.MovedAtMs - HistoryMs)
                 _poses.RemoveAt(0);
         }
         else if (Body.At != before.At || Body.Rotation != before.Rotation || Body.MovedAtMs != before.MovedAtMs)

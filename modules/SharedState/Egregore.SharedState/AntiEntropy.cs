@@ -75,10 +75,10 @@ internal sealed class AntiEntropy(SharedMap map, Func<SharedEntry, bool> merge)
                 _quickRounds = QuickRounds;
         }
 
-        var theirs = sync.Digests.AsSpan();
-        if (theirs.IsEmpty || theirs.SequenceEqual(map.Digests) || !link.SentBytes.TryTake(1, nowMs))
+        var peerDigests = sync.Digests.AsSpan();
+        if (peerDigests.IsEmpty || peerDigests.SequenceEqual(map.Digests) || !link.SentBytes.TryTake(1, nowMs))
             return;
-        var page = map.NextPage(theirs, ref link.Cursor, out var bytes);
+        var page = map.NextPage(peerDigests, ref link.Cursor, out var bytes);
         link.SentBytes.Charge(bytes);
         var answer = new SharedSync { Entries = [.. page], Digests = sync.Reply ? [.. map.Digests] : [] };
         if (sync.Reply || page.Count > 0)

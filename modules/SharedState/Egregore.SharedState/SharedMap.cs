@@ -58,13 +58,13 @@ internal sealed class SharedMap(Action<string> onChanged)
     }
 
     /// <summary>Entries of the buckets that differ. The cursor wraps around, so every entry is sent in time.</summary>
-    public List<SharedEntry> NextPage(ReadOnlySpan<ulong> theirs, ref int cursor, out int bytes)
+    public List<SharedEntry> NextPage(ReadOnlySpan<ulong> peerDigests, ref int cursor, out int bytes)
     {
         (var page, bytes) = (new List<SharedEntry>(), 0);
         for (var i = 0; i < _slots.Count; i++, cursor++)
         {
             var slot = _slots[cursor %= _slots.Count];
-            if (theirs[slot.Bucket] == _digests[slot.Bucket])
+            if (peerDigests[slot.Bucket] == _digests[slot.Bucket])
                 continue;
             if (bytes + slot.SizeBytes > PageBytesMax)
                 break;

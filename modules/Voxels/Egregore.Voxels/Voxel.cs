@@ -192,13 +192,13 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, ICollidingMot
     public void Pack(ReadOnlySpan<byte> state, Span<byte> look)
     {
         MoveState.TryRead(state, out var body);
-        look[0] = Small(body.VelocityX / 16);
-        look[1] = Small(body.VelocityY / 64);
-        look[2] = Small(body.VelocityZ / 16);
+        look[0] = ToSignedByte(body.VelocityX / 16);
+        look[1] = ToSignedByte(body.VelocityY / 64);
+        look[2] = ToSignedByte(body.VelocityZ / 16);
         look[3] = (byte)(body.Yaw >> 8);
         // Viewers extrapolate with the buttons, so jumping takes the lowest bit of the pitch.
         look[4] = (byte)((body.Pitch & ~1) | (body.Buttons.HasFlag(MoveButtons.Jump) ? 1 : 0));
-        look[5] = (byte)((byte)body.Flags | ((byte)(body.Buttons & Going) << 2) | ((byte)(body.Buttons & Pace) << 1));
+        look[5] = (byte)((byte)body.Flags | ((byte)(body.Buttons & DirectionButtons) << 2) | ((byte)(body.Buttons & SpeedButtons) << 1));
     }
 
     /// <inheritdoc/>
@@ -212,8 +212,8 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, ICollidingMot
             (short)((sbyte)look[2] << 4),
             (ushort)(look[3] << 8),
             (sbyte)Math.Max((sbyte)look[4] & ~1, -sbyte.MaxValue),
-            ((MoveButtons)(look[5] >> 2) & Going)
-                | ((MoveButtons)(look[5] >> 1) & Pace)
+            ((MoveButtons)(look[5] >> 2) & DirectionButtons)
+                | ((MoveButtons)(look[5] >> 1) & SpeedButtons)
                 | ((look[4] & 1) == 0 ? 0 : MoveButtons.Jump),
             (MoveFlags)look[5] & (MoveFlags.Grounded | MoveFlags.Swimming)
         ).Write(state);
@@ -227,12 +227,12 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, ICollidingMot
         StoredPositions.Keep(this, transactor, peer, state, timeMs);
 
     // In a packed state, these follow the flags, in this order.
-    private const MoveButtons Going = MoveButtons.Forward | MoveButtons.Back | MoveButtons.Left | MoveButtons.Right;
-    private const MoveButtons Pace = MoveButtons.Sprint | MoveButtons.Crouch;
+    private const MoveButtons DirectionButtons = MoveButtons.Forward | MoveButtons.Back | MoveButtons.Left | MoveButtons.Right;
+    private const MoveButtons SpeedButtons = MoveButtons.Sprint | MoveButtons.Crouch;
 
     /// <summary>Rounding would put a body into a wall that it touches, and extrapolation would let it pass.</summary>
     private int OutsideWall(int rounded) =>
         (rounded << 4) + ((rounded & 255) == Limits.HalfWidth >> 4 ? Limits.HalfWidth & 15 : 0);
 
-    private static byte Small(int value) => (byte)(sbyte)Math.Clamp(value, sbyte.MinValue, sbyte.MaxValue);
+    private static byte ToSignedByte(int value) => (byte)(sbyte)Math.Clamp(value, sbyte.MinValue, sbyte.MaxValue);
 }

@@ -31,7 +31,7 @@ public sealed class TerrainGenerator
     private const int SnowLine = 42;
     private const int TreeGrid = 6;
 
-    private readonly uint _land;
+    private readonly uint _elevation;
     private readonly uint _hills;
     private readonly uint _bumps;
     private readonly uint _forest;
@@ -42,7 +42,7 @@ public sealed class TerrainGenerator
     {
         Seed = seed;
         var salt = (uint)seed ^ ((uint)(seed >> 32) * 0x9E3779B1);
-        _land = TerrainNoise.Hash(1, 0, salt);
+        _elevation = TerrainNoise.Hash(1, 0, salt);
         _hills = TerrainNoise.Hash(2, 0, salt);
         _bumps = TerrainNoise.Hash(3, 0, salt);
         _forest = TerrainNoise.Hash(4, 0, salt);
@@ -57,7 +57,7 @@ public sealed class TerrainGenerator
         Shape(
             x,
             z,
-            TerrainNoise.At(x, z, 7, _land),
+            TerrainNoise.At(x, z, 7, _elevation),
             TerrainNoise.At(x, z, 5, _hills),
             TerrainNoise.At(x, z, 4, _bumps)
         );
@@ -68,10 +68,10 @@ public sealed class TerrainGenerator
     /// <param name="blocks">The destination, of <see cref="ChunkBytes"/> bytes.</param>
     public void Fill(int chunkX, int chunkZ, Span<byte> blocks)
     {
-        Span<int> land = stackalloc int[256];
+        Span<int> elevation = stackalloc int[256];
         Span<int> hills = stackalloc int[256];
         Span<int> bumps = stackalloc int[256];
-        TerrainNoise.Chunk(chunkX, chunkZ, 7, _land, land);
+        TerrainNoise.Chunk(chunkX, chunkZ, 7, _elevation, elevation);
         TerrainNoise.Chunk(chunkX, chunkZ, 5, _hills, hills);
         TerrainNoise.Chunk(chunkX, chunkZ, 4, _bumps, bumps);
         (var x0, var z0) = (chunkX << 4, chunkZ << 4);
@@ -79,20 +79,20 @@ public sealed class TerrainGenerator
         for (var i = 0; i < 256; i++)
         {
             (var x, var z) = (x0 + (i & 15), z0 + (i >> 4));
-            FillColumn(blocks.Slice(i * Height, Height), x, z, Shape(x, z, land[i], hills[i], bumps[i]));
+            FillColumn(blocks.Slice(i * Height, Height), x, z, Shape(x, z, elevation[i], hills[i], bumps[i]));
         }
         PlantTrees(x0, z0, blocks);
         PlaceLamps(x0, z0, blocks);
     }
 
-    private static int Shape(int x, int z, int land, int hills, int bumps)
+    private static int Shape(int x, int z, int elevation, int hills, int bumps)
     {
         // Low-frequency noise selects sea floor, meadows or mountains. Hills get larger with altitude.
         var ground =
-            land < 1500 ? 8 + (land * 10 / 1500)
-            : land < 2600 ? 18 + ((land - 1500) * 6 / 1100)
-            : 24 + ((land - 2600) * 20 / 1495);
-        var roughness = land < 2600 ? 6 : 6 + ((land - 2600) / 110);
+            elevation < 1500 ? 8 + (elevation * 10 / 1500)
+            : elevation < 2600 ? 18 + ((elevation - 1500) * 6 / 1100)
+            : 24 + ((elevation - 2600) * 20 / 1495);
+        var roughness = elevation < 2600 ? 6 : 6 + ((elevation - 2600) / 110);
         var height = ground + ((hills - 2048) * roughness / 4096) + ((bumps - 2048) * 3 / 4096);
 
         var distance = ((long)x * x) + ((long)z * z);

@@ -65,8 +65,8 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
     {
         if (type == SignalType.Offer)
         {
-            if (CreateLink(peer, connection) is { } made)
-                Answer(made, data);
+            if (CreateLink(peer, connection) is { } created)
+                Answer(created, data);
             return;
         }
 
@@ -183,10 +183,10 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
             return null;
         }
 
-        RtcPeerConnection made;
+        RtcPeerConnection created;
         try
         {
-            made = new RtcPeerConnection(
+            created = new RtcPeerConnection(
                 new RtcConfiguration
                 {
                     Certificate = certificate,
@@ -205,11 +205,11 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
             return null;
         }
 
-        var link = new Link(peer, connection, made, made.Reliable, made.Unreliable);
-        made.ConnectionStateChanged += state =>
+        var link = new Link(peer, connection, created, created.Reliable, created.Unreliable);
+        created.ConnectionStateChanged += state =>
             Push(new LinkEvent(state == RtcPeerConnectionState.Connected ? EventType.Opened : EventType.Closed, link));
-        made.Reliable.Message += (from, message) => Received(link, from, message);
-        made.Unreliable.Message += (from, message) => Received(link, from, message);
+        created.Reliable.Message += (from, message) => OnMessage(link, from, message);
+        created.Unreliable.Message += (from, message) => OnMessage(link, from, message);
         _links[peer] = link;
         return link;
     }
@@ -236,8 +236,8 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
         connection.SetLocalDescription(description);
         lock (link)
         {
-            var isWhole = connection.IceGatheringState == RtcIceGatheringState.Complete;
-            if (!isWhole)
+            var isGathered = connection.IceGatheringState == RtcIceGatheringState.Complete;
+            if (!isGathered)
                 connection.IceCandidate += candidate => Trickle(link, candidate);
             Push(new LinkEvent(EventType.Signal, link, type, connection.LocalDescription!.Sdp));
         }
@@ -274,7 +274,7 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
     }
 
     /// <summary>Runs on the host's thread.</summary>
-    private void Received(Link link, RtcDataChannel channel, ReadOnlySpan<byte> message)
+    private void OnMessage(Link link, RtcDataChannel channel, ReadOnlySpan<byte> message)
     {
         if (message.Length <= MessageBytesMax && Volatile.Read(ref _waiting) < EventsMax)
         {

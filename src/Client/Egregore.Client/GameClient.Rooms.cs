@@ -46,14 +46,14 @@ public sealed partial class GameClient
     public void LookAt(Position position) => ClientCore.Player.LookAt(position);
 
     private static Task<ListReply[]> FetchRoomsAsync(Uri server, CancellationToken cancel) =>
-        AskAsync(server, login => login.RoomsAsync(cancel), cancel);
+        RequestAsync(server, login => login.RoomsAsync(cancel), cancel);
 
-    private static async Task<T> AskAsync<T>(Uri server, Func<ServerLogin, Task<T>> ask, CancellationToken cancel)
+    private static async Task<T> RequestAsync<T>(Uri server, Func<ServerLogin, Task<T>> request, CancellationToken cancel)
     {
         using var http = ServerLogin.CreateHttpClient(server);
         try
         {
-            return await ask(new ServerLogin(http));
+            return await request(new ServerLogin(http));
         }
         catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)
         {

@@ -12,7 +12,7 @@ public sealed partial class GameClient
         Uri server,
         GameClientOptions player,
         CancellationToken cancellationToken = default
-    ) => AskAsync(server, player, (login, key) => login.SavesAsync(key, cancellationToken), cancellationToken);
+    ) => RequestAsync(server, player, (login, key) => login.SavesAsync(key, cancellationToken), cancellationToken);
 
     /// <summary>Fetches a slot as a sealed file, for <see cref="RoomChoice.FromFile"/>.</summary>
     /// <param name="server">The server's URL, including any path prefix.</param>
@@ -27,23 +27,23 @@ public sealed partial class GameClient
         GameClientOptions player,
         int slot,
         CancellationToken cancellationToken = default
-    ) => AskAsync(server, player, (login, key) => login.SaveFileAsync(key, slot, cancellationToken), cancellationToken);
+    ) => RequestAsync(server, player, (login, key) => login.SaveFileAsync(key, slot, cancellationToken), cancellationToken);
 
-    private static async Task<T> AskAsync<T>(
+    private static async Task<T> RequestAsync<T>(
         Uri server,
         GameClientOptions player,
-        Func<ServerLogin, Wire.EcdsaP256, Task<T>> ask,
+        Func<ServerLogin, Wire.EcdsaP256, Task<T>> request,
         CancellationToken cancel
     )
     {
         using var key = PlayerKey.Load(player.KeyFile);
-        return await AskAsync(
+        return await RequestAsync(
             server,
             async login =>
             {
                 if (player.Token is not null)
                     await login.PlayerKeyAsync(key, player.Token, cancel);
-                return await ask(login, key);
+                return await request(login, key);
             },
             cancel
         );

@@ -98,7 +98,7 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
 
     /// <summary>Logs in and opens the socket.</summary>
     /// <exception cref="HttpRequestException">The server is unreachable or refused the login.</exception>
-    public async Task ConnectAsync(long nowMs, CancellationToken cancel) => Opened(await OpenAsync(cancel), nowMs);
+    public async Task ConnectAsync(long nowMs, CancellationToken cancel) => OnSocketOpened(await OpenAsync(cancel), nowMs);
 
     /// <summary>Delivers received messages to the client core, and sends its queued messages in one batch.</summary>
     public void Pump(long nowMs)
@@ -138,7 +138,7 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
     private void PrepareSpare(long nowMs)
     {
         var ahead = ClientCore.TakeNextZone();
-        if (ahead is null && _spare?.IsOld(nowMs) != true)
+        if (ahead is null && _spare?.IsExpired(nowMs) != true)
             return;
         _ = _spare?.CloseAsync();
         _spare = ahead is null ? null : new SpareSocket(ahead, DialAsync(ahead), nowMs);
@@ -154,7 +154,7 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
             return;
         if (_reconnecting.IsCompletedSuccessfully)
         {
-            Opened(_reconnecting.Result, nowMs);
+            OnSocketOpened(_reconnecting.Result, nowMs);
         }
         else
         {
@@ -187,7 +187,7 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(LoginMsMax);
         var ticket = next?.Ticket ?? await login.TicketAsync(key, _socket is null ? cancel : limit.Token);
-        if (next is null || _spare?.To(next) is not { } spare)
+        if (next is null || _spare?.TryClaim(next) is not { } spare)
             return (await DialOrExplainAsync(socketUri, cancel), ticket);
         _spare = null;
         return (await spare, ticket);
@@ -208,7 +208,7 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
                 )
             )
         {
-            throw await login.WhyNoSocketAsync(socketUri, cancel);
+            throw await login.DiagnoseHandshakeAsync(socketUri, cancel);
         }
     }
 
@@ -226,7 +226,7 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
         return socket;
     }
 
-    private void Opened((ClientWebSocket Socket, string Ticket) opened, long nowMs)
+    private void OnSocketOpened((ClientWebSocket Socket, string Ticket) opened, long nowMs)
     {
         _socket?.Dispose();
         _socket = opened.Socket;
@@ -350,7 +350,7 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
             when (e is WebSocketException or OperationCanceledException or IOException or ObjectDisposedException)
         {
             // The socket is disposed of if the next one has replaced it between two messages.
-            Ended(socket);
+            OnSocketEnded(socket);
         }
     }
 
@@ -389,11 +389,11 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
             // The next pump sees it and connects again.
         }
 
-        Ended(socket);
+        OnSocketEnded(socket);
     }
 
     /// <summary>Ignores a socket that was replaced, because its end does not affect the current one.</summary>
-    private void Ended(ClientWebSocket socket)
+    private void OnSocketEnded(ClientWebSocket socket)
     {
         if (socket == _socket)
             _closed = true;

@@ -45,22 +45,22 @@ public sealed class ServerLogin(HttpClient http)
     public async Task<Uri> FindAsync(string path, CancellationToken cancel)
     {
         using var answered = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var where = path.Replace("/ws", "where", StringComparison.Ordinal);
-        List<Task<(Uri Node, PlaceReply Place)>> asked =
+        var wherePath = path.Replace("/ws", "where", StringComparison.Ordinal);
+        List<Task<(Uri Node, PlaceReply Place)>> queries =
         [
-            .. _nodes.Select(node => AskAsync(node, where, answered.Token)),
+            .. _nodes.Select(node => QueryNodeAsync(node, wherePath, answered.Token)),
         ];
         while (true)
         {
-            var first = await Task.WhenAny(asked);
-            asked.Remove(first);
-            if (!first.IsCompletedSuccessfully && asked.Count > 0)
+            var first = await Task.WhenAny(queries);
+            queries.Remove(first);
+            if (!first.IsCompletedSuccessfully && queries.Count > 0)
                 continue;
-            var (node, place) = await first;
+            var (node, placement) = await first;
             await answered.CancelAsync();
-            _node = place.Node ?? node;
+            _node = placement.Node ?? node;
             // Earlier nodes stay in the list: one that is down now may be the only one that is up next time.
-            _nodes = [.. place.Nodes.Prepend(Folder(http.BaseAddress!)).Concat(_nodes).Distinct().Take(NodesMax)];
+            _nodes = [.. placement.Nodes.Prepend(Folder(http.BaseAddress!)).Concat(_nodes).Distinct().Take(NodesMax)];
             return SocketAt(_node, path);
         }
     }
@@ -87,7 +87,7 @@ public sealed class ServerLogin(HttpClient http)
 
     /// <summary>Finds out why a WebSocket handshake has failed, by a plain request to the same address.</summary>
     /// <exception cref="HttpRequestException">The server does not answer that either.</exception>
-    internal async Task<HttpRequestException> WhyNoSocketAsync(Uri socket, CancellationToken cancel)
+    internal async Task<HttpRequestException> DiagnoseHandshakeAsync(Uri socket, CancellationToken cancel)
     {
         var address = new UriBuilder(socket) { Scheme = socket.Scheme == "wss" ? "https" : "http" };
         using var reply = await http.GetAsync(address.Uri, cancel);
@@ -265,7 +265,7 @@ public sealed class ServerLogin(HttpClient http)
         return await ReadAsync(reply, LoginJson.Default.ListReplyArray, cancel);
     }
 
-    private async Task<(Uri, PlaceReply)> AskAsync(Uri node, string path, CancellationToken cancel)
+    private async Task<(Uri, PlaceReply)> QueryNodeAsync(Uri node, string path, CancellationToken cancel)
     {
         using var reply = await http.GetAsync(new Uri(node, path), cancel);
         return (node, await ReadAsync(reply, LoginJson.Default.PlaceReply, cancel));

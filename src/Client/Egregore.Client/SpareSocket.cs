@@ -10,14 +10,14 @@ namespace Egregore.Client;
 internal sealed class SpareSocket(Handoff next, Task<ClientWebSocket> opening, long openedMs)
 {
     // The next zone waits five seconds for a hello.
-    private const int KeptMs = 3_500;
+    private const int LifetimeMs = 3_500;
 
-    public bool IsOld(long nowMs) => nowMs - openedMs > KeptMs;
+    public bool IsExpired(long nowMs) => nowMs - openedMs > LifetimeMs;
 
     /// <summary>
     /// Returns the socket if it leads to that zone and its handshake has not failed. The caller then owns it.
     /// </summary>
-    public Task<ClientWebSocket>? To(Handoff moved) =>
+    public Task<ClientWebSocket>? TryClaim(Handoff moved) =>
         moved.Path == next.Path && moved.Node == next.Node && !opening.IsFaulted && !opening.IsCanceled
             ? opening
             : null;

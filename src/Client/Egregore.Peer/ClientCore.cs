@@ -253,7 +253,7 @@ public sealed class ClientCore
         for (var messages = new BatchReader(known); messages.TryNext(out var message); )
             _serverMessages.Receive(message);
         // Last, since steps read rows.
-        Player.TakeOver(session.StateTick, session.State.Span, session.Inputs.Span);
+        Player.ResumeFrom(session.StateTick, session.State.Span, session.Inputs.Span);
     }
 
     /// <summary>The host could not connect. The refusal is null if the server did not answer.</summary>
@@ -267,7 +267,7 @@ public sealed class ClientCore
         Datagrams.Restart(null);
         _serverMessages.OnClosed();
         Rollback?.Replica.Disconnect();
-        Interest.LoseSight();
+        Interest.ClearRelevance();
         Network?.Relay.CloseAll();
     }
 
@@ -474,7 +474,7 @@ public sealed class ClientCore
         Chat.IsFiltered = welcome.FiltersChat;
         Interest.OnWelcome();
         Pacer.OnWelcome(welcome, isSameSession);
-        Modules.AskForTrust();
+        Modules.RequestTrust();
         if (_wantedReplaySeconds is { } seconds)
             RequestReplay(seconds);
         Network?.Permissions.OnWelcome(welcome);
@@ -521,10 +521,10 @@ public sealed class ClientCore
     internal void RaiseRefused(Refusal refusal) => RefusedByServer?.Invoke(refusal);
 
     /// <summary>Ends the session for a reason that another attempt would meet again.</summary>
-    internal void GiveUp(RefusalCode code, string text)
+    internal void Abort(RefusalCode code, string text)
     {
         Leave(Context.NowMs);
-        Server.GiveUp(code, text);
+        Server.Abort(code, text);
     }
 
     internal CryptoQueue NewCryptoQueue() => new(_crypto);
@@ -534,7 +534,7 @@ public sealed class ClientCore
     {
         Network?.ReportLinksIfDue(peer => Exchanges?.Find(peer) is { Points: > 0 });
         Modules.RenewTrust();
-        if (Pacer.RepeatDropped())
+        if (Pacer.ResendDropped())
             Exchanges?.RepeatLinkedPlayers();
     }
 }

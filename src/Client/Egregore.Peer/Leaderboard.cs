@@ -35,7 +35,7 @@ public sealed class Leaderboard : IDisposable
 
     internal LeaderboardWatch Watch { get; }
 
-    internal long AskAtMs { get; set; }
+    internal long RequestAtMs { get; set; }
 
     /// <summary>Ends the updates.</summary>
     public void Dispose() => _owner.Close(this);
@@ -67,7 +67,7 @@ public sealed class Leaderboard : IDisposable
 public sealed class Leaderboards(ClientCore core)
 {
     // The server forgets what a client watches when it restarts, and when the player moves to another zone.
-    private const int AskEveryMs = 2_000;
+    private const int RequestEveryMs = 2_000;
 
     private readonly Leaderboard?[] _slots = new Leaderboard?[LeaderboardViews.SlotsMax];
     private long _nowMs;
@@ -115,9 +115,9 @@ public sealed class Leaderboards(ClientCore core)
                 if (view!.Count >= 0)
                     board.Show(view);
             }
-            else if (core.IsLive && nowMs >= board.AskAtMs)
+            else if (core.IsLive && nowMs >= board.RequestAtMs)
             {
-                board.AskAtMs = nowMs + AskEveryMs;
+                board.RequestAtMs = nowMs + RequestEveryMs;
                 Send(watch);
             }
         }

@@ -12,7 +12,7 @@ public static class Decay
     private const int Bits = 12;
 
     /// <summary>2^(-1/2), 2^(-1/4), ...</summary>
-    private static readonly double[] Roots = MakeRoots();
+    private static readonly double[] Roots = ComputeRoots();
 
     /// <summary>2^(-elapsed / halfLife), to one part in 5,000.</summary>
     public static double Factor(long elapsed, long halfLife)
@@ -36,7 +36,7 @@ public static class Decay
         return factor;
     }
 
-    private static double[] MakeRoots()
+    private static double[] ComputeRoots()
     {
         var roots = new double[Bits];
         var root = 0.5;

@@ -165,7 +165,7 @@ public static class EnvelopeCodec
         var reader = new FlatTableReader(envelope, table);
         var header = reader.Offset(0);
         var at = table + header + TtlOffset;
-        if (header == 0 || envelope[at] == 0 || !StandsAlone(reader, at))
+        if (header == 0 || envelope[at] == 0 || !HasNoOverlap(reader, at))
         {
             return false;
         }
@@ -218,7 +218,7 @@ public static class EnvelopeCodec
             envelope.Time
         );
 
-    private static bool StandsAlone(in FlatTableReader table, int at)
+    private static bool HasNoOverlap(in FlatTableReader table, int at)
     {
         return IsOutside(at, 0, 4)
             && IsOutside(at, table.VtablePosition, table.VtableBytes)

@@ -10,27 +10,27 @@ namespace Egregore.Wire;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public struct TrustPosterior
 {
-    private double _right;
-    private double _wrong;
+    private double _good;
+    private double _bad;
     private long _atUs;
 
     /// <summary>The good and the bad evidence, and the time up to which they have decayed.</summary>
-    public readonly (double Right, double Wrong, long AtUs) Evidence => (_right, _wrong, _atUs);
+    public readonly (double Right, double Wrong, long AtUs) Evidence => (_good, _bad, _atUs);
 
     /// <summary>Restores a stored distribution.</summary>
     public static TrustPosterior Of(double right, double wrong, long atUs) =>
         new()
         {
-            _right = right,
-            _wrong = wrong,
+            _good = right,
+            _bad = wrong,
             _atUs = atUs,
         };
 
     /// <summary>Alpha of the distribution, at the time of the last evidence.</summary>
-    public readonly double Alpha => 1 + _right;
+    public readonly double Alpha => 1 + _good;
 
     /// <summary>Beta of the distribution.</summary>
-    public readonly double Beta => 1 + _wrong;
+    public readonly double Beta => 1 + _bad;
 
     /// <summary>The expected probability of honest behaviour.</summary>
     public readonly double Mean => Alpha / (Alpha + Beta);
@@ -46,8 +46,8 @@ public struct TrustPosterior
     public void Add(double right, double wrong, long nowUs, long halfLifeUs)
     {
         Age(nowUs, halfLifeUs);
-        _right += right;
-        _wrong += wrong;
+        _good += right;
+        _bad += wrong;
     }
 
     /// <summary>Decays the evidence up to a time.</summary>
@@ -56,11 +56,11 @@ public struct TrustPosterior
         // The decay factor has a resolution of a 4,096th of the half-life.
         if (nowUs - _atUs <= halfLifeUs >> 12 && _atUs != 0)
             return;
-        if (_right + _wrong > 0)
+        if (_good + _bad > 0)
         {
             var factor = Decay.Factor(nowUs - _atUs, halfLifeUs);
-            _right *= factor;
-            _wrong *= factor;
+            _good *= factor;
+            _bad *= factor;
         }
 
         _atUs = Math.Max(_atUs, nowUs);

@@ -13,7 +13,7 @@ internal static class EffectData
     private const string Reducer = "$effect_part";
 
     // A time in the year 8307. An offset of eleven hexadecimal digits adds at most 557 years.
-    private const long FarMs = 200_000_000_000_000;
+    private const long FarFutureMs = 200_000_000_000_000;
     private const int KeyDigits = 11;
 
     public static void Register(WorldBuilder world)
@@ -60,7 +60,7 @@ internal static class EffectData
 
     private static ScheduledId IdOf(string key, int index) =>
         new(
-            FarMs + long.Parse(key.AsSpan(0, KeyDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture),
+            FarFutureMs + long.Parse(key.AsSpan(0, KeyDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture),
             (ulong)index
         );
 }

@@ -189,19 +189,19 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
     {
         var type = method.ContainingType;
         var found = type
-            .AllInterfaces.Where(IsOwn)
+            .AllInterfaces.Where(IsInThisAssembly)
             .SelectMany(contract => contract.GetMembers())
             .Where(member =>
                 SymbolEqualityComparer.Default.Equals(type.FindImplementationForInterfaceMember(member), method)
             )
             .ToList();
-        for (var other = method.OverriddenMethod; other is not null && IsOwn(other); other = other.OverriddenMethod)
+        for (var other = method.OverriddenMethod; other is not null && IsInThisAssembly(other); other = other.OverriddenMethod)
         {
             found.Add(other);
         }
         return found;
 
-        bool IsOwn(ISymbol symbol) =>
+        bool IsInThisAssembly(ISymbol symbol) =>
             SymbolEqualityComparer.Default.Equals(symbol.ContainingAssembly, method.ContainingAssembly);
     }
 

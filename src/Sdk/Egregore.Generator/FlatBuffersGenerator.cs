@@ -41,7 +41,7 @@ public sealed class FlatBuffersGenerator : IIncrementalGenerator
         {
             try
             {
-                var schema = SchemaResolver.Resolve(SchemaParser.Parse(text), OwnNames.All);
+                var schema = SchemaResolver.Resolve(SchemaParser.Parse(text), ReservedNames.All);
                 Claim(schema, path, owners);
                 Emit(output, schema, Path.GetFileNameWithoutExtension(path), files);
             }

@@ -85,7 +85,7 @@ public sealed class GameGenerator : IIncrementalGenerator
             ? null
             : new GameError(
                 GameErrorKind.OutsideOfGame,
-                Place.Of(symbol),
+                SourceLocation.Of(symbol),
                 $"move {symbol.Name} into the class of a game or module: [{attribute}] has no effect elsewhere"
             );
 

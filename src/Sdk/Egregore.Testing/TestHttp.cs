@@ -10,7 +10,7 @@ namespace Egregore.Testing;
 public sealed class TestHttp
 {
     // How long an effect may take in real time, for work other than HTTP.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan EffectTimeout = TimeSpan.FromSeconds(30);
 
     private readonly List<TestRequest> _requests = [];
     private TaskCompletionSource _unanswered = new();
@@ -42,7 +42,7 @@ public sealed class TestHttp
     {
         var unanswered = _unanswered = new TaskCompletionSource();
         var task = Task.Run(attempt);
-        Task.WaitAny([task, unanswered.Task], Patience);
+        Task.WaitAny([task, unanswered.Task], EffectTimeout);
         return task;
     }
 

@@ -27,16 +27,16 @@ public sealed partial class TestPlayer
     public byte[] FetchReplay(uint seconds = uint.MaxValue)
     {
         byte[]? file = ClientCore.RequestReplay(seconds) ? null : [];
-        ClientCore.ReplayReceived += Keep;
+        ClientCore.ReplayReceived += Collect;
         _world.AdvanceUntil(() => file is not null, secondsMax: 60);
-        ClientCore.ReplayReceived -= Keep;
+        ClientCore.ReplayReceived -= Collect;
         return file!.Length > 0
             ? file
             : throw new InvalidOperationException(
                 "A replay needs Netcode.Rollback, ReplaySeconds, and SpectatorDelaySeconds that fit into its 1 MiB."
             );
 
-        void Keep(byte[] bytes) => file = bytes;
+        void Collect(byte[] bytes) => file = bytes;
     }
 
     /// <summary>
@@ -58,7 +58,7 @@ public sealed partial class TestPlayer
         return _loop.Smooth.Of<TRow, TKey>();
     }
 
-    private void OnDiffered(StateDifference difference)
+    private void OnDesync(StateDifference difference)
     {
         var (_, expected, actual) = difference;
         var field =
@@ -68,11 +68,11 @@ public sealed partial class TestPlayer
                     .GetProperties()
                     .FirstOrDefault(one => !Equals(one.GetValue(expected), one.GetValue(actual)))
                 : null;
-        var what = field is null ? "The simulation" : $"{expected!.GetType().Name}.{field.Name}";
-        throw new InvalidOperationException($"{what} is not deterministic on the client of {Name}. {difference}");
+        var subject = field is null ? "The simulation" : $"{expected!.GetType().Name}.{field.Name}";
+        throw new InvalidOperationException($"{subject} is not deterministic on the client of {Name}. {difference}");
     }
 
-    private static void Keep<T>(Queue<T> newest, T value)
+    private static void Collect<T>(Queue<T> newest, T value)
     {
         if (newest.Count == EventsMax)
             newest.Dequeue();

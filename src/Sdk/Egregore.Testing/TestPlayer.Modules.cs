@@ -61,11 +61,11 @@ public sealed partial class TestPlayer
 
         if (!value.PropertyType.IsAssignableTo(typeof(TResult)))
             throw new ArgumentException($"The query {name} returns {value.PropertyType}, not {typeof(TResult)}.");
-        var ask = typeof(TestPlayer)
+        var runQuery = typeof(TestPlayer)
             .GetMethod(nameof(Ask), BindingFlags.NonPublic | BindingFlags.Instance)!
             .MakeGenericMethod(types)
             .CreateDelegate<Func<QueryDefinition, object, object>>(this);
-        return (TResult)value.GetValue(ask(query, Activator.CreateInstance(types[0], arguments)!))!;
+        return (TResult)value.GetValue(runQuery(query, Activator.CreateInstance(types[0], arguments)!))!;
 
         static string Plain(string name) => name.Replace("_", "", StringComparison.Ordinal).ToUpperInvariant();
 

@@ -18,9 +18,9 @@ public sealed partial class TestPlayer
     /// <returns>False if it is empty, over 1,024 bytes, or rate limited.</returns>
     public bool Say(string text)
     {
-        var isSaid = ClientCore.Say(text, Client.NowMs);
+        var isSent = ClientCore.Say(text, Client.NowMs);
         Client.Flush();
-        return isSaid;
+        return isSent;
     }
 
     /// <summary>Moves a spectator's camera. It receives the players, rows and events around that position.</summary>

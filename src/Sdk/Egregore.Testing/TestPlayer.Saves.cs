@@ -31,7 +31,7 @@ public sealed partial class TestPlayer
         var room = _world.Server!.NewName(Authority.RoomSetup.PrivatePrefix);
         var order = image.WriteTo(_world.Journal(room), Client.Key.Peer, _world.NowMs);
         var pending = new TestCall(_world, new ReducerCall("OnLoad", default));
-        _world.World(room).Obey(order, answer => pending.Settle((RefusalCode)answer.Code, answer.Text));
+        _world.World(room).Execute(order, answer => pending.Settle((RefusalCode)answer.Code, answer.Text));
         pending.Wait();
         Leave();
         return _world.Add(Name, room, Network, Client.Key).WaitUntilJoined();

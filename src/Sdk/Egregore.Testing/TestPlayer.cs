@@ -41,12 +41,12 @@ public sealed partial class TestPlayer
 
         ClientCore.Cache.Settled = OnSettled;
         _loop = new PlayerLoop(ClientCore, game);
-        ClientCore.Events.Received += (_, value, _) => Keep(_events, value);
-        ClientCore.Events.Cancelled += value => Keep(_cancelledEvents, value);
+        ClientCore.Events.Received += (_, value, _) => Collect(_events, value);
+        ClientCore.Events.Cancelled += value => Collect(_cancelledEvents, value);
         if (ClientCore.Rollback?.Replica is { } replica)
-            (replica.ChecksDeterminism, replica.Differed) = (world.Options.ChecksDeterminism, OnDiffered);
-        ClientCore.ChatReceived += (speaker, text) => Keep(_chat, (speaker, text));
-        ClientCore.RefusedByServer += refusal => Keep(_notices, refusal.Text);
+            (replica.ChecksDeterminism, replica.Differed) = (world.Options.ChecksDeterminism, OnDesync);
+        ClientCore.ChatReceived += (speaker, text) => Collect(_chat, (speaker, text));
+        ClientCore.RefusedByServer += refusal => Collect(_notices, refusal.Text);
         world.Clock.After(0, _frame = Frame);
     }
 

@@ -30,7 +30,7 @@ public sealed class TestSearch
             world.NewGame().EncodeMatchOptions(options),
             party
         );
-        Ask();
+        Poll();
     }
 
     /// <summary>The player's id, as in <c>ctx.Sender</c>.</summary>
@@ -77,11 +77,11 @@ public sealed class TestSearch
         _failure = MatchResult.Cancelled;
     }
 
-    private void Ask()
+    private void Poll()
     {
         if (IsDone)
             return;
-        _world.Clock.After(RetryMs, Ask);
+        _world.Clock.After(RetryMs, Poll);
         if (_server == _world.Server)
             return;
         _server = _world.Server;

@@ -34,7 +34,7 @@ public sealed class TestWorld<TGame>(ulong seed = 1, TestWorldOptions? options =
 public partial class TestWorld
 {
     /// <summary>How long a method waits for the server, in seconds of virtual time.</summary>
-    internal const double PatienceSeconds = 60;
+    internal const double TimeoutSeconds = 60;
 
     private readonly Func<Game> _newGame;
     private readonly Dictionary<string, MemoryJournalStore> _journals = new(StringComparer.Ordinal);
@@ -178,7 +178,7 @@ public partial class TestWorld
 
     /// <summary>Lets virtual time pass until a condition holds. It is checked after every event.</summary>
     /// <exception cref="TimeoutException">It did not hold within the time.</exception>
-    public void AdvanceUntil(Func<bool> condition, double secondsMax = PatienceSeconds)
+    public void AdvanceUntil(Func<bool> condition, double secondsMax = TimeoutSeconds)
     {
         if (!Clock.Run(Deadline(secondsMax), condition))
         {

@@ -92,7 +92,7 @@ internal sealed class VirtualClock : TimeProvider
 /// <param name="delayMs">The time from a wake-up to the iteration, as for a write to a disk.</param>
 internal sealed class VirtualScheduler(VirtualClock clock, double delayMs) : IScheduler
 {
-    private const long StopPatienceUs = 60_000_000;
+    private const long StopTimeoutUs = 60_000_000;
 
     private readonly VirtualClock _clock = clock;
     private readonly long _delayUs = (long)(delayMs * 1_000);
@@ -124,7 +124,7 @@ internal sealed class VirtualScheduler(VirtualClock clock, double delayMs) : ISc
 
         public void WaitUntilLeft()
         {
-            if (!owner._clock.Run(owner._clock.NowUs + StopPatienceUs, () => _hasLeft || owner._isKilled))
+            if (!owner._clock.Run(owner._clock.NowUs + StopTimeoutUs, () => _hasLeft || owner._isKilled))
                 throw new TimeoutException("A world did not stop within a minute of virtual time.");
         }
 

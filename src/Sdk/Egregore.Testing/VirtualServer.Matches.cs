@@ -32,7 +32,7 @@ internal sealed partial class VirtualServer : IMatchHost
             }
             else
             {
-                World(name).Obey(order, answer => After(0, () => done(name, answer)));
+                World(name).Execute(order, answer => After(0, () => done(name, answer)));
             }
         });
 

@@ -74,7 +74,7 @@ internal sealed class CallGraph
     }
 
     /// <summary>Whether it is declared in the assembly that is being woven.</summary>
-    public bool IsOwn(TypeReference type) => type is not ArrayType && type.Scope == _module;
+    public bool IsInModule(TypeReference type) => type is not ArrayType && type.Scope == _module;
 
     private void Read(MethodDefinition caller, Instruction instruction)
     {
@@ -86,7 +86,7 @@ internal sealed class CallGraph
         {
             return;
         }
-        var own = IsOwn(target.DeclaringType) ? target.Resolve() : null;
+        var own = IsInModule(target.DeclaringType) ? target.Resolve() : null;
         if (instruction.OpCode.FlowControl != FlowControl.Call)
         {
             if (own is not null)

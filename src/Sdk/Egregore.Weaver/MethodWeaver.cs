@@ -55,7 +55,7 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
             .DistinctBy(loop => loop.to)
             .ToArray();
         var returns = Array.FindAll(original, one => one.OpCode.Code == Code.Ret);
-        var cleanUps = _body.ExceptionHandlers.Where(handler => CanRunAway(handler, original)).ToArray();
+        var cleanUps = _body.ExceptionHandlers.Where(handler => MayLoopOrThrow(handler, original)).ToArray();
         var catches = _body
             .ExceptionHandlers.Where(one =>
                 one.HandlerType is ExceptionHandlerType.Catch or ExceptionHandlerType.Filter
@@ -212,7 +212,7 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
     /// Whether it is a finally block that can loop or throw. The end of a <c>lock</c> must always run, and the JIT
     /// removes the block of a <c>foreach</c> over a library's struct enumerator.
     /// </summary>
-    private bool CanRunAway(ExceptionHandler handler, Instruction[] original) =>
+    private bool MayLoopOrThrow(ExceptionHandler handler, Instruction[] original) =>
         handler.HandlerType is ExceptionHandlerType.Finally or ExceptionHandlerType.Fault
         && original
             .SkipWhile(one => one != handler.HandlerStart)
@@ -223,7 +223,7 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
                 || (
                     one.Operand is MethodReference call
                     && call.DeclaringType.Namespace != "System.Threading"
-                    && !(one.Previous.Operand is TypeReference { IsValueType: true } type && !graph.IsOwn(type))
+                    && !(one.Previous.Operand is TypeReference { IsValueType: true } type && !graph.IsInModule(type))
                 )
             );
 
@@ -244,7 +244,7 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
                 WeaveSizedCall(at, constructor, 0, constructor.Parameters.Count, array.ElementType);
                 break;
             case (Code.Call or Code.Callvirt or Code.Newobj, MethodReference call)
-                when call.DeclaringType is not ArrayType && !graph.IsOwn(call.DeclaringType):
+                when call.DeclaringType is not ArrayType && !graph.IsInModule(call.DeclaringType):
                 WeaveLibraryCall(at, call, isConstrained: previous?.OpCode.Code == Code.Constrained);
                 break;
             default:

@@ -22,7 +22,7 @@ internal static class AreaHooks
         foreach (var area in areas)
         {
             if (area.Min.RawX > area.Max.RawX || area.Min.RawY > area.Max.RawY || area.Min.RawZ > area.Max.RawZ)
-                throw new ArgumentException($"The area '{area.Name}' is empty: no coordinate of Min may exceed Max.");
+                throw new ArgumentException($"The area '{area.Name}' is empty: Min must not exceed Max on any axis.");
             if (!byName.TryAdd(area.Name, area))
                 throw new ArgumentException($"Two areas are named '{area.Name}'. Give each its own name.");
         }

@@ -27,7 +27,7 @@ public static class DeterministicMath
     /// <summary>Beyond this argument, the exponential function overflows or underflows.</summary>
     private const double ExponentMax = 800;
 
-    private static readonly double[] InverseFactorials = MakeInverseFactorials(20);
+    private static readonly double[] InverseFactorials = ComputeInverseFactorials(20);
 
     /// <summary>The arc tangents of 0, 1/4, 1/2, 3/4 and 1.</summary>
     private static readonly double[] QuarterAtans =
@@ -184,7 +184,7 @@ public static class DeterministicMath
         return sum;
     }
 
-    private static double[] MakeInverseFactorials(int count)
+    private static double[] ComputeInverseFactorials(int count)
     {
         var (table, factorial) = (new double[count], 1.0);
         for (var n = 0; n < count; factorial *= ++n)

@@ -142,7 +142,7 @@ public abstract partial class Game
         Presence.Register(world, SpectatorsMax > 0, OnSpectatorJoin);
         world.Lifecycle(Presence.DropName, OnDrop);
         world.Lifecycle(Presence.ReturnName, OnReturn);
-        world.Lifecycle<ChatText>(ChatName, (ctx, said) => OnChat(ctx, said.Text) is not { Length: > 0 } text ? null
+        world.Lifecycle<ChatText>(ChatName, (ctx, chat) => OnChat(ctx, chat.Text) is not { Length: > 0 } text ? null
             : Encoding.UTF8.GetByteCount(text) <= ProtocolLimits.ChatBytesMax ? Encoding.UTF8.GetBytes(text)
             : throw ctx.Reject("The message is too long."));
         if (OptionsRecord is not null)

@@ -8,7 +8,7 @@ public static class IntegerMath
 
     // A quarter turn in 1,024 steps, computed with the Taylor series to the 9th power in units of 2^-28; the largest
     // error is half of 2^-14.
-    private static readonly short[] Quarter = MakeQuarter();
+    private static readonly short[] QuarterSine = ComputeQuarterSine();
 
     /// <summary>
     /// The sine, scaled by 2^14. A full turn is 65,536; the angle is rounded down to a multiple of 16.
@@ -18,10 +18,10 @@ public static class IntegerMath
         var step = angle >> 4 & 0x3FF;
         return (angle >> 14) switch
         {
-            0 => Quarter[step],
-            1 => Quarter[1024 - step],
-            2 => -Quarter[step],
-            _ => -Quarter[1024 - step],
+            0 => QuarterSine[step],
+            1 => QuarterSine[1024 - step],
+            2 => -QuarterSine[step],
+            _ => -QuarterSine[1024 - step],
         };
     }
 
@@ -50,7 +50,7 @@ public static class IntegerMath
         return (uint)root;
     }
 
-    private static short[] MakeQuarter()
+    private static short[] ComputeQuarterSine()
     {
         const long halfPi = 421_657_428; // pi/2 * 2^28
         var table = new short[1025];

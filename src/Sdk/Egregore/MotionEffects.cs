@@ -46,8 +46,8 @@ internal static class MotionEffects
                 continue;
             var at = avatars.PositionOf(other.State);
             var (dx, dy) = ((long)at.RawX - x, (long)at.RawY - y);
-            var (ahead, aside) = axis == 0 ? (dx * sign, dy) : (dy * sign, dx);
-            if (ahead >= length && Math.Abs(aside) < width)
+            var (ahead, lateral) = axis == 0 ? (dx * sign, dy) : (dy * sign, dx);
+            if (ahead >= length && Math.Abs(lateral) < width)
                 free = Math.Min(free, ahead - length);
         }
 

@@ -65,9 +65,9 @@ public readonly record struct Rating(double Mu, double Sigma)
             {
                 if (ranks[q] > ranks[i])
                     continue;
-                var chance = strengths[i] / rivals[q];
-                omega += ((q == i ? 1 : 0) - chance) / ties[q];
-                delta += chance * (1 - chance) / ties[q];
+                var probability = strengths[i] / rivals[q];
+                omega += ((q == i ? 1 : 0) - probability) / ties[q];
+                delta += probability * (1 - probability) / ties[q];
             }
 
             omega /= c;

@@ -22,7 +22,7 @@ internal static class StoredNames
     }
 
     /// <summary>Call it before the player's session opens, so that the name arrives no later than other rows.</summary>
-    public static void Keep(Transactor transactor, PeerId player, string name, long nowMs)
+    public static void Store(Transactor transactor, PeerId player, string name, long nowMs)
     {
         if (transactor.Db.Definition.FindReducer(ReducerName) is null)
             return;
@@ -43,7 +43,7 @@ internal static class StoredNames
     public static string NameOf(Database world, PeerId player)
     {
         var id = player.ToString();
-        return world.Table<KeptName, string>().Find(id) is { Name.Length: > 0 } kept ? kept.Name : id[..6];
+        return world.Table<KeptName, string>().Find(id) is { Name.Length: > 0 } stored ? stored.Name : id[..6];
     }
 
     public static bool IsOfPlayer(KeptName name) => name.Came != 0;

@@ -16,13 +16,13 @@ public static class StoredPositions
     private const string ReducerName = "keep_place";
 
     /// <param name="world">The game's world.</param>
-    /// <param name="placesMax">
+    /// <param name="positionsMax">
     /// The maximum number of stored positions. Above it, the least recently seen players are evicted.
     /// </param>
-    internal static void Register(WorldBuilder world, int placesMax)
+    internal static void Register(WorldBuilder world, int positionsMax)
     {
-        var places = world.Table<KeptPlace, PeerId>(TableName, PlayerOf).Hidden();
-        world.Reducer<KeptPlace>(ReducerName, (ctx, place) => Put(ctx.Table(places), place, placesMax)).Internal();
+        var positions = world.Table<KeptPlace, PeerId>(TableName, PlayerOf).Hidden();
+        world.Reducer<KeptPlace>(ReducerName, (ctx, position) => Put(ctx.Table(positions), position, positionsMax)).Internal();
     }
 
     /// <summary>
@@ -31,23 +31,23 @@ public static class StoredPositions
     /// </summary>
     public static long Restore(IMotion motion, PeerId player, Database world, Span<byte> state)
     {
-        var kept = world.Table<KeptPlace, PeerId>().Find(player);
+        var stored = world.Table<KeptPlace, PeerId>().Find(player);
         var fields = motion.StateFields;
-        if (kept?.State.Length == state.Length && (kept.Layout == 0 || kept.Layout == LayoutOf(motion)))
+        if (stored?.State.Length == state.Length && (stored.Layout == 0 || stored.Layout == LayoutOf(motion)))
         {
-            kept.State.Span.CopyTo(state);
-            return kept.Seen;
+            stored.State.Span.CopyTo(state);
+            return stored.Seen;
         }
 
-        for (var count = 1; kept is not null && count < fields.Count; count++)
+        for (var count = 1; stored is not null && count < fields.Count; count++)
         {
             var bytes = fields[count].Offset;
-            var isPrefix = kept.Layout == 0 || kept.Layout == LayoutOf(motion, count);
-            if (!isPrefix || kept.State.Length != bytes + motion.InputSizeBytes)
+            var isPrefix = stored.Layout == 0 || stored.Layout == LayoutOf(motion, count);
+            if (!isPrefix || stored.State.Length != bytes + motion.InputSizeBytes)
                 continue;
             state.Clear();
-            kept.State.Span[..bytes].CopyTo(state);
-            return kept.Seen;
+            stored.State.Span[..bytes].CopyTo(state);
+            return stored.Seen;
         }
 
         motion.Start(world.PseudonymOf?.Invoke(player) ?? player, state);
@@ -91,16 +91,16 @@ public static class StoredPositions
         return hash;
     }
 
-    private static PeerId PlayerOf(KeptPlace place) => new(place.Player.High, place.Player.Low);
+    private static PeerId PlayerOf(KeptPlace position) => new(position.Player.High, position.Player.Low);
 
-    private static void Put(Table<KeptPlace, PeerId> places, KeptPlace place, int placesMax)
+    private static void Put(Table<KeptPlace, PeerId> positions, KeptPlace position, int positionsMax)
     {
-        if (places.Count >= placesMax && !places.Contains(PlayerOf(place)))
+        if (positions.Count >= positionsMax && !positions.Contains(PlayerOf(position)))
         {
-            var forgotten = Math.Min(places.Count - placesMax + 1 + (placesMax / EvictionDivisor), EvictedAtOnceMax);
-            foreach (var old in places.Rows.OrderBy(known => known.Seen).Take(forgotten).ToArray())
-                places.Delete(PlayerOf(old));
+            var forgotten = Math.Min(positions.Count - positionsMax + 1 + (positionsMax / EvictionDivisor), EvictedAtOnceMax);
+            foreach (var old in positions.Rows.OrderBy(known => known.Seen).Take(forgotten).ToArray())
+                positions.Delete(PlayerOf(old));
         }
-        places.Put(place);
+        positions.Put(position);
     }
 }

@@ -95,8 +95,8 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, ICollidingMoti
         // The sideways distance is subtracted from the forward distance, so rounding a corner adds no speed.
         static (int Ahead, int Aside) RoundCorner(int distance, int shift)
         {
-            var aside = Math.Clamp(shift, -Math.Abs(distance), Math.Abs(distance));
-            return (distance - (Math.Sign(distance) * Math.Abs(aside)), aside);
+            var lateral = Math.Clamp(shift, -Math.Abs(distance), Math.Abs(distance));
+            return (distance - (Math.Sign(distance) * Math.Abs(lateral)), lateral);
         }
     }
 

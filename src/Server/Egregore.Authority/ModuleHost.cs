@@ -11,7 +11,7 @@ namespace Egregore.Authority;
 /// <summary>Connects one <see cref="WorldModule"/> to its world, and keeps its exceptions out of the loop.</summary>
 internal sealed class ModuleHost(string name, WorldAuthority world, AuthorityServices services) : IWorldHost, IServerKey
 {
-    private WorldModule _part = null!;
+    private WorldModule _worldModule = null!;
     private bool _hasBudget;
 
     public string ModuleName => name;
@@ -38,7 +38,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
             try
             {
                 using var scope = BeginScope();
-                return _part.IsIdle;
+                return _worldModule.IsIdle;
             }
             catch (Exception e) when (e is not OutOfMemoryException)
             {
@@ -54,7 +54,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
         var host = new ModuleHost(module.Name, world, services);
         if (module.CreateWorld(host) is not { } part)
             return null;
-        (host._part, host._hasBudget) = (part, StepMeter.IsWoven(part.GetType()));
+        (host._worldModule, host._hasBudget) = (part, StepMeter.IsWoven(part.GetType()));
         return host;
     }
 
@@ -62,7 +62,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
     public object? Report(long nowMs)
     {
         using var scope = BeginScope();
-        return _part.Report(nowMs);
+        return _worldModule.Report(nowMs);
     }
 
     /// <returns>False if the module threw.</returns>
@@ -71,7 +71,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
         try
         {
             using var scope = BeginScope();
-            _part.Receive(player, message, nowMs);
+            _worldModule.Receive(player, message, nowMs);
             return true;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
@@ -155,7 +155,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
         try
         {
             using var scope = BeginScope();
-            call(_part, argument);
+            call(_worldModule, argument);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

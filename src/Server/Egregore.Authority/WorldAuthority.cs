@@ -273,7 +273,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     {
         if (!IsSlow)
             RunTicks(nowMs);
-        Zone?.Take(nowMs);
+        Zone?.Process(nowMs);
         Admission.RetryWaiting();
         Commands.RunQueued(nowMs);
         if (!IsSlow)
@@ -467,14 +467,14 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         return atMs;
     }
 
-    private void ShutDown(string why)
+    private void ShutDown(string reason)
     {
         Zone?.Stop();
         Seats?.Stop();
         Effects?.Stop();
-        Requests.Stop(why);
+        Requests.Stop(reason);
         foreach (var connection in Sessions.Connections)
-            connection.Close(RefusalCode.Stopping, why, CloseStatus.GoingAway);
+            connection.Close(RefusalCode.Stopping, reason, CloseStatus.GoingAway);
         Modules.Stop();
         Transactor.Scheduler.AbandonPostponed();
         _shared?.Stop();
@@ -493,7 +493,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         public void Noted(ulong session, int? hitAfterMs, bool? couldKnow)
         {
             if (world.Sessions.Find(session) is { } found)
-                world.Moderation?.Noted(found, hitAfterMs, couldKnow, world.NowMs);
+                world.Moderation?.RecordObservation(found, hitAfterMs, couldKnow, world.NowMs);
         }
 
         public void ReducerRejected(string reducer, string reason) => world.Log.ReducerRejected(reducer, reason);

@@ -64,7 +64,7 @@ public static class EgregoreCli
     }
 
     /// <summary>The commands that depend on no module.</summary>
-    internal static Command[] OwnCommands() =>
+    internal static Command[] BuiltInCommands() =>
         [
             new BotsCommand(),
             new CallCommand(),
@@ -99,7 +99,7 @@ public static class EgregoreCli
 
     private static Command CreateRoot(string[] args, Command[] commands)
     {
-        Command[] own = [.. OwnCommands(), .. commands];
+        Command[] own = [.. BuiltInCommands(), .. commands];
         // Only `serve` and the modules' commands depend on the game. The others must work even if it does not load.
         IReadOnlyList<ServerModule> modules = Array.Exists(own, command => command.Name == args[0])
             ? []

@@ -21,8 +21,8 @@ internal static class GameLibrary
 
     /// <summary>The library from the command line, or else from the environment.</summary>
     /// <exception cref="EgregoreEnvironmentException">Neither names one.</exception>
-    public static string Find(string? told) =>
-        told
+    public static string Find(string? argument) =>
+        argument
         ?? (
             Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } usual
                 ? usual

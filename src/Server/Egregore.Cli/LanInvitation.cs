@@ -22,7 +22,7 @@ internal static class LanInvitation
         }
 
         to.WriteLine($"In this network: {string.Join(" or ", texts)}");
-        foreach (var line in Picture(texts[0]))
+        foreach (var line in RenderQrCode(texts[0]))
             to.WriteLine(colours ? $"\e[97;40m{line}\e[0m" : line);
         to.WriteLine(
             "The browser warns once, because this server's certificate is self-signed: press Advanced, then Proceed"
@@ -33,10 +33,10 @@ internal static class LanInvitation
     /// <summary>
     /// Renders a QR code with two rows per line of text. Light modules are drawn, and dark ones are left blank.
     /// </summary>
-    public static string[] Picture(string text)
+    public static string[] RenderQrCode(string text)
     {
         using var code = QRCodeGenerator.GenerateQrCode(text, QRCodeGenerator.ECCLevel.L);
-        using var picture = new AsciiQRCode(code);
-        return picture.GetGraphicSmall(drawQuietZones: true).Split('\n');
+        using var renderer = new AsciiQRCode(code);
+        return renderer.GetGraphicSmall(drawQuietZones: true).Split('\n');
     }
 }

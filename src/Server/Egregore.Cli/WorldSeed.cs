@@ -14,17 +14,17 @@ internal static class WorldSeed
 
     /// <summary>The stored seed. If there is none, stores and returns the requested one.</summary>
     /// <param name="folder">The data folder, which is created if it is missing.</param>
-    /// <param name="asked">The seed that the operator specified, if any.</param>
+    /// <param name="requested">The seed that the operator specified, if any.</param>
     /// <exception cref="EgregoreEnvironmentException">The world was created with another seed, or the folder cannot be
     /// written.</exception>
-    public static ulong Keep(string folder, ulong? asked)
+    public static ulong LoadOrCreate(string folder, ulong? requested)
     {
-        if (Read(folder) is { } kept)
+        if (Read(folder) is { } stored)
         {
-            return asked is null || asked == kept
-                ? kept
+            return requested is null || requested == stored
+                ? stored
                 : throw new EgregoreEnvironmentException(
-                    $"the world in {folder} was created with --seed {kept}; leave --seed out, or choose another "
+                    $"the world in {folder} was created with --seed {stored}; leave --seed out, or choose another "
                         + $"--data for a new world"
                 );
         }
@@ -34,7 +34,7 @@ internal static class WorldSeed
             PrivateFolder.Create(folder);
             File.WriteAllText(
                 Path.Combine(folder, FileName),
-                (asked ?? Default).ToString(CultureInfo.InvariantCulture)
+                (requested ?? Default).ToString(CultureInfo.InvariantCulture)
             );
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -42,7 +42,7 @@ internal static class WorldSeed
             throw new EgregoreEnvironmentException($"{folder} cannot be written: {e.Message}", e);
         }
 
-        return asked ?? Default;
+        return requested ?? Default;
     }
 
     /// <summary>The stored seed, or null if there is none.</summary>
@@ -51,8 +51,8 @@ internal static class WorldSeed
         var path = Path.Combine(folder, FileName);
         return
             File.Exists(path)
-            && ulong.TryParse(File.ReadAllText(path), NumberStyles.None, CultureInfo.InvariantCulture, out var kept)
-            ? kept
+            && ulong.TryParse(File.ReadAllText(path), NumberStyles.None, CultureInfo.InvariantCulture, out var stored)
+            ? stored
             : null;
     }
 }

@@ -257,12 +257,12 @@ public sealed class EgregoreServer : IAsyncDisposable
             }
             catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
             {
-                throw new EgregoreEnvironmentException(Taken(port == url.Port ? options.Url : $"port {port}"), e);
+                throw new EgregoreEnvironmentException(AddressInUseText(port == url.Port ? options.Url : $"port {port}"), e);
             }
         }
     }
 
-    private static string Taken(string address) =>
+    private static string AddressInUseText(string address) =>
         $"{address} is taken: another program is listening on it; choose another port with --url";
 
     /// <summary>Configures TLS for the server's own address, if the operator has a certificate.</summary>
@@ -292,7 +292,7 @@ public sealed class EgregoreServer : IAsyncDisposable
         exception switch
         {
             EgregoreEnvironmentException e => e.Message,
-            IOException { InnerException: AddressInUseException } e => Taken(
+            IOException { InnerException: AddressInUseException } e => AddressInUseText(
                 e.Message.Contains("https:", StringComparison.Ordinal) ? $"port {options.LanPort}" : options.Url
             ),
             SocketException { SocketErrorCode: SocketError.AccessDenied }

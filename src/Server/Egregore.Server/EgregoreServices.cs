@@ -182,7 +182,7 @@ public static class EgregoreServices
         app.Use(
             (context, next) =>
             {
-                if (context.Features.Get<HttpConnections.Place>()?.Enter(RateLimits.AddressOf(context)) == false)
+                if (context.Features.Get<HttpConnections.Slot>()?.Enter(RateLimits.AddressOf(context)) == false)
                     return Task.CompletedTask;
                 headers.Apply(context);
                 return next(context);

@@ -223,8 +223,8 @@ public static class WorldBackup
         var journal = Path.Combine(to, "world.db");
         try
         {
-            var isThere = new FileInfo(journal) is { Exists: true, Length: > 0 };
-            if (until is { } time && isThere && !SqliteBackup.Rewind(journal, time))
+            var exists = new FileInfo(journal) is { Exists: true, Length: > 0 };
+            if (until is { } time && exists && !SqliteBackup.Rewind(journal, time))
                 tooLate.Add(Path.GetFileName(to));
         }
         catch (JournalStoreException e) when (e.Damaged)

@@ -20,7 +20,7 @@ public sealed partial class Database
     internal Queue<byte>? Recorded { get; set; }
 
     /// <summary>A table of this database, which for a shared table is the world's mirror.</summary>
-    internal Table<TRow, TKey> OwnTable<TRow, TKey>()
+    internal Table<TRow, TKey> LocalTable<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey> =>
         _byRow.TryGetValue(typeof(Table<TRow, TKey>), out var table)
@@ -28,11 +28,11 @@ public sealed partial class Database
             : throw new KeyNotFoundException($"No table of {typeof(TRow)} by {typeof(TKey)}.");
 
     /// <summary>Records a number for the journal and returns it. A replay gets the recorded number instead.</summary>
-    internal int Recall(int number)
+    internal int RecordOrReplay(int number)
     {
         if (Recorded is null)
         {
-            Reads?.NoteNumber(number);
+            Reads?.RecordNumber(number);
             return number;
         }
 
@@ -46,17 +46,17 @@ public sealed partial class Database
     /// Records a checksum of the open transaction's changes of shared tables, which the world's journal does not have.
     /// In a replay, returns whether they are the recorded ones.
     /// </summary>
-    internal bool RecallSharedChanges(PartWriter scratch)
+    internal bool RecordOrCheckSharedChanges(PartWriter scratch)
     {
         scratch.Clear();
         foreach (var change in _log)
         {
             if (change.Table.Definition.IsShared)
-                scratch.Advance(ChangeWriter.Write(change, scratch.Room(ChangeWriter.SizeMax(change))));
+                scratch.Advance(ChangeWriter.Write(change, scratch.GetSpan(ChangeWriter.SizeMax(change))));
         }
 
         var checksum = (int)JournalFormat.Crc32C(scratch.Written.Span);
-        return scratch.Length == 0 ? Recorded is not { Count: > 0 } : Recall(checksum) == checksum;
+        return scratch.Length == 0 ? Recorded is not { Count: > 0 } : RecordOrReplay(checksum) == checksum;
     }
 
     /// <summary>A reducer on the server gets the shared rows themselves; all other code gets the mirror.</summary>

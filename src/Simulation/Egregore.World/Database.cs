@@ -123,7 +123,7 @@ public sealed partial class Database
     /// <exception cref="KeyNotFoundException">No such table.</exception>
     public Table<TRow, TKey> Table<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> => (Table<TRow, TKey>)Resolve(OwnTable<TRow, TKey>());
+        where TKey : notnull, IComparable<TKey> => (Table<TRow, TKey>)Resolve(LocalTable<TRow, TKey>());
 
     /// <summary>Returns a table by its name, or null.</summary>
     public Table? Find(string name) => _byName.TryGetValue(name, out var table) ? Resolve(table) : null;

@@ -3,7 +3,7 @@ using Egregore.Wire;
 namespace Egregore.World;
 
 /// <summary>
-/// An effect is stored as a scheduled call until it has ended. So it survives whatever such a call survives, moves with
+/// An effect is stored as a scheduled call until it completes. Like any scheduled call, it is durable, moves with
 /// its zone, and wakes its room.
 /// </summary>
 internal static class EffectCalls

@@ -137,19 +137,19 @@ public static class JournalReplay
             }
             var name = System.Text.Encoding.UTF8.GetString(record.Reducer);
             ReadLog.Load(record.Reads, Db);
-            var wrong = Execute(record, name);
+            var problem = Execute(record, name);
             ReadLog.Load(default, Db);
-            if (wrong is null)
+            if (problem is null)
             {
                 return;
             }
-            if (_simulation.Context.AskedForStates && !record.HasStates)
+            if (_simulation.Context.HasReadStates && !record.HasStates)
             {
                 WithoutStates++;
             }
             else if (MismatchCount++ < MismatchesMax)
             {
-                Mismatches.Add(new ReplayMismatch(record.Transaction, name, wrong));
+                Mismatches.Add(new ReplayMismatch(record.Transaction, name, problem));
             }
             // Continue from the journal's state, so that each difference is reported only once.
             _simulation.Apply(record.ReadChanges());
@@ -192,7 +192,7 @@ public static class JournalReplay
                 );
                 if (
                     _group.LastChanges.SequenceEqual(record.Changes)
-                    && (!_hasSharedTables || Db.RecallSharedChanges(_scratch))
+                    && (!_hasSharedTables || Db.RecordOrCheckSharedChanges(_scratch))
                 )
                 {
                     _simulation.Commit();

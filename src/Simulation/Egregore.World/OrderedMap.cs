@@ -155,10 +155,10 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
                     : right is null ? -1
                     : Compare(left.Keys[leftAt], right.Keys[rightAt]);
                 var key = order <= 0 ? left!.Keys[leftAt] : right!.Keys[rightAt];
-                var here = order <= 0 ? left!.Values[leftAt++] : null;
-                var there = order >= 0 ? right!.Values[rightAt++] : null;
-                if (here != there)
-                    differs(key, here, there);
+                var leftValue = order <= 0 ? left!.Values[leftAt++] : null;
+                var rightValue = order >= 0 ? right!.Values[rightAt++] : null;
+                if (leftValue != rightValue)
+                    differs(key, leftValue, rightValue);
             }
 
             if (leftAt == left?.Count)

@@ -29,7 +29,7 @@ public readonly struct Ranking<TRow, TKey>
         (_table, _index, _group) = (table, index, group);
 
     /// <summary>The number of rows.</summary>
-    public int Count => _table.Database.Recall(_index.CountOf(_group));
+    public int Count => _table.Database.RecordOrReplay(_index.CountOf(_group));
 
     /// <summary>The rank of a key's row, from 1; null if the ranking has no such row.</summary>
     public int? RankOf(TKey key) => Around(key, 0) is [var own] ? own.Rank : null;
@@ -60,12 +60,12 @@ public readonly struct Ranking<TRow, TKey>
     {
         var db = _table.Database;
         RankedObject[] found = db.Recorded is null ? [.. _index.Range(_group, from, count)] : [];
-        var rows = new RankedRow<TRow>[Math.Clamp(db.Recall(found.Length), 0, (2 * RowsMax) + 1)];
+        var rows = new RankedRow<TRow>[Math.Clamp(db.RecordOrReplay(found.Length), 0, (2 * RowsMax) + 1)];
         for (var i = 0; i < rows.Length; i++)
         {
             var (rank, row) = db.Recorded is null ? (found[i].Rank, found[i].Row) : (0, _table.SeenRows!.Dequeue());
-            db.Reads?.NoteSeen(_table, row);
-            rows[i] = new RankedRow<TRow>(db.Recall(rank), (TRow)row);
+            db.Reads?.RecordSeen(_table, row);
+            rows[i] = new RankedRow<TRow>(db.RecordOrReplay(rank), (TRow)row);
         }
 
         return rows;

@@ -10,8 +10,8 @@ namespace Egregore;
 // Reads and changes players' motion states. Reads are journaled for replays. Changes take effect at the commit.
 public sealed partial class ReducerContext
 {
-    private readonly ArrayBufferWriter<byte> _asked = new();
-    private readonly List<PeerId> _askedPeers = [];
+    private readonly ArrayBufferWriter<byte> _statesRead = new();
+    private readonly List<PeerId> _peersRead = [];
     private readonly List<PeerId> _seenPeers = [];
     private readonly List<Move> _moves = [];
     private readonly List<(PeerId Player, string Reason)> _removals = [];
@@ -25,13 +25,13 @@ public sealed partial class ReducerContext
     internal Action<PeerId, string>? Kicked { get; set; }
 
     /// <summary>Whether the reducer has read a motion state.</summary>
-    internal bool AskedForStates { get; private set; }
+    internal bool HasReadStates { get; private set; }
 
     /// <summary>The number of entries in <see cref="AskedStates"/>.</summary>
-    internal int AskedCount => _askedPeers.Count + _seenPeers.Count;
+    internal int StatesReadCount => _peersRead.Count + _seenPeers.Count;
 
     /// <summary>The states that the reducer has read, in the format of <see cref="Avatars.Load"/>.</summary>
-    internal ReadOnlySpan<byte> AskedStates => _asked.WrittenSpan;
+    internal ReadOnlySpan<byte> AskedStates => _statesRead.WrittenSpan;
 
     /// <summary>
     /// A player's newest position on the server. Null if the player is not in the world: it has left, or has been
@@ -67,7 +67,7 @@ public sealed partial class ReducerContext
     public IReadOnlyList<(PeerId Player, TInput Input)> Inputs<TInput>()
         where TInput : unmanaged
     {
-        AskedForStates = true;
+        HasReadStates = true;
         var players = _states.All.FindAll(static avatar => avatar.IsPresent);
         if (Db is { Reads: null, Recorded: null })
             return players.ConvertAll(avatar => (avatar.Id, Input<TInput>(avatar.Id)!.Value));
@@ -76,7 +76,7 @@ public sealed partial class ReducerContext
         // A replay does not know the server's order, so the journal stores it.
         var inputs = new (PeerId, TInput)[players.Count];
         foreach (var avatar in byId)
-            inputs[Db.Recall(players.IndexOf(avatar))] = (avatar.Id, Input<TInput>(avatar.Id)!.Value);
+            inputs[Db.RecordOrReplay(players.IndexOf(avatar))] = (avatar.Id, Input<TInput>(avatar.Id)!.Value);
         return inputs;
     }
 
@@ -91,20 +91,20 @@ public sealed partial class ReducerContext
         {
             return move.State;
         }
-        AskedForStates = true;
-        if (_askedPeers.Contains(peer))
+        HasReadStates = true;
+        if (_peersRead.Contains(peer))
         {
             return _states.Find(peer);
         }
-        if (_askedPeers.Count >= WorldLimits.PlayersReadMax)
+        if (_peersRead.Count >= WorldLimits.PlayersReadMax)
         {
             throw new ReducerRejectedException(
                 $"more than {WorldLimits.PlayersReadMax} players' positions in one transaction"
             );
         }
-        _askedPeers.Add(peer);
+        _peersRead.Add(peer);
         var state = _states.Find(peer);
-        Avatars.Write(_asked, peer, state);
+        Avatars.Write(_statesRead, peer, state);
         return state;
     }
 
@@ -116,7 +116,7 @@ public sealed partial class ReducerContext
     /// <exception cref="ArgumentOutOfRangeException">The radius is negative or NaN.</exception>
     public IReadOnlyList<PeerId> PeersNear(Position centre, double radius)
     {
-        AskedForStates = true;
+        HasReadStates = true;
         var near = _states.Near(centre, Position.RawRadius(radius));
         foreach (var peer in near)
         {
@@ -130,7 +130,7 @@ public sealed partial class ReducerContext
             .. Enumerable
                 .Range(0, near.Length)
                 .OrderBy(i => near[i])
-                .Select(i => (Peer: near[i], Distance: distances[i], Tie: hasTies ? Db.Recall(i) : 0))
+                .Select(i => (Peer: near[i], Distance: distances[i], Tie: hasTies ? Db.RecordOrReplay(i) : 0))
                 .OrderBy(one => one.Distance)
                 .ThenBy(one => one.Tie)
                 .Select(one => one.Peer),
@@ -158,7 +158,7 @@ public sealed partial class ReducerContext
         if (!_seenPeers.Contains(target))
         {
             _seenPeers.Add(target);
-            Avatars.WriteSeen(_asked, target, seen);
+            Avatars.WriteSeen(_statesRead, target, seen);
         }
         return seen;
     }
@@ -284,9 +284,9 @@ public sealed partial class ReducerContext
 
     private void BeginPlayers(Avatars states)
     {
-        (_states, AskedForStates) = (states, false);
-        _asked.ResetWrittenCount();
-        _askedPeers.Clear();
+        (_states, HasReadStates) = (states, false);
+        _statesRead.ResetWrittenCount();
+        _peersRead.Clear();
         _seenPeers.Clear();
         DiscardMoves();
     }

@@ -216,7 +216,7 @@ public sealed partial class ReducerContext
 
     /// <summary>Whether the running reducer has had access to hidden rows, or to positions under fog of war.</summary>
     public bool HasSeenSecrets =>
-        Db.HasOpenedHiddenRows || (AskedForStates && Db.Definition.HidesPositions?.Value == true);
+        Db.HasOpenedHiddenRows || (HasReadStates && Db.Definition.HidesPositions?.Value == true);
 
     internal int? HitAfterMs { get; private set; }
 

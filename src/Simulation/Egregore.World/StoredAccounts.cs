@@ -2,7 +2,7 @@ namespace Egregore.World;
 
 /// <summary>
 /// A world's copy of its players' accounts, in a private table. The server writes it through a reducer, so the journal
-/// has every change, and a replay sees the roles of that moment.
+/// has every change, and a replay sees the roles as they were at the time.
 /// </summary>
 internal static class StoredAccounts
 {
@@ -32,7 +32,9 @@ internal static class StoredAccounts
     public static PlayerAccount Find(Database db, PeerId player) =>
         RowsOf(db).Find(player) is { } row ? new(row.Created, row.Providers, row.Roles) : PlayerAccount.Guest;
 
-    /// <summary>Runs a transaction if the row differs from the account. Otherwise it does not allocate.</summary>
+    /// <summary>
+    /// Stores the account if it has changed; a guest account deletes the row. Does not allocate if nothing changed.
+    /// </summary>
     public static void Keep(Transactor transactor, PeerId player, PlayerAccount account, long nowMs)
     {
         var isSame = RowsOf(transactor.Db).Find(player) is { } row
@@ -42,7 +44,7 @@ internal static class StoredAccounts
             : account.IsGuest;
         if (isSame)
             return;
-        var kept = new KeptAccount
+        var stored = new KeptAccount
         {
             High = player.High,
             Low = player.Low,
@@ -51,19 +53,19 @@ internal static class StoredAccounts
             Roles = account.Roles,
             Written = nowMs,
         };
-        transactor.Run(ReducerName, kept, player, nowMs);
+        transactor.Run(ReducerName, stored, player, nowMs);
     }
 
     /// <summary>Deletes the oldest row of an absent player, if there are too many.</summary>
-    public static void Evict(Transactor transactor, Func<PeerId, bool> isHere, long nowMs)
+    public static void Evict(Transactor transactor, Func<PeerId, bool> isPresent, long nowMs)
     {
         var rows = RowsOf(transactor.Db);
-        if (rows.Count > transactor.Sessions.Count + AbsentMax && Oldest(rows, isHere) is { } oldest)
+        if (rows.Count > transactor.Sessions.Count + AbsentMax && Oldest(rows, isPresent) is { } oldest)
             Keep(transactor, PlayerOf(oldest), PlayerAccount.Guest, nowMs);
     }
 
-    private static KeptAccount? Oldest(Table<KeptAccount, PeerId> rows, Func<PeerId, bool> isHere) =>
-        rows.Rows.Where(row => !isHere(PlayerOf(row))).MinBy(row => row.Written);
+    private static KeptAccount? Oldest(Table<KeptAccount, PeerId> rows, Func<PeerId, bool> isPresent) =>
+        rows.Rows.Where(row => !isPresent(PlayerOf(row))).MinBy(row => row.Written);
 
     private static Table<KeptAccount, PeerId> RowsOf(Database db) =>
         db.Find(TableName) as Table<KeptAccount, PeerId>

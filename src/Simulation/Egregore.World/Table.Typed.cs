@@ -63,7 +63,7 @@ public sealed class Table<TRow, TKey> : Table
     {
         get
         {
-            BeginRead(_rows.Count)?.NoteAll();
+            BeginRead(_rows.Count)?.RecordAll();
             return _rows;
         }
     }
@@ -83,7 +83,7 @@ public sealed class Table<TRow, TKey> : Table
     {
         var row = _rows.Find(key);
         if (Database.RuleReads is not null || Database.Reads is not null)
-            BeginRead()?.Note(key, row);
+            BeginRead()?.Record(key, row);
         return row;
     }
 
@@ -208,7 +208,7 @@ public sealed class Table<TRow, TKey> : Table
 
     private OrderedMap<TKey, TRow> Read(OrderedMap<TKey, TRow> rows)
     {
-        BeginRead(rows.Count)?.Note(rows);
+        BeginRead(rows.Count)?.Record(rows);
         return rows;
     }
 
@@ -229,7 +229,7 @@ public sealed class Table<TRow, TKey> : Table
             atMs is { } timeMs ? _tracks?.At(current, timeMs) ?? current
             : SeenRows?.TryDequeue(out var recorded) == true ? (TRow)recorded
             : current;
-        Database.Reads?.NoteSeen(this, seen);
+        Database.Reads?.RecordSeen(this, seen);
         // Take only the smoothed fields from the rewound row.
         return ReferenceEquals(seen, current) ? current : Typed.Blend!(seen, seen, 0, current);
     }
@@ -467,7 +467,7 @@ public sealed class Table<TRow, TKey> : Table
             return row;
         }
         Database.Scratch.Clear();
-        var bytes = Database.Scratch.Room(size);
+        var bytes = Database.Scratch.GetSpan(size);
         return TRow.TryRead(bytes[..row.Write(bytes)], out var stored) is var error and not VerifyError.None
             ? throw new ReducerRejectedException($"{Typed.Name}: the row could not be read after a restart ({error})")
             : stored!;

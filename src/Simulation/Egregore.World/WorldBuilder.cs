@@ -226,7 +226,7 @@ public sealed class WorldBuilder
 
     internal IReadOnlyList<object> Modules { get; set; } = [];
 
-    internal static void CheckName(string name, string what)
+    internal static void CheckName(string name, string kind)
     {
         var good = name.Length is > 0 and <= 48;
         foreach (var c in name)
@@ -236,7 +236,7 @@ public sealed class WorldBuilder
         if (!good)
         {
             throw new ArgumentException(
-                $"'{name}' is no {what} name: lower-case letters, digits, - and _, at most 48.",
+                $"'{name}' is no {kind} name: lower-case letters, digits, - and _, at most 48.",
                 nameof(name)
             );
         }
@@ -256,7 +256,7 @@ public sealed class WorldBuilder
         AddKeyCounters("$shared_keys", isDurable: false, isShared: true);
         if (IsSharedJournal)
         {
-            KeepSharedTables();
+            StoreOnlySharedTables();
         }
         foreach (var table in _tables)
         {
@@ -283,7 +283,7 @@ public sealed class WorldBuilder
     }
 
     /// <summary>Only shared tables are stored. The others stay, so that ordinals are the same as in a world.</summary>
-    private void KeepSharedTables()
+    private void StoreOnlySharedTables()
     {
         _tables.ForEach(table => table.IsDurable = table.IsShared || table == Scheduled);
         _reducers.Clear();

@@ -75,13 +75,13 @@ public static class WorldRecovery
         {
             throw loading.Plan.ToException("its world");
         }
-        var aside = loading.Damage is null ? null : store.SetAside();
+        var damagedCopy = loading.Damage is null ? null : store.SetAside();
         var transactor = new Transactor(loading.Target, loading.Position, options, output);
         if (loading.Damage is not null || loading.Snapshot == 0)
         {
             WriteSnapshot(transactor, store);
         }
-        else if (!loading.Header!.Describes(definition, loading.Target.Kept))
+        else if (!loading.Header!.Describes(definition, loading.Target.Retained))
         {
             try
             {
@@ -94,7 +94,7 @@ public static class WorldRecovery
                 // The stored schemas still fit the rows, so a full journal need not keep the world from opening.
             }
         }
-        return new(transactor, loading.Plan, loading.Damage, aside, loading.Snapshot, loading.Transactions);
+        return new(transactor, loading.Plan, loading.Damage, damagedCopy, loading.Snapshot, loading.Transactions);
     }
 
     /// <summary>
@@ -194,7 +194,7 @@ public static class WorldRecovery
                     .Run()
                     .Steps;
             // If the schema comparison explains a mismatch, prefer its advice.
-            var unexplained = Target.Misfits.Where(misfit =>
+            var unexplained = Target.Mismatches.Where(misfit =>
                 !steps.Any(step => step.Kind == SchemaStepKind.Refuse && step.Table == misfit.Table)
             );
             Plan = new SchemaPlan([.. steps, .. unexplained]);
@@ -257,12 +257,12 @@ public static class WorldRecovery
             }
             foreach (var number in FromOldest ? numbers.Reverse() : numbers)
             {
-                string? wrong;
+                string? problem;
                 SnapshotTarget? target = null;
                 SnapshotHeader? header = null;
                 try
                 {
-                    wrong = SnapshotReader.TryRead(
+                    problem = SnapshotReader.TryRead(
                         store.ReadSnapshot(number),
                         found =>
                         {
@@ -276,9 +276,9 @@ public static class WorldRecovery
                 }
                 catch (JournalStoreException exception) when (exception.Damaged)
                 {
-                    wrong = exception.Message;
+                    problem = exception.Message;
                 }
-                if (wrong is null)
+                if (problem is null)
                 {
                     Header = header;
                     Target = target!;
@@ -289,7 +289,7 @@ public static class WorldRecovery
                     Position.Head = [.. header.Head];
                     return;
                 }
-                Damage ??= new JournalDamage(number, 0, -1, $"snapshot {number}: {wrong}");
+                Damage ??= new JournalDamage(number, 0, -1, $"snapshot {number}: {problem}");
             }
             if (numbers.Count > 0)
             {

@@ -35,7 +35,7 @@ public sealed class InterestManagerTests
         var options = new InterestOptions();
         var broadcaster = Create(options);
         Assert.True(broadcaster.TryJoin(out var viewer));
-        broadcaster.Place(viewer, 0, 0, 0, new byte[6]);
+        broadcaster.SetBody(viewer, 0, 0, 0, new byte[6]);
         var others = new ushort[20];
         for (var i = 0; i < others.Length; i++)
             Assert.True(broadcaster.TryJoin(out others[i]));
@@ -45,7 +45,7 @@ public sealed class InterestManagerTests
         for (var tick = 0; tick < 400; tick++)
         {
             for (var i = 0; i < others.Length; i++)
-                broadcaster.Place(others[i], (i + 1) * 3 * Block, tick, 0, new byte[6]);
+                broadcaster.SetBody(others[i], (i + 1) * 3 * Block, tick, 0, new byte[6]);
             broadcaster.UpdateRelevance(viewer);
             var written = broadcaster.Compose(viewer, OverheadBytes, buffer);
             broadcaster.EndSnapshots();
@@ -99,33 +99,33 @@ public sealed class InterestManagerTests
     )
     {
         var random = new Random(11);
-        var broadcaster = new InterestManager(new() { RelevantMax = 30 }, capacity: 700, rateHz: 20, lookBytes: 11);
+        var broadcaster = new InterestManager(new() { RelevantMax = 30 }, capacity: 700, rateHz: 20, packedBytes: 11);
         var reader = new SnapshotReader(lookBytes: 11);
         var states = new Dictionary<ushort, string>();
-        var (seen, looks) = (new Dictionary<ushort, string>(), new Dictionary<ushort, byte[]>());
+        var (seen, packedStates) = (new Dictionary<ushort, string>(), new Dictionary<ushort, byte[]>());
         // Some handles are further apart than one byte can encode.
         for (var i = 0; broadcaster.TryJoin(out var handle); i++)
         {
             if (i is < 20 or 400 or 699)
-                looks[handle] = new byte[11];
+                packedStates[handle] = new byte[11];
         }
 
-        var viewer = looks.Keys.First();
+        var viewer = packedStates.Keys.First();
         var (applied, acked, acks) = (default(SnapshotSet), default(SnapshotSet), new Queue<SnapshotSet>());
         var (buffer, records, quietTicks) = (new byte[4096], 0, 0);
         for (var tick = 0; tick < 1_200; tick++)
         {
-            foreach (var (handle, look) in looks.Where(_ => tick == 0 || (tick < 600 && random.Next(4) == 0)))
+            foreach (var (handle, packedState) in packedStates.Where(_ => tick == 0 || (tick < 600 && random.Next(4) == 0)))
             {
                 // Few values, so that bytes often change back.
-                look[random.Next(11)] = (byte)random.Next(2);
+                packedState[random.Next(11)] = (byte)random.Next(2);
                 var position = Position.FromRaw(
                     1_000_000 + random.Next(-2, 2),
                     random.Next(-2, 2) << 20,
                     255 + random.Next(2)
                 );
-                broadcaster.Place(handle, position.RawX, position.RawY, position.RawZ, look);
-                states[handle] = $"{position} {Convert.ToHexString(look)}";
+                broadcaster.SetBody(handle, position.RawX, position.RawY, position.RawZ, packedState);
+                states[handle] = $"{position} {Convert.ToHexString(packedState)}";
             }
 
             broadcaster.UpdateRelevance(viewer);
@@ -163,7 +163,7 @@ public sealed class InterestManagerTests
         var broadcaster = Create(new InterestOptions());
         broadcaster.TryJoin(out var viewer);
         broadcaster.TryJoin(out var walker);
-        broadcaster.Place(viewer, 0, 0, 0, new byte[6]);
+        broadcaster.SetBody(viewer, 0, 0, 0, new byte[6]);
         SnapshotSet first = new(1, 1);
 
         // The handle, three bytes of the mask, and the changes.
@@ -173,7 +173,7 @@ public sealed class InterestManagerTests
 
         int Step(int x, int z, SnapshotSet acked)
         {
-            broadcaster.Place(walker, x, 0, z, new byte[6]);
+            broadcaster.SetBody(walker, x, 0, z, new byte[6]);
             broadcaster.UpdateRelevance(viewer);
             var written = broadcaster.Compose(viewer, 0, new byte[64], false, acked, ackTicks: 5);
             broadcaster.EndSnapshots();
@@ -206,16 +206,16 @@ public sealed class InterestManagerTests
         broadcaster.TryJoin(out var viewer);
         broadcaster.TryJoin(out var walker);
         broadcaster.TryJoin(out var leaver);
-        broadcaster.Place(viewer, 0, 0, 0, new byte[6]);
-        broadcaster.Place(walker, 60 * Block, 0, 0, new byte[6]);
-        broadcaster.Place(leaver, 0, 0, Block, new byte[6]);
+        broadcaster.SetBody(viewer, 0, 0, 0, new byte[6]);
+        broadcaster.SetBody(walker, 60 * Block, 0, 0, new byte[6]);
+        broadcaster.SetBody(leaver, 0, 0, Block, new byte[6]);
         Assert.True(broadcaster.UpdateRelevance(viewer));
         Assert.Equal([leaver, walker], broadcaster.Entered.ToArray());
 
         // The body stays visible just outside the radius, and is removed an eighth of the radius further out.
-        broadcaster.Place(walker, 70 * Block, 0, 0, new byte[6]);
+        broadcaster.SetBody(walker, 70 * Block, 0, 0, new byte[6]);
         Assert.False(broadcaster.UpdateRelevance(viewer));
-        broadcaster.Place(walker, 73 * Block, 0, 0, new byte[6]);
+        broadcaster.SetBody(walker, 73 * Block, 0, 0, new byte[6]);
         broadcaster.Leave(leaver);
         Assert.True(broadcaster.UpdateRelevance(viewer));
         Assert.Equal([walker, leaver], broadcaster.Left.ToArray().Order());
@@ -230,13 +230,13 @@ public sealed class InterestManagerTests
         broadcaster.TryJoin(out var viewer);
         broadcaster.TryJoin(out var first);
         Assert.False(broadcaster.TryJoin(out _));
-        broadcaster.Place(viewer, 0, 0, 0, new byte[6]);
-        broadcaster.Place(first, 0, 0, 0, new byte[6]);
+        broadcaster.SetBody(viewer, 0, 0, 0, new byte[6]);
+        broadcaster.SetBody(first, 0, 0, 0, new byte[6]);
         broadcaster.UpdateRelevance(viewer);
         broadcaster.Leave(first);
         broadcaster.TryJoin(out var second);
         Assert.Equal(first, second);
-        broadcaster.Place(second, 0, 0, 0, new byte[6]);
+        broadcaster.SetBody(second, 0, 0, 0, new byte[6]);
         Assert.Equal(0, broadcaster.Compose(viewer, 0, new byte[64]));
         Assert.True(broadcaster.UpdateRelevance(viewer));
         Assert.Equal([second], broadcaster.Entered.ToArray());
@@ -276,13 +276,13 @@ public sealed class InterestManagerTests
         );
 
     private static InterestManager Create(InterestOptions options, int capacity = 1_024) =>
-        new(options, capacity, rateHz: 20, lookBytes: 6);
+        new(options, capacity, rateHz: 20, packedBytes: 6);
 
     private static List<(ushort Handle, string State)> Read(SnapshotReader reader, ReadOnlySpan<byte> records)
     {
         var bodies = new List<(ushort, string)>();
-        for (ushort handle = 0; reader.TryRead(ref records, ref handle, out var position, out var look); )
-            bodies.Add((handle, $"{position} {Convert.ToHexString(look)}"));
+        for (ushort handle = 0; reader.TryRead(ref records, ref handle, out var position, out var packedState); )
+            bodies.Add((handle, $"{position} {Convert.ToHexString(packedState)}"));
         Assert.True(records.IsEmpty);
         return bodies;
     }
@@ -293,8 +293,8 @@ public sealed class InterestManagerTests
         var broadcaster = Create(new InterestOptions());
         broadcaster.TryJoin(out var viewer);
         broadcaster.TryJoin(out var walker);
-        broadcaster.Place(viewer, 0, 0, 0, new byte[6]);
-        broadcaster.Place(walker, 1, 0, 0, new byte[6]);
+        broadcaster.SetBody(viewer, 0, 0, 0, new byte[6]);
+        broadcaster.SetBody(walker, 1, 0, 0, new byte[6]);
         broadcaster.UpdateRelevance(viewer);
 
         Assert.Equal([true, false, true], [Sends(default), Sends(default), Sends(new(2, 1))]);
@@ -310,7 +310,7 @@ public sealed class InterestManagerTests
     /// <summary>Bodies that walk in circles; each is a viewer.</summary>
     private sealed class Crowd
     {
-        private readonly byte[] _look = new byte[6];
+        private readonly byte[] _packedState = new byte[6];
         private readonly byte[] _buffer = new byte[4096];
         private readonly long[] _bytes = new long[70_000];
         private readonly int _radius;
@@ -348,12 +348,12 @@ public sealed class InterestManagerTests
                 for (var i = 0; i < Handles.Length; i++)
                 {
                     var angle = ((i * 37) + (Moving ? _tick : 0)) * 0.01;
-                    Broadcaster.Place(
+                    Broadcaster.SetBody(
                         Handles[i],
                         (int)(_radius * Math.Cos(angle)),
                         0,
                         (int)(_radius * Math.Sin(angle) * (i % 7) / 7.0),
-                        _look
+                        _packedState
                     );
                 }
 

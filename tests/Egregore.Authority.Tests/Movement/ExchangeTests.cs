@@ -90,13 +90,13 @@ public sealed class ExchangeTests
     {
         Intercept(Kind.Inputs, (_, _) => { });
         var before = _ada.PositionOf(_mallory)!.Value.Y;
-        var told = Record(_ada, Kind.LinkedPlayers);
+        var notices = Record(_ada, Kind.LinkedPlayers);
 
         _mallory.Move(new TopDownInput(0, 127));
         _world.Advance(seconds: 0.3);
 
         Assert.Equal(0, Seen.Faults);
-        Assert.Empty(Assert.Single(told).As<LinkedPlayers>().Handles);
+        Assert.Empty(Assert.Single(notices).As<LinkedPlayers>().Handles);
         Assert.NotEqual(before, _ada.PositionOf(_mallory)!.Value.Y);
     }
 
@@ -448,14 +448,14 @@ public sealed class ExchangeTests
         _mallory.IsOffline = true;
         _world.StopServer(kill: true);
         Play(seconds: 1);
-        var told = Record(_ada, Kind.LinkedPlayers);
+        var notices = Record(_ada, Kind.LinkedPlayers);
         _world.StartServer();
         _world.AdvanceUntil(() => _ada.IsConnected);
 
         Play(seconds: 4);
         Assert.Equal(NeighbourPath.Direct, Seen.Path);
         // Her old handle may be another player's now.
-        Assert.Empty(told);
+        Assert.Empty(notices);
         Play(seconds: 2);
         Assert.NotEqual(NeighbourPath.Direct, _ada.ClientCore.FindNeighbour(_mallory.Id)?.Path);
     }
@@ -463,7 +463,7 @@ public sealed class ExchangeTests
     [Fact]
     public void A_new_connection_gets_its_own_signatures_and_the_list_of_linked_players()
     {
-        var (signed, told) = (Record(_mallory, Kind.SignedInputs), Record(_ada, Kind.LinkedPlayers));
+        var (signed, notices) = (Record(_mallory, Kind.SignedInputs), Record(_ada, Kind.LinkedPlayers));
         _world.AdvanceUntil(() => signed.Count > 0);
         Play(seconds: 0.5);
         _ada.Client.Connection!.Break();
@@ -473,7 +473,7 @@ public sealed class ExchangeTests
         var (old, next) = (signed[1].As<SignedInputs>(), signed[2].As<SignedInputs>());
         Assert.Equal(signed[0].As<SignedInputs>().WelcomeTick, old.WelcomeTick);
         Assert.NotEqual(old.WelcomeTick, next.WelcomeTick);
-        Assert.Single(told[^1].As<LinkedPlayers>().Handles);
+        Assert.Single(notices[^1].As<LinkedPlayers>().Handles);
     }
 
     [Fact]

@@ -129,10 +129,10 @@ public sealed class ModifiedClientTests
         mallory.Call(Yard.Calls.Send(others[^1].Id, 50, 75, fails: false));
         others.ForEach(other => other.Play(tick => tick / 13 % 2 == 0 ? Right : Left, _ => false));
         world.Advance(seconds: 3);
-        var lie = Envelopes.Write(Kind.SnapshotAck, 0, MemoryMarshal.AsBytes([new SnapshotSet(int.MaxValue, 0)]));
+        var forged = Envelopes.Write(Kind.SnapshotAck, 0, MemoryMarshal.AsBytes([new SnapshotSet(int.MaxValue, 0)]));
         HashSet<long> ticks = [];
 
-        mallory.Client.Connection!.SendDatagram(lie);
+        mallory.Client.Connection!.SendDatagram(forged);
         for (var i = 0; i < 200; i++, world.Advance(seconds: 0.05))
             ticks.Add(mallory.ClientCore.FindNeighbour(others[^1].Id)!.Track.NewestTick);
 

@@ -82,9 +82,9 @@ public sealed class PredictionTests
         ada.Move(new TopDownInput(0, 20));
         world.Advance(seconds: 3);
         var corrections = ada.Corrections;
-        for (var turn = 0; turn < 20; turn++)
+        for (var leg = 0; leg < 20; leg++)
         {
-            ada.Move(turn % 2 == 0 ? Right : Left);
+            ada.Move(leg % 2 == 0 ? Right : Left);
             world.Advance(seconds: 0.6);
         }
 

@@ -166,10 +166,10 @@ public sealed partial class TickTests
         var eve = RawClient.Join(world);
         eve.Walk(new(10), ticks: 10);
 
-        eve.Act(1, "mark-here", new SetMark { Id = 1 }.ToArray(), eve.Tick - 8);
+        eve.SendCall(1, "mark-here", new SetMark { Id = 1 }.ToArray(), eve.Tick - 8);
         eve.SendInputs(eve.Tick + 10, new(10), ticks: 10);
-        eve.Act(2, "mark-here", new SetMark { Id = 2 }.ToArray(), eve.Tick + 6);
-        eve.Act(3, "mark-here", new SetMark { Id = 3 }.ToArray(), eve.Tick + 2);
+        eve.SendCall(2, "mark-here", new SetMark { Id = 2 }.ToArray(), eve.Tick + 6);
+        eve.SendCall(3, "mark-here", new SetMark { Id = 3 }.ToArray(), eve.Tick + 2);
         world.Advance(seconds: 1);
 
         Assert.Equal(["100", "150", "150"], world.Rows<Mark>().Select(mark => mark.Text));

@@ -56,7 +56,7 @@ public sealed class ReplayTests
     [InlineData(20, uint.MaxValue, 20)]
     public void A_replay_starts_at_the_last_kept_keyframe_before_the_requested_time(int kept, uint asked, int seconds)
     {
-        var world = Rink.Start(() => new Rink { KeptSeconds = kept });
+        var world = Rink.Start(() => new Rink { ReplayLengthSeconds = kept });
         var ada = world.Join("Ada");
         world.Advance(seconds: 67);
         var replay = world.LoadReplay(ada.FetchReplay(asked));
@@ -174,7 +174,7 @@ public sealed class ReplayTests
     [Fact]
     public void A_game_without_replay_seconds_has_no_replay()
     {
-        var ada = Rink.Start(() => new Rink { KeptSeconds = 0 }).Join("Ada");
+        var ada = Rink.Start(() => new Rink { ReplayLengthSeconds = 0 }).Join("Ada");
 
         Assert.Contains(
             "ReplaySeconds",

@@ -40,7 +40,7 @@ internal sealed partial class Rink : Game
 
     public bool KeepsStateInField { get; init; }
 
-    public int KeptSeconds { get; init; } = 600;
+    public int ReplayLengthSeconds { get; init; } = 600;
 
     public int DelaySeconds { get; init; }
 
@@ -53,7 +53,7 @@ internal sealed partial class Rink : Game
 
     public override int Version => RulesVersion;
 
-    public override int ReplaySeconds => KeptSeconds;
+    public override int ReplaySeconds => ReplayLengthSeconds;
 
     public override int SpectatorDelaySeconds => DelaySeconds;
 

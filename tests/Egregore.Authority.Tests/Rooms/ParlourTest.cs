@@ -26,7 +26,7 @@ public abstract class ParlourTest
         Assert.Empty(JournalReplay.Run(WorldDefinition.Of(new Parlour()), World.Journal(room ?? "")).Mismatches);
 
     /// <summary>Connects and says hello, without waiting for the answer.</summary>
-    private protected RawClient Greet(Hello hello, EcdsaP256? key = null, string? room = Room)
+    private protected RawClient SendHello(Hello hello, EcdsaP256? key = null, string? room = Room)
     {
         var client = new RawClient(World, key, room);
         client.Send(Kind.Hello, hello with { Ticket = client.Ticket() });

@@ -27,7 +27,7 @@ public sealed partial class ReconnectTests : ParlourTest
         World.Advance(seconds: 19);
         Assert.Equal("join drop", Story(key.Peer, room));
 
-        Greet(Hello with { Session = session }, key, room).Receive(Kind.Welcome);
+        SendHello(Hello with { Session = session }, key, room).Receive(Kind.Welcome);
         World.Advance(seconds: 10);
         Assert.Equal("join drop return", Story(key.Peer, room));
         AssertReplays(room);
@@ -42,7 +42,7 @@ public sealed partial class ReconnectTests : ParlourTest
         var notes = World.Rows<Note>(room);
         Assert.InRange(notes[2].AtMs - notes[1].AtMs, 20_000, 20_600);
 
-        Greet(Hello with { Session = session }, key, room).Receive(Kind.Welcome);
+        SendHello(Hello with { Session = session }, key, room).Receive(Kind.Welcome);
         World.Advance(seconds: 1);
         Assert.Equal("join drop leave join", Story(key.Peer, room));
     }
@@ -142,7 +142,7 @@ public sealed partial class ReconnectTests : ParlourTest
     /// <summary>Joins, and loses the connection. Returns the session that the client would try to resume.</summary>
     private (EcdsaP256 Key, ulong Session) Lose(string loss, string? room)
     {
-        var client = Greet(Hello, room: room);
+        var client = SendHello(Hello, room: room);
         var session = client.Receive(Kind.Welcome).As<Welcome>().Session;
         World.Advance(seconds: 1);
         if (loss == "reload")

@@ -18,9 +18,9 @@ public sealed class RoomControlTests : ParlourTest
         World.Restart();
 
         Assert.Contains("RoomLocked", Refusal(() => World.Join("Eve", room)), StringComparison.Ordinal);
-        Assert.Equal(RefusalCode.RoomLocked, Greet(Hello, bob.Client.Key, room).ReceiveUntilClosed().Code);
+        Assert.Equal(RefusalCode.RoomLocked, SendHello(Hello, bob.Client.Key, room).ReceiveUntilClosed().Code);
         var sam = World.Spectate("Sam", room);
-        Assert.Equal(RefusalCode.RoomLocked, Greet(Hello, sam.Client.Key, room).ReceiveUntilClosed().Code);
+        Assert.Equal(RefusalCode.RoomLocked, SendHello(Hello, sam.Client.Key, room).ReceiveUntilClosed().Code);
         ada.Reload().Call(Calls.Play(false));
         World.Join("Eve", room);
     }

@@ -44,7 +44,7 @@ public sealed class RoomOptionsTests : ParlourTest
         ];
         foreach (var (bytes, reason) in attacks)
         {
-            var refusal = Greet(Hello with { Options = bytes }).ReceiveUntilClosed();
+            var refusal = SendHello(Hello with { Options = bytes }).ReceiveUntilClosed();
             Assert.Equal((RefusalCode.BadArguments, reason), (refusal.Code, refusal.Text));
         }
 

@@ -64,7 +64,7 @@ public sealed partial class SeatShareTests
         _world.Advance(seconds: 1);
 
         Assert.Equal(Full, Refusal(Home));
-        Greet(Crowd, key: party[3].Key).Receive(Kind.Welcome);
+        SendHello(Crowd, key: party[3].Key).Receive(Kind.Welcome);
     }
 
     [Fact]
@@ -104,12 +104,12 @@ public sealed partial class SeatShareTests
         Fill(Home, 1);
         Fill(Crowd, 8);
         for (var i = 0; i < 5; i++)
-            Greet(Crowd, isSpectator: true).Receive(Kind.Welcome);
+            SendHello(Crowd, isSpectator: true).Receive(Kind.Welcome);
 
         Assert.Equal("too many sessions from this address", Refusal(Crowd));
         Assert.Equal(
             "too many spectators from this address",
-            Greet(Crowd, isSpectator: true).ReceiveUntilClosed().Text
+            SendHello(Crowd, isSpectator: true).ReceiveUntilClosed().Text
         );
         Fill(Home, 7);
     }
@@ -136,13 +136,13 @@ public sealed partial class SeatShareTests
     {
         var clients = new RawClient[count];
         for (var i = 0; i < count; i++)
-            (clients[i] = Greet(address, room)).Receive(Kind.Welcome);
+            (clients[i] = SendHello(address, room)).Receive(Kind.Welcome);
         return clients;
     }
 
-    private string Refusal(string address, string room = "blue") => Greet(address, room).ReceiveUntilClosed().Text;
+    private string Refusal(string address, string room = "blue") => SendHello(address, room).ReceiveUntilClosed().Text;
 
-    private RawClient Greet(string address, string room = "blue", EcdsaP256? key = null, bool isSpectator = false)
+    private RawClient SendHello(string address, string room = "blue", EcdsaP256? key = null, bool isSpectator = false)
     {
         var client = new RawClient(_world, key, room, address);
         client.Send(Kind.Hello, new Hello { Ticket = client.Ticket(), IsSpectator = isSpectator });

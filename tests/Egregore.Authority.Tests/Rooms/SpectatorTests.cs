@@ -81,14 +81,14 @@ public sealed class SpectatorTests : ParlourTest
     [Fact]
     public void It_cannot_resume_its_session_as_a_player_nor_a_player_as_a_spectator()
     {
-        var sam = Greet(Hello with { IsSpectator = true });
+        var sam = SendHello(Hello with { IsSpectator = true });
         var session = sam.Receive(Kind.Welcome).As<Welcome>().Session;
         World.Advance(seconds: 1);
         World.Restart();
-        var seated = Greet(Hello with { Session = session }, sam.Key).Receive(Kind.Welcome).As<Welcome>().Session;
+        var seated = SendHello(Hello with { Session = session }, sam.Key).Receive(Kind.Welcome).As<Welcome>().Session;
         Assert.NotEqual(session, seated);
 
-        var refusal = Greet(Hello with { Session = seated, IsSpectator = true }, sam.Key).ReceiveUntilClosed();
+        var refusal = SendHello(Hello with { Session = seated, IsSpectator = true }, sam.Key).ReceiveUntilClosed();
         Assert.StartsWith("You have a seat here.", refusal.Text, StringComparison.Ordinal);
         Assert.Equal("watch unwatch join", Story(sam.Id));
     }
@@ -102,7 +102,7 @@ public sealed class SpectatorTests : ParlourTest
     [InlineData(Kind.Signal)]
     public void It_cannot_move_vote_or_reach_a_player(Kind kind)
     {
-        var sam = Greet(Hello with { IsSpectator = true });
+        var sam = SendHello(Hello with { IsSpectator = true });
         Assert.Equal(LinkPolicy.None, sam.Receive(Kind.Welcome).As<Welcome>().Links);
         sam.Send(Kind.Camera, new Camera { X = int.MaxValue, Y = int.MinValue });
         sam.Send(kind, [], target: kind == Kind.Signal ? _ada.Id : default);

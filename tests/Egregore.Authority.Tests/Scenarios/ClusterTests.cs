@@ -42,8 +42,8 @@ public sealed class ClusterTests
     {
         var day = ClusterRun.Run(s_small, s_light, CancellationToken.None);
         var report = new ClusterReport(s_small, [day]);
-        var (what, players) = report.BreaksFirst();
-        Assert.Equal("databases' commits", what);
+        var (bottleneck, players) = report.BreaksFirst();
+        Assert.Equal("databases' commits", bottleneck);
         Assert.Equal(s_small.Players / day.Database, players);
 
         var words = report.Settings.ToCommandLine().Split(' ')[3..];

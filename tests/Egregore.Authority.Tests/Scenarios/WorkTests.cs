@@ -116,11 +116,11 @@ public sealed class WorkTests
             Frames = 5,
         };
         var last = 0.0;
-        foreach (var (helpers, least) in new[] { (1, 0.9), (2, 1.8), (8, 6.5), (64, 30) })
+        foreach (var (helpers, min) in new[] { (1, 0.9), (2, 1.8), (8, 6.5), (64, 30) })
         {
             var report = WorkSimulation.Cascade(settings with { Helpers = helpers });
             Assert.True(
-                report.Speedup > least && report.Speedup > last && report.Speedup <= helpers,
+                report.Speedup > min && report.Speedup > last && report.Speedup <= helpers,
                 report.ToString()
             );
             last = report.Speedup;

@@ -126,7 +126,7 @@ internal sealed partial class Attic : Game
             _ => double.MaxValue,
         };
 
-    private static long Whole(int n) =>
+    private static long IntegerOf(int n) =>
         (n % 4) switch
         {
             0 => 0,
@@ -149,7 +149,7 @@ internal sealed partial class Attic : Game
                         text,
                         Real(other),
                         other % 5 == 0 ? null : (float)Real(value),
-                        Whole(other),
+                        IntegerOf(other),
                         (Shade)(byte)(other & 255),
                         other % 3 == 0 ? null : new Spot((float)Real(other), (Shade)255),
                         other % 2 == 0 ? default : [text, Text(other)],
@@ -168,7 +168,7 @@ internal sealed partial class Attic : Game
                 Receipts.Insert(new(other % 4 == 0 ? key : 0, text));
                 break;
             case 4:
-                Tiles.Put(new(Whole(key), new Cell((other % 3) - 1, 0), text));
+                Tiles.Put(new(IntegerOf(key), new Cell((other % 3) - 1, 0), text));
                 break;
             case 5:
                 Diaries.Put(new(ctx.Sender, text));

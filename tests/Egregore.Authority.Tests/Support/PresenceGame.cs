@@ -12,14 +12,14 @@ internal sealed class PresenceGame : Game
 
     protected override void Register(WorldBuilder world) => world.Table<Mark, uint>("marks", mark => mark.Id);
 
-    protected override void OnJoin(ReducerContext ctx) => Note(ctx, "+");
+    protected override void OnJoin(ReducerContext ctx) => AppendMark(ctx, "+");
 
-    protected override void OnLeave(ReducerContext ctx) => Note(ctx, "-");
+    protected override void OnLeave(ReducerContext ctx) => AppendMark(ctx, "-");
 
     private static uint IdOf(PeerId peer) => (uint)peer.Low;
 
     /// <summary>Matches a message that carries this record for a peer.</summary>
-    public static Func<Received, bool> Says(PeerId peer, string text) =>
+    public static Func<Received, bool> HasRecord(PeerId peer, string text) =>
         received =>
             received
                 .As<Delta>()
@@ -31,7 +31,7 @@ internal sealed class PresenceGame : Game
                     )
                 );
 
-    private static void Note(ReducerContext context, string sign)
+    private static void AppendMark(ReducerContext context, string sign)
     {
         var marks = context.Db.Table<Mark, uint>();
         var id = IdOf(context.Sender);

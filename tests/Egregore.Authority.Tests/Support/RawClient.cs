@@ -8,7 +8,7 @@ namespace Egregore.Authority.Tests.Support;
 /// <summary>A client that sends hand-made messages. Methods that receive advance the virtual time.</summary>
 internal sealed class RawClient : IVirtualClient
 {
-    private const double PatienceSeconds = 20;
+    private const double TimeoutSeconds = 20;
 
     private readonly TestWorld _world;
     private readonly Queue<Received> _inbox = [];
@@ -95,7 +95,7 @@ internal sealed class RawClient : IVirtualClient
     }
 
     /// <summary>Calls a reducer at a tick; by default at the next one.</summary>
-    public void Act(uint request, string reducer, byte[] arguments, long? tick = null) =>
+    public void SendCall(uint request, string reducer, byte[] arguments, long? tick = null) =>
         Send(
             Kind.Call,
             new CallRequest
@@ -124,7 +124,7 @@ internal sealed class RawClient : IVirtualClient
     /// <summary>Has a reducer move the player, with the next request number, and waits for the answer.</summary>
     public void Teleport(int x, int z = 0)
     {
-        Act(_request + 1, "teleport", new Teleport { X = x, Z = z }.ToArray());
+        SendCall(_request + 1, "teleport", new Teleport { X = x, Z = z }.ToArray());
         Assert.Equal(RefusalCode.None, Receive(Kind.CallResult).As<CallResult>().Code);
     }
 
@@ -147,14 +147,14 @@ internal sealed class RawClient : IVirtualClient
     /// <summary>The next message; null once the server has closed the connection.</summary>
     public Received? Receive()
     {
-        _world.AdvanceUntil(() => _inbox.Count > 0 || _isClosed, PatienceSeconds);
+        _world.AdvanceUntil(() => _inbox.Count > 0 || _isClosed, TimeoutSeconds);
         return _inbox.TryDequeue(out var message) ? message : null;
     }
 
     /// <summary>The next message of a kind that meets a condition. Earlier messages are discarded.</summary>
     public Received Receive(Kind kind, Func<Received, bool>? that = null)
     {
-        var untilMs = _world.NowMs + (PatienceSeconds * 1_000);
+        var untilMs = _world.NowMs + (TimeoutSeconds * 1_000);
         while (_world.NowMs < untilMs && Receive() is { } received)
         {
             if (received.Kind == kind && (that is null || that(received)))
@@ -175,7 +175,7 @@ internal sealed class RawClient : IVirtualClient
     /// <summary>Waits until the server closes the connection, and returns its last refusal.</summary>
     public Refusal ReceiveUntilClosed()
     {
-        _world.AdvanceUntil(() => _isClosed, PatienceSeconds);
+        _world.AdvanceUntil(() => _isClosed, TimeoutSeconds);
         return Drain().LastOrDefault(message => message.Kind == Kind.Refusal)?.As<Refusal>() ?? new Refusal();
     }
 

@@ -104,9 +104,9 @@ public sealed class Scout : Module
 {
     public TaskQueue? Tasks { get; private set; }
 
-    public override WorldModule CreateWorld(IWorldHost world) => new Part(Tasks = new TaskQueue(world));
+    public override WorldModule CreateWorld(IWorldHost world) => new ServerSide(Tasks = new TaskQueue(world));
 
-    private sealed class Part(TaskQueue tasks) : WorldModule
+    private sealed class ServerSide(TaskQueue tasks) : WorldModule
     {
         public override void Poll(long nowMs) => tasks.Poll();
 

@@ -97,12 +97,12 @@ public sealed class TaskQueueTests
     {
         Position[] targets = [Position.At(0.5, 0.5), Position.At(4.5, 0.5), Position.At(2.5, 0.5)];
         Position[] viewers = [Position.At(2.5, 0.5), Position.At(0.5, 0.5)];
-        var sight = Run(
+        var linesOfSight = Run(
             LinesOfSight.Between((5, 1, 1), [false, true, false, false, false], viewers, targets, range: 2)
         );
         Assert.Equal(
             [false, true, true, false],
-            [sight.Sees(0, 0), sight.Sees(0, 1), sight.Sees(1, 0), sight.Sees(1, 1)]
+            [linesOfSight.Sees(0, 0), linesOfSight.Sees(0, 1), linesOfSight.Sees(1, 0), linesOfSight.Sees(1, 1)]
         );
     }
 
@@ -121,22 +121,22 @@ public sealed class TaskQueueTests
     [Fact]
     public void Terrain_depends_on_the_seed_and_continues_over_the_borders_of_chunks()
     {
-        var land = Run(TerrainChunks.Generate(1, [(-1, -1), (0, -1), (-1, 0)]));
+        var terrain = Run(TerrainChunks.Generate(1, [(-1, -1), (0, -1), (-1, 0)]));
         for (var i = 0; i < 16; i++)
         {
-            Assert.InRange(Ground(land, 0, 15, i) - Ground(land, 1, 0, i), -1, 1);
-            Assert.InRange(Ground(land, 0, i, 15) - Ground(land, 2, i, 0), -1, 1);
+            Assert.InRange(Ground(terrain, 0, 15, i) - Ground(terrain, 1, 0, i), -1, 1);
+            Assert.InRange(Ground(terrain, 0, i, 15) - Ground(terrain, 2, i, 0), -1, 1);
         }
 
         var other = Run(TerrainChunks.Generate(2, [(-1, -1)]));
-        Assert.Contains(Enumerable.Range(0, 16), i => Ground(other, 0, i, i) != Ground(land, 0, i, i));
+        Assert.Contains(Enumerable.Range(0, 16), i => Ground(other, 0, i, i) != Ground(terrain, 0, i, i));
         var caves = Run(TerrainChunks.Generate(1, [.. Enumerable.Range(0, 8).Select(x => (x, 0))], hasCaves: true));
         Assert.Contains(Enumerable.Range(0, 8), i =>
             caves.Column(i, 0, 0).Span[..Ground(caves, i, 0, 0)].Contains((byte)0)
         );
 
-        static int Ground(TerrainChunks land, int chunk, int x, int z) =>
-            land.Column(chunk, x, z).Span.LastIndexOfAnyExcept((byte)0, (byte)6);
+        static int Ground(TerrainChunks terrain, int chunk, int x, int z) =>
+            terrain.Column(chunk, x, z).Span.LastIndexOfAnyExcept((byte)0, (byte)6);
     }
 
     private T Run<T>(ComputeTask<T> task)

@@ -35,10 +35,10 @@ public sealed class DatagramTests(Postgres postgres) : IClassFixture<Postgres>
         return _clients[^1];
     }
 
-    private async Task UntilAsync(Func<bool> isSo)
+    private async Task UntilAsync(Func<bool> condition)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        for (; !isSo(); await Task.Delay(10, patience.Token))
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        for (; !condition(); await Task.Delay(10, timeout.Token))
             _clients.ForEach(client => client.Update());
     }
 }

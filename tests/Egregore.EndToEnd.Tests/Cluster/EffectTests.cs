@@ -22,8 +22,8 @@ public sealed class EffectTests(Postgres postgres) : IClassFixture<Postgres>
         Assert.Contains("no such room", await CallAsync(one, "calls_of", "player=1"), StringComparison.Ordinal);
         Assert.Equal("0", await CallAsync(one, "calls_of", "player=1", "--create"));
         using var http = new HttpClient();
-        var place = await http.GetFromJsonAsync<JsonElement>(one.Url + "/where/den");
-        var (owner, other) = new Uri(place.GetProperty("node").GetString()!) == one.Address ? (one, two) : (two, one);
+        var placement = await http.GetFromJsonAsync<JsonElement>(one.Url + "/where/den");
+        var (owner, other) = new Uri(placement.GetProperty("node").GetString()!) == one.Address ? (one, two) : (two, one);
         string[] report = ["report", "player=1", "--idempotency-key", "once"];
         Assert.Equal("", await CallAsync(other, report));
         var key = await service.NextAsync(status: null);
@@ -32,9 +32,9 @@ public sealed class EffectTests(Postgres postgres) : IClassFixture<Postgres>
 
         Assert.Equal(key, await service.NextAsync(200));
         Assert.Equal("", await CallAsync(other, report));
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         while (await CallAsync(other, "calls_of", "player=1") != "1")
-            patience.Token.ThrowIfCancellationRequested();
+            timeout.Token.ThrowIfCancellationRequested();
         Assert.Equal("", await CallAsync(other, "report", "player=2"));
         Assert.NotEqual(key, await service.NextAsync(200));
         Assert.Equal("1", await CallAsync(other, "calls_of", "player=1"));

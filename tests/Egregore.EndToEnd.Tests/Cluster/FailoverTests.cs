@@ -20,8 +20,8 @@ public sealed class FailoverTests(Postgres postgres, ITestOutputHelper output) :
     [Fact]
     public async Task Players_resume_when_the_database_restarts_and_when_a_node_dies_hangs_or_stops()
     {
-        var rounds = int.TryParse(Environment.GetEnvironmentVariable("EGREGORE_SOAK_ROUNDS"), out var asked)
-            ? asked
+        var rounds = int.TryParse(Environment.GetEnvironmentVariable("EGREGORE_SOAK_ROUNDS"), out var configured)
+            ? configured
             : 10;
         string?[] worlds = [null, .. Enumerable.Range(1, 29).Select(i => $"room-{i}")];
         await using var trial = await Trial.StartAsync(postgres, output, worlds, playersPerWorld: 10, pauseMs: 1_000);

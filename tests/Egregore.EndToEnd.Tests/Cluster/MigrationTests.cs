@@ -72,7 +72,7 @@ public sealed partial class MigrationTests : IDisposable
     private static EgregoreWorlds WorldsOf(EgregoreServer node) => node.Services.GetRequiredService<EgregoreWorlds>();
 
     private Task<EgregoreServer> StartAsync(Game game) =>
-        Node.StartHereAsync(game, _postgres.Database, Path.Combine(_folder.FullName, $"{Guid.NewGuid()}"));
+        Node.StartInProcessAsync(game, _postgres.Database, Path.Combine(_folder.FullName, $"{Guid.NewGuid()}"));
 
     internal sealed partial class Gold : Game
     {

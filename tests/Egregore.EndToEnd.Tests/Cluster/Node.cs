@@ -49,7 +49,7 @@ internal sealed class Node : IDisposable
     public bool HasEnded => _process.HasExited;
 
     /// <summary>Whether the node has exited or is paused.</summary>
-    public bool IsGone => HasEnded || _isPaused;
+    public bool IsDown => HasEnded || _isPaused;
 
     public string Log
     {
@@ -71,7 +71,7 @@ internal sealed class Node : IDisposable
     }
 
     /// <summary>Starts a node in the test's own process.</summary>
-    public static Task<EgregoreServer> StartHereAsync(Game game, string database, string folder) =>
+    public static Task<EgregoreServer> StartInProcessAsync(Game game, string database, string folder) =>
         EgregoreCluster.StartAsync(
             game,
             new ServerOptions

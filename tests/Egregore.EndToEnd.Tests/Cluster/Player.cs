@@ -11,8 +11,8 @@ internal sealed class Player(GameClient client, int number, int pauseMs)
     private long _acknowledgedAt = Stopwatch.GetTimestamp();
     private long _calledAt;
     private bool _hasStopped;
-    private long _sentOnAt;
-    private bool _goesRight;
+    private long _redirectedAt;
+    private bool _movesRight;
 
     public GameClient Client => client;
 
@@ -63,18 +63,18 @@ internal sealed class Player(GameClient client, int number, int pauseMs)
     /// <summary>Walks back and forth across the zone border in the main world.</summary>
     private void Walk()
     {
-        var away = client.Players[0].X - Tally.Border;
-        if (Math.Abs(away) > 60)
-            _goesRight = away < 0;
-        client.Move(new TopDownInput(_goesRight ? sbyte.MaxValue : sbyte.MinValue, 0));
-        if (!client.IsLive && _sentOnAt == 0)
+        var offset = client.Players[0].X - Tally.Border;
+        if (Math.Abs(offset) > 60)
+            _movesRight = offset < 0;
+        client.Move(new TopDownInput(_movesRight ? sbyte.MaxValue : sbyte.MinValue, 0));
+        if (!client.IsLive && _redirectedAt == 0)
         {
-            _sentOnAt = Stopwatch.GetTimestamp();
+            _redirectedAt = Stopwatch.GetTimestamp();
         }
-        else if (client.IsLive && _sentOnAt != 0)
+        else if (client.IsLive && _redirectedAt != 0)
         {
-            Crossings.Add(Stopwatch.GetElapsedTime(_sentOnAt).TotalMilliseconds);
-            _sentOnAt = 0;
+            Crossings.Add(Stopwatch.GetElapsedTime(_redirectedAt).TotalMilliseconds);
+            _redirectedAt = 0;
         }
     }
 

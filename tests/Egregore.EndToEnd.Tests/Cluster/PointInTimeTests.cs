@@ -12,7 +12,7 @@ namespace Egregore.Cluster.Tests;
 public sealed class PointInTimeTests(Postgres postgres) : IClassFixture<Postgres>
 {
     /// <summary>A timeout that only a hanging test reaches.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     [Fact]
     public async Task A_restored_world_has_exactly_what_was_acknowledged_before_the_time()
@@ -30,7 +30,7 @@ public sealed class PointInTimeTests(Postgres postgres) : IClassFixture<Postgres
             await RunGuideAsync("pg_basebackup");
             await CountAsync(player, 0b00010);
             // Read the time from the clock that stamps commits, while no call is in flight.
-            until = await AskAsync("SELECT clock_timestamp()::text");
+            until = await QueryAsync("SELECT clock_timestamp()::text");
             await CountAsync(player, 0b00100);
             Assert.Equal(new Tally.Mark(0, 4, 0b01111), await CountAsync(player, 0b01000));
         }
@@ -39,8 +39,8 @@ public sealed class PointInTimeTests(Postgres postgres) : IClassFixture<Postgres
         await RunGuideAsync("recovery.signal", until);
         postgres.Restart();
         await RunGuideAsync("pg_is_in_recovery");
-        Assert.Equal("0", await AskAsync("SELECT count(*)::text FROM place"));
-        Assert.Equal("0", await AskAsync("SELECT count(*)::text FROM cluster_silo"));
+        Assert.Equal("0", await QueryAsync("SELECT count(*)::text FROM place"));
+        Assert.Equal("0", await QueryAsync("SELECT count(*)::text FROM cluster_silo"));
 
         using var restored = await Node.StartAsync(postgres.Database, Trial.Game);
         await using var witness = await JoinAsync(restored);
@@ -58,7 +58,7 @@ public sealed class PointInTimeTests(Postgres postgres) : IClassFixture<Postgres
             {
                 return await GameClient.JoinAsync(node.Address, new Tally(), options);
             }
-            catch (HttpRequestException) when (!node.HasEnded && Stopwatch.GetElapsedTime(started) < Patience)
+            catch (HttpRequestException) when (!node.HasEnded && Stopwatch.GetElapsedTime(started) < WaitTimeout)
             {
                 // On a busy machine, a new node can take longer to start the world than a client waits.
                 await Task.Delay(100);
@@ -72,11 +72,11 @@ public sealed class PointInTimeTests(Postgres postgres) : IClassFixture<Postgres
     /// <returns>The row's state after the call.</returns>
     private static async Task<Tally.Mark?> CountAsync(GameClient client, long token)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(WaitTimeout);
         var call = client.CallAsync(Tally.Calls.Count(0, token));
         while (!call.IsCompleted || client.ClientCore.Cache.PendingCount > 0)
         {
-            await Task.Delay(5, patience.Token);
+            await Task.Delay(5, timeout.Token);
             client.Update();
         }
 
@@ -84,7 +84,7 @@ public sealed class PointInTimeTests(Postgres postgres) : IClassFixture<Postgres
         return client.Table<Tally.Mark, int>().Find(0);
     }
 
-    private async Task<string> AskAsync(string sql)
+    private async Task<string> QueryAsync(string sql)
     {
         // Bypass the pool, whose connections may predate the database's restart.
         await using var connection = new NpgsqlConnection($"{postgres.Database};Pooling=false");
@@ -120,10 +120,10 @@ public sealed class PointInTimeTests(Postgres postgres) : IClassFixture<Postgres
                 },
             }
         )!;
-        using var patience = new CancellationTokenSource(Patience);
-        await using var end = patience.Token.Register(() => shell.Kill(entireProcessTree: true));
-        var said = await Task.WhenAll(shell.StandardOutput.ReadToEndAsync(), shell.StandardError.ReadToEndAsync());
+        using var timeout = new CancellationTokenSource(WaitTimeout);
+        await using var end = timeout.Token.Register(() => shell.Kill(entireProcessTree: true));
+        var output = await Task.WhenAll(shell.StandardOutput.ReadToEndAsync(), shell.StandardError.ReadToEndAsync());
         await shell.WaitForExitAsync();
-        Assert.True(shell.ExitCode == 0, string.Concat(said));
+        Assert.True(shell.ExitCode == 0, string.Concat(output));
     }
 }

@@ -72,10 +72,10 @@ public sealed class RoomTests(Postgres postgres) : IClassFixture<Postgres>
         static async Task<int> CountAnswersAsync(Node node, int requests, Func<int, string> room)
         {
             using var http = new HttpClient { BaseAddress = node.Address };
-            var asked = Enumerable
+            var attempts = Enumerable
                 .Range(0, requests)
                 .Select(i => http.GetAsync(new Uri($"where/{room(i)}", UriKind.Relative)));
-            return (await Task.WhenAll(asked)).Count(response => response.IsSuccessStatusCode);
+            return (await Task.WhenAll(attempts)).Count(response => response.IsSuccessStatusCode);
         }
     }
 
@@ -95,13 +95,13 @@ public sealed class RoomTests(Postgres postgres) : IClassFixture<Postgres>
         _clients.Clear();
     }
 
-    private async Task UntilAsync(Func<Task<bool>> isSo)
+    private async Task UntilAsync(Func<Task<bool>> condition)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(90));
-        while (!await isSo())
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(90));
+        while (!await condition())
         {
             _clients.ForEach(client => client.Update());
-            await Task.Delay(100, patience.Token);
+            await Task.Delay(100, timeout.Token);
         }
     }
 

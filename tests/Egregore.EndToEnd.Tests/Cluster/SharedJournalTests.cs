@@ -73,13 +73,13 @@ public sealed partial class SharedJournalTests : IClassFixture<Postgres>, IDispo
         var room = OpenRoom(node, new First(), "room");
         room.Count();
         Node(new WithTable()).Open();
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         while (room.Count() != Wire.RefusalCode.None)
-            await Task.Delay(20, patience.Token);
+            await Task.Delay(20, timeout.Token);
 
         var newest = OpenRoom(Node(new WithField()), new WithField(), "new");
         Assert.Equal(Wire.RefusalCode.StorageUnavailable, room.Count());
-        await ended.Task.WaitAsync(patience.Token);
+        await ended.Task.WaitAsync(timeout.Token);
         Assert.Equal(2, newest.Transactor.Db.Rows<WithField.Counter>()[0].Value);
         Assert.Throws<SchemaRefusedException>(Node(new First()).Open);
     }

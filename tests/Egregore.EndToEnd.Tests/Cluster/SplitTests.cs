@@ -57,7 +57,7 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
         await StopAsync(_planters[..1]);
 
         _nodes.Single(node => !node.HasEnded).Kill();
-        var names = (string[])Ask("SELECT array_agg(name) FROM world WHERE name LIKE 'z-%'")!;
+        var names = (string[])Query("SELECT array_agg(name) FROM world WHERE name LIKE 'z-%'")!;
         var zones = names.Append(HostedWorlds.Main).ToDictionary(name => name, Open);
         var trees = zones
             .Values.SelectMany(zone =>
@@ -83,7 +83,7 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
         // The journal identifies a table by the FNV-1a hash of its name.
         var table = "$deeds".Aggregate(2166136261u, (hash, letter) => unchecked((hash ^ letter) * 16777619));
         var ownerships = Convert.ToHexString(BitConverter.GetBytes(table));
-        Ask(
+        Query(
             $"""
             CREATE TABLE held AS SELECT '' AS world;
             CREATE SEQUENCE turned_down;
@@ -100,13 +100,13 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
     }
 
     private void Hold(string taker) =>
-        Ask($"SELECT setval('turned_down', 1, false); UPDATE held SET world = '{taker}'");
+        Query($"SELECT setval('turned_down', 1, false); UPDATE held SET world = '{taker}'");
 
     /// <summary>Kills the giving node once the region has left its journal, but is not yet in the receiver's.</summary>
     private async Task KillWhenHeldAsync(string giver)
     {
-        await PlayUntilAsync(() => Ask("SELECT is_called FROM turned_down") is true);
-        var url = (string)Ask($"SELECT node FROM world WHERE name = '{giver}'")!;
+        await PlayUntilAsync(() => Query("SELECT is_called FROM turned_down") is true);
+        var url = (string)Query($"SELECT node FROM world WHERE name = '{giver}'")!;
         _nodes.Single(node => node.Url == url).Kill();
         Hold("");
         var before = _planters
@@ -137,7 +137,7 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
         output.WriteLine($"played for {clock.Elapsed.TotalSeconds:0.0} s");
     }
 
-    private object? Ask(string sql)
+    private object? Query(string sql)
     {
         using var command = _data.CreateCommand(sql);
         return command.ExecuteScalar();
@@ -150,12 +150,12 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
             world,
             new ClusterOptions { Database = postgres.Database, NodeUrl = "http://test" }
         );
-        var transactor = WorldRecovery.Open(WorldDefinition.Of(new Orchard()), store, new Unheard()).Transactor;
+        var transactor = WorldRecovery.Open(WorldDefinition.Of(new Orchard()), store, new NullOutput()).Transactor;
         transactor.EnterZone(ZoneId.TryParse(world, out var zone) ? zone : default, splits: true, 0);
         return transactor;
     }
 
-    private sealed class Unheard : ITransactorOutput
+    private sealed class NullOutput : ITransactorOutput
     {
         public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
 
@@ -166,7 +166,7 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
     private sealed class Planter(GameClient client, int x)
     {
         private Task? _answer;
-        private (int X, int Y) _way = (127, 50);
+        private (int X, int Y) _direction = (127, 50);
         private int _frame;
 
         public GameClient Client => client;
@@ -183,10 +183,10 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
                 return;
             client.Update();
             if (Math.Abs(client.Me.X - x) > 30)
-                _way.X = client.Me.X > x ? -127 : 127;
+                _direction.X = client.Me.X > x ? -127 : 127;
             if (Math.Abs(client.Me.Y - 64) > 50)
-                _way.Y = client.Me.Y > 64 ? -50 : 50;
-            client.Move(new TopDownInput((sbyte)_way.X, (sbyte)_way.Y));
+                _direction.Y = client.Me.Y > 64 ? -50 : 50;
+            client.Move(new TopDownInput((sbyte)_direction.X, (sbyte)_direction.Y));
             if (_answer is { IsCompleted: true })
             {
                 if (_answer.IsCompletedSuccessfully)

@@ -29,16 +29,16 @@ public sealed class TransferTests(Postgres postgres, ITestOutputHelper output) :
         await JoinAsync();
         for (var round = 0; round < 6; round++)
         {
-            await GoOnAsync();
+            await WaitForProgressAsync();
             server.Kill();
             await PlayUntilAsync(server.StartAsync());
         }
 
-        await GoOnAsync();
+        await WaitForProgressAsync();
         var (moment, copies) = (DateTimeOffset.UtcNow, new List<string>());
         foreach (var until in new DateTimeOffset?[] { moment, null, null })
         {
-            await GoOnAsync();
+            await WaitForProgressAsync();
             copies.Add(Path.Combine(_folder, $"copy-{copies.Count}"));
             var copying = Task.Run(() => Assert.Empty(WorldBackup.Copy(server.DataFolder, copies[^1], until)));
             // With snapshots this frequent, more transfers would soon move the start of the journals past the moment.
@@ -64,20 +64,20 @@ public sealed class TransferTests(Postgres postgres, ITestOutputHelper output) :
         await JoinAsync();
         foreach (var node in _nodes)
         {
-            await GoOnAsync();
+            await WaitForProgressAsync();
             node.Kill();
-            await GoOnAsync();
+            await WaitForProgressAsync();
             await PlayUntilAsync(node.StartAsync());
         }
 
-        await GoOnAsync();
+        await WaitForProgressAsync();
         _nodes[0].Pause();
-        await GoOnAsync();
+        await WaitForProgressAsync();
         _nodes[0].Resume();
-        await GoOnAsync();
+        await WaitForProgressAsync();
         postgres.Kill();
         await PlayUntilAsync(Task.Run(postgres.Restart));
-        await GoOnAsync();
+        await WaitForProgressAsync();
         await CheckAsync();
     }
 
@@ -96,7 +96,7 @@ public sealed class TransferTests(Postgres postgres, ITestOutputHelper output) :
 
     private Task<GameClient> JoinAsync(int player, string? room) =>
         GameClient.JoinAsync(
-            _nodes.Last(node => !node.IsGone).Address,
+            _nodes.Last(node => !node.IsDown).Address,
             new Market(),
             new GameClientOptions
             {
@@ -120,7 +120,7 @@ public sealed class TransferTests(Postgres postgres, ITestOutputHelper output) :
         }
     }
 
-    private async Task GoOnAsync()
+    private async Task WaitForProgressAsync()
     {
         var before = _traders.ConvertAll(trader => trader.Transfers);
         await PlayUntilAsync(() => _traders.Zip(before).All(one => one.First.Transfers > one.Second + 5));

@@ -105,12 +105,12 @@ internal sealed class Trial : IAsyncDisposable
     {
         var before = await OwnersAsync();
         var node = chosen
-            ?? Nodes.Where(node => !node.IsGone).MaxBy(node => before.Count(world => world.Value.Node == node.Url))!;
+            ?? Nodes.Where(node => !node.IsDown).MaxBy(node => before.Count(world => world.Value.Node == node.Url))!;
         Players.ForEach(player => player.Forget());
         lose(node);
-        await PlayUntilAsync(() => node.IsGone);
-        await PlayUntilAsync(TakenOverAsync(node));
-        var seconds = await GoOnAsync();
+        await PlayUntilAsync(() => node.IsDown);
+        await PlayUntilAsync(WaitForFailoverAsync(node));
+        var seconds = await WaitForProgressAsync();
         _output.WriteLine(
             $"{before.Count(world => world.Value.Node == node.Url)} worlds recovered after {seconds:0.0} s"
         );
@@ -159,7 +159,7 @@ internal sealed class Trial : IAsyncDisposable
         await PlayAsync(TimeSpan.FromSeconds(1));
         await PlayUntilAsync(Task.Run(_postgres.Restart));
         var answers = Stopwatch.GetTimestamp();
-        var seconds = await GoOnAsync();
+        var seconds = await WaitForProgressAsync();
         var since = Stopwatch.GetElapsedTime(answers).TotalSeconds;
         _output.WriteLine($"without a database players waited {seconds:0.0} s, {since:0.0} s of it after its return");
         Assert.Equal(
@@ -176,7 +176,7 @@ internal sealed class Trial : IAsyncDisposable
     {
         await PlayUntilAsync(Task.WhenAll(Players.Select(player => player.StopAsync())));
         Assert.All(Players, player => Assert.Equal(player.Session, player.Client.ClientCore.Session));
-        await CheckAsync(Nodes.First(node => !node.IsGone));
+        await CheckAsync(Nodes.First(node => !node.IsDown));
     }
 
     /// <summary>Checks, through the given node, that each acknowledged call was applied exactly once.</summary>
@@ -239,13 +239,13 @@ internal sealed class Trial : IAsyncDisposable
     }
 
     /// <summary>Waits for the failover. No player would wait for a lost zone while all are in the other one.</summary>
-    private async Task TakenOverAsync(Node lost)
+    private async Task WaitForFailoverAsync(Node lost)
     {
         for (var i = 0; i < 80 && (await OwnersAsync()).Values.Any(owner => owner.Node == lost.Url); i++)
             await Task.Delay(500);
     }
 
-    private async Task<double> GoOnAsync()
+    private async Task<double> WaitForProgressAsync()
     {
         var acknowledged = Players.ConvertAll(player => player.Acknowledged.Calls);
         await PlayUntilAsync(() => Players.Zip(acknowledged).All(one => one.First.Acknowledged.Calls > one.Second + 1));

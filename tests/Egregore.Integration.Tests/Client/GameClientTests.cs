@@ -98,11 +98,11 @@ public sealed class GameClientTests
             () => ada.DirectLinkCount == (isDirect ? 1 : 0) && bob.Players.Count == 2,
             [ada, bob]
         );
-        var heard = new List<(PeerId, string)>();
-        bob.Said += (speaker, text) => heard.Add((speaker, text));
+        var received = new List<(PeerId, string)>();
+        bob.Said += (speaker, text) => received.Add((speaker, text));
         Assert.True(ada.Say("Hello!"));
-        await GameServer.UntilAsync(() => heard.Count > 0, [ada, bob]);
-        Assert.Equal([(ada.Self, "Hello!")], heard);
+        await GameServer.UntilAsync(() => received.Count > 0, [ada, bob]);
+        Assert.Equal([(ada.Self, "Hello!")], received);
     }
 
     [Fact]
@@ -190,8 +190,8 @@ public sealed class GameClientTests
         Assert.Contains("coin-rush", other.Message, StringComparison.Ordinal);
 
         await server.DisposeAsync();
-        var gone = await Assert.ThrowsAsync<HttpRequestException>(() => server.JoinAsync("Ada"));
-        Assert.Equal($"Connection refused ({server.Address.Authority})", gone.Message);
+        var unreachable = await Assert.ThrowsAsync<HttpRequestException>(() => server.JoinAsync("Ada"));
+        Assert.Equal($"Connection refused ({server.Address.Authority})", unreachable.Message);
     }
 
     private static async Task MovesAsync(GameClient mover, GameClient viewer)

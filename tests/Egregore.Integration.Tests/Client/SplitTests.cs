@@ -85,12 +85,12 @@ public sealed partial class SplitTests
         }
 
         // A reducer that runs later reads an earlier time.
-        var askedMs = 0L;
+        var calledMs = 0L;
         await GameServer.UntilAsync(() => WageOf(ada) is not null, [ada]);
-        for (var stones = 1; WageOf(ada)!.PaidMs >= askedMs - 300; stones++)
+        for (var stones = 1; WageOf(ada)!.PaidMs >= calledMs - 300; stones++)
         {
             limit.Token.ThrowIfCancellationRequested();
-            askedMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+            calledMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
             var carry = ada.CallAsync(Quarry.Calls.Carry(1));
             await GameServer.UntilAsync(
                 () => carry.IsCompleted && ada.ClientCore.Cache.PendingCount == 0 && WageOf(ada)!.Stones == stones,
@@ -142,8 +142,8 @@ public sealed partial class SplitTests
         /// <summary>Returns true once it has carried this many stones and all are acknowledged.</summary>
         public bool Step(int stonesMax)
         {
-            var away = (column * 16) + 8 - client.Me.X;
-            client.Move(new TopDownInput((sbyte)Math.Clamp(away * 10, -127, 127), 0));
+            var offset = (column * 16) + 8 - client.Me.X;
+            client.Move(new TopDownInput((sbyte)Math.Clamp(offset * 10, -127, 127), 0));
             Assert.Null(_answer.Exception);
             if (_answer.IsCompleted && Stones < stonesMax && ++_frame % 10 == 0)
             {

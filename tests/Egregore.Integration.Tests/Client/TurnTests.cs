@@ -31,17 +31,17 @@ public sealed class TurnTests
         );
         var hidden = new GameClientOptions { HideAddress = true };
         await using var ada = await server.JoinAsync("Ada", hidden);
-        IceServers? told = null;
-        ada.ClientCore.IceServersReceived += servers => told = servers;
+        IceServers? received = null;
+        ada.ClientCore.IceServersReceived += servers => received = servers;
         time.Advance(TimeSpan.FromSeconds(1_815));
-        await GameServer.UntilAsync(() => told is not null, [ada]);
+        await GameServer.UntilAsync(() => received is not null, [ada]);
 
         await using var bob = await server.JoinAsync("Bob", hidden);
         await GameServer.UntilAsync(() => ada.DirectLinkCount == 1 && bob.DirectLinkCount == 1, [ada, bob]);
 
-        Assert.EndsWith($":{ada.Self}", told!.TurnUsername, StringComparison.Ordinal);
-        Assert.True(await OpensAsync(told.Urls, DateTimeOffset.UtcNow.AddSeconds(60)));
-        Assert.False(await OpensAsync(told.Urls, DateTimeOffset.UtcNow.AddSeconds(-10)));
+        Assert.EndsWith($":{ada.Self}", received!.TurnUsername, StringComparison.Ordinal);
+        Assert.True(await OpensAsync(received.Urls, DateTimeOffset.UtcNow.AddSeconds(60)));
+        Assert.False(await OpensAsync(received.Urls, DateTimeOffset.UtcNow.AddSeconds(-10)));
     }
 
     /// <summary>Whether the TURN server accepts a login with the given expiry time.</summary>

@@ -24,12 +24,12 @@ public sealed class ZoneTests
 
         // Ada goes to the left of the border, Bob crosses it.
         await WalkAsync(ada, 235, all);
-        await ActAsync(ada, Frontier.Calls.Plant(1, 0), all);
-        await ActAsync(ada, Frontier.Calls.Take(1), all);
-        await ActAsync(ada, Frontier.Calls.Plant(2, 0), all);
+        await CallAsync(ada, Frontier.Calls.Plant(1, 0), all);
+        await CallAsync(ada, Frontier.Calls.Take(1), all);
+        await CallAsync(ada, Frontier.Calls.Plant(2, 0), all);
         var session = bob.ClientCore.Session;
         await WalkAsync(bob, 285, all);
-        await ActAsync(bob, Frontier.Calls.Plant(3, 0), all);
+        await CallAsync(bob, Frontier.Calls.Plant(3, 0), all);
         Assert.Equal(session, bob.ClientCore.Session);
         Assert.True(Directory.Exists(server.FileOf("data/rooms/z-1-0")));
 
@@ -45,18 +45,18 @@ public sealed class ZoneTests
 
         // Ada takes a flag on the other side, and keeps her purse.
         await WalkAsync(ada, 250, all);
-        await ActAsync(ada, Frontier.Calls.Take(3), all);
+        await CallAsync(ada, Frontier.Calls.Take(3), all);
         await GameServer.UntilAsync(() => ada.Table<Frontier.Purse, PeerId>().Find(ada.Self)?.Coins == 2, all);
         await GameServer.UntilAsync(() => Flags(bob).SequenceEqual([2]), all);
 
         // Back again.
         await WalkAsync(bob, 200, all);
-        await ActAsync(bob, Frontier.Calls.Take(2), all);
+        await CallAsync(bob, Frontier.Calls.Take(2), all);
         await GameServer.UntilAsync(() => Flags(ada).Length == 0 && Sees(ada, bob), all);
 
         // After a restart, the main world sends Ada to the zone in which she disconnected.
         await WalkAsync(ada, 300, all);
-        await ActAsync(ada, Frontier.Calls.Plant(4, 0), all);
+        await CallAsync(ada, Frontier.Calls.Plant(4, 0), all);
         await Task.WhenAll(ada.DisposeAsync().AsTask(), bob.DisposeAsync().AsTask());
         await server.StopAsync();
         await server.StartAgainAsync();
@@ -78,7 +78,7 @@ public sealed class ZoneTests
         );
         await using var ada = await server.JoinAsync("Ada");
         await WalkAsync(ada, 280, [ada]);
-        await ActAsync(ada, Frontier.Calls.Plant(1, 0), [ada]);
+        await CallAsync(ada, Frontier.Calls.Plant(1, 0), [ada]);
 
         // She walks less than one cell into the main world, which has her socket but not her session.
         using var http = server.NewOperator();
@@ -117,16 +117,16 @@ public sealed class ZoneTests
     /// <summary>Walks towards x, and returns true once the player has arrived.</summary>
     private static bool Walk(GameClient client, int x)
     {
-        var away = x - client.Players[0].X;
+        var offset = x - client.Players[0].X;
         client.Move(
-            Math.Abs(away) < 4 ? default
-            : away > 0 ? Right
+            Math.Abs(offset) < 4 ? default
+            : offset > 0 ? Right
             : Left
         );
-        return Math.Abs(away) < 4;
+        return Math.Abs(offset) < 4;
     }
 
-    private static async Task ActAsync(GameClient client, ReducerCall call, GameClient[] all)
+    private static async Task CallAsync(GameClient client, ReducerCall call, GameClient[] all)
     {
         var answer = client.CallAsync(call);
         await GameServer.UntilAsync(() => answer.IsCompleted, all, 20);

@@ -49,7 +49,7 @@ public sealed class CommandTests
         );
         var hello = await coordinator.WelcomeAsync();
         Assert.Equal((HelperTier.Cloud, ApiKey, "mill"), (hello.Tier, hello.ApiKey, hello.Name));
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         await coordinator.AssignAsync(5, ProbeKernel.Sum(1), runMs: 60_000);
         Assert.Equal(5UL, (await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult)).Lease);
         await stop.CancelAsync();
@@ -93,7 +93,7 @@ public sealed class CommandTests
         );
         await process
             .WaitForExitAsync(CancellationToken.None)
-            .WaitAsync(2 * FakeCoordinator.Patience, CancellationToken.None);
+            .WaitAsync(2 * FakeCoordinator.WaitTimeout, CancellationToken.None);
         return (process.ExitCode, await output, await error);
     }
 }

@@ -52,15 +52,15 @@ public sealed class ConfinementTests
             Isolation.Worker(Isolation.FindBubblewrap(), 256 << 20, 1_024)
         );
         await coordinator.WelcomeAsync();
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         await coordinator.AssignAsync(1, ProbeKernel.Sum(4));
         Assert.Equal(1UL, (await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult)).Lease);
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         var outer = Assert.Single(helper.Lender.ProcessIds);
         Assert.True(ProcessTree.Of(outer).ResidentBytes > 20 << 20, "the worker's memory is not visible from here");
         await coordinator.AssignAsync(2, ProbeKernel.Forever, runMs: 300, fuel: long.MaxValue);
         Assert.Equal(WorkFault.TooLate, (await coordinator.ExpectAsync<WorkFailure>(Kind.WorkFailure)).Code);
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         Assert.NotEqual(outer, Assert.Single(helper.Lender.ProcessIds));
         Assert.Equal(default, ProcessTree.Of(outer));
     }
@@ -72,7 +72,7 @@ public sealed class ConfinementTests
         // Bubblewrap ends with the thread that started it, and a test's thread may end at any time.
         var start = Isolation.Program(bubblewrap, assembly, 128 << 20, [nameof(HostileProgram), .. arguments]);
         using var process = await WorkerProcess.SpawnAsync(start);
-        var lines = await process.StandardOutput.ReadToEndAsync().WaitAsync(FakeCoordinator.Patience);
+        var lines = await process.StandardOutput.ReadToEndAsync().WaitAsync(FakeCoordinator.WaitTimeout);
         await process.WaitForExitAsync();
         return lines
             .Split('\n', StringSplitOptions.RemoveEmptyEntries)
@@ -84,19 +84,19 @@ public sealed class ConfinementTests
 /// <summary>A fact that needs bubblewrap and permission to create user namespaces.</summary>
 internal sealed class BubblewrapFactAttribute : FactAttribute
 {
-    private static readonly Lazy<string?> Reason = new(Look);
+    private static readonly Lazy<string?> Reason = new(FindSkipReason);
 
     public BubblewrapFactAttribute() => Skip = Reason.Value;
 
-    private static string? Look()
+    private static string? FindSkipReason()
     {
         if (Isolation.FindBubblewrap() is not { } bubblewrap)
             return "bubblewrap is not installed (Debian: bubblewrap)";
         using var process = Process.Start(
             new ProcessStartInfo(bubblewrap, "--unshare-all --ro-bind / / true") { RedirectStandardError = true }
         )!;
-        var said = process.StandardError.ReadToEnd();
+        var errors = process.StandardError.ReadToEnd();
         process.WaitForExit();
-        return process.ExitCode == 0 ? null : $"bubblewrap does not work here: {said.Trim()}";
+        return process.ExitCode == 0 ? null : $"bubblewrap does not work here: {errors.Trim()}";
     }
 }

@@ -15,7 +15,7 @@ public sealed class LenderTests
         var hello = await coordinator.WelcomeAsync();
         Assert.Equal((1, "test", HelperTier.Peer, 2), (hello.Protocol, hello.Name, hello.Tier, hello.Slots));
         Assert.Equal("ticket-of-" + helper.Key.Peer, hello.Ticket);
-        await coordinator.ParkedAsync(2);
+        await coordinator.WaitForFreeSlotsAsync(2);
 
         var input = ProbeKernel.Sum(1, 2, 3);
         await coordinator.AssignAsync(41, input);
@@ -24,7 +24,7 @@ public sealed class LenderTests
         Assert.Equal(BitConverter.GetBytes(6u), result.Output.ToArray());
         Assert.Equal(SHA256.HashData(result.Output.Span), result.Hash.ToArray());
         Assert.True(result.Fuel > 0 && result.RunUs > 0);
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
 
         await coordinator.SendAsync(
             Kind.WorkReceipt,
@@ -59,7 +59,7 @@ public sealed class LenderTests
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator);
         await coordinator.WelcomeAsync();
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         await coordinator.AssignAsync(1, ProbeKernel.Sum());
         await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult);
         using var stranger = EcdsaP256.Create();
@@ -99,13 +99,13 @@ public sealed class LenderTests
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator);
         await coordinator.WelcomeAsync();
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         await coordinator.AssignAsync(7, input, fuel: 100_000);
         var failure = await coordinator.ExpectAsync<WorkFailure>(Kind.WorkFailure);
         Assert.Equal((7UL, expected), (failure.Lease, failure.Code));
         Assert.True(failure.Fuel > 0);
         Assert.NotEmpty(failure.Text);
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
     }
 
     [Fact]
@@ -115,13 +115,13 @@ public sealed class LenderTests
         coordinator.Kernels[ProbeKernel.Hash.ToString()] = [.. ProbeKernel.Module, 0];
         await using var helper = new Helper(coordinator);
         await coordinator.WelcomeAsync();
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         await coordinator.AssignAsync(1, ProbeKernel.Sum());
         var failure = await coordinator.ExpectAsync<WorkFailure>(Kind.WorkFailure);
         Assert.Equal(WorkFault.Missing, failure.Code);
         Assert.Contains("does not match the hash", failure.Text, StringComparison.Ordinal);
         coordinator.Kernels.Clear();
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         await coordinator.AssignAsync(2, ProbeKernel.Sum());
         Assert.Contains(
             "404",
@@ -136,7 +136,7 @@ public sealed class LenderTests
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator);
         await coordinator.WelcomeAsync();
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         byte[] block = [0, 10, 20];
         var hash = SHA256.HashData(block);
         var assign = new WorkAssign
@@ -156,12 +156,12 @@ public sealed class LenderTests
             (await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult)).Output.ToArray()
         );
         // The slot is offered again either before or after the result.
-        await coordinator.ParkedAsync(2);
+        await coordinator.WaitForFreeSlotsAsync(2);
         Assert.Equal([.. ProbeKernel.Hash.ToArray(), .. hash], coordinator.LastPark!.Held.ToArray());
         await coordinator.SendAsync(Kind.WorkAssign, assign with { Lease = 2, SharedBytes = default });
         Assert.Equal(2UL, (await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult)).Lease);
         Assert.Equal(1, coordinator.KernelRequests);
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         await coordinator.SendAsync(
             Kind.WorkAssign,
             assign with
@@ -180,10 +180,10 @@ public sealed class LenderTests
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator);
         await coordinator.WelcomeAsync();
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         await coordinator.AssignAsync(1, ProbeKernel.Loop(20_000_000));
         await coordinator.SendAsync(Kind.WorkCancel, new WorkCancel { Lease = 1 });
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         await coordinator.AssignAsync(2, ProbeKernel.Sum());
         // The first answer is for the second task.
         Assert.Equal(2UL, (await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult)).Lease);
@@ -196,7 +196,7 @@ public sealed class LenderTests
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator);
         await coordinator.WelcomeAsync();
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         await coordinator.AssignAsync(1, ProbeKernel.Forever, runMs: 3_000, fuel: long.MaxValue);
         await coordinator.AssignAsync(2, ProbeKernel.Sum());
         Assert.Equal((2UL, WorkFault.Declined), await FailureAsync(coordinator));
@@ -208,7 +208,7 @@ public sealed class LenderTests
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator, share: 1);
         await coordinator.WelcomeAsync();
-        await coordinator.ParkedAsync(2);
+        await coordinator.WaitForFreeSlotsAsync(2);
         await coordinator.AssignAsync(1, ProbeKernel.Forever, runMs: 600, fuel: long.MaxValue);
         await coordinator.AssignAsync(2, ProbeKernel.Sum(4), runMs: 10_000);
         // One task runs and one waits. There is no slot for a third.
@@ -225,7 +225,7 @@ public sealed class LenderTests
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator, cores: 2, share: 1);
         await coordinator.WelcomeAsync();
-        await coordinator.ParkedAsync(4);
+        await coordinator.WaitForFreeSlotsAsync(4);
         await coordinator.AssignAsync(1, ProbeKernel.Forever, runMs: 2_000, fuel: long.MaxValue);
         await coordinator.AssignAsync(2, ProbeKernel.Forever, runMs: 2_000, fuel: long.MaxValue);
         await coordinator.AssignAsync(3, ProbeKernel.Sum(), runMs: 100);
@@ -251,22 +251,22 @@ public sealed class LenderTests
     public async Task It_reconnects_after_a_dropped_connection_and_after_a_server_outage()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
-        coordinator.Away = true;
+        coordinator.IsUnavailable = true;
         await using var helper = new Helper(coordinator);
         Assert.Contains(
             "503",
             (await helper.View.UntilAsync(status => status.State == LendState.Away)).Why,
             StringComparison.Ordinal
         );
-        coordinator.Away = false;
+        coordinator.IsUnavailable = false;
         await coordinator.WelcomeAsync();
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         await coordinator.AssignAsync(1, ProbeKernel.Forever, runMs: 600, fuel: long.MaxValue);
         await helper.View.UntilAsync(status => status.BusyWorkers == 1);
         coordinator.Cut();
         Assert.Equal(LendState.Away, (await helper.View.UntilAsync(status => status.State == LendState.Away)).State);
         await coordinator.WelcomeAsync();
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         await coordinator.AssignAsync(2, ProbeKernel.Sum());
         Assert.Equal(2UL, (await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult)).Lease);
     }
@@ -286,7 +286,7 @@ public sealed class LenderTests
         await using var other = new Helper(coordinator);
         await coordinator.RefuseAsync(RefusalCode.VersionMismatch, "this is protocol 2");
         var error = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() =>
-            other.Running.WaitAsync(FakeCoordinator.Patience)
+            other.Running.WaitAsync(FakeCoordinator.WaitTimeout)
         );
         Assert.Contains("this is protocol 2", error.Message, StringComparison.Ordinal);
     }
@@ -304,7 +304,7 @@ public sealed class LenderTests
             StringComparison.Ordinal
         );
         await coordinator.WelcomeAsync();
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
     }
 
     [Fact]
@@ -313,10 +313,10 @@ public sealed class LenderTests
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator, cores: 2);
         await coordinator.WelcomeAsync();
-        await coordinator.ParkedAsync(2);
+        await coordinator.WaitForFreeSlotsAsync(2);
         await coordinator.AssignAsync(1, ProbeKernel.Sum());
         await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult);
-        await coordinator.ParkedAsync(2);
+        await coordinator.WaitForFreeSlotsAsync(2);
         await helper.View.UntilAsync(status => status is { Done: 1, BusyWorkers: 0 });
         await coordinator.AssignAsync(2, ProbeKernel.Forever, runMs: 60_000, fuel: long.MaxValue);
         await helper.View.UntilAsync(status => status is { Done: 1, BusyWorkers: 1 });
@@ -333,7 +333,7 @@ public sealed class LenderTests
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator);
         await coordinator.WelcomeAsync();
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         await coordinator.SendAsync(
             Kind.WorkStanding,
             new WorkStanding { BannedMs = 3_600_000, Reason = "wrong: an invariant is broken" }
@@ -342,7 +342,7 @@ public sealed class LenderTests
         Assert.Contains("wrong: an invariant is broken", paused.Why, StringComparison.Ordinal);
         Assert.True((await coordinator.ExpectAsync<WorkPark>(Kind.WorkPark)).Paused);
         await coordinator.SendAsync(Kind.WorkStanding, new WorkStanding());
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
     }
 
     [Fact]
@@ -361,7 +361,7 @@ public sealed class LenderTests
                 idle: new IdleDetection("/none", power.FullName, 1, onBattery: false)
             );
             await coordinator.WelcomeAsync();
-            await coordinator.ParkedAsync(1);
+            await coordinator.WaitForFreeSlotsAsync(1);
             File.WriteAllText(Path.Combine(battery, "status"), "Discharging\n");
             Assert.Contains(
                 "57 %",
@@ -372,7 +372,7 @@ public sealed class LenderTests
             await coordinator.AssignAsync(3, ProbeKernel.Sum());
             Assert.Equal(WorkFault.Declined, (await coordinator.ExpectAsync<WorkFailure>(Kind.WorkFailure)).Code);
             File.WriteAllText(Path.Combine(battery, "status"), "Full\n");
-            await coordinator.ParkedAsync(1);
+            await coordinator.WaitForFreeSlotsAsync(1);
         }
         finally
         {

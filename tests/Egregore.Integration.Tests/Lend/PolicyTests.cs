@@ -16,20 +16,20 @@ public sealed class PolicyTests : IDisposable
     public void It_pauses_while_other_programs_are_busy_and_resumes_when_they_are_clearly_idle()
     {
         var detection = new IdleDetection(_folder.FullName, "/none", 0.5, onBattery: true);
-        Assert.Null(Look(busy: 0, idle: 0, own: 0));
+        Assert.Null(PauseReason(busy: 0, idle: 0, own: 0));
         // All processors are busy, but with this program's own work.
-        Assert.Null(Look(busy: 100, idle: 0, own: 100));
+        Assert.Null(PauseReason(busy: 100, idle: 0, own: 100));
         Assert.Equal(0, detection.OthersShare);
-        Assert.Contains("60 %", Look(busy: 160, idle: 40, own: 100)!, StringComparison.Ordinal);
+        Assert.Contains("60 %", PauseReason(busy: 160, idle: 40, own: 100)!, StringComparison.Ordinal);
         // Between the two thresholds, the state does not change.
-        Assert.NotNull(Look(busy: 200, idle: 100, own: 100));
-        Assert.Null(Look(busy: 230, idle: 170, own: 100));
-        Assert.Null(Look(busy: 270, idle: 230, own: 100));
+        Assert.NotNull(PauseReason(busy: 200, idle: 100, own: 100));
+        Assert.Null(PauseReason(busy: 230, idle: 170, own: 100));
+        Assert.Null(PauseReason(busy: 270, idle: 230, own: 100));
         // A machine without this file can still lend.
         File.Delete(Path.Combine(_folder.FullName, "stat"));
         Assert.Null(detection.PauseReason(0));
 
-        string? Look(long busy, long idle, long own)
+        string? PauseReason(long busy, long idle, long own)
         {
             File.WriteAllText(
                 Path.Combine(_folder.FullName, "stat"),
@@ -73,12 +73,12 @@ public sealed class PolicyTests : IDisposable
     public void A_key_is_created_once_with_owner_only_access_and_refused_if_others_can_read_it()
     {
         var path = Path.Combine(_folder.FullName, "keys", "helper.pem");
-        using var made = HelperIdentity.Load(path);
-        using var kept = HelperIdentity.Load(path);
-        Assert.Equal(made.Peer, kept.Peer);
+        using var created = HelperIdentity.Load(path);
+        using var reloaded = HelperIdentity.Load(path);
+        Assert.Equal(created.Peer, reloaded.Peer);
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(path));
         using var nameless = HelperIdentity.Load(null);
-        Assert.NotEqual(made.Peer, nameless.Peer);
+        Assert.NotEqual(created.Peer, nameless.Peer);
 
         File.SetUnixFileMode(path, File.GetUnixFileMode(path) | UnixFileMode.GroupRead);
         Assert.Contains(

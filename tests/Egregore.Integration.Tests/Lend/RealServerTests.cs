@@ -39,7 +39,7 @@ public sealed class RealServerTests
         using var key = EcdsaP256.Create();
         await using (var liar = await LyingHelper.JoinAsync(server.Address, "liar", key))
         {
-            for (var i = 0; liar.Standing.BannedMs == 0; i++)
+            for (var i = 0; liar.Reputation.BannedMs == 0; i++)
             {
                 Assert.True(i < 20, "banned within twenty lies");
                 liar.Park(1);
@@ -52,10 +52,10 @@ public sealed class RealServerTests
                 );
                 // The server has the right answer in the end, whatever was shown first.
                 Assert.NotEqual("failed", (await submitted).GetProperty("outcome").GetString());
-                await liar.StandingAsync(standing => standing.Kernels.Any(kernel => kernel.Wrong > i));
+                await liar.WaitForReputationAsync(reputation => reputation.Kernels.Any(kernel => kernel.Wrong > i));
             }
 
-            Assert.Contains("wrong", liar.Standing.Reason, StringComparison.Ordinal);
+            Assert.Contains("wrong", liar.Reputation.Reason, StringComparison.Ordinal);
         }
 
         var refused = await Assert.ThrowsAsync<InvalidOperationException>(() =>

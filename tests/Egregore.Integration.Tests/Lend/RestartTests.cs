@@ -16,7 +16,7 @@ namespace Egregore.Lend.Tests;
 public sealed class RestartTests
 {
     private const string Secret = "a-secret-of-the-tests-of-restarts";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     [Fact]
     public async Task Trust_bans_and_balances_outlive_a_killed_server()
@@ -32,35 +32,35 @@ public sealed class RestartTests
         string reason;
         await using (var liar = await LyingHelper.JoinAsync(new Uri(server.Address), "liar", liarsKey))
         {
-            for (uint i = 0; liar.Standing.BannedMs == 0; i++)
+            for (uint i = 0; liar.Reputation.BannedMs == 0; i++)
             {
                 Assert.True(i < 20, "banned within twenty lies");
                 liar.Park(1);
                 var running = SubmitAsync(http, kernel, 1_000 + i);
                 await liar.AnswerWrongAsync(await liar.TaskAsync(), park: 0);
                 await running;
-                await liar.StandingAsync(standing => standing.Kernels.Any(known => known.Wrong > i));
+                await liar.WaitForReputationAsync(reputation => reputation.Kernels.Any(known => known.Wrong > i));
             }
 
-            reason = liar.Standing.Reason;
+            reason = liar.Reputation.Reason;
         }
 
         var honest = await LyingHelper.JoinAsync(new Uri(server.Address), "honest", honestKey);
         // Runs until the helper is trusted and the state has then been saved twice. The second save includes all of it.
-        var kept = Path.Combine(server.DataPath, "work.db-wal");
+        var walPath = Path.Combine(server.DataPath, "work.db-wal");
         var (written, times) = (DateTime.MinValue, 0);
-        var deadline = DateTime.UtcNow + Patience;
+        var deadline = DateTime.UtcNow + WaitTimeout;
         for (uint i = 0; times < 2; i++)
         {
             Assert.True(
                 DateTime.UtcNow < deadline,
-                $"not trusted and saved in time; sampled {honest.Standing.Kernels.FirstOrDefault()?.Sampled}, written "
+                $"not trusted and saved in time; sampled {honest.Reputation.Kernels.FirstOrDefault()?.Sampled}, written "
                     + $"{times} times"
             );
             await ComputeAsync(honest, http, kernel, 5_000 + i);
-            if (honest.Standing.Kernels is not [{ Sampled: < 1_000 }] || honest.Standing.Balance == 0)
+            if (honest.Reputation.Kernels is not [{ Sampled: < 1_000 }] || honest.Reputation.Balance == 0)
                 continue;
-            if (File.GetLastWriteTimeUtc(kept) is var now && now != written)
+            if (File.GetLastWriteTimeUtc(walPath) is var now && now != written)
                 (written, times) = (now, times + 1);
         }
 
@@ -85,12 +85,12 @@ public sealed class RestartTests
         Assert.Contains(reason, refused.Message, StringComparison.Ordinal);
 
         await using var back = await LyingHelper.JoinAsync(new Uri(server.Address), "honest", honestKey);
-        var standing = await back.StandingAsync(standing => standing.Kernels.Length > 0);
-        Assert.Equal(balance, standing.Balance);
-        Assert.InRange(standing.Kernels[0].Sampled, 1, 999);
-        Assert.True(standing.Kernels[0].Accepted >= 10, "what it did before counts");
+        var reputation = await back.WaitForReputationAsync(reputation => reputation.Kernels.Length > 0);
+        Assert.Equal(balance, reputation.Balance);
+        Assert.InRange(reputation.Kernels[0].Sampled, 1, 999);
+        Assert.True(reputation.Kernels[0].Accepted >= 10, "what it did before counts");
         await ComputeAsync(back, http, kernel, 9_000);
-        await back.StandingAsync(now => now.Balance > balance);
+        await back.WaitForReputationAsync(now => now.Balance > balance);
     }
 
     private static async Task ComputeAsync(LyingHelper helper, HttpClient http, string kernel, uint times)
@@ -99,8 +99,8 @@ public sealed class RestartTests
         var running = SubmitAsync(http, kernel, times);
         await helper.AnswerAsync(await helper.TaskAsync(), park: 0);
         await running;
-        var accepted = helper.Standing.Kernels.FirstOrDefault()?.Accepted ?? 0;
-        await helper.StandingAsync(standing => standing.Kernels.Length > 0 && standing.Kernels[0].Accepted > accepted);
+        var accepted = helper.Reputation.Kernels.FirstOrDefault()?.Accepted ?? 0;
+        await helper.WaitForReputationAsync(reputation => reputation.Kernels.Length > 0 && reputation.Kernels[0].Accepted > accepted);
     }
 
     private static async Task<string> UploadAsync(HttpClient http)

@@ -17,7 +17,7 @@ public sealed class WorkerTests
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator);
         await coordinator.WelcomeAsync();
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         await coordinator.AssignAsync(1, ProbeKernel.Forever, runMs: 60_000, fuel: long.MaxValue);
         await helper.View.UntilAsync(status => status.BusyWorkers == 1);
         var killed = Assert.Single(helper.Lender.ProcessIds);
@@ -25,7 +25,7 @@ public sealed class WorkerTests
             process.Kill();
         var failure = await coordinator.ExpectAsync<WorkFailure>(Kind.WorkFailure);
         Assert.Equal((1UL, WorkFault.Internal), (failure.Lease, failure.Code));
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         Assert.NotEqual(killed, Assert.Single(helper.Lender.ProcessIds));
         await coordinator.AssignAsync(2, ProbeKernel.Sum(9));
         Assert.Equal(2UL, (await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult)).Lease);
@@ -39,18 +39,18 @@ public sealed class WorkerTests
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator);
         await coordinator.WelcomeAsync();
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         // A warm-up task loads the kernel, so that only the run is measured.
         await coordinator.AssignAsync(1, ProbeKernel.Sum());
         await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult);
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         var hung = Assert.Single(helper.Lender.ProcessIds);
         var started = Stopwatch.GetTimestamp();
         await coordinator.AssignAsync(2, ProbeKernel.Forever, runMs: 200, fuel: long.MaxValue);
         var failure = await coordinator.ExpectAsync<WorkFailure>(Kind.WorkFailure);
         Assert.Equal((2UL, WorkFault.TooLate), (failure.Lease, failure.Code));
         Assert.InRange(Stopwatch.GetElapsedTime(started).TotalMilliseconds, 190, 10_000);
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         Assert.NotEqual(hung, Assert.Single(helper.Lender.ProcessIds));
         Assert.False(IsAlive(hung));
         await coordinator.AssignAsync(3, ProbeKernel.Sum());
@@ -76,12 +76,12 @@ public sealed class WorkerTests
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator, worker: () => Isolation.Worker(null, 48 << 20, 4_096));
         await coordinator.WelcomeAsync();
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         await coordinator.AssignAsync(1, ProbeKernel.Greedy);
         // Either the kernel's allocation fails, or the process ends and is replaced.
         var (kind, code) = await coordinator.NextAnswerAsync();
         Assert.True(kind == Kind.WorkResult || code == WorkFault.Internal, $"{kind} {code}");
-        await coordinator.ParkedAsync(1);
+        await coordinator.WaitForFreeSlotsAsync(1);
         await coordinator.AssignAsync(2, ProbeKernel.Sum());
         Assert.Equal(2UL, (await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult)).Lease);
     }
@@ -101,21 +101,21 @@ public sealed class WorkerTests
     [Fact]
     public async Task A_workers_compiled_code_is_reused_only_if_no_kernel_had_run_in_it()
     {
-        var kept = new KeptKernels();
+        var memoryCache = new MemoryKernelCache();
         var probe = File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Kernels", "probe.wasm"));
         var later = Meter.Instrument(probe, new MeterOptions { CallDepthMax = 10 });
         using (var first = await StartAsync(64))
         {
-            Assert.Null(await LoadAsync(first, ProbeKernel.Module, kept));
-            Assert.Equal([ProbeKernel.Hash], kept.Written);
+            Assert.Null(await LoadAsync(first, ProbeKernel.Module, memoryCache));
+            Assert.Equal([ProbeKernel.Hash], memoryCache.Written);
             await SumAsync(first);
-            Assert.Null(await LoadAsync(first, later, kept));
+            Assert.Null(await LoadAsync(first, later, memoryCache));
         }
 
         using var second = await StartAsync(64);
-        Assert.Null(await LoadAsync(second, ProbeKernel.Module, kept));
+        Assert.Null(await LoadAsync(second, ProbeKernel.Module, memoryCache));
         await SumAsync(second);
-        Assert.Equal([ProbeKernel.Hash], kept.Written);
+        Assert.Equal([ProbeKernel.Hash], memoryCache.Written);
 
         static async Task SumAsync(WorkerProcess worker)
         {
@@ -135,7 +135,7 @@ public sealed class WorkerTests
         var task = Assignment(ProbeKernel.Forever, long.MaxValue);
         await new WorkerFrame(FrameType.Run, task.ToArray()).WriteAsync(process.StandardInput.BaseStream);
         process.StandardInput.Close();
-        await process.WaitForExitAsync().WaitAsync(FakeCoordinator.Patience);
+        await process.WaitForExitAsync().WaitAsync(FakeCoordinator.WaitTimeout);
         Assert.True(process.HasExited);
     }
 
@@ -151,12 +151,12 @@ public sealed class WorkerTests
         start.ArgumentList.Add("-c");
         start.ArgumentList.Add("printf 'not a frame at all'; echo why >&2");
         var error = await Assert.ThrowsAsync<WorkerException>(() =>
-            WorkerProcess.StartAsync(start, FakeCoordinator.Patience, CancellationToken.None)
+            WorkerProcess.StartAsync(start, FakeCoordinator.WaitTimeout, CancellationToken.None)
         );
         Assert.Contains("why", error.Message, StringComparison.Ordinal);
         start.FileName = "/no/such/program";
         await Assert.ThrowsAsync<WorkerException>(() =>
-            WorkerProcess.StartAsync(start, FakeCoordinator.Patience, CancellationToken.None)
+            WorkerProcess.StartAsync(start, FakeCoordinator.WaitTimeout, CancellationToken.None)
         );
     }
 
@@ -177,13 +177,13 @@ public sealed class WorkerTests
     }
 
     private static Task<WorkerProcess> StartAsync(int pages) =>
-        WorkerProcess.StartAsync(Isolation.Worker(null, 128 << 20, pages), FakeCoordinator.Patience, default);
+        WorkerProcess.StartAsync(Isolation.Worker(null, 128 << 20, pages), FakeCoordinator.WaitTimeout, default);
 
     private static Task<string?> LoadAsync(WorkerProcess worker, byte[] module, ICompiledKernels? cache = null) =>
-        worker.LoadAsync(KernelHash.Of(module), module, cache, FakeCoordinator.Patience, default);
+        worker.LoadAsync(KernelHash.Of(module), module, cache, FakeCoordinator.WaitTimeout, default);
 
     private static Task<WorkerRun> RunAsync(WorkerProcess worker, byte[] input, ulong fuel) =>
-        worker.RunAsync(Assignment(input, fuel), default, FakeCoordinator.Patience, default);
+        worker.RunAsync(Assignment(input, fuel), default, FakeCoordinator.WaitTimeout, default);
 
     private static WorkAssign Assignment(byte[] input, ulong fuel) =>
         new()
@@ -207,7 +207,7 @@ public sealed class WorkerTests
         }
     }
 
-    private sealed class KeptKernels : ICompiledKernels
+    private sealed class MemoryKernelCache : ICompiledKernels
     {
         private readonly Dictionary<KernelHash, ReadOnlyMemory<byte>> _kernels = [];
 

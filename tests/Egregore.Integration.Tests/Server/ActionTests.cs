@@ -12,7 +12,7 @@ public sealed class ActionTests
         await using (var server = await TestServer.StartAsync(folder: folder.Path))
         {
             await using var actor = await TestClient.JoinAsync(server);
-            await actor.ActAsync(1, "set-mark", new SetMark { Id = 7, Text = "kept" }.ToArray());
+            await actor.SendCallAsync(1, "set-mark", new SetMark { Id = 7, Text = "kept" }.ToArray());
             await actor.ReceiveAsync(Kind.CallResult);
         }
 

@@ -28,7 +28,7 @@ public sealed class ApiKeyTests
                 ApiKeys = [ApiKey.Parse($"ada:{role}={Secret(0)}")],
             }
         );
-        var status = await AskAsync(server, path, Secret(0));
+        var status = await RequestAsync(server, path, Secret(0));
         Assert.Equal(isAllowed, status != HttpStatusCode.Forbidden);
         Assert.NotEqual(HttpStatusCode.Unauthorized, status);
     }
@@ -40,18 +40,18 @@ public sealed class ApiKeyTests
         var file = Path.Combine(folder.Path, "keys");
         File.WriteAllText(file, $"# the operators'\nada={Secret(0)}\n");
         await using var server = await TestServer.StartAsync(options => options with { ApiKeysFile = file });
-        Assert.Equal(HttpStatusCode.OK, await AskAsync(server, "/api/ledger.csv", Secret(0)));
+        Assert.Equal(HttpStatusCode.OK, await RequestAsync(server, "/api/ledger.csv", Secret(0)));
 
         Write(file, $"ada={Secret(0)}\nada={Secret(1)}\n");
-        Assert.Equal(HttpStatusCode.OK, await AskAsync(server, "/api/ledger.csv", Secret(0)));
-        Assert.Equal(HttpStatusCode.OK, await AskAsync(server, "/api/ledger.csv", Secret(1)));
+        Assert.Equal(HttpStatusCode.OK, await RequestAsync(server, "/api/ledger.csv", Secret(0)));
+        Assert.Equal(HttpStatusCode.OK, await RequestAsync(server, "/api/ledger.csv", Secret(1)));
 
         Write(file, $"ada={Secret(1)}\n");
-        Assert.Equal(HttpStatusCode.Unauthorized, await AskAsync(server, "/api/ledger.csv", Secret(0)));
+        Assert.Equal(HttpStatusCode.Unauthorized, await RequestAsync(server, "/api/ledger.csv", Secret(0)));
 
         // A typo in the file locks nobody out.
         Write(file, $"ada:king={Secret(1)}\n");
-        Assert.Equal(HttpStatusCode.OK, await AskAsync(server, "/api/ledger.csv", Secret(1)));
+        Assert.Equal(HttpStatusCode.OK, await RequestAsync(server, "/api/ledger.csv", Secret(1)));
     }
 
     [Theory]
@@ -82,12 +82,12 @@ public sealed class ApiKeyTests
         );
         for (var i = 0; i < 5; i++)
         {
-            await AskAsync(server, "/api/ledger.csv", Secret(0));
-            await AskAsync(server, "/api/ledger.csv", Secret(1));
+            await RequestAsync(server, "/api/ledger.csv", Secret(0));
+            await RequestAsync(server, "/api/ledger.csv", Secret(1));
         }
 
         foreach (var path in new[] { "/api/ledger.csv", Module, "/api/audit", "/api/ledger.csv?again" })
-            await AskAsync(server, path, Secret(2));
+            await RequestAsync(server, path, Secret(2));
 
         using var request = new HttpRequestMessage(HttpMethod.Get, "/api/audit");
         request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", Secret(1));
@@ -118,7 +118,7 @@ public sealed class ApiKeyTests
         File.SetLastWriteTimeUtc(file, before.AddSeconds(1));
     }
 
-    private static async Task<HttpStatusCode> AskAsync(TestServer server, string path, string secret)
+    private static async Task<HttpStatusCode> RequestAsync(TestServer server, string path, string secret)
     {
         using var request = new HttpRequestMessage(path == Module ? HttpMethod.Delete : HttpMethod.Get, path);
         request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", secret);

@@ -147,7 +147,7 @@ public sealed class CallApiTests
         string[] names = ["paid", "notify", "notified", "$effect", "$effect_end", "$call", "retry_effects"];
         foreach (var (index, name) in names.Index())
         {
-            await mallory.ActAsync((uint)index + 1, name, Vault.Calls.Notify("mallory").Arguments.ToArray());
+            await mallory.SendCallAsync((uint)index + 1, name, Vault.Calls.Notify("mallory").Arguments.ToArray());
             var result = (await mallory.ReceiveAsync(Wire.Kind.CallResult)).As<Wire.CallResult>();
             Assert.Equal(Wire.RefusalCode.UnknownReducer, result.Code);
         }
@@ -174,9 +174,9 @@ public sealed class CallApiTests
         await using (var server = await StartAsync(folder.Path, service.Url, log))
         {
             Assert.Equal(key, await service.NextAsync(200));
-            using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+            using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(20));
             while ((await server.Worlds.RowsAsync<Vault.Purse>("mine"))[0].Coins != 115)
-                await Task.Delay(20, patience.Token);
+                await Task.Delay(20, timeout.Token);
         }
 
         Assert.Contains(log.Lines, line =>
@@ -194,7 +194,7 @@ public sealed class CallApiTests
         var rooms = server.Server.Services.GetRequiredService<GameRooms>();
         await server.Worlds.CallAsync(Vault.Calls.End(), "mine");
         var key = await service.NextAsync(404);
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         await SleepAsync();
 
         Assert.True(File.Exists(journal));
@@ -203,7 +203,7 @@ public sealed class CallApiTests
         Assert.Equal(key, await service.NextAsync(200));
         await SleepAsync();
         while (File.Exists(journal))
-            await rooms.NextSweepAsync().WaitAsync(patience.Token);
+            await rooms.NextSweepAsync().WaitAsync(timeout.Token);
 
         async Task SleepAsync()
         {
@@ -213,7 +213,7 @@ public sealed class CallApiTests
                 // Time must not pass while the response is in flight, or the attempt would time out.
                 if (!world.Effects!.HasPending)
                     server.Time.Advance(TimeSpan.FromSeconds(60));
-                await sweep.WaitAsync(patience.Token);
+                await sweep.WaitAsync(timeout.Token);
             }
         }
     }

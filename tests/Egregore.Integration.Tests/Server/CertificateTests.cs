@@ -28,7 +28,7 @@ public sealed class CertificateTests
 
         await File.WriteAllTextAsync(path, "-----BEGIN NONSENSE-----");
         Assert.Equal("CN=first", await SubjectAsync(server));
-        await File.WriteAllBytesAsync(path, Make("second").Export(X509ContentType.Pfx));
+        await File.WriteAllBytesAsync(path, Create("second").Export(X509ContentType.Pfx));
         Assert.Equal("CN=second", await SubjectAsync(server));
     }
 
@@ -47,7 +47,7 @@ public sealed class CertificateTests
                 path,
                 what switch
                 {
-                    "certificate" => Make("first").ExportCertificatePem(),
+                    "certificate" => Create("first").ExportCertificatePem(),
                     "old" => Pem("first", days: -1),
                     _ => what,
                 }
@@ -63,11 +63,11 @@ public sealed class CertificateTests
 
     private static string Pem(string name, int days = 1)
     {
-        using var certificate = Make(name, days);
+        using var certificate = Create(name, days);
         return $"{certificate.ExportCertificatePem()}\n{certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()}";
     }
 
-    private static X509Certificate2 Make(string name, int days = 1)
+    private static X509Certificate2 Create(string name, int days = 1)
     {
         var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var now = DateTimeOffset.UtcNow;

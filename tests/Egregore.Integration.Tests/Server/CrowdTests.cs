@@ -51,10 +51,10 @@ public sealed class CrowdTests
         await using var flood = await TestClient.JoinAsync(server);
         await viewer.ReceiveAsync(Kind.Neighbours);
         var (seen, x) = (new SnapshotReader(lookBytes: 7), 0);
-        var patience = System.Diagnostics.Stopwatch.StartNew();
+        var stopwatch = System.Diagnostics.Stopwatch.StartNew();
         for (var i = 0; x != 100; i++)
         {
-            Assert.True(patience.Elapsed < TimeSpan.FromSeconds(20), "the walker was not seen");
+            Assert.True(stopwatch.Elapsed < TimeSpan.FromSeconds(20), "the walker was not seen");
             await flood.SendAsync(Kind.Gossip, new byte[20_000], viewer.Key.Id);
             if (i == 50)
                 await walker.TeleportAsync(100);

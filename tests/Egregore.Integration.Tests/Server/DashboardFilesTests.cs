@@ -28,9 +28,9 @@ public sealed partial class DashboardFilesTests
         Assert.NotNull(Payments.Server.Upkeep.OpenAlerts);
         listener.Start();
 
-        var asked = Figure().Matches(File.ReadAllText(Path.Combine(Guide.Root(), "deploy", file)));
-        Assert.True(asked.Count >= 4);
-        Assert.All(asked, match => Assert.Contains(match.Value, sent));
+        var referenced = Figure().Matches(File.ReadAllText(Path.Combine(Guide.Root(), "deploy", file)));
+        Assert.True(referenced.Count >= 4);
+        Assert.All(referenced, match => Assert.Contains(match.Value, sent));
     }
 
     /// <summary>Translates OpenTelemetry's names and units as Prometheus does.</summary>

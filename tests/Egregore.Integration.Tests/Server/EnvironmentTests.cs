@@ -85,7 +85,7 @@ public sealed class EnvironmentTests
         for (var request = 1u; ; request++)
         {
             Assert.InRange(request, 1u, 2000u);
-            await client.ActAsync(request, "set-mark", new SetMark { Id = request % 1000, Text = text }.ToArray());
+            await client.SendCallAsync(request, "set-mark", new SetMark { Id = request % 1000, Text = text }.ToArray());
             var result = (await client.ReceiveAsync(Kind.CallResult)).As<CallResult>();
             if (result.Code == RefusalCode.None)
                 continue;

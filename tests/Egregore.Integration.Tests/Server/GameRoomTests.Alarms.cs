@@ -67,7 +67,7 @@ public sealed partial class GameRoomTests
     {
         using var folder = new TestFolder();
         await using var server = await TestServer.StartAsync(folder: folder.Path, game: new Parlour());
-        var room = (await AskAsync(server, new RoomRequest(Create: true))).Room;
+        var room = (await RequestRoomAsync(server, new RoomRequest(Create: true))).Room;
         Assert.Matches("^r-[0-9a-z]{10}$", room);
         await using var ada = await EnterAsync(server, room);
         await server.Worlds.CallAsync(Parlour.Calls.Remind(seconds: 5, repeats: true), room);
@@ -96,8 +96,8 @@ public sealed partial class GameRoomTests
 
     private static async Task RingsAsync(TestServer server, int times)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(20));
         while ((await server.Worlds.RowsAsync<Parlour.Note>("blue")).Count(note => note.What == "ring") < times)
-            await Task.Delay(10, patience.Token);
+            await Task.Delay(10, timeout.Token);
     }
 }

@@ -89,7 +89,7 @@ public sealed partial class GameRoomTests
         await PassAsync(server, TimeSpan.FromDays(8));
 
         for (var i = 0; i < 5; i++)
-            await AskAsync(server, new RoomRequest(Create: true));
+            await RequestRoomAsync(server, new RoomRequest(Create: true));
 
         Assert.Equal(["h5", "h6", "h7", "h8", "h9"], RoomFolders(folder));
     }
@@ -208,7 +208,7 @@ public sealed partial class GameRoomTests
         {
             if (reducer is not null)
             {
-                await player.ActAsync(1, reducer, new SetMark().ToArray());
+                await player.SendCallAsync(1, reducer, new SetMark().ToArray());
                 Assert.Equal(RefusalCode.None, (await player.ReceiveAsync(Kind.CallResult)).As<CallResult>().Code);
             }
 

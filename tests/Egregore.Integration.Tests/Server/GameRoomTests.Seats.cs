@@ -27,7 +27,7 @@ public sealed partial class GameRoomTests
         Assert.NotEqual(room, await MatchAsync(server));
         Assert.Equal(RefusalCode.Overloaded, (await RefusedAsync(server, room)).Code);
         var again = new RoomRequest(room, PublicKey: Base64Url.EncodeToString(bob.Key.PublicKey));
-        Assert.Equal(room, (await AskAsync(server, again)).Room);
+        Assert.Equal(room, (await RequestRoomAsync(server, again)).Room);
         await using var back = await TestClient.JoinAsync(server, bob.Key, path: "/ws/" + room);
     }
 
@@ -41,7 +41,7 @@ public sealed partial class GameRoomTests
         {
             room = await MatchAsync(server);
             ada = await EnterAsync(server, room);
-            await ada.ActAsync(1, "close", new SetMark().ToArray());
+            await ada.SendCallAsync(1, "close", new SetMark().ToArray());
             await ada.ReceiveAsync(Kind.CallResult);
             await ada.DisposeAsync();
         }
@@ -102,15 +102,15 @@ public sealed partial class GameRoomTests
         }
 
         foreach (var name in "console com10".Split(' '))
-            Assert.Equal(name, (await AskAsync(server, new RoomRequest(name))).Room);
+            Assert.Equal(name, (await RequestRoomAsync(server, new RoomRequest(name))).Room);
     }
 
     [Fact]
     public async Task Case_and_spaces_do_not_count_in_a_code_and_wrong_codes_are_limited()
     {
         await using var server = await StartAsync(change: options => options with { WrongCodesPerMinute = 2 });
-        var room = (await AskAsync(server, new RoomRequest(Private: true))).Room;
-        Assert.Equal(room, (await AskAsync(server, new RoomRequest($" {room.ToUpperInvariant()} "))).Room);
+        var room = (await RequestRoomAsync(server, new RoomRequest(Private: true))).Room;
+        Assert.Equal(room, (await RequestRoomAsync(server, new RoomRequest($" {room.ToUpperInvariant()} "))).Room);
         Assert.Equal("bad-room-name", await CodeAsync("Küche"));
         Assert.Equal("room-not-found", await CodeAsync("p-222222"));
         using var second = await server.Http.GetAsync("/ws/p-222223");
@@ -130,9 +130,9 @@ public sealed partial class GameRoomTests
     public async Task A_private_code_works_without_its_prefix_and_a_mistyped_one_is_not_listed()
     {
         await using var server = await StartAsync(change: options => options with { WrongCodesPerMinute = 1 });
-        var room = (await AskAsync(server, new RoomRequest(Private: true))).Room;
-        Assert.Equal(room, (await AskAsync(server, new RoomRequest(room["p-".Length..]))).Room);
-        Assert.Equal("2222222222", (await AskAsync(server, new RoomRequest("2222222222"))).Room);
+        var room = (await RequestRoomAsync(server, new RoomRequest(Private: true))).Room;
+        Assert.Equal(room, (await RequestRoomAsync(server, new RoomRequest(room["p-".Length..]))).Room);
+        Assert.Equal("2222222222", (await RequestRoomAsync(server, new RoomRequest("2222222222"))).Room);
         Assert.Equal(HttpStatusCode.TooManyRequests, await StatusAsync(server, new RoomRequest("2222222224")));
 
         await using var mistaken = await EnterAsync(server, "2222222222");
@@ -163,7 +163,7 @@ public sealed partial class GameRoomTests
         await using var ada = await EnterAsync(server, "blue");
         try
         {
-            await ada.ActAsync(1, "hang", new SetMark().ToArray());
+            await ada.SendCallAsync(1, "hang", new SetMark().ToArray());
             await SeatGame.Hangs.Task.WaitAsync(TimeSpan.FromSeconds(20));
             server.Time.Advance(TimeSpan.FromSeconds(6));
             var nowMs = server.Time.GetUtcNow().ToUnixTimeMilliseconds();

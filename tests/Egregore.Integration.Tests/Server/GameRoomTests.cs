@@ -29,12 +29,12 @@ public sealed partial class GameRoomTests
     {
         await using var server = await StartAsync();
         await using var ada = await EnterAsync(server, "blue");
-        await using var bob = await EnterAsync(server, (await AskAsync(server, new RoomRequest(Private: true))).Room);
+        await using var bob = await EnterAsync(server, (await RequestRoomAsync(server, new RoomRequest(Private: true))).Room);
         await using var eve = await TestClient.JoinAsync(server);
         foreach (var (player, room) in new[] { (ada, "blue"), (bob, null), (eve, "") })
         {
-            var place = await server.Http.GetFromJsonAsync<PlayerPlace>($"/api/players/{player.Key.Id}");
-            Assert.Equal(room, place!.Room);
+            var location = await server.Http.GetFromJsonAsync<PlayerPlace>($"/api/players/{player.Key.Id}");
+            Assert.Equal(room, location!.Room);
         }
 
         using var nobody = await server.Http.GetAsync($"/api/players/{new PeerId(1, 2)}");
@@ -114,11 +114,11 @@ public sealed partial class GameRoomTests
     public async Task A_private_room_is_found_by_its_code_alone()
     {
         await using var server = await StartAsync();
-        var room = (await AskAsync(server, new RoomRequest(Private: true))).Room;
+        var room = (await RequestRoomAsync(server, new RoomRequest(Private: true))).Room;
         Assert.Matches("^p-[0-9a-z]{10}$", room);
         await using var ada = await EnterAsync(server, room);
         Assert.Empty(await LobbyAsync(server));
-        Assert.Equal(room, (await AskAsync(server, new RoomRequest(room))).Room);
+        Assert.Equal(room, (await RequestRoomAsync(server, new RoomRequest(room))).Room);
         Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(server, new RoomRequest("p-222222")));
         await Assert.ThrowsAsync<WebSocketException>(() => EnterAsync(server, "p-222222"));
         Assert.NotEqual(room, await MatchAsync(server));
@@ -131,14 +131,14 @@ public sealed partial class GameRoomTests
         string room;
         await using (var server = await StartAsync(folder.Path))
         {
-            room = (await AskAsync(server, new RoomRequest(Private: true))).Room;
+            room = (await RequestRoomAsync(server, new RoomRequest(Private: true))).Room;
             await using (var ada = await EnterAsync(server, room))
                 await ada.MarkAsync(1, "played");
             await using (var bob = await EnterAsync(server, "blue"))
                 await bob.MarkAsync(1, "played");
             await SleepAsync(server, room);
             await PassAsync(server, TimeSpan.FromDays(89));
-            Assert.Equal(room, (await AskAsync(server, new RoomRequest(room))).Room);
+            Assert.Equal(room, (await RequestRoomAsync(server, new RoomRequest(room))).Room);
             await using (await EnterAsync(server, "blue")) { }
             await PassAsync(server, TimeSpan.FromDays(2));
             Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(server, new RoomRequest(room)));
@@ -195,11 +195,11 @@ public sealed partial class GameRoomTests
     public async Task The_room_count_is_limited_and_rooms_that_nobody_entered_are_evicted()
     {
         await using var server = await StartAsync(change: options => options with { RoomsMax = 2 });
-        await AskAsync(server, new RoomRequest("one"));
-        await AskAsync(server, new RoomRequest("two"));
+        await RequestRoomAsync(server, new RoomRequest("one"));
+        await RequestRoomAsync(server, new RoomRequest("two"));
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await StatusAsync(server, new RoomRequest("three")));
         await SleepAsync(server, "one");
-        Assert.Equal("three", (await AskAsync(server, new RoomRequest("three"))).Room);
+        Assert.Equal("three", (await RequestRoomAsync(server, new RoomRequest("three"))).Room);
     }
 
     [Fact]
@@ -244,7 +244,7 @@ public sealed partial class GameRoomTests
         return (await answer.Content.ReadFromJsonAsync<SearchReply>())!.Room!;
     }
 
-    private static async Task<RoomInfo> AskAsync(TestServer server, RoomRequest request)
+    private static async Task<RoomInfo> RequestRoomAsync(TestServer server, RoomRequest request)
     {
         using var answer = await server.Http.PostAsJsonAsync("/api/rooms", request);
         answer.EnsureSuccessStatusCode();
@@ -276,14 +276,14 @@ public sealed partial class GameRoomTests
     private static async Task SleepAsync(TestServer server, string room)
     {
         var rooms = server.Server.Services.GetRequiredService<GameRooms>();
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
-        while (rooms.IsAwakeOrAsked(room))
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+        while (rooms.IsAwakeOrRequested(room))
         {
             var sweep = rooms.NextSweepAsync();
             server.Time.Advance(TimeSpan.FromSeconds(60));
-            await sweep.WaitAsync(patience.Token);
+            await sweep.WaitAsync(timeout.Token);
             // The room's own loop ends its sessions in real time. Without a pause, days could pass until then.
-            await Task.Delay(25, patience.Token);
+            await Task.Delay(25, timeout.Token);
         }
     }
 

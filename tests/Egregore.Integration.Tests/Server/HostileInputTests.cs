@@ -42,7 +42,7 @@ public sealed class HostileInputTests
                 await bad.PingAsync((uint)i);
         }
 
-        await good.ActAsync(1, "set-mark", new SetMark { Id = 1, Text = "fine" }.ToArray());
+        await good.SendCallAsync(1, "set-mark", new SetMark { Id = 1, Text = "fine" }.ToArray());
         Assert.Equal(RefusalCode.None, (await good.ReceiveAsync(Kind.CallResult)).As<CallResult>().Code);
     }
 
@@ -145,7 +145,7 @@ public sealed class HostileInputTests
 
         Assert.Equal(RefusalCode.RateLimited, (await closed).Code);
         await good.PingAsync(9);
-        await good.ActAsync(1, "set-mark", new SetMark { Id = 1, Text = "fine" }.ToArray());
+        await good.SendCallAsync(1, "set-mark", new SetMark { Id = 1, Text = "fine" }.ToArray());
         Assert.Equal(RefusalCode.None, (await good.ReceiveAsync(Kind.CallResult)).As<CallResult>().Code);
     }
 
@@ -163,7 +163,7 @@ public sealed class HostileInputTests
         );
         await using var client = await TestClient.JoinAsync(server);
         for (var id = 1u; id <= 500; id++)
-            await client.ActAsync(id, "set-mark", new SetMark { Id = id, Text = new string('x', 4_000) }.ToArray());
+            await client.SendCallAsync(id, "set-mark", new SetMark { Id = id, Text = new string('x', 4_000) }.ToArray());
         await client.ReceiveAsync(Kind.CallResult, result => result.As<CallResult>().Request == 500);
         await client.SendAsync(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
         var rows = 0;
@@ -200,7 +200,7 @@ public sealed class HostileInputTests
         {
             var text = new string((char)('a' + round), 4_000);
             for (var id = 0u; id < 250; id++)
-                await actor.ActAsync(request++, "set-mark", new SetMark { Id = id, Text = text }.ToArray());
+                await actor.SendCallAsync(request++, "set-mark", new SetMark { Id = id, Text = text }.ToArray());
             for (var rows = 0; rows < 250; )
                 rows += (await actor.ReceiveAsync(Kind.Delta)).As<Delta>().Tables.Sum(table => table.Upserts.Length);
         }

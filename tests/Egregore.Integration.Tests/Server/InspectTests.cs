@@ -23,7 +23,7 @@ public sealed partial class InspectTests
         server.Http.DefaultRequestHeaders.Authorization = new("Bearer", Secret);
         await using var ada = await TestClient.JoinAsync(server, name: "Ada");
         await using var bob = await TestClient.JoinAsync(server, name: "Bob", path: "/ws/blue");
-        await bob.ActAsync(1, "set_mark", new SetMark { Id = 7, Text = "in blue" }.ToArray());
+        await bob.SendCallAsync(1, "set_mark", new SetMark { Id = 7, Text = "in blue" }.ToArray());
         Assert.Equal(RefusalCode.None, (await bob.ReceiveAsync(Kind.CallResult)).As<CallResult>().Code);
 
         var world = (await server.Http.GetFromJsonAsync<InspectedWorld>("/api/inspect"))!;
@@ -78,7 +78,7 @@ public sealed partial class InspectTests
             game: new HandGame()
         );
         await using var ada = await TestClient.JoinAsync(server, name: "Ada");
-        await ada.ActAsync(1, "hold", HandGame.Calls.Hold(Card).Arguments.ToArray());
+        await ada.SendCallAsync(1, "hold", HandGame.Calls.Hold(Card).Arguments.ToArray());
         Assert.Equal(RefusalCode.None, (await ada.ReceiveAsync(Kind.CallResult)).As<CallResult>().Code);
         var report = server.WaitAsync(_ => true);
         server.Time.Advance(TimeSpan.FromSeconds(1));

@@ -39,8 +39,8 @@ public sealed class LanTests
         await using (var server = await TestServer.StartAsync(o => o with { LanPort = 0 }, folder.Path))
         {
             var port = server.Server.LanAddresses[0].Port;
-            using (var kept = await CertificateAsync(port))
-                Assert.Equal(first, kept.Thumbprint);
+            using (var stored = await CertificateAsync(port))
+                Assert.Equal(first, stored.Thumbprint);
             server.Time.Advance(TimeSpan.FromDays(370));
             using var renewed = await CertificateAsync(port);
             Assert.NotEqual(first, renewed.Thumbprint);

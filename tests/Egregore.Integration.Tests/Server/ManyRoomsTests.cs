@@ -85,11 +85,11 @@ public sealed class ManyRoomsTests
     private static async Task SleepAsync(TestServer server)
     {
         var rooms = server.Server.Services.GetRequiredService<GameRooms>();
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         while (rooms.AwakeCount > 0)
         {
             server.Time.Advance(TimeSpan.FromSeconds(60));
-            await rooms.NextSweepAsync().WaitAsync(patience.Token);
+            await rooms.NextSweepAsync().WaitAsync(timeout.Token);
         }
     }
 }

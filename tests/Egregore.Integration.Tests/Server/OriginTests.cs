@@ -45,18 +45,18 @@ public sealed class OriginTests
     public async Task An_allowed_origin_may_play_but_not_read_operator_data(string origin)
     {
         await using var server = await TestServer.StartAsync(o => o with { AllowedOrigins = [origin] });
-        using var where = await AskAsync(server, HttpMethod.Get, "/where", origin);
+        using var where = await RequestAsync(server, HttpMethod.Get, "/where", origin);
         Assert.Equal([origin], where.Headers.GetValues(AllowOrigin));
-        using var preflight = await AskAsync(server, HttpMethod.Options, "/api/session/challenge", origin);
+        using var preflight = await RequestAsync(server, HttpMethod.Options, "/api/session/challenge", origin);
         Assert.Equal([origin], preflight.Headers.GetValues(AllowOrigin));
         await using var client = new TestClient();
         await client.ConnectAsync(server, origin);
 
-        using var sessions = await AskAsync(server, HttpMethod.Get, "/api/sessions", origin);
+        using var sessions = await RequestAsync(server, HttpMethod.Get, "/api/sessions", origin);
         Assert.False(sessions.Headers.Contains(AllowOrigin));
-        using var foreign = await AskAsync(server, HttpMethod.Get, "/api/world", "https://evil.example");
+        using var foreign = await RequestAsync(server, HttpMethod.Get, "/api/world", "https://evil.example");
         Assert.False(foreign.Headers.Contains(AllowOrigin));
-        using var refused = await AskAsync(server, HttpMethod.Get, "/where", "https://evil.example");
+        using var refused = await RequestAsync(server, HttpMethod.Get, "/where", "https://evil.example");
         Assert.Equal(HttpStatusCode.Forbidden, refused.StatusCode);
         Assert.Contains("origin-refused", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
@@ -84,7 +84,7 @@ public sealed class OriginTests
         Assert.Contains("img-src 'self' data: blob:", policy);
     }
 
-    private static async Task<HttpResponseMessage> AskAsync(
+    private static async Task<HttpResponseMessage> RequestAsync(
         TestServer server,
         HttpMethod method,
         string path,

@@ -42,7 +42,7 @@ public sealed class ProxyTests
         while (await TryConnectAsync(server) is { } socket)
             silent.Add(socket);
         Assert.InRange(silent.Count, 100, 300);
-        var requests = Enumerable.Range(0, 400).Select(_ => AskAsync(server, refused, over.Token)).ToArray();
+        var requests = Enumerable.Range(0, 400).Select(_ => FloodAsync(server, refused, over.Token)).ToArray();
         await refused.Task.WaitAsync(TimeSpan.FromSeconds(60));
 
         for (var i = 0; i < 5; i++)
@@ -93,12 +93,12 @@ public sealed class ProxyTests
         await using var home = await TestClient.JoinAsync(server, address: Home);
         var sessions = server.Server.Services.GetRequiredService<WorldAuthority>().Sessions;
         var queue = new CommandQueue(100, server.Server.Services.GetRequiredService<AuthorityServices>().Budgets);
-        Assert.Equal(50, Enumerable.Range(0, 200).Count(_ => Act(attacker)));
-        Assert.True(Act(home));
+        Assert.Equal(50, Enumerable.Range(0, 200).Count(_ => TryQueueCall(attacker)));
+        Assert.True(TryQueueCall(home));
         Assert.True(queue.TryTake(out _));
-        Assert.True(Act(attacker));
+        Assert.True(TryQueueCall(attacker));
 
-        bool Act(TestClient client)
+        bool TryQueueCall(TestClient client)
         {
             var session = sessions.Find(client.Key.Id)!;
             return queue.TryAdd(Command.Message(session.Connection!, session, Kind.Call, []));
@@ -110,9 +110,9 @@ public sealed class ProxyTests
     {
         await using var server = await TestServer.StartAsync(o => o with { RoomsMax = 10 }, game: new MarkGame());
         for (var i = 0; i < 5; i++)
-            Assert.Equal(HttpStatusCode.OK, await MakeRoomAsync(server, $"203.0.113.{i + 9}, {Attacker}"));
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, await MakeRoomAsync(server, Attacker));
-        Assert.Equal(HttpStatusCode.OK, await MakeRoomAsync(server, Home));
+            Assert.Equal(HttpStatusCode.OK, await CreateRoomAsync(server, $"203.0.113.{i + 9}, {Attacker}"));
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await CreateRoomAsync(server, Attacker));
+        Assert.Equal(HttpStatusCode.OK, await CreateRoomAsync(server, Home));
     }
 
     private static Task<HttpResponseMessage> StreamAsync(TestServer server, string address) =>
@@ -121,7 +121,7 @@ public sealed class ProxyTests
             HttpCompletionOption.ResponseHeadersRead
         );
 
-    private static async Task<HttpStatusCode> MakeRoomAsync(TestServer server, string address)
+    private static async Task<HttpStatusCode> CreateRoomAsync(TestServer server, string address)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, "/api/rooms")
         {
@@ -133,11 +133,11 @@ public sealed class ProxyTests
     }
 
     /// <summary>Sends requests as fast as possible, and signals when it is first rate-limited.</summary>
-    private static async Task AskAsync(TestServer server, TaskCompletionSource refused, CancellationToken over)
+    private static async Task FloodAsync(TestServer server, TaskCompletionSource refused, CancellationToken over)
     {
         while (!over.IsCancellationRequested)
         {
-            if (await MakeRoomAsync(server, Attacker) == HttpStatusCode.TooManyRequests)
+            if (await CreateRoomAsync(server, Attacker) == HttpStatusCode.TooManyRequests)
                 refused.TrySetResult();
         }
     }

@@ -142,17 +142,17 @@ public sealed class RouteTests
     public async Task A_header_that_takes_quadratic_time_to_parse_is_refused(string name)
     {
         await using var server = await TestServer.StartAsync();
-        Assert.StartsWith("HTTP/1.1 431 ", await AskAsync($"{name}: {new string(',', 15_000)}x\r\n"));
+        Assert.StartsWith("HTTP/1.1 431 ", await RequestAsync($"{name}: {new string(',', 15_000)}x\r\n"));
         Assert.StartsWith(
             "HTTP/1.1 431 ",
-            await AskAsync(string.Concat(Enumerable.Repeat($"{name}: ,,,,,,,,,,,,,,,,,,,,x\r\n", 40)))
+            await RequestAsync(string.Concat(Enumerable.Repeat($"{name}: ,,,,,,,,,,,,,,,,,,,,x\r\n", 40)))
         );
         Assert.StartsWith(
             "HTTP/1.1 200 ",
-            await AskAsync($"{name}: a, b\r\nCookie: long={new string('a', 4_000)}\r\n")
+            await RequestAsync($"{name}: a, b\r\nCookie: long={new string('a', 4_000)}\r\n")
         );
 
-        Task<string> AskAsync(string headers) => server.RawAsync("GET /health/live", headers);
+        Task<string> RequestAsync(string headers) => server.RawAsync("GET /health/live", headers);
     }
 
     [Fact]
@@ -161,11 +161,11 @@ public sealed class RouteTests
         await using var server = await ServerRoute.StartServerAsync();
         var statuses = new List<HttpStatusCode>();
         while (statuses.Count < 30 && statuses.LastOrDefault() != HttpStatusCode.TooManyRequests)
-            statuses.Add(await AskAsync(Attacker));
+            statuses.Add(await RequestAsync(Attacker));
         Assert.InRange(statuses.Count, 11, 20);
-        Assert.Equal(HttpStatusCode.BadRequest, await AskAsync("203.0.113.2"));
+        Assert.Equal(HttpStatusCode.BadRequest, await RequestAsync("203.0.113.2"));
 
-        async Task<HttpStatusCode> AskAsync(string from)
+        async Task<HttpStatusCode> RequestAsync(string from)
         {
             var content = new ByteArrayContent([1]) { Headers = { ContentType = new("application/octet-stream") } };
             return (await SendAsync(server, new(HttpMethod.Post, "/api/prose") { Content = content }, from)).StatusCode;

@@ -136,10 +136,10 @@ public sealed partial class ServerModuleTests
             public override string Name => name;
 
             public override WorldModule CreateWorld(IWorldHost world) =>
-                world.Name == "main" ? new Part(report) : throw new FormatException();
+                world.Name == "main" ? new ReportingModule(report) : throw new FormatException();
         }
 
-        private sealed class Part(object report) : WorldModule
+        private sealed class ReportingModule(object report) : WorldModule
         {
             public override object Report(long nowMs) => report;
         }
@@ -165,13 +165,13 @@ public sealed partial class ServerModuleTests
         [Table]
         public partial record Guest([Key] string Name);
 
-        public override WorldModule CreateWorld(IWorldHost world) => new Desk(world);
+        public override WorldModule CreateWorld(IWorldHost world) => new GuestBookModule(world);
 
         [Reducer]
         private void Sign(ReducerContext ctx, string name) =>
             Guests.Put(new Guest(name.Length > 0 ? name : throw ctx.Reject("Write your name.")));
 
-        private sealed class Desk(IWorldHost world) : WorldModule
+        private sealed class GuestBookModule(IWorldHost world) : WorldModule
         {
             public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs)
             {

@@ -15,7 +15,7 @@ public sealed class ShutdownTests
         await using var ada = await TestClient.JoinAsync(server);
         try
         {
-            await ada.ActAsync(1, "hang", new SetMark().ToArray());
+            await ada.SendCallAsync(1, "hang", new SetMark().ToArray());
             await game.Hangs.Task.WaitAsync(TimeSpan.FromSeconds(20));
             var error = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() =>
                 server.Server.WaitForShutdownAsync(new CancellationToken(true)).WaitAsync(TimeSpan.FromSeconds(20))

@@ -135,8 +135,8 @@ public sealed class VoteTests
             store.Write([18, .. "egregore-conduct-1"u8, 5, 0, 0]);
         var problem = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() => StartAsync(folder.Path));
         Assert.Contains($"{path}: it is damaged; move the file elsewhere", problem.Message, Ordinal);
-        using var kept = new SqliteValueStore(path);
-        Assert.Equal(22, kept.Read()!.Length);
+        using var reopened = new SqliteValueStore(path);
+        Assert.Equal(22, reopened.Read()!.Length);
     }
 
     private static Task<TestServer> StartAsync(string folder) =>

@@ -19,7 +19,7 @@ public sealed class DamageTests
         var hashes = new List<string>();
         using (var store = journal.Store())
         {
-            var whole = WorldRecovery.Open(journal.Definition, store, new Nobody());
+            var whole = WorldRecovery.Open(journal.Definition, store, new NullOutput());
             Assert.Null(whole.Damage);
         }
         var random = new DeterministicRandom((ulong)seed);
@@ -37,7 +37,7 @@ public sealed class DamageTests
             using var store = journal.Store();
             try
             {
-                var world = WorldRecovery.Open(journal.Definition, store, new Nobody());
+                var world = WorldRecovery.Open(journal.Definition, store, new NullOutput());
                 if (world.Damage is null)
                 {
                     // The damaged bytes were not part of any stored data.
@@ -54,7 +54,7 @@ public sealed class DamageTests
                 // The world continues from the recovered state.
                 Journal.Add(world.Transactor, 1000, "after");
                 Journal.Persist(world.Transactor, store);
-                var again = WorldRecovery.Open(journal.Definition, store, new Nobody());
+                var again = WorldRecovery.Open(journal.Definition, store, new NullOutput());
                 Assert.Null(again.Damage);
                 Assert.Equal(world.Transactor.Db.StateHash(), again.Transactor.Db.StateHash());
             }
@@ -78,7 +78,7 @@ public sealed class DamageTests
             file.SetLength(file.Length * 6 / 10 / 4096 * 4096);
         }
         using var store = journal.Store();
-        var world = WorldRecovery.Open(journal.Definition, store, new Nobody());
+        var world = WorldRecovery.Open(journal.Definition, store, new NullOutput());
         Assert.NotNull(world.Damage);
         Assert.InRange(world.Transactor.Transaction, 10ul, 199ul);
     }
@@ -95,12 +95,12 @@ public sealed class DamageTests
         Array.Fill(bytes, (byte)0xEE, at, count);
         File.WriteAllBytes(journal.File, bytes);
         using var store = journal.Store();
-        var world = WorldRecovery.Open(journal.Definition, store, new Nobody());
+        var world = WorldRecovery.Open(journal.Definition, store, new NullOutput());
         Assert.Equal(51ul, world.Damage!.Transaction);
         Assert.Equal(hash, world.Transactor.Db.StateHash());
         Assert.Equal(bytes, File.ReadAllBytes(world.SetAside!));
         Assert.False(File.Exists(journal.File + ".salvage"));
-        Assert.Null(WorldRecovery.Open(journal.Definition, store, new Nobody()).Damage);
+        Assert.Null(WorldRecovery.Open(journal.Definition, store, new NullOutput()).Damage);
     }
 
     [Fact]
@@ -111,7 +111,7 @@ public sealed class DamageTests
         File.WriteAllBytes(journal.File, text);
         using var store = journal.Store();
         var exception = Assert.Throws<JournalStoreException>(() =>
-            WorldRecovery.Open(journal.Definition, store, new Nobody())
+            WorldRecovery.Open(journal.Definition, store, new NullOutput())
         );
         Assert.True(exception.Damaged);
         Assert.Equal(text, File.ReadAllBytes(journal.File));
@@ -125,11 +125,11 @@ public sealed class DamageTests
         log[log.Length / 2] ^= 1;
         File.WriteAllBytes(journal.File + "-wal", log);
         using var store = journal.Store();
-        var world = WorldRecovery.Open(journal.Definition, store, new Nobody());
+        var world = WorldRecovery.Open(journal.Definition, store, new NullOutput());
         Assert.Contains("but had 50", world.Damage!.Reason, StringComparison.Ordinal);
         Assert.InRange(world.Transactor.Transaction, 1ul, 49ul);
         Assert.Equal(log, File.ReadAllBytes(world.SetAside + "-wal"));
-        Assert.Null(WorldRecovery.Open(journal.Definition, store, new Nobody()).Damage);
+        Assert.Null(WorldRecovery.Open(journal.Definition, store, new NullOutput()).Damage);
     }
 
     [Theory]
@@ -150,7 +150,7 @@ public sealed class DamageTests
         using (var store = journal.Store())
         {
             var refusal = Assert.Throws<JournalStoreException>(() =>
-                WorldRecovery.Open(journal.Definition, store, new Nobody())
+                WorldRecovery.Open(journal.Definition, store, new NullOutput())
             );
             Assert.Contains("is missing or empty, but it had data", refusal.Message, StringComparison.Ordinal);
         }
@@ -159,7 +159,7 @@ public sealed class DamageTests
         File.Delete(journal.File + ".lock");
         File.Delete(journal.File + "-wal");
         using var anew = journal.Store();
-        Assert.Equal(0ul, WorldRecovery.Open(journal.Definition, anew, new Nobody()).Transactor.Transaction);
+        Assert.Equal(0ul, WorldRecovery.Open(journal.Definition, anew, new NullOutput()).Transactor.Transaction);
     }
 
     /// <summary>The files that a killed server leaves: 50 groups, all still in the write-ahead log.</summary>

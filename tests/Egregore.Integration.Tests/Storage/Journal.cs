@@ -37,7 +37,7 @@ public sealed class Journal : IDisposable
     /// <summary>Writes the same groups to any store.</summary>
     public byte[] Fill(IJournalStore store, int groups, int noteBytes, bool snapshot = false)
     {
-        var transactor = WorldRecovery.Open(Definition, store, new Nobody()).Transactor;
+        var transactor = WorldRecovery.Open(Definition, store, new NullOutput()).Transactor;
         for (var i = 1; i <= groups; i++)
         {
             Add(transactor, (ulong)i, new string('n', noteBytes));
@@ -77,7 +77,7 @@ public sealed class Journal : IDisposable
 }
 
 /// <summary>Discards the transactor's output.</summary>
-public sealed class Nobody : ITransactorOutput
+public sealed class NullOutput : ITransactorOutput
 {
     public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
 

@@ -39,7 +39,7 @@ public abstract class JournalStoreTests
         using (var filled = Open(journal))
             hash = journal.Fill(filled, 50, 500, snapshot: true);
         using var store = Open(journal);
-        var world = WorldRecovery.Open(journal.Definition, store, new Nobody());
+        var world = WorldRecovery.Open(journal.Definition, store, new NullOutput());
         Assert.Equal(hash, world.Transactor.Db.StateHash());
         Assert.Equal(0, world.Transactions);
         for (var round = 0; round < 3; round++)
@@ -56,7 +56,7 @@ public abstract class JournalStoreTests
         Assert.Equal(20, store.ReadGroups(0).Count());
         Assert.Equal(
             world.Transactor.Db.StateHash(),
-            WorldRecovery.Open(journal.Definition, store, new Nobody()).Transactor.Db.StateHash()
+            WorldRecovery.Open(journal.Definition, store, new NullOutput()).Transactor.Db.StateHash()
         );
     }
 
@@ -77,13 +77,13 @@ public abstract class JournalStoreTests
         using var store = Open(journal);
         journal.Fill(store, 10, 100);
         store.Append(8, [1, 2, 3]);
-        var world = WorldRecovery.Open(journal.Definition, store, new Nobody());
+        var world = WorldRecovery.Open(journal.Definition, store, new NullOutput());
         Assert.Equal(8ul, world.Damage!.Group);
         Assert.Equal(7ul, world.Transactor.Transaction);
         Assert.NotEmpty(world.SetAside!);
         Journal.Add(world.Transactor, 1, "on it goes");
         Journal.Persist(world.Transactor, store);
-        var again = WorldRecovery.Open(journal.Definition, store, new Nobody());
+        var again = WorldRecovery.Open(journal.Definition, store, new NullOutput());
         Assert.Null(again.Damage);
         Assert.Equal(world.Transactor.Db.StateHash(), again.Transactor.Db.StateHash());
     }

@@ -22,7 +22,7 @@ public sealed class KillTests
             session = opened;
             acknowledged = Math.Max(acknowledged, last);
             using var store = journal.Store();
-            var world = WorldRecovery.Open(journal.Definition, store, new Nobody());
+            var world = WorldRecovery.Open(journal.Definition, store, new NullOutput());
             Assert.Null(world.Damage);
             Check(world.Transactor, journal, acknowledged);
             var replay = JournalReplay.Run(journal.Definition, store);

@@ -15,7 +15,7 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
         using var journal = new Journal();
         File.Copy(Path.Combine(AppContext.BaseDirectory, "sqlite-3.40.journal"), journal.File);
         using var store = journal.Store();
-        var world = WorldRecovery.Open(journal.Definition, store, new Nobody());
+        var world = WorldRecovery.Open(journal.Definition, store, new NullOutput());
         Assert.Null(world.Damage);
         var counters = world.Transactor.Db.Table(journal.Game.Counters);
         Assert.True(counters.Rows.Sum(counter => (long)counter.Value) >= 30 * 31 / 2);
@@ -42,13 +42,13 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
     {
         using var journal = new Journal();
         using var store = journal.Store(new SqliteJournalOptions { JournalSizeBytesMax = 300_000 });
-        var transactor = WorldRecovery.Open(journal.Definition, store, new Nobody()).Transactor;
-        var kept = FillUp(transactor, store);
-        Assert.InRange(kept, 10, 60);
+        var transactor = WorldRecovery.Open(journal.Definition, store, new NullOutput()).Transactor;
+        var stored = FillUp(transactor, store);
+        Assert.InRange(stored, 10, 60);
         // A snapshot replaces the groups: there is space again.
         transactor.Journal.RequestSnapshot();
         store.Append(ulong.MaxValue >> 1, [1]);
-        store.CompleteSnapshot(0, (ulong)kept - 3, 0);
+        store.CompleteSnapshot(0, (ulong)stored - 3, 0);
         Assert.True(FillUp(transactor, store) > 0);
     }
 
@@ -62,14 +62,14 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
         byte[] hash;
         using (var store = journal.Store())
         {
-            var transactor = WorldRecovery.Open(journal.Definition, store, new Nobody()).Transactor;
+            var transactor = WorldRecovery.Open(journal.Definition, store, new NullOutput()).Transactor;
             Assert.True(FillUp(transactor, store) > 0);
             System.IO.File.Delete(ballast);
             Assert.True(FillUp(transactor, store) > 0);
             hash = transactor.Db.StateHash();
         }
         using var again = journal.Store();
-        var world = WorldRecovery.Open(journal.Definition, again, new Nobody());
+        var world = WorldRecovery.Open(journal.Definition, again, new NullOutput());
         Assert.Null(world.Damage);
         Assert.Equal(hash, world.Transactor.Db.StateHash());
     }
@@ -80,11 +80,11 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
     /// </summary>
     private static int FillUp(Transactor transactor, SqliteJournalStore store)
     {
-        for (var kept = 0; kept < 2000; kept++)
+        for (var stored = 0; stored < 2000; stored++)
         {
             var before = transactor.Db.StateHash();
             var transaction = transactor.Transaction;
-            Journal.Add(transactor, (ulong)(kept % 5) + 1, new string('x', 8000));
+            Journal.Add(transactor, (ulong)(stored % 5) + 1, new string('x', 8000));
             var group = transactor.Journal.TakeGroup()!;
             try
             {
@@ -98,7 +98,7 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
                 transactor.Journal.Failed(group, exception.Message);
                 Assert.Equal(before, transactor.Db.StateHash());
                 Assert.Equal(transaction, transactor.Transaction);
-                return kept;
+                return stored;
             }
         }
         throw new InvalidOperationException("the store never refused a write");

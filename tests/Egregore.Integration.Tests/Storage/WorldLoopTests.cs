@@ -33,7 +33,7 @@ public sealed class WorldLoopTests
         }
         Assert.InRange(groups, 1, callers * each / 2);
         using var again = journal.Store();
-        var world = WorldRecovery.Open(journal.Definition, again, new Nobody());
+        var world = WorldRecovery.Open(journal.Definition, again, new NullOutput());
         Assert.Equal(callers, world.Transactor.Db.Table(journal.Game.Counters).Count);
         Assert.All(world.Transactor.Db.Table(journal.Game.Counters).Rows, counter =>
             Assert.Equal((ulong)each, counter.Value)
@@ -47,7 +47,7 @@ public sealed class WorldLoopTests
         const int Rounds = 40;
         using var journal = new Journal();
         using var store = journal.Store();
-        var transactor = WorldRecovery.Open(journal.Definition, store, new Nobody()).Transactor;
+        var transactor = WorldRecovery.Open(journal.Definition, store, new NullOutput()).Transactor;
         var (world, writer, inbox) = (new ManualScheduler(), new ManualScheduler(), new Inbox(transactor));
         var options = new WorldLoopOptions { SnapshotEveryBytes = 5_000 };
         using var host = new WorldLoop(transactor, store, inbox, options, TimeProvider.System, new(world, writer));
@@ -59,8 +59,8 @@ public sealed class WorldLoopTests
         {
             for (var call = 0; call < 8; call++)
                 inbox.Post((t, now) => t.Run("add", new Add { Amount = 1, Note = "" }, new PeerId(1, 1), now));
-            world.Turn();
-            writer.Turn();
+            world.RunIteration();
+            writer.RunIteration();
         }
 
         Assert.Equal(Rounds, host.Statistics.Groups);
@@ -86,7 +86,7 @@ public sealed class WorldLoopTests
         CallResult result;
         do
         {
-            result = await output.Act(
+            result = await output.CallAsync(
                 inbox,
                 session,
                 ++request,
@@ -115,7 +115,7 @@ public sealed class WorldLoopTests
         Inbox inbox;
         using (var store = journal.Store())
         {
-            var transactor = WorldRecovery.Open(journal.Definition, store, new Nobody()).Transactor;
+            var transactor = WorldRecovery.Open(journal.Definition, store, new NullOutput()).Transactor;
             inbox = new Inbox(transactor);
             using var host = new WorldLoop(
                 transactor,
@@ -155,7 +155,7 @@ public sealed class WorldLoopTests
         Assert.Equal(
             100ul,
             WorldRecovery
-                .Open(journal.Definition, again, new Nobody())
+                .Open(journal.Definition, again, new NullOutput())
                 .Transactor.Db.Table(journal.Game.Counters)
                 .Find(1)!
                 .Value
@@ -167,7 +167,7 @@ public sealed class WorldLoopTests
     {
         using var journal = new Journal();
         using var store = journal.Store();
-        var transactor = WorldRecovery.Open(journal.Definition, store, new Nobody()).Transactor;
+        var transactor = WorldRecovery.Open(journal.Definition, store, new NullOutput()).Transactor;
         (var host, var inbox) = Inbox.Start(transactor, store, new WorldLoopOptions { TickRateHz = 100 });
         using var running = host;
         // A call that arrives early in the first, slow iteration would leave the wake flag set.
@@ -187,7 +187,7 @@ public sealed class WorldLoopTests
     {
         using var journal = new Journal();
         using var store = journal.Store();
-        var transactor = WorldRecovery.Open(journal.Definition, store, new Nobody()).Transactor;
+        var transactor = WorldRecovery.Open(journal.Definition, store, new NullOutput()).Transactor;
         using var work = new WritesInTick(transactor);
         using var host = new WorldLoop(
             transactor,
@@ -198,7 +198,7 @@ public sealed class WorldLoopTests
             HostThreads.Dedicated()
         );
         host.Start();
-        await work.TurnEnds.Task.WaitAsync(TimeSpan.FromSeconds(20));
+        await work.IterationEnding.Task.WaitAsync(TimeSpan.FromSeconds(20));
         var isStored = SpinWait.SpinUntil(() => host.Statistics.Groups == 1, TimeSpan.FromSeconds(20));
         work.Released.Set();
         Assert.True(isStored);
@@ -211,7 +211,7 @@ public sealed class WorldLoopTests
         );
         for (uint i = 1; i <= count; i++)
         {
-            var result = await output.Act(
+            var result = await output.CallAsync(
                 inbox,
                 session,
                 i,
@@ -229,11 +229,11 @@ public sealed class WorldLoopTests
     /// <summary>Runs one loop, and lets the test trigger each iteration.</summary>
     private sealed class ManualScheduler : IScheduler, IScheduledLoop
     {
-        public Action Turn { get; private set; } = null!;
+        public Action RunIteration { get; private set; } = null!;
 
         public IScheduledLoop Add(Action iteration, Func<int> waitMs)
         {
-            Turn = iteration;
+            RunIteration = iteration;
             return this;
         }
 
@@ -253,7 +253,7 @@ public sealed class WorldLoopTests
     {
         private bool _hasWritten;
 
-        public TaskCompletionSource TurnEnds { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource IterationEnding { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public ManualResetEventSlim Released { get; } = new();
 
@@ -267,7 +267,7 @@ public sealed class WorldLoopTests
 
         public void EndTurn()
         {
-            if (_hasWritten && TurnEnds.TrySetResult())
+            if (_hasWritten && IterationEnding.TrySetResult())
             {
                 Released.Wait();
             }
@@ -277,7 +277,7 @@ public sealed class WorldLoopTests
 
         public void Stopped() { }
 
-        public void Faulted(Exception exception) => TurnEnds.TrySetException(exception);
+        public void Faulted(Exception exception) => IterationEnding.TrySetException(exception);
 
         public void Dispose() => Released.Dispose();
     }
@@ -290,7 +290,7 @@ public sealed class WorldLoopTests
             TaskCompletionSource<CallResult>
         > _waiting = new();
 
-        public Task<CallResult> Act(Inbox inbox, ulong session, uint request, Add arguments)
+        public Task<CallResult> CallAsync(Inbox inbox, ulong session, uint request, Add arguments)
         {
             var done = new TaskCompletionSource<CallResult>(TaskCreationOptions.RunContinuationsAsynchronously);
             _waiting[(session, request)] = done;

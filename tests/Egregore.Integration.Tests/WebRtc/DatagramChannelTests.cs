@@ -210,7 +210,7 @@ public sealed class DatagramChannelTests : IDisposable
         owner.Send(Check(second.Answer));
         // The server handles datagrams in order.
         other.Send(Check(second.Answer), _server.Sockets[0].Local.ToEndPoint());
-        await other.ReceiveAsync().WaitAsync(Peers.Patience);
+        await other.ReceiveAsync().WaitAsync(Peers.WaitTimeout);
 
         Assert.Equal(0, owner.Available);
     }
@@ -292,7 +292,7 @@ public sealed class DatagramChannelTests : IDisposable
         for (var sent = 1; sent < 1_200; sent++)
         {
             owner.Send(check);
-            await owner.ReceiveAsync().WaitAsync(Peers.Patience);
+            await owner.ReceiveAsync().WaitAsync(Peers.WaitTimeout);
             if (sent == 600)
                 await Task.Delay(1_100);
         }
@@ -333,7 +333,7 @@ public sealed class DatagramChannelTests : IDisposable
         var socket = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
         socket.Connect(_server.Sockets[0].Local.ToEndPoint());
         socket.Send(Check());
-        await socket.ReceiveAsync().WaitAsync(Peers.Patience);
+        await socket.ReceiveAsync().WaitAsync(Peers.WaitTimeout);
         return socket;
     }
 

@@ -74,8 +74,8 @@ public sealed class DtlsSessionTests
         using var server = new DtlsSession(_b, server: true);
         Start(client, server);
         Span<byte> datagram = new byte[1500];
-        Assert.True(client.TakeRecord(datagram) > 0);
-        Assert.Equal(0, client.TakeRecord(datagram));
+        Assert.True(client.DequeueRecord(datagram) > 0);
+        Assert.Equal(0, client.DequeueRecord(datagram));
         Assert.InRange(client.TimeoutUs, 1, 200_000);
         var until = DateTime.UtcNow.AddSeconds(5);
         var length = 0;
@@ -84,7 +84,7 @@ public sealed class DtlsSessionTests
         {
             Thread.Sleep(TimeSpan.FromMicroseconds(Math.Max(client.TimeoutUs, 100)));
             client.OnTimer();
-            length = client.TakeRecord(datagram);
+            length = client.DequeueRecord(datagram);
         }
 
         server.Receive(datagram[..length]);
@@ -120,7 +120,7 @@ public sealed class DtlsSessionTests
         Span<byte> datagram = new byte[4500],
             clear = new byte[4500];
         var moved = false;
-        for (int length; (length = from.TakeRecord(datagram)) > 0; moved = true)
+        for (int length; (length = from.DequeueRecord(datagram)) > 0; moved = true)
         {
             to.Receive(datagram[..length]);
             while (to.Read(clear) > 0) { }

@@ -115,7 +115,7 @@ public sealed class HostileTests
 
         pair.A.Accept(pair.B.Answer(forged));
 
-        Assert.Equal(RtcPeerConnectionState.Failed, await first.Task.WaitAsync(Peers.Patience));
+        Assert.Equal(RtcPeerConnectionState.Failed, await first.Task.WaitAsync(Peers.WaitTimeout));
         Assert.Contains("fingerprint", pair.B.FailureReason, StringComparison.Ordinal);
     }
 

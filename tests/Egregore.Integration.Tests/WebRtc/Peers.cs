@@ -9,7 +9,7 @@ namespace Egregore.WebRtc.Tests;
 /// <summary>Signalling in memory, and the events that tests wait for.</summary>
 internal static class Peers
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
     public static RtcHost LoopbackHost() => new(new RtcHostOptions { Addresses = [IPAddress.Loopback] });
 
@@ -59,9 +59,9 @@ internal static class Peers
 
     public static async Task UntilAsync(Func<bool> condition)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(WaitTimeout);
         while (!condition())
-            await Task.Delay(5, patience.Token);
+            await Task.Delay(5, timeout.Token);
     }
 
     public static void Send(this RtcDataChannel channel, ReadOnlySpan<byte> message) =>
@@ -75,7 +75,7 @@ internal static class Peers
     }
 
     public static Task<byte[]> NextAsync(this ChannelReader<byte[]> inbox) =>
-        inbox.ReadAsync().AsTask().WaitAsync(Patience);
+        inbox.ReadAsync().AsTask().WaitAsync(WaitTimeout);
 
     public static byte[] RandomBytes(int count)
     {
@@ -84,7 +84,7 @@ internal static class Peers
         return bytes;
     }
 
-    /// <summary>Checks a connection to a peer that echoes both channels, with messages up to a size.</summary>
+    /// <summary>Checks a connection to a peer that echoes both channels, with messages up to the given size.</summary>
     public static async Task AssertEchoesAsync(RtcPeerConnection connection, int largest)
     {
         var (reliable, unreliable) = (connection.Reliable.Inbox(), connection.Unreliable.Inbox());
@@ -120,7 +120,7 @@ internal static class Peers
     public static TransportAddress Address(string address, int port) =>
         TransportAddress.From(IPAddress.Parse(address), port);
 
-    /// <summary>Makes a host lose datagrams in both directions, and swap some that it sends with the next.</summary>
+    /// <summary>Makes a host drop datagrams in both directions and reorder some outgoing ones.</summary>
     public static void AddLoss(this RtcHost host, int percent)
     {
         var (received, sent) = (new Random(1), new Random(2));
@@ -148,7 +148,7 @@ internal static class Peers
     }
 }
 
-/// <summary>Two connections on hosts of their own. B echoes both channels.</summary>
+/// <summary>Two connections on separate hosts. B echoes both channels.</summary>
 internal sealed class EchoPair : IDisposable
 {
     private readonly ChannelReader<byte[]> _inbox;

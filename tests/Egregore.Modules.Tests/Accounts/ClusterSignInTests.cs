@@ -24,7 +24,7 @@ public sealed class ClusterSignInTests : SignInTests, IClassFixture<ClubCluster>
             await using var client = await lost.JoinAsync(_club.Token("ivy"));
             own.Server = node.Address;
             await own.LogInAsync(_club.Token("ivy"));
-            await own.AskAsync("revoke", new() { ["id"] = $"{lost.Id}" });
+            await own.RequestAsync("revoke", new() { ["id"] = $"{lost.Id}" });
             await Device.UntilAsync(client, () => client.Refusal is not null);
             Assert.StartsWith("This device was signed out", client.Refusal);
         }

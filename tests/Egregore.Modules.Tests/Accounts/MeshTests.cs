@@ -30,19 +30,19 @@ public sealed class MeshTests
         var seen = _bob.ClientCore.FindNeighbour(_phone.Id)!;
         Assert.Equal((NeighbourPath.Direct, 0), (seen.Path, seen.Faults));
 
-        List<(PeerId, string)> heard = [];
-        SharedOf(_bob).BroadcastReceived += (from, text) => heard.Add((from, text));
+        List<(PeerId, string)> chats = [];
+        SharedOf(_bob).BroadcastReceived += (from, text) => chats.Add((from, text));
         _world.StopServer();
         SharedOf(_phone).Broadcast("hello");
         _world.Advance(1);
-        Assert.Equal([(_first.Id, "hello")], heard);
+        Assert.Equal([(_first.Id, "hello")], chats);
     }
 
     [Fact]
     public void Gossip_under_a_certificate_that_the_server_did_not_sign_is_dropped()
     {
-        List<string> heard = [];
-        SharedOf(_bob).BroadcastReceived += (_, text) => heard.Add(text);
+        List<string> chats = [];
+        SharedOf(_bob).BroadcastReceived += (_, text) => chats.Add(text);
         SharedOf(_phone).Broadcast("true");
         _world.Advance(1);
 
@@ -57,7 +57,7 @@ public sealed class MeshTests
         };
         SharedOf(_phone).Broadcast("forged");
         _world.Advance(1);
-        Assert.Equal(["true"], heard);
+        Assert.Equal(["true"], chats);
     }
 
     [Fact]

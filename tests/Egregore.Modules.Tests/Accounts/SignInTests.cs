@@ -54,8 +54,8 @@ public abstract class SignInTests(ClubServer club)
             (token, "used already"),
             ("nonsense", "not a signed JSON Web Token"),
         ];
-        foreach (var (attack, why) in attacks)
-            Assert.Matches($"^bad-token: .*{why}", await RefusalAsync(() => eve.LogInAsync(attack)));
+        foreach (var (attack, reason) in attacks)
+            Assert.Matches($"^bad-token: .*{reason}", await RefusalAsync(() => eve.LogInAsync(attack)));
         Assert.Equal(
             "The token has been used already. Ask for a new one.",
             await RefusalAsync(() => eve.JoinAsync(token))
@@ -78,16 +78,16 @@ public abstract class SignInTests(ClubServer club)
         await phone.LogInAsync(club.Token("cy"));
         Assert.StartsWith(
             "bad-arguments",
-            await RefusalAsync(() => eve.AskAsync("revoke", new() { ["id"] = $"{phone.Id}" }))
+            await RefusalAsync(() => eve.RequestAsync("revoke", new() { ["id"] = $"{phone.Id}" }))
         );
 
-        await phone.AskAsync("revoke", new() { ["id"] = $"{stolen.Id}" });
+        await phone.RequestAsync("revoke", new() { ["id"] = $"{stolen.Id}" });
         await UntilAsync(thief, () => thief.Refusal is not null);
         Assert.StartsWith("This device was signed out", thief.Refusal);
         Assert.Contains("used already", await RefusalAsync(() => stolen.JoinAsync(token)));
-        await stolen.AskAsync("sign-out");
+        await stolen.RequestAsync("sign-out");
         foreach (var path in (string[])["login", "export", "delete", "revoke", "passkey/add/begin"])
-            Assert.StartsWith("signed-out", await RefusalAsync(() => stolen.AskAsync(path)));
+            Assert.StartsWith("signed-out", await RefusalAsync(() => stolen.RequestAsync(path)));
 
         await using var cy = await phone.JoinAsync(room: "red");
         Assert.Equal(2, await CallAsync(cy, Club.Calls.Win()));
@@ -113,7 +113,7 @@ public abstract class SignInTests(ClubServer club)
 
         // The device still has its token. Repeating it renews nothing, also after a visit to another account.
         await stolen.LogInAsync(token);
-        Assert.StartsWith("sign-in-required", await RefusalAsync(() => stolen.AskAsync("delete")));
+        Assert.StartsWith("sign-in-required", await RefusalAsync(() => stolen.RequestAsync("delete")));
         await stolen.LogInAsync(club.Token("ida's thief"));
         await stolen.LogInAsync(token);
         await stolen.LogInAsync();
@@ -125,15 +125,15 @@ public abstract class SignInTests(ClubServer club)
         Func<Task>[] attacks =
         [
             () => thiefs.AddAsync(stolen),
-            () => stolen.AskAsync("revoke", new() { ["id"] = $"{phone.Id}" }),
-            () => stolen.AskAsync("remove-login", new() { ["id"] = login }),
-            () => stolen.AskAsync("delete"),
+            () => stolen.RequestAsync("revoke", new() { ["id"] = $"{phone.Id}" }),
+            () => stolen.RequestAsync("remove-login", new() { ["id"] = login }),
+            () => stolen.RequestAsync("delete"),
         ];
         foreach (var attack in attacks)
             Assert.StartsWith("sign-in-required", await RefusalAsync(attack));
 
         await passkey.UseAsync(phone);
-        await phone.AskAsync("revoke", new() { ["id"] = $"{stolen.Id}" });
+        await phone.RequestAsync("revoke", new() { ["id"] = $"{stolen.Id}" });
         var account = await club.Accounts.FindAsync(stolen.Id);
         Assert.Equal((2, $"{phone.Id}"), (account.Logins.Count, Assert.Single(account.Devices).Id));
     }
@@ -153,7 +153,7 @@ public abstract class SignInTests(ClubServer club)
             await signIns.SignInAsync(new PeerId(1, i), "", new Proof(Proof.Token, "dee", "", []));
 
         Assert.StartsWith("signed-out", await RefusalAsync(() => devices[0].LogInAsync()));
-        await devices[1].AskAsync("sign-out");
+        await devices[1].RequestAsync("sign-out");
         Assert.Equal($"{devices[1].Id}", await devices[1].LogInAsync());
         Assert.Equal(SignIns.DevicesMax - 1, (await club.Accounts.FindAsync(devices[0].Id)).Devices.Count);
     }
@@ -170,13 +170,13 @@ public abstract class SignInTests(ClubServer club)
         await eves.AddAsync(eve);
 
         var answer = await passkey.SignAsync(second);
-        Assert.Contains("did not begin here", await RefusalAsync(() => eve.AskAsync("passkey/use", answer)));
-        await second.AskAsync("passkey/use", answer);
+        Assert.Contains("did not begin here", await RefusalAsync(() => eve.RequestAsync("passkey/use", answer)));
+        await second.RequestAsync("passkey/use", answer);
         Assert.Equal($"{first.Id}", await second.LogInAsync());
-        Assert.Contains("used already", await RefusalAsync(() => second.AskAsync("passkey/use", answer)));
+        Assert.Contains("used already", await RefusalAsync(() => second.RequestAsync("passkey/use", answer)));
 
         var phished = await passkey.SignAsync(eve, origin: "https://evil.example");
-        Assert.StartsWith("sign-in-failed", await RefusalAsync(() => eve.AskAsync("passkey/use", phished)));
+        Assert.StartsWith("sign-in-failed", await RefusalAsync(() => eve.RequestAsync("passkey/use", phished)));
         eves.User = passkey.User;
         Assert.StartsWith("sign-in-failed", await RefusalAsync(() => eves.UseAsync(eve)));
         passkey.Key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -193,10 +193,10 @@ public abstract class SignInTests(ClubServer club)
         await fay.LogInAsync(club.Token("fay"));
         await passkey.AddAsync(fay);
         var logins = (await club.Accounts.FindAsync(fay.Id)).Logins.ToDictionary(one => one.Provider, one => one.Id);
-        await fay.AskAsync("remove-login", new() { ["id"] = logins["token"] });
+        await fay.RequestAsync("remove-login", new() { ["id"] = logins["token"] });
         Assert.Contains(
             "the last one",
-            await RefusalAsync(() => fay.AskAsync("remove-login", new() { ["id"] = logins["passkey"] }))
+            await RefusalAsync(() => fay.RequestAsync("remove-login", new() { ["id"] = logins["passkey"] }))
         );
         Assert.Contains("was removed", await RefusalAsync(() => other.LogInAsync(club.Token("fay"))));
         Assert.Equal($"{fay.Id}", await fay.LogInAsync(club.Token("fay")));
@@ -210,8 +210,8 @@ public abstract class SignInTests(ClubServer club)
         using var passkey = new SoftPasskey();
         await owner.LogInAsync(club.Token("leaked"));
         await passkey.AddAsync(owner);
-        await owner.AskAsync("remove-login", new() { ["id"] = Proof.IdOf(Proof.Token, "leaked") });
-        await owner.AskAsync("delete");
+        await owner.RequestAsync("remove-login", new() { ["id"] = Proof.IdOf(Proof.Token, "leaked") });
+        await owner.RequestAsync("delete");
         var store = club.Server.Services.GetRequiredService<AccountStore>();
         await store.Database.WriteAsync(sql => sql.Run($"UPDATE account SET erased = 1 WHERE player = {owner.Id}"));
         Assert.Contains("now deleted", await RefusalAsync(() => thief.LogInAsync(club.Token("leaked"))));
@@ -232,11 +232,11 @@ public abstract class SignInTests(ClubServer club)
         await club.Accounts.BanAsync(gus.Id, TimeSpan.FromDays(3), "Spam.");
         await UntilAsync(client, () => client.Refusal is not null);
         Assert.Matches("^You are banned until .* UTC: Spam.$", client.Refusal);
-        var export = await gus.AskAsync("export");
+        var export = await gus.RequestAsync("export");
         Assert.Equal("gus", (string?)export["account"]!["logins"]![0]!["subject"]);
         Assert.Equal("Buy now", (string?)export["rows"]!["profiles"]![0]!["motto"]);
 
-        await gus.AskAsync("delete");
+        await gus.RequestAsync("delete");
         Assert.StartsWith("signed-out", await RefusalAsync(() => gus.LogInAsync()));
         var refusal = "";
         for (var i = 0; i < 1_000 && !refusal.Contains("banned", StringComparison.Ordinal); i++)
@@ -266,11 +266,11 @@ public abstract class SignInTests(ClubServer club)
         };
         Assert.Equal(
             "provider-unavailable: Down is not responding. Nothing has changed; try again later.",
-            await RefusalAsync(() => device.AskAsync("provider/begin", begin))
+            await RefusalAsync(() => device.RequestAsync("provider/begin", begin))
         );
         Assert.Contains(
             "did not begin here",
-            await RefusalAsync(() => device.AskAsync("provider/redeem", new() { ["state"] = "AAAA" }))
+            await RefusalAsync(() => device.RequestAsync("provider/redeem", new() { ["state"] = "AAAA" }))
         );
         using var http = new HttpClient { BaseAddress = club.Server.Address };
         Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync("api/account/start?state=2")).StatusCode);

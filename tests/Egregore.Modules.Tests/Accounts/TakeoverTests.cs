@@ -47,13 +47,13 @@ public sealed class TakeoverTests(TakeoverTests.PortalServer club) : IClassFixtu
             (await Assert.ThrowsAsync<HttpRequestException>(() => RedeemAsync(eve))).Message
         );
         await RedeemAsync(victim);
-        Assert.Equal("victim", (string)(await victim.AskAsync("login"))["account"]!["logins"]![0]!["subject"]!);
+        Assert.Equal("victim", (string)(await victim.RequestAsync("login"))["account"]!["logins"]![0]!["subject"]!);
         Assert.Contains(
             "used already",
             (await Assert.ThrowsAsync<HttpRequestException>(() => RedeemAsync(victim))).Message
         );
 
-        Task RedeemAsync(Device device) => device.AskAsync("provider/redeem", new() { ["state"] = end.Split('=')[1] });
+        Task RedeemAsync(Device device) => device.RequestAsync("provider/redeem", new() { ["state"] = end.Split('=')[1] });
     }
 
     [Theory]
@@ -83,10 +83,10 @@ public sealed class TakeoverTests(TakeoverTests.PortalServer club) : IClassFixtu
         try
         {
             using var eve = domain.NewDevice();
-            await eve.AskAsync("passkey/use/begin");
+            await eve.RequestAsync("passkey/use/begin");
             eve.Host = "uploads.localhost";
             var refusal = await Assert.ThrowsAsync<HttpRequestException>(() =>
-                eve.AskAsync("passkey/use/begin", origin: "http://uploads.localhost")
+                eve.RequestAsync("passkey/use/begin", origin: "http://uploads.localhost")
             );
             Assert.Contains("cannot sign in at", refusal.Message);
         }
@@ -102,15 +102,15 @@ public sealed class TakeoverTests(TakeoverTests.PortalServer club) : IClassFixtu
     public async Task An_origin_that_may_only_play_gets_no_passkey(string route)
     {
         using var device = club.NewDevice();
-        await device.AskAsync("login", origin: Portal);
-        var refusal = await Assert.ThrowsAsync<HttpRequestException>(() => device.AskAsync(route, origin: Portal));
+        await device.RequestAsync("login", origin: Portal);
+        var refusal = await Assert.ThrowsAsync<HttpRequestException>(() => device.RequestAsync(route, origin: Portal));
         Assert.Contains("cannot sign in at " + Portal, refusal.Message);
-        await device.AskAsync(route, origin: Studio);
+        await device.RequestAsync(route, origin: Studio);
     }
 
     private static async Task<string> BeginAsync(Device device, string page, string home = Home)
     {
-        var begun = await device.AskAsync(
+        var begun = await device.RequestAsync(
             "provider/begin",
             new()
             {

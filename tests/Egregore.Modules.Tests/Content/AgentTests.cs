@@ -45,9 +45,9 @@ public sealed class AgentTests
             var memories = new Memories();
             var recipe = new Recipe((AssetDataType)(1 + (seed % 5)), seed) { Theme = seed % 2 == 0 ? "" : "sea" };
             var agent = new ContentAgent(recipe, Player, memories, new PreferenceModel(), 0);
-            var made = agent.Make();
+            var generated = agent.Make();
             agent.Learn(5, 0);
-            Assert.Equal<string>(ContentTags.Of(made), memories.Recall(ContentTags.Of(made), 0, 1)[0].Tags);
+            Assert.Equal<string>(ContentTags.Of(generated), memories.Recall(ContentTags.Of(generated), 0, 1)[0].Tags);
         }
     }
 
@@ -57,9 +57,9 @@ public sealed class AgentTests
         var preferences = new PreferenceModel();
         for (var i = 0; i < 60; i++)
         {
-            var made = ContentGenerator.Make(new(AssetDataType.Item, (ulong)i));
-            var tags = ContentTags.Of(made);
-            preferences.Rate(Player, 1, ContentId.Of(made.ToArray()), tags, tags.Contains("item:staff") ? 5 : 2);
+            var generated = ContentGenerator.Make(new(AssetDataType.Item, (ulong)i));
+            var tags = ContentTags.Of(generated);
+            preferences.Rate(Player, 1, ContentId.Of(generated.ToArray()), tags, tags.Contains("item:staff") ? 5 : 2);
         }
         var memories = new Memories();
         var staffs = 0;
@@ -72,10 +72,10 @@ public sealed class AgentTests
                 preferences,
                 i
             );
-            var made = agent.Make();
-            staffs += ContentTags.Of(made).Contains("item:staff") ? 1 : 0;
-            Assert.Equal("sea", made.Theme);
-            Assert.Null(ContentValidator.Check(made.ToArray(), out _));
+            var generated = agent.Make();
+            staffs += ContentTags.Of(generated).Contains("item:staff") ? 1 : 0;
+            Assert.Equal("sea", generated.Theme);
+            Assert.Null(ContentValidator.Check(generated.ToArray(), out _));
         }
         // Without ratings, one draft in ten would be a staff.
         Assert.InRange(staffs, 35, 60);
@@ -97,11 +97,11 @@ public sealed class AgentTests
     [Fact]
     public void Agents_of_neighbouring_seeds_make_different_assets()
     {
-        var made = Enumerable
+        var generated = Enumerable
             .Range(0, 100)
             .Select(i => new ContentAgent(new(AssetDataType.Item, (ulong)i), Player, new(), new(), 0).Make())
             .Select(asset => ContentId.Of(asset.ToArray()));
-        Assert.Equal(100, made.Distinct().Count());
+        Assert.Equal(100, generated.Distinct().Count());
     }
 
     [Fact]
@@ -140,15 +140,15 @@ public sealed class AgentTests
         var memories = new Memories();
         for (var i = 0; i < 50; i++)
             memories.Add(Remember(1 + (i % 10), i, "kind:item", $"item:{i}"));
-        var book = memories.Export();
+        var exported = memories.Export();
         var others = new Memories();
-        Assert.Null(others.Import(book));
-        Assert.Equal(book, others.Export());
+        Assert.Null(others.Import(exported));
+        Assert.Equal(exported, others.Export());
 
         var random = new Random(1);
         for (var i = 0; i < 5_000; i++)
         {
-            var broken = book.AsSpan(0, random.Next(book.Length + 1)).ToArray();
+            var broken = exported.AsSpan(0, random.Next(exported.Length + 1)).ToArray();
             for (var j = random.Next(4); j > 0 && broken.Length > 0; j--)
                 broken[random.Next(broken.Length)] = (byte)random.Next(256);
             if (others.Import(broken) is { } reason)

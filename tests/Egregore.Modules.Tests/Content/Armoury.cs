@@ -55,19 +55,19 @@ public sealed partial class Bazaar : Game
 /// <summary>The requests that a player makes in the studio.</summary>
 internal static class StudioRequests
 {
-    public static StudioResponse Ask(this TestPlayer player, Request request) =>
+    public static StudioResponse AskStudio(this TestPlayer player, Request request) =>
         ContentRules.Read<StudioResponse>(
             player.RequestModule("content", new StudioRequest { Request = request }.ToArray())
         );
 
     public static ImmutableArray<AssetInfo> Browse(this TestPlayer player) =>
-        player.Ask(Request.Browse(new Browse { Count = 100 })).Assets;
+        player.AskStudio(Request.Browse(new Browse { Count = 100 })).Assets;
 
     /// <summary>Returns the asset's id.</summary>
     public static string Share(this TestPlayer player, Weapon weapon)
     {
         var bytes = Armoury.Weapons.Encode(weapon);
-        Assert.Equal("", player.Ask(Request.Share(new Share { Asset = bytes })).Text);
+        Assert.Equal("", player.AskStudio(Request.Share(new Share { Asset = bytes })).Text);
         return ContentId.Of(bytes).ToString();
     }
 }

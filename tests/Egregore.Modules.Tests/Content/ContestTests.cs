@@ -24,17 +24,17 @@ public sealed class ContestTests
     {
         var world = new TestWorld<Armoury>();
         List<TestPlayer> players = [world.Join("Ada"), world.Join("Bob"), world.Join("Cid")];
-        Assert.StartsWith("Only established", players[0].Ask(Start).Text);
+        Assert.StartsWith("Only established", players[0].AskStudio(Start).Text);
         players.ForEach(player => player.Call(Armoury.Calls.Win()));
         world.Advance(seconds: 10);
         world.StopServer();
 
-        Assert.Equal("", players[0].Ask(Start).Text);
+        Assert.Equal("", players[0].AskStudio(Start).Text);
         world.Advance(seconds: 2);
         var key = Shown(players[1])!.Key;
         foreach (var player in players)
         {
-            player.Ask(
+            player.AskStudio(
                 Request.EnterContest(new() { Contest = key, Asset = Armoury.Weapons.Encode(new(player.Name, 1)) })
             );
         }
@@ -43,7 +43,7 @@ public sealed class ContestTests
         {
             var pair = Shown(player)!.Entries.OrderBy(entry => entry.Asset!.Texts[0]).ToArray();
             Assert.All(pair, entry => Assert.Null(entry.Asset!.Author));
-            player.Ask(
+            player.AskStudio(
                 Request.VoteInContest(
                     new()
                     {
@@ -64,7 +64,7 @@ public sealed class ContestTests
         Assert.Equal(["Cid", "Bob", "Ada"], Ranking(far));
 
         static ContestInfo? Shown(TestPlayer player) =>
-            player.Ask(Request.ListContests(new())).Contests.FirstOrDefault();
+            player.AskStudio(Request.ListContests(new())).Contests.FirstOrDefault();
         static IEnumerable<string> Ranking(TestPlayer player) =>
             Shown(player)!.Entries.Select(entry => entry.Asset!.Texts[0]);
     }

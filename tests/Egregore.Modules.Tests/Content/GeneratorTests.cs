@@ -30,9 +30,9 @@ public sealed class GeneratorTests
         // MapTests make more maps.
         for (var seed = 0; seed < (kind == AssetDataType.Map ? Assets / 10 : Assets); seed++)
         {
-            var made = ContentGenerator.Make(Recipe(kind, seed));
-            Assert.Null(ContentValidator.Check(made.ToArray(), out var read));
-            Assert.Equal(made, read);
+            var generated = ContentGenerator.Make(Recipe(kind, seed));
+            Assert.Null(ContentValidator.Check(generated.ToArray(), out var read));
+            Assert.Equal(generated, read);
         }
     }
 
@@ -60,9 +60,9 @@ public sealed class GeneratorTests
     {
         for (ulong seed = 0; seed < 50; seed++)
         {
-            var made = ContentGenerator.Make(new Recipe(kind, seed) { Wanted = [.. wanted] });
-            Assert.Superset(wanted.ToHashSet(), ContentTags.Of(made).ToHashSet());
-            Assert.Null(ContentValidator.Check(made.ToArray(), out _));
+            var generated = ContentGenerator.Make(new Recipe(kind, seed) { Wanted = [.. wanted] });
+            Assert.Superset(wanted.ToHashSet(), ContentTags.Of(generated).ToHashSet());
+            Assert.Null(ContentValidator.Check(generated.ToArray(), out _));
         }
     }
 
@@ -70,8 +70,8 @@ public sealed class GeneratorTests
     public void Unknown_and_conflicting_tags_are_ignored()
     {
         var recipe = Recipe(AssetDataType.Character, 1);
-        var made = ContentGenerator.Make(recipe with { Wanted = ["class:dragon", "", ":", "class", "rarity:rare"] });
-        Assert.Equal(ContentGenerator.Make(recipe), made);
+        var generated = ContentGenerator.Make(recipe with { Wanted = ["class:dragon", "", ":", "class", "rarity:rare"] });
+        Assert.Equal(ContentGenerator.Make(recipe), generated);
 
         var torn = ContentGenerator.Make(recipe with { Wanted = ["trait:brave", "trait:timid"] });
         Assert.Contains("trait:brave", ContentTags.Of(torn));

@@ -121,9 +121,9 @@ public sealed class LanguageTests
     [Fact]
     public void An_asset_with_a_bad_word_is_refused()
     {
-        var made = ContentGenerator.Make(new(AssetDataType.Item, 1));
-        var item = ((Item)made.Data.Value!) with { Lore = "Made by a motherfucker." };
-        var reason = ContentValidator.Check((made with { Data = AssetData.Item(item) }).ToArray(), out _);
+        var generated = ContentGenerator.Make(new(AssetDataType.Item, 1));
+        var item = ((Item)generated.Data.Value!) with { Lore = "Made by a motherfucker." };
+        var reason = ContentValidator.Check((generated with { Data = AssetData.Item(item) }).ToArray(), out _);
         Assert.Equal("The text lore has a word or phrase that is not allowed (English).", reason);
     }
 }

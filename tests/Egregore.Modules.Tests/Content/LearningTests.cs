@@ -16,10 +16,10 @@ public sealed class LearningTests
         while (model.Percent < 100)
             model.Train(300);
 
-        var made = model.Make(new Recipe(type, new DeterministicRandom(1).NextUInt64()) { Theme = "forest" });
-        Assert.Null(ContentValidator.Check(made.ToArray(), out _));
-        Assert.NotEqual(ContentGenerator.Make(new(type, made.Seed)).ToArray(), made.ToArray());
-        Assert.Equal(hash, $"{ContentId.Of(made.ToArray()).A:X16}");
+        var generated = model.Make(new Recipe(type, new DeterministicRandom(1).NextUInt64()) { Theme = "forest" });
+        Assert.Null(ContentValidator.Check(generated.ToArray(), out _));
+        Assert.NotEqual(ContentGenerator.Make(new(type, generated.Seed)).ToArray(), generated.ToArray());
+        Assert.Equal(hash, $"{ContentId.Of(generated.ToArray()).A:X16}");
     }
 
     [Fact]
@@ -29,17 +29,17 @@ public sealed class LearningTests
         var (ada, train) = (mesh.AddVoters(4)[0], Request.Train(new() { Kind = "character" }));
         for (ulong seed = 0; seed < 3; seed++)
         {
-            Assert.Contains("at least 3", ada.Ask(train).Text);
+            Assert.Contains("at least 3", ada.AskStudio(train).Text);
             var asset = ContentGenerator.Make(new(AssetDataType.Character, seed)).ToArray();
             ada.Client.Share(asset);
             mesh.Run(200);
             Assert.True(ada.Rate(ContentId.Of(asset), 5));
         }
-        Assert.InRange(ada.Ask(train).Total, 1u, 99u);
-        Assert.Equal(100u, ada.Ask(train).Total);
+        Assert.InRange(ada.AskStudio(train).Total, 1u, 99u);
+        Assert.Equal(100u, ada.AskStudio(train).Total);
         Assert.Equal(
             4,
-            ada.Ask(
+            ada.AskStudio(
                 Request.Generate(
                     new()
                     {
@@ -70,8 +70,8 @@ public sealed class LearningTests
     [Fact]
     public void A_character_talks_about_its_class_and_its_story()
     {
-        var made = (Character)ContentGenerator.Make(new(AssetDataType.Character, 1)).Data.Value;
-        var smith = made with { Class = CharacterClass.Smith, Backstory = "She once shod a dragon. It limps." };
+        var generated = (Character)ContentGenerator.Make(new(AssetDataType.Character, 1)).Data.Value;
+        var smith = generated with { Class = CharacterClass.Smith, Backstory = "She once shod a dragon. It limps." };
         var script = PlainContent.Script(StandardContent.Characters.Encode(smith), smith.Name);
         Assert.Contains("She once shod a dragon", script);
         Assert.Matches("forge|anvil|blades", script);

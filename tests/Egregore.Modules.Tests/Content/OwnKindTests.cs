@@ -62,8 +62,8 @@ public sealed class OwnKindTests
         var id = ada.Share(Sword);
         _world.AdvanceUntil(() => bob.Browse().Length == 1);
         var asset = bob.Browse()[0];
-        bob.Ask(Request.AssetRating(new AssetRating { AssetId = asset.Id, Stars = 1 }));
-        bob.Ask(Request.AssetReport(new AssetReport { AssetId = asset.Id, Reason = "Stolen." }));
+        bob.AskStudio(Request.AssetRating(new AssetRating { AssetId = asset.Id, Stars = 1 }));
+        bob.AskStudio(Request.AssetReport(new AssetReport { AssetId = asset.Id, Reason = "Stolen." }));
         _world.Advance(seconds: 1);
         Assert.Equal("Stolen.", Assert.Single(_world.Rows<ContentModule.ContentReport>()).Reason);
         Assert.Single(_world.Rows<ContentModule.ContentRating>());
@@ -142,7 +142,7 @@ public sealed class OwnKindTests
     [Fact]
     public void Generated_drafts_have_passed_the_validator()
     {
-        var drafts = _world.Join("Ada").Ask(Request.Generate(new Generate { Kind = "weapon", Count = 4 })).Assets;
+        var drafts = _world.Join("Ada").AskStudio(Request.Generate(new Generate { Kind = "weapon", Count = 4 })).Assets;
         Assert.Equal(4, drafts.Length);
         Assert.All(drafts, draft => Assert.Empty(Check(Armoury.Weapons, draft.Asset.ToArray(), out _)));
     }

@@ -40,13 +40,13 @@ public sealed class StoreAttackTests
         ada.Share(axe);
         world.Advance(seconds: 15);
         Assert.Empty(eve.Browse());
-        Assert.StartsWith("Share it first", ada.Ask(enter).Text);
+        Assert.StartsWith("Share it first", ada.AskStudio(enter).Text);
 
         world.StartServer();
         world.Advance(seconds: 30);
         Assert.Single(eve.Browse());
         Assert.Equal(ada.Id, Assert.Single(world.Rows<ContentAsset>()).Author);
-        Assert.DoesNotContain("Share it first", ada.Ask(enter).Text);
+        Assert.DoesNotContain("Share it first", ada.AskStudio(enter).Text);
     }
 
     [Fact]
@@ -100,12 +100,12 @@ public sealed class StoreAttackTests
         );
         for (var i = 0; i < 4; i++)
         {
-            Assert.Equal("", ada.Ask(start).Text);
+            Assert.Equal("", ada.AskStudio(start).Text);
             _world.Advance(seconds: 1);
         }
-        Assert.StartsWith("Too many contests", ada.Ask(start).Text);
+        Assert.StartsWith("Too many contests", ada.AskStudio(start).Text);
         _world.Advance(seconds: 3);
-        Assert.Equal("", ada.Ask(start).Text);
+        Assert.Equal("", ada.AskStudio(start).Text);
     }
 
     private TestPlayer Established(string name)
@@ -121,7 +121,7 @@ public sealed class StoreAttackTests
     private string Report(TestPlayer player, string id)
     {
         var shown = player
-            .Ask(Request.AssetReport(new() { AssetId = Convert.FromHexString(id), Reason = "Ugly." }))
+            .AskStudio(Request.AssetReport(new() { AssetId = Convert.FromHexString(id), Reason = "Ugly." }))
             .Text;
         player.ModuleEmitted += (_, answer) => shown += ContentRules.Read<StudioResponse>(answer).Text;
         _world.Advance(seconds: 1);

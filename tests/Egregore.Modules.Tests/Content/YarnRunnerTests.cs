@@ -202,12 +202,12 @@ public sealed class YarnRunnerTests
         using var player = Process.Start(start)!;
         player.StandardInput.Write(JsonSerializer.Serialize(new { yarn = Inn, ways }));
         player.StandardInput.Close();
-        var theirs = JsonSerializer.Deserialize<string[][]>(player.StandardOutput.ReadToEnd())!;
+        var reference = JsonSerializer.Deserialize<string[][]>(player.StandardOutput.ReadToEnd())!;
 
         // Here, commands run before the lines of their turn are delivered.
-        Assert.Equal(theirs.Select(Sorted), ways.Select(way => Sorted(Play(Inn, way))));
-        static string Sorted(IEnumerable<string> said) =>
-            string.Join('|', said.OrderBy(line => line.StartsWith("give", StringComparison.Ordinal)));
+        Assert.Equal(reference.Select(Sorted), ways.Select(route => Sorted(Play(Inn, route))));
+        static string Sorted(IEnumerable<string> lines) =>
+            string.Join('|', lines.OrderBy(line => line.StartsWith("give", StringComparison.Ordinal)));
     }
 
     /// <summary>
@@ -222,10 +222,10 @@ public sealed class YarnRunnerTests
         for (var i = 0; ; i++)
         {
             foreach (var (speaker, line, tags) in turn.Lines)
-                host.Said.Add($"{(speaker == "" ? "" : $"[{speaker}] ")}{line}{Tags(tags)}");
-            host.Said.AddRange(turn.Options.Select(option => "-> " + option.Text));
+                host.Transcript.Add($"{(speaker == "" ? "" : $"[{speaker}] ")}{line}{Tags(tags)}");
+            host.Transcript.AddRange(turn.Options.Select(option => "-> " + option.Text));
             if (turn.Options.IsEmpty)
-                return host.Said;
+                return host.Transcript;
             turn = runner.Choose(turn.Position, turn.Options[choices.ElementAtOrDefault(i)].Index)!;
         }
 
@@ -236,7 +236,7 @@ public sealed class YarnRunnerTests
     {
         private readonly Dictionary<string, object> _values = [];
 
-        public List<string> Said { get; } = [];
+        public List<string> Transcript { get; } = [];
 
         public object? Load(string name) => _values.GetValueOrDefault(name);
 
@@ -248,7 +248,7 @@ public sealed class YarnRunnerTests
         {
             if (name == "price")
                 return ((string)arguments[0]).Length;
-            Said.Add($"{name}({string.Join(',', arguments)})");
+            Transcript.Add($"{name}({string.Join(',', arguments)})");
             return null;
         }
     }

@@ -10,7 +10,7 @@ public sealed class YarnTests
     [Fact]
     public void A_file_in_official_syntax_is_read()
     {
-        var wrong = YarnFile.Parse(
+        var invalid = YarnFile.Parse(
             """
             #a tag of the file
             title: Gate
@@ -41,7 +41,7 @@ public sealed class YarnTests
             """,
             out var file
         );
-        Assert.Null(wrong);
+        Assert.Null(invalid);
         Assert.Equal(["Gate", "Town"], file.Nodes.Select(node => node.Title));
         Assert.Equal(
             """
@@ -79,8 +79,8 @@ public sealed class YarnTests
     {
         for (var seed = 0; seed < 500; seed++)
         {
-            var made = ContentGenerator.Make(GeneratorTests.Recipe(AssetDataType.Dialog, seed));
-            var yarn = Assert.IsType<Dialog>(made.Data.Value).Yarn;
+            var generated = ContentGenerator.Make(GeneratorTests.Recipe(AssetDataType.Dialog, seed));
+            var yarn = Assert.IsType<Dialog>(generated.Data.Value).Yarn;
             Assert.Null(YarnFile.Parse(yarn, out var file));
             Assert.Equal(yarn, file.Write());
         }
@@ -137,7 +137,7 @@ public sealed class PlayerFactAttribute : FactAttribute
             Skip = $"bondage.js is not installed: npm ci --prefix {Folder}";
     }
 
-    public static string Folder { get; } = Path.Combine(Path.GetDirectoryName(Here())!, "node");
+    public static string Folder { get; } = Path.Combine(Path.GetDirectoryName(SourcePath())!, "node");
 
-    private static string Here([CallerFilePath] string path = "") => path;
+    private static string SourcePath([CallerFilePath] string path = "") => path;
 }

@@ -20,16 +20,16 @@ public sealed class EveryKernelTests
         var folder = Checkout.Of(name, "golden");
         if (Environment.GetEnvironmentVariable("EGREGORE_UPDATE_GOLDEN") == "1")
         {
-            var made = KernelCase.Of(name).Make(new Random(1), 1);
-            var ran = KernelRun.Of(name, made.Bytes);
+            var generated = KernelCase.Of(name).Make(new Random(1), 1);
+            var ran = KernelRun.Of(name, generated.Bytes);
             Directory.CreateDirectory(folder);
-            await File.WriteAllBytesAsync(Path.Combine(folder, "input.bin"), made.Bytes);
+            await File.WriteAllBytesAsync(Path.Combine(folder, "input.bin"), generated.Bytes);
             await File.WriteAllBytesAsync(Path.Combine(folder, "output.bin"), ran.Output);
             await File.WriteAllTextAsync(
                 Path.Combine(folder, "golden.json"),
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{{\"sharedBytes\":{made.Shared.Length},\"fuel\":{ran.Fuel}}}\n"
+                    $"{{\"sharedBytes\":{generated.Shared.Length},\"fuel\":{ran.Fuel}}}\n"
                 )
             );
         }
@@ -140,10 +140,10 @@ public sealed class EveryKernelTests
                 task = kernel.Make(random, 0);
                 right = KernelRun.Of(name, task.Bytes).Output;
             }
-            var lie = Break(random, right, seed % 5);
-            var verdict = kernel.Manifest.Invariant!.Check(task.Shared, task.Input, lie);
+            var corrupted = Break(random, right, seed % 5);
+            var verdict = kernel.Manifest.Invariant!.Check(task.Shared, task.Input, corrupted);
             Assert.Equal(verdict.Holds, verdict.Reason is null);
-            Assert.True(verdict.Holds || !lie.AsSpan().SequenceEqual(right));
+            Assert.True(verdict.Holds || !corrupted.AsSpan().SequenceEqual(right));
             broken += verdict.Holds ? 0 : 1;
         }
         Assert.True(broken > 1700, $"only {broken} of 3000 were rejected");
@@ -197,23 +197,23 @@ public sealed class EveryKernelTests
         Assert.False(StandardKernels.TryGetModule(default, out _));
     }
 
-    private static KernelTask Break(Random random, KernelTask task, int how) =>
+    private static KernelTask Break(Random random, KernelTask task, int mode) =>
         task.Shared.Length > 0 && random.Next(2) == 0
             ? task with
             {
-                Shared = Break(random, task.Shared, how),
+                Shared = Break(random, task.Shared, mode),
             }
             : task with
             {
-                Input = Break(random, task.Input, how),
+                Input = Break(random, task.Input, mode),
             };
 
-    private static byte[] Break(Random random, byte[] bytes, int how)
+    private static byte[] Break(Random random, byte[] bytes, int mode)
     {
         if (bytes.Length == 0)
             return [1];
         byte[] broken = [.. bytes];
-        switch (how)
+        switch (mode)
         {
             case 0:
                 return broken[..random.Next(bytes.Length)];

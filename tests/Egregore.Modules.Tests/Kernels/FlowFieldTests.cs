@@ -22,11 +22,11 @@ public sealed class FlowFieldTests
                     costs[cell] == long.MaxValue ? FlowFieldOutput.Unreachable : (uint)costs[cell],
                     answer.Costs[cell]
                 );
-                var way = answer.Directions[cell];
-                if (way < 8)
-                    Assert.True(answer.Costs[cell + Step(way, task.Width)] < answer.Costs[cell]);
+                var direction = answer.Directions[cell];
+                if (direction < 8)
+                    Assert.True(answer.Costs[cell + Step(direction, task.Width)] < answer.Costs[cell]);
                 else
-                    Assert.Equal(answer.Costs[cell] == 0 ? FlowFieldOutput.AtGoal : FlowFieldOutput.Nowhere, way);
+                    Assert.Equal(answer.Costs[cell] == 0 ? FlowFieldOutput.AtGoal : FlowFieldOutput.Nowhere, direction);
             }
             for (var agent = 0; agent < task.Agents.Length; agent++)
             {
@@ -55,8 +55,8 @@ public sealed class FlowFieldTests
         var input = FlowFieldInput.Encode(width, width, weights, [16 * width + 16], agents);
         var output = KernelRun.Of("flow-field", input).Output;
         Assert.True(KernelCase.Invariant("flow-field").Check([], input, output).Holds);
-        var ways = 4 * width * width;
-        var places = ways + width * width;
+        var directionsOffset = 4 * width * width;
+        var positionsOffset = directionsOffset + width * width;
         switch (lie)
         {
             case "cost":
@@ -65,14 +65,14 @@ public sealed class FlowFieldTests
                 break;
             case "direction":
                 for (var i = 0; i < width * width; i++)
-                    output[ways + i] = output[ways + i] < 8 ? (byte)(output[ways + i] ^ 1) : output[ways + i];
+                    output[directionsOffset + i] = output[directionsOffset + i] < 8 ? (byte)(output[directionsOffset + i] ^ 1) : output[directionsOffset + i];
                 break;
             case "goal":
                 output.AsSpan().U32(4 * (16 * width + 16), 10);
                 break;
             case "agent":
                 for (var i = 0; i < agents.Length; i++)
-                    output[places + 8 * i + 3] ^= 0x80;
+                    output[positionsOffset + 8 * i + 3] ^= 0x80;
                 break;
             default:
                 for (var i = 0; i < width; i++)
@@ -84,8 +84,8 @@ public sealed class FlowFieldTests
         );
     }
 
-    private static int Step(byte way, int width) =>
-        way switch
+    private static int Step(byte direction, int width) =>
+        direction switch
         {
             0 => 1,
             1 => -1,

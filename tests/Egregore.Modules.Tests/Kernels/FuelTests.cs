@@ -75,9 +75,9 @@ public sealed class FuelTests
                     );
                 }
 
-                var looks = new RayLook[256];
-                looks[1] = new RayLook(200, 200, 200, RayForm.Solid) { Gloss = 1, Grain = 20 };
-                var scene = RayScene.Encode((side, side, side), looks, cells);
+                var materials = new RayLook[256];
+                materials[1] = new RayLook(200, 200, 200, RayForm.Solid) { Gloss = 1, Grain = 20 };
+                var scene = RayScene.Encode((side, side, side), materials, cells);
                 var view = new RayView
                 {
                     Camera = new Vector3(2, 2, 2),
@@ -105,8 +105,8 @@ public sealed class FuelTests
                     );
                 }
 
-                var sight = SightInput.Encode((128, 128, 128), false, points, points, new byte[128 * 128 * 128 / 8]);
-                return new KernelTask(sight);
+                var sightInput = SightInput.Encode((128, 128, 128), false, points, points, new byte[128 * 128 * 128 / 8]);
+                return new KernelTask(sightInput);
             case "voxel-light":
                 var glow = new byte[256];
                 (glow[1], glow[2], glow[3]) = (15, 3, 16);

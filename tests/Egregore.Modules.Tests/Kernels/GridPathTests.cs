@@ -35,8 +35,8 @@ public sealed class GridPathTests
                     continue;
                 found++;
                 clustered += task.Rules.ClusterShift == 0 ? 0 : 1;
-                var most = task.Rules.ClusterShift == 0 ? cheapest : Math.Max(cheapest * 4, 100);
-                Assert.InRange(answer.Cost, cheapest, most);
+                var costMax = task.Rules.ClusterShift == 0 ? cheapest : Math.Max(cheapest * 4, 100);
+                Assert.InRange(answer.Cost, cheapest, costMax);
             }
         }
         Assert.True(found > 100 && clustered > 20, $"{found} paths, {clustered} of them clustered");
@@ -91,7 +91,7 @@ public sealed class GridPathTests
                 output = shorter;
                 break;
             case "wall":
-                output = Way(Enumerable.Range(2, 20).Select(x => 2 * width + x), 190);
+                output = EncodePath(Enumerable.Range(2, 20).Select(x => 2 * width + x), 190);
                 break;
             case "cost":
                 output.AsSpan().U32(4, ((ReadOnlySpan<byte>)output).U32(4) - 10);
@@ -110,7 +110,7 @@ public sealed class GridPathTests
                     .. Enumerable.Range(3, 19).Reverse().Select(z => z * width + 21),
                     2 * width + 21,
                 ];
-                output = Way(cells, (uint)(cells.Length - 1) * 10);
+                output = EncodePath(cells, (uint)(cells.Length - 1) * 10);
                 break;
             case "no way":
                 output = new byte[12 + width * width / 8];
@@ -189,21 +189,21 @@ public sealed class GridPathTests
         Assert.True(Invariant.Check(grid, input, output).Holds);
         foreach (var cell in Enumerable.Range(1, weights.Length - 1).Where(cell => cell % width < wallX))
         {
-            byte[] lie = [.. output];
-            lie[GridPathOutput.HeaderBytes + (cell / 8)] ^= (byte)(1 << (cell % 8));
-            lie[8]--;
-            Assert.Equal("a step leaves the reachable set", Invariant.Check(grid, input, lie).Reason);
+            byte[] forged = [.. output];
+            forged[GridPathOutput.HeaderBytes + (cell / 8)] ^= (byte)(1 << (cell % 8));
+            forged[8]--;
+            Assert.Equal("a step leaves the reachable set", Invariant.Check(grid, input, forged).Reason);
         }
     }
 
-    private static byte[] Way(IEnumerable<int> cells, uint cost)
+    private static byte[] EncodePath(IEnumerable<int> cells, uint cost)
     {
-        int[] way = [.. cells];
-        var output = new byte[12 + 4 * way.Length];
+        int[] pathCells = [.. cells];
+        var output = new byte[12 + 4 * pathCells.Length];
         output.AsSpan().U32(4, cost);
-        output.AsSpan().U32(8, (uint)way.Length);
-        for (var i = 0; i < way.Length; i++)
-            output.AsSpan().U32(12 + 4 * i, (uint)way[i]);
+        output.AsSpan().U32(8, (uint)pathCells.Length);
+        for (var i = 0; i < pathCells.Length; i++)
+            output.AsSpan().U32(12 + 4 * i, (uint)pathCells[i]);
         return output;
     }
 
@@ -250,11 +250,11 @@ public sealed class GridPathTests
                     }
 
                     if (
-                        !May(task, cell, x, z)
+                        !CanStep(task, cell, x, z)
                         || (
                             dx != 0
                             && dz != 0
-                            && (!May(task, cell, x, cell / width) || !May(task, cell, cell % width, z))
+                            && (!CanStep(task, cell, x, cell / width) || !CanStep(task, cell, cell % width, z))
                         )
                     )
                     {
@@ -272,7 +272,7 @@ public sealed class GridPathTests
         return -1;
     }
 
-    private static bool May(GridPathInput task, int from, int x, int z)
+    private static bool CanStep(GridPathInput task, int from, int x, int z)
     {
         var to = z * task.Rules.Width + x;
         var up = task.Heights[to] - task.Heights[from];

@@ -16,7 +16,7 @@ internal sealed record KernelCase(string Name, Func<Random, int, KernelTask> Mak
         new("grid-path", Scenes.GridPath, (shared, input) => new GridPathInput(shared, input).FuelMax),
         new("npc-decide", Scenes.NpcDecide, (_, input) => new NpcDecideInput(input).FuelMax),
         new("ray-tile", Scenes.RayTile, (shared, input) => RayView.Decode(input).FuelIn(new RayScene(shared))),
-        new("sight", Scenes.Sight, (_, input) => new SightInput(input).FuelMax),
+        new("sight", Scenes.LineOfSight, (_, input) => new SightInput(input).FuelMax),
         new("voxel-light", Scenes.Light, (_, input) => new LightInput(input).FuelMax),
         new("voxel-mesh", Scenes.Mesh, (_, input) => new MeshInput(input).FuelMax),
         new("voxel-terrain", Scenes.Terrain, (_, input) =>

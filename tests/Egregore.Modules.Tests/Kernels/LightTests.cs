@@ -31,9 +31,9 @@ public sealed class LightTests
         cells.AsSpan(side * side * 12, side * side).Fill(1);
         cells[side * side * 12 + 100] = 0;
         cells[side * side * 3 + 37] = 2;
-        var looks = new byte[256];
-        (looks[1], looks[2]) = (LightInput.Opaque, 14);
-        var input = LightInput.Encode((side, side, side), 2, looks, cells);
+        var materials = new byte[256];
+        (materials[1], materials[2]) = (LightInput.Opaque, 14);
+        var input = LightInput.Encode((side, side, side), 2, materials, cells);
         var output = KernelRun.Of("voxel-light", input).Output;
         Assert.True(KernelCase.Invariant("voxel-light").Check([], input, output).Holds);
         byte[] brighter = [.. output];

@@ -64,9 +64,9 @@ public sealed class MeshTests
             for (var x = 0; x < side; x++)
                 cells[(18 + z + 1) * 18 + x + 1] = 1;
         }
-        var looks = new MeshLook[256];
-        looks[1] = MeshLook.Opaque;
-        var input = MeshInput.Encode((side, side, side), looks, cells);
+        var materials = new MeshLook[256];
+        materials[1] = MeshLook.Opaque;
+        var input = MeshInput.Encode((side, side, side), materials, cells);
         var answer = MeshQuad.Decode(KernelRun.Of("voxel-mesh", input).Output);
         Assert.Equal(6, answer.Length);
         Assert.Equal(new MeshQuad(0, 0, 0, 2, 16, 16, 1, 0xFF), answer[2]);
@@ -127,15 +127,15 @@ public sealed class MeshTests
                     for (var face = 0; face < 6; face++)
                     {
                         (var dx, var dy, var dz) = Ahead[face];
-                        var look = task.Look(x, y, z);
+                        var material = task.Look(x, y, z);
                         var hidden =
                             task.Look(x + dx, y + dy, z + dz) == MeshLook.Opaque
                             || task.Kind(x + dx, y + dy, z + dz) == task.Kind(x, y, z);
-                        if (look != MeshLook.Air && !hidden)
+                        if (material != MeshLook.Air && !hidden)
                         {
                             faces[(x, y, z, face)] = (
                                 task.Kind(x, y, z),
-                                look == MeshLook.Opaque ? Occlusion(task, x + dx, y + dy, z + dz, face / 2) : 0xFF
+                                material == MeshLook.Opaque ? Occlusion(task, x + dx, y + dy, z + dz, face / 2) : 0xFF
                             );
                         }
                     }

@@ -60,8 +60,8 @@ public sealed class RayTileTests
     public void Glass_tints_what_is_behind_it_and_a_mirror_shows_what_is_in_front_of_it()
     {
         (var scene, var view) = Room(glow: 16, open: false);
-        Looks(scene, 2, new RayLook(128, 64, 0, RayForm.Clear));
-        Looks(scene, 3, new RayLook(0, 0, 0, RayForm.Solid) { Gloss = 255 });
+        SetMaterial(scene, 2, new RayLook(128, 64, 0, RayForm.Clear));
+        SetMaterial(scene, 3, new RayLook(0, 0, 0, RayForm.Solid) { Gloss = 255 });
         view = view with
         {
             Bounces = 1,
@@ -99,7 +99,7 @@ public sealed class RayTileTests
     public void Haze_begins_before_its_maximum_distance_and_is_opaque_at_it()
     {
         (var scene, var view) = Room(glow: 16, open: false);
-        Looks(scene, 1, new RayLook(0, 0, 0, RayForm.Solid, 16, 16, 16));
+        SetMaterial(scene, 1, new RayLook(0, 0, 0, RayForm.Solid, 16, 16, 16));
         view = view with
         {
             Bounces = 0,
@@ -135,9 +135,9 @@ public sealed class RayTileTests
             for (var y = 1; y < 5; y++)
                 cells[(((y * 16) + z) * 16) + 12] = 1;
         }
-        var looks = new RayLook[256];
-        looks[1] = new RayLook(128, 128, 128, RayForm.Solid);
-        var scene = RayScene.Encode((16, 16, 16), looks, cells);
+        var materials = new RayLook[256];
+        materials[1] = new RayLook(128, 128, 128, RayForm.Solid);
+        var scene = RayScene.Encode((16, 16, 16), materials, cells);
         var view = new RayView
         {
             Camera = new Vector3(8, 9, 8),
@@ -205,8 +205,8 @@ public sealed class RayTileTests
     }
 
     // Overwrites a block kind's material at its fixed offset in the scene.
-    private static void Looks(byte[] scene, int kind, RayLook look) =>
-        look.Encode().CopyTo(scene, 4 + (kind * RayLook.Bytes));
+    private static void SetMaterial(byte[] scene, int kind, RayLook material) =>
+        material.Encode().CopyTo(scene, 4 + (kind * RayLook.Bytes));
 
     private static (byte[] Scene, RayView View) Room(byte glow, bool open)
     {
@@ -218,9 +218,9 @@ public sealed class RayTileTests
             var wall = x is 0 or side - 1 || z is 0 or side - 1 || y == 0 || (y == side - 1 && !open);
             cells[i] = (byte)(wall ? 1 : 0);
         }
-        var looks = new RayLook[256];
-        looks[1] = new RayLook(128, 128, 128, RayForm.Solid, glow, glow, glow);
-        var scene = RayScene.Encode((side, side, side), looks, cells);
+        var materials = new RayLook[256];
+        materials[1] = new RayLook(128, 128, 128, RayForm.Solid, glow, glow, glow);
+        var scene = RayScene.Encode((side, side, side), materials, cells);
         var view = new RayView
         {
             Camera = new Vector3(4.3f, 3.6f, 4.1f),

@@ -147,7 +147,7 @@ internal static class Scenes
         return new KernelTask(input);
     }
 
-    public static KernelTask Sight(Random random, int size)
+    public static KernelTask LineOfSight(Random random, int size)
     {
         (var x, var y, var z) = Box(random, size, 60);
         var walls = new byte[((x * y * z) + 7) >> 3];
@@ -184,32 +184,32 @@ internal static class Scenes
     public static KernelTask Light(Random random, int size)
     {
         (var x, var y, var z) = Box(random, size, 48);
-        var looks = new byte[256];
+        var materials = new byte[256];
         for (var i = 1; i < 8; i++)
-            looks[i] = (byte)random.Next(64);
+            materials[i] = (byte)random.Next(64);
         var cells = Blocks(random, x * y * z);
-        var input = LightInput.Encode((x, y, z), random.Next(1, 16), looks, cells);
+        var input = LightInput.Encode((x, y, z), random.Next(1, 16), materials, cells);
         return new KernelTask(input);
     }
 
     public static KernelTask Mesh(Random random, int size)
     {
         (var x, var y, var z) = Box(random, size, 40);
-        var looks = new MeshLook[256];
+        var materials = new MeshLook[256];
         for (var i = 1; i < 8; i++)
-            looks[i] = (MeshLook)random.Next(3);
+            materials[i] = (MeshLook)random.Next(3);
         var cells = Blocks(random, (x + 2) * (y + 2) * (z + 2));
-        var input = MeshInput.Encode((x, y, z), looks, cells);
+        var input = MeshInput.Encode((x, y, z), materials, cells);
         return new KernelTask(input);
     }
 
     public static KernelTask RayTile(Random random, int size)
     {
         (var x, var y, var z) = Box(random, size, 40);
-        var looks = new RayLook[256];
+        var materials = new RayLook[256];
         for (var i = 1; i < 8; i++)
         {
-            looks[i] = new RayLook(
+            materials[i] = new RayLook(
                 (byte)random.Next(256),
                 (byte)random.Next(256),
                 (byte)random.Next(256),
@@ -231,7 +231,7 @@ internal static class Scenes
         }
 
         var cells = Blocks(random, x * y * z);
-        var scene = RayScene.Encode((x, y, z), looks, cells);
+        var scene = RayScene.Encode((x, y, z), materials, cells);
         (var width, var height) = (random.Next(1, 5 << size), random.Next(1, 5 << size));
         var view = new RayView
         {

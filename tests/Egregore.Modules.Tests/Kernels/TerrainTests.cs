@@ -63,10 +63,10 @@ public sealed class TerrainTests
                 values[i] = Lattice((x0 >> shift) + i % octave.PointsX, (z0 >> shift) + i / octave.PointsX);
             var input = TerrainChunk.Encode(new TerrainChunk(shape) { Octaves = { octave } });
             var output = KernelRun.Of("voxel-terrain", input).Output;
-            for (var place = 0; place < 256; place++)
+            for (var column = 0; column < 256; column++)
             {
-                var top = output.AsSpan(64 * place, 64).LastIndexOfAnyExcept((byte)0);
-                var height = 30 + (Smooth(x0 + place % 16, z0 + place / 16, shift) - 0.5) * amplitude;
+                var top = output.AsSpan(64 * column, 64).LastIndexOfAnyExcept((byte)0);
+                var height = 30 + (Smooth(x0 + column % 16, z0 + column / 16, shift) - 0.5) * amplitude;
                 Assert.InRange(top, height - 1.2, height + 0.2);
             }
         }

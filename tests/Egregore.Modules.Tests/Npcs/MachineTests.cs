@@ -33,7 +33,7 @@ public sealed class MachineTests
     [Trait("Suite", "Full")]
     public async Task A_machine_with_a_key_runs_minds_until_it_dies()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         var folder = Directory.CreateTempSubdirectory("egregore-npcs-");
         var options = new ServerOptions
         {
@@ -48,7 +48,7 @@ public sealed class MachineTests
             var worlds = (EgregoreWorlds)server.Services.GetService(typeof(EgregoreWorlds))!;
             Assert.Contains("the API key is unknown", await RefusalAsync("wrong"), StringComparison.Ordinal);
 
-            using var kill = CancellationTokenSource.CreateLinkedTokenSource(patience.Token);
+            using var kill = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token);
             var connected = new TaskCompletionSource();
             var running = Host(Key, _ => connected.TrySetResult()).RunAsync(kill.Token);
             await await Task.WhenAny(connected.Task, running);
@@ -70,7 +70,7 @@ public sealed class MachineTests
             async Task<string> RefusalAsync(string key) =>
                 (
                     await Assert.ThrowsAsync<EgregoreEnvironmentException>(() =>
-                        Host(key, _ => { }).RunAsync(patience.Token)
+                        Host(key, _ => { }).RunAsync(timeout.Token)
                     )
                 ).Message;
 
@@ -78,7 +78,7 @@ public sealed class MachineTests
             {
                 using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
                 while (!(await worlds.RowsAsync<NpcStatus>()).Any(holds))
-                    await timer.WaitForNextTickAsync(patience.Token);
+                    await timer.WaitForNextTickAsync(timeout.Token);
             }
         }
 

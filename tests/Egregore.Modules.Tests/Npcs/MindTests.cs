@@ -11,7 +11,7 @@ public sealed class MindTests
     public void In_a_crowd_it_sees_the_sixteen_nearest_npcs_and_the_players_behind_them()
     {
         SeenPlayer[] seen = [];
-        var world = new TestWorld(() => new Forge(() => [new Doer(Look)]) { NpcsMax = 32 });
+        var world = new TestWorld(() => new Forge(() => [new Doer(Observe)]) { NpcsMax = 32 });
         var ada = world.Join("Ada");
         world.Call(Forge.Calls.Move(ada.Id, Position.At(8.5, 1.5), 0));
         var others = new PeerId[20];
@@ -22,7 +22,7 @@ public sealed class MindTests
 
         Assert.Equal([.. others[..16], ada.Id], seen.Select(one => one.Id));
 
-        bool Look(Mind npc)
+        bool Observe(Mind npc)
         {
             seen = npc.Name == "Mira" ? [.. npc.Nearby] : seen;
             return true;

@@ -61,7 +61,7 @@ public sealed class HelperPayTests : PaymentTest, IHelperPayroll
     public void Electricity_is_estimated_from_the_busy_time() =>
         Assert.Equal(
             "an hour earns 6 work credits (no money) and uses about 5 Wh (costing 0.001)",
-            new PayWatch(wattsPerCore: 10, kwhPrice: 0.2, null).Estimate(3_000_000, 900_000, 1_800_000).ToString()
+            new PayMonitor(wattsPerCore: 10, kwhPrice: 0.2, null).Estimate(3_000_000, 900_000, 1_800_000).ToString()
         );
 
     async Task<bool> IHelperPayroll.TryRecordAsync(IReadOnlyList<EarningsReceipt> batch) =>

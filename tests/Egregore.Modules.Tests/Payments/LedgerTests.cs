@@ -83,7 +83,7 @@ public sealed class LedgerTests : IAsyncLifetime
         await RefusedAsync("not-found", () => EndAsync("gift", posts));
         Assert.Equal(new(left, 0, 0), await BalanceAsync());
 
-        Task EndAsync(string id, bool way) => _database.WriteAsync(sql => sql.EndPending(id, way));
+        Task EndAsync(string id, bool shouldPost) => _database.WriteAsync(sql => sql.EndPending(id, shouldPost));
     }
 
     [Fact]

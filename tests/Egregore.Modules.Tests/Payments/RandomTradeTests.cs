@@ -31,14 +31,14 @@ public sealed class RandomTradeTests : PaymentTest
         await TradeAsync(Ada, Bob);
         for (var step = 0; step < 150; step++)
         {
-            if (await Record.ExceptionAsync(() => ActAsync(Pick(Players))) is { } error and not PaymentRefusal)
+            if (await Record.ExceptionAsync(() => RandomActionAsync(Pick(Players))) is { } error and not PaymentRefusal)
                 Assert.Fail($"Step {step}: {error}");
             await PassAsync(days: Pick([0, 0, 0.01, 1.5]));
             Assert.Empty((await Node.Database.ReadAsync(Audit.Verify)).Problems);
         }
     }
 
-    private Task ActAsync(PeerId player) =>
+    private Task RandomActionAsync(PeerId player) =>
         _random.Next(30) switch
         {
             < 8 => TradeAsync(player, Pick(Players)),

@@ -160,7 +160,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         Rig.Assets.Removed.Add(order.Item);
         await RestoreAsync();
         await PassAsync();
-        await BookAsync(850, "TX-1");
+        await BookPayoutAsync(850, "TX-1");
         await Node.ResumeAsync();
         await AssertHasAsync(Ada, bought: 150);
     }
@@ -173,7 +173,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await PassAsync(days: 30);
         await RestoreAsync();
         await ChargeBackAsync(payment, 100);
-        await BookAsync(850, "TX-1");
+        await BookPayoutAsync(850, "TX-1");
         await Node.Shop.ReleaseAsync(order.Id);
         await AssertHasAsync(Ada, debt: 100);
         Assert.Equal(0, (await WalletAsync(Bob)).Balances.Debt);
@@ -271,7 +271,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         BackUp();
         await RestoreAsync();
         await ChargeBackAsync(payment, 600);
-        await BookAsync(850, "TX-1");
+        await BookPayoutAsync(850, "TX-1");
         await PassAsync();
         Assert.DoesNotContain(Rig.Rows<PaymentsModule.Entitlement>(), one => one.Player == Bob);
         await AssertHasAsync(Bob, debt: 300);
@@ -361,9 +361,9 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
     {
         await SellAsync();
         await PassAsync(days: 30);
-        await BookAsync(800, "TX-1");
-        await RefusedAsync("final", () => BookAsync(800, "tx 1"));
-        await RefusedAsync("final", () => BookAsync(50, "TX-1"));
+        await BookPayoutAsync(800, "TX-1");
+        await RefusedAsync("final", () => BookPayoutAsync(800, "tx 1"));
+        await RefusedAsync("final", () => BookPayoutAsync(50, "TX-1"));
         await AssertHasAsync(Bob, earned: 50);
     }
 
@@ -371,7 +371,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
     [InlineData(-2)]
     [InlineData(366)]
     public Task A_lost_manual_payout_needs_a_plausible_time(int daysAgo) =>
-        Assert.ThrowsAsync<PaymentRefusal>(() => BookAsync(1, "TX-1", daysAgo));
+        Assert.ThrowsAsync<PaymentRefusal>(() => BookPayoutAsync(1, "TX-1", daysAgo));
 
     [Theory]
     [InlineData(false, false)]
@@ -396,7 +396,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await PassAsync(days: 30);
 
         await RestoreAsync();
-        await (isManual ? BookAsync(850, "TX-1", daysAgo: 30) : Node.ReconcileAsync());
+        await (isManual ? BookPayoutAsync(850, "TX-1", daysAgo: 30) : Node.ReconcileAsync());
         await AssertHasAsync(Bob, held: 850, debt: 850);
         await FreezeAsync(Bob);
         await Node.Shop.RefundAsync(parked.Id, buyer: null);
@@ -551,7 +551,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await AssertHasAsync(Bob);
     }
 
-    private Task BookAsync(long credits, string reference, int daysAgo = 0) =>
+    private Task BookPayoutAsync(long credits, string reference, int daysAgo = 0) =>
         Node.Database.WriteAsync(sql =>
             Recovery.BookManualPayout(sql, Bob, credits, reference, sql.NowMs - (daysAgo * Times.DayMs))
         );

@@ -27,8 +27,8 @@ public sealed class SimulationTests
         Assert.Null((await new MoneyRun(rig, seed: 1).RunAsync()).Failure);
         StripeJudge.AssertValid(rig.Stripe);
         var checkout = rig.Stripe.Requests.First(one => one.Path == "/v1/checkout/sessions");
-        foreach (var wrong in (string[])["&colour=red", "&line_items[0][colour]=red", "&expires_at=soon"])
-            Assert.NotEmpty(StripeJudge.ProblemOf(checkout with { Form = checkout.Form + wrong }));
+        foreach (var invalid in (string[])["&colour=red", "&line_items[0][colour]=red", "&expires_at=soon"])
+            Assert.NotEmpty(StripeJudge.ProblemOf(checkout with { Form = checkout.Form + invalid }));
     }
 
     private static async Task PassesAsync(int runs, int killsMax, int months)

@@ -98,10 +98,10 @@ public sealed class WalletApiTests : IDisposable
         using var thief = new Customer(server.Address);
         await FundAsync(thief);
         await RefusedAsync(409, eve, "onboard", new { text = "IBAN" });
-        await eve.AskAsync("helper", new { payTo = $"{thief.Id}" });
+        await eve.RequestAsync("helper", new { payTo = $"{thief.Id}" });
         time.Advance(TimeSpan.FromMinutes(11));
         await RefusedAsync(403, eve, "helper", new { payTo = $"{thief.Id}" });
-        await eve.AskAsync("helper", new { payTo = $"{eve.Id}" });
+        await eve.RequestAsync("helper", new { payTo = $"{eve.Id}" });
         await RefusedAsync(403, eve, "onboard", new { text = "IBAN" });
         await server.Services.GetRequiredService<EgregoreAccounts>().BanAsync(eve.Id, TimeSpan.FromDays(1), "Fraud.");
         await RefusedAsync(403, eve, "payout", new { id = "c", credits = 1_000 });
@@ -122,7 +122,7 @@ public sealed class WalletApiTests : IDisposable
         foreach (var route in (string[])["claim", "rate", "buy", "list", "deposit"])
             await RefusedAsync(403, eve, route, new { });
         time.Advance(TimeSpan.FromDays(1));
-        await eve.AskAsync("claim");
+        await eve.RequestAsync("claim");
         Assert.Equal(1_000, await eve.BalanceAsync());
     }
 
@@ -132,8 +132,8 @@ public sealed class WalletApiTests : IDisposable
         await using var server = await EgregoreServer.StartAsync(new Reading(), Options("one", "Payments:HoldDays=0"));
         using var ada = new Customer(server.Address);
         await FundAsync(ada);
-        Assert.Equal(1, (int)(await ada.AskAsync("search"))["playMinutes"]!);
-        await ada.AskAsync(
+        Assert.Equal(1, (int)(await ada.RequestAsync("search"))["playMinutes"]!);
+        await ada.RequestAsync(
             "buy",
             new
             {
@@ -142,7 +142,7 @@ public sealed class WalletApiTests : IDisposable
                 credits = 1,
             }
         );
-        Assert.Equal(3, (int)(await ada.AskAsync("search"))["playMinutes"]!);
+        Assert.Equal(3, (int)(await ada.RequestAsync("search"))["playMinutes"]!);
 
         var payments = server.Services.GetRequiredService<PaymentSystem>();
         await payments.ReconcileAsync();
@@ -182,7 +182,7 @@ public sealed class WalletApiTests : IDisposable
             credits = 100,
         };
         await SignInAsync(bob);
-        await bob.AskAsync("list", offer);
+        await bob.RequestAsync("list", offer);
         await old.DisposeAsync();
 
         await using var server = await StartRewoundAsync(AddCatalog);
@@ -195,10 +195,10 @@ public sealed class WalletApiTests : IDisposable
         {
             await Mazes.ShareAsync(server, ada.Id, Mazes.Maze(1));
             await Mazes.ShareAsync(server, ada.Id, remix);
-            await ada.AskAsync("search");
+            await ada.RequestAsync("search");
             await RefusedAsync(404, ada, "list", offer);
         }
-        await ada.AskAsync("buy", offer);
+        await ada.RequestAsync("buy", offer);
         Assert.Equal((68, 17), (await bob.BalanceAsync("held"), await cleo.BalanceAsync("held")));
 
         static void AddCatalog(IServiceCollection services) =>
@@ -262,7 +262,7 @@ public sealed class WalletApiTests : IDisposable
         for (var i = 0; i < orders.Length; i++)
         {
             ada.Server = nodes[i % nodes.Length].Address;
-            orders[i] = ada.AskAsync(
+            orders[i] = ada.RequestAsync(
                 "buy",
                 new
                 {
@@ -277,7 +277,7 @@ public sealed class WalletApiTests : IDisposable
             Assert.True(refusal.Contains("You need 60 more"), refusal);
         Assert.Equal(7, orders.Count(order => order.IsCompletedSuccessfully));
         Assert.Equal(10, await ada.BalanceAsync());
-        await ada.AskAsync("../account/delete");
+        await ada.RequestAsync("../account/delete");
         var shared = nodes[^1].Services.GetRequiredService<SharedHost>();
         Assert.Equal([new(ada.Id, 35)], shared.Read(db => db.Rows<Labyrinth.Pouch>()));
     }
@@ -285,7 +285,7 @@ public sealed class WalletApiTests : IDisposable
     private static async Task RefusedAsync(int status, Customer customer, string route, object body) =>
         Assert.Equal(
             (HttpStatusCode)status,
-            (await Assert.ThrowsAsync<HttpRequestException>(() => customer.AskAsync(route, body))).StatusCode
+            (await Assert.ThrowsAsync<HttpRequestException>(() => customer.RequestAsync(route, body))).StatusCode
         );
 
     private static async Task SignInAsync(Customer customer)
@@ -299,14 +299,14 @@ public sealed class WalletApiTests : IDisposable
                 SigningCredentials = new(new SymmetricSecurityKey(Encoding.UTF8.GetBytes(Key)), "HS256"),
             }
         );
-        await customer.AskAsync("../account/login", new { token });
+        await customer.RequestAsync("../account/login", new { token });
     }
 
     /// <summary>Signs in, and deposits 500 credits.</summary>
     private static async Task FundAsync(Customer customer)
     {
         await SignInAsync(customer);
-        var deposit = await customer.AskAsync("deposit", new { id = "a", credits = 500 });
+        var deposit = await customer.RequestAsync("deposit", new { id = "a", credits = 500 });
         using var http = new HttpClient { BaseAddress = customer.Server };
         http.DefaultRequestHeaders.Authorization = new("Bearer", Key);
         (

@@ -55,7 +55,7 @@ internal sealed class Bench : IBodies, IIslandWork
     {
         for (var end = NowMs + ms; NowMs < end; NowMs += 50)
         {
-            for (var turn = 0; turn < 2; turn++)
+            for (var pass = 0; pass < 2; pass++)
             {
                 Cascade.CommitDue(NowMs, NowMs);
                 Cascade.Tick(NowMs);
@@ -82,20 +82,20 @@ internal sealed class Bench : IBodies, IIslandWork
             .. task.Bodies.Select(
                 (body, i) =>
                 {
-                    var (place, velocity) = (new Vector3(body.X, body.Y, body.Z) / Unit, body.Velocity);
+                    var (position, velocity) = (new Vector3(body.X, body.Y, body.Z) / Unit, body.Velocity);
                     for (var step = 0; step < task.Steps && i < task.Moving; step++)
                     {
                         velocity.Y -= task.Gravity * task.StepSeconds;
-                        place += velocity * task.StepSeconds;
-                        if (place.Y < 1.45f)
-                            (place.Y, velocity) = (1.45f, Vector3.Zero);
+                        position += velocity * task.StepSeconds;
+                        if (position.Y < 1.45f)
+                            (position.Y, velocity) = (1.45f, Vector3.Zero);
                     }
 
                     return body with
                     {
-                        X = (int)(place.X * Unit),
-                        Y = (int)MathF.Round(place.Y * Unit),
-                        Z = (int)(place.Z * Unit),
+                        X = (int)(position.X * Unit),
+                        Y = (int)MathF.Round(position.Y * Unit),
+                        Z = (int)(position.Z * Unit),
                         Velocity = velocity,
                     };
                 }

@@ -227,8 +227,8 @@ public sealed class CascadeTests
         _bench.Run(500);
         Assert.InRange(_bench.Table[1].X, 3 * Bench.Unit, 3 * Bench.Unit);
 
-        var kept = _bench.Submitted.First(task => task.Frame == _bench.Commits[^1].Frame);
-        Assert.True(_bench.Correct(kept, [kept.Bodies[0] with { X = 7 * Bench.Unit }]));
+        var committed = _bench.Submitted.First(task => task.Frame == _bench.Commits[^1].Frame);
+        Assert.True(_bench.Correct(committed, [committed.Bodies[0] with { X = 7 * Bench.Unit }]));
         _bench.Run(500);
         Assert.Equal(7 * Bench.Unit, _bench.Table[1].X);
         Assert.Equal(2, _bench.Cascade.Metrics.Corrections);

@@ -161,7 +161,7 @@ public sealed class PileTests : IDisposable
         var random = new Random(11);
         for (ulong id = 1; id <= 120; id++)
         {
-            float Between(float least, float most) => least + (random.NextSingle() * (most - least));
+            float Between(float min, float max) => min + (random.NextSingle() * (max - min));
             var i = (int)id - 1;
             _bench.Table[id] = Bench.At(
                 id,
@@ -183,7 +183,7 @@ public sealed class PileTests : IDisposable
         foreach (var a in _bench.Table.Values)
         {
             Assert.All(_bench.Table.Values.Where(b => b.Id > a.Id), b =>
-                Assert.True(Vector3.Distance(Place(a), Place(b)) > 0.6f)
+                Assert.True(Vector3.Distance(PositionOf(a), PositionOf(b)) > 0.6f)
             );
         }
 
@@ -211,7 +211,7 @@ public sealed class PileTests : IDisposable
 
     private void Wake(ulong id) => _bench.Table[id] = _bench.Table[id] with { Awake = true, Touched = 1 };
 
-    private static Vector3 Place(in BodyState body) => new Vector3(body.X, body.Y, body.Z) / Unit;
+    private static Vector3 PositionOf(in BodyState body) => new Vector3(body.X, body.Y, body.Z) / Unit;
 
     // Simulates each body alone, with all others fixed. A body that hangs in the air would fall.
     private void AssertSupported()
@@ -221,7 +221,7 @@ public sealed class PileTests : IDisposable
             BodyState[] others =
             [
                 .. _bench.Table.Values.Where(other =>
-                    other.Id != body.Id && Vector3.Distance(Place(other), Place(body)) < 2
+                    other.Id != body.Id && Vector3.Distance(PositionOf(other), PositionOf(body)) < 2
                 ),
             ];
             var bounds = new BlockBounds(
@@ -244,7 +244,7 @@ public sealed class PileTests : IDisposable
                 _bench.Tuning.Gravity,
                 0
             );
-            Assert.True(body.Y - Solve(task)[0].Y < Unit / 16, $"body {body.Id} hangs at {Place(body)}");
+            Assert.True(body.Y - Solve(task)[0].Y < Unit / 16, $"body {body.Id} hangs at {PositionOf(body)}");
         }
     }
 }

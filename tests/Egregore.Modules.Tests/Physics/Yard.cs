@@ -7,7 +7,7 @@ using Egregore.World.Journal;
 namespace Egregore.Physics.Tests;
 
 /// <summary>
-/// A game with two tables of bodies, which a test can write freely, and a log of the balls' contacts.
+/// A game with three tables of rigid bodies, which a test can write freely, and a log of the balls' contacts.
 /// </summary>
 public sealed partial class Yard : Game
 {

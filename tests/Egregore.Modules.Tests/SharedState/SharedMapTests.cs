@@ -210,8 +210,8 @@ public sealed class SharedMapTests
     [Fact]
     public void A_broadcast_that_is_too_long_or_claims_a_sender_is_neither_delivered_nor_forwarded()
     {
-        var (client, heard) = (_peers.Add().Client, 0);
-        client.BroadcastReceived += (_, _) => heard++;
+        var (client, received) = (_peers.Add().Client, 0);
+        client.BroadcastReceived += (_, _) => received++;
         SharedMessage[] messages =
         [
             new() { Broadcast = new string('x', 1_025) },
@@ -223,7 +223,7 @@ public sealed class SharedMapTests
         var forwarded = messages.Select(message => client.Receive(Mallory, message.ToArray(), isDirect: false));
 
         Assert.Equal([false, false, false, true], forwarded.ToArray());
-        Assert.Equal(1, heard);
+        Assert.Equal(1, received);
     }
 
     [Fact]

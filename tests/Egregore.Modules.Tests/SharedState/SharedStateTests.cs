@@ -7,7 +7,7 @@ namespace Egregore.SharedState.Tests;
 public sealed class SharedStateTests
 {
     private readonly TestWorld<Whiteboard> _world = new();
-    private readonly List<(PeerId From, string Text)> _heard = [];
+    private readonly List<(PeerId From, string Text)> _received = [];
     private readonly PeerId _adaId;
     private readonly SharedStateClient _ada;
     private readonly SharedStateClient _bob;
@@ -16,7 +16,7 @@ public sealed class SharedStateTests
     {
         var (ada, bob) = (_world.Join("Ada"), _world.Join("Bob"));
         (_adaId, _ada, _bob) = (ada.Id, ClientOf(ada), ClientOf(bob));
-        _bob.BroadcastReceived += (from, text) => _heard.Add((from, text));
+        _bob.BroadcastReceived += (from, text) => _received.Add((from, text));
         _world.AdvanceUntil(() => ada.ClientCore.IsDirect(bob.Id) && bob.ClientCore.IsDirect(ada.Id));
         _world.StopServer(kill: true);
     }
@@ -54,7 +54,7 @@ public sealed class SharedStateTests
     {
         var sent = Enumerable.Range(0, 50).Count(i => _ada.Broadcast($"{i}"));
         _world.Advance(1);
-        Assert.Equal((20, 20), (sent, _heard.Count));
+        Assert.Equal((20, 20), (sent, _received.Count));
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class SharedStateTests
     {
         Assert.Equal(fits, _ada.Broadcast(TextOf(bytes)));
         _world.Advance(1);
-        Assert.Equal(fits ? [(_adaId, TextOf(bytes))] : [], _heard);
+        Assert.Equal(fits ? [(_adaId, TextOf(bytes))] : [], _received);
     }
 
     [Theory]

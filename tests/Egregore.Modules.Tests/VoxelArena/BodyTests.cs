@@ -53,7 +53,7 @@ public sealed class BodyTests : IDisposable
         // If an earlier crate has not moved, the next one starts closer, until there is no space left.
         Assert.Equal("", _world.Throw(0, 127));
         Assert.Equal("There is no room to throw.", _world.Throw(0, 127));
-        _world.Stand(_world.Feet with { X = 65_500 * Block });
+        _world.SetState(_world.Feet with { X = 65_500 * Block });
         Assert.Equal("That is outside of the world.", _world.Throw(0, 0));
         _world.Transactor.Simulation.Avatars.Remove(BodyWorld.Ann);
         Assert.Equal("You have not spawned yet.", _world.Throw(0, 0));
@@ -79,7 +79,7 @@ public sealed class BodyTests : IDisposable
         Assert.Equal("There is no room.", _world.Stack(new BlockAt(0, Floor - 1, 0)));
         Assert.Equal("That is too far away.", _world.Stack(new BlockAt(30, Floor, 0)));
         Assert.Equal("That is too far away.", _world.Stack(new BlockAt(12, Floor, 0)));
-        _world.Stand(_world.Feet with { X = 12 * Block });
+        _world.SetState(_world.Feet with { X = 12 * Block });
         Assert.Equal("", _world.Stack(new BlockAt(12, Floor, 0)));
     }
 
@@ -91,7 +91,7 @@ public sealed class BodyTests : IDisposable
         Assert.Equal("Something is in the way.", _world.Place(at));
         Assert.Equal("", _world.Place(new BlockAt(0, Floor, 1)));
         // A thrown crate that is rotated by 45 degrees reaches into the next block.
-        _world.Stand(_world.Feet with { X = 6 * Block, Y = (Floor - 1) * Block, Z = 6 * Block });
+        _world.SetState(_world.Feet with { X = 6 * Block, Y = (Floor - 1) * Block, Z = 6 * Block });
         Assert.Equal("", _world.Throw(0x2000, 0));
         Assert.Equal("Something is in the way.", _world.Place(new BlockAt(4, Floor, 5)));
     }
@@ -199,9 +199,9 @@ public sealed class BodyTests : IDisposable
         Assert.NotNull(remote.Cache.Db.Table<Body, ulong>().Find(shown.Id));
         Assert.Equal("", remote.Throw(0, 0));
         remote.Answer(1);
-        var told = Assert.Single(remote.Cache.Db.Table<Body, ulong>().Rows);
-        Assert.Equal(shown with { Id = told.Id }, told);
-        Assert.True(told.Id >> 63 == 0);
+        var replicated = Assert.Single(remote.Cache.Db.Table<Body, ulong>().Rows);
+        Assert.Equal(shown with { Id = replicated.Id }, replicated);
+        Assert.True(replicated.Id >> 63 == 0);
     }
 
     public void Dispose() => _world.Dispose();

@@ -28,7 +28,7 @@ internal sealed class BodyWorld : ITransactorOutput, IDisposable
             .Open(WorldDefinition.Of(Game, Options), _journal, this, new TransactorOptions())
             .Transactor;
         _session = Transactor.Sessions.Open(Ann, 0, 0, Now).Session;
-        Stand(Feet);
+        SetState(Feet);
     }
 
     public VoxelArenaGame Game { get; } = new();
@@ -53,7 +53,7 @@ internal sealed class BodyWorld : ITransactorOutput, IDisposable
     public BlockKind KindAt(BlockAt at) => new VoxelWorld(Game.Terrain, Blocks).KindAt(at.X, at.Y, at.Z);
 
     /// <summary>Sets Ann's state on the server.</summary>
-    public void Stand(in MoveState body) => Transactor.Simulation.Avatars.Set(Ann, Bytes(body));
+    public void SetState(in MoveState body) => Transactor.Simulation.Avatars.Set(Ann, Bytes(body));
 
     public string Throw(ushort yaw, sbyte pitch) => Run(Calls.ThrowCrate(yaw, pitch));
 
@@ -75,7 +75,7 @@ internal sealed class BodyWorld : ITransactorOutput, IDisposable
     public string Dig(BlockAt at) => Run(Calls.DigBlock(at.X, at.Y, at.Z));
 
     /// <summary>Answers a query from the server's own rows.</summary>
-    public T Ask<T>(string query, byte[] arguments)
+    public T Query<T>(string query, byte[] arguments)
         where T : class, IFlatTable<T>
     {
         var answer = Transactor.Definition.FindQuery(query)!.Ask(Transactor.Db, arguments);

@@ -19,17 +19,17 @@ public sealed class MovementTests
     public void Walks_enter_no_block_and_are_never_faster_than_a_sprint(int hz)
     {
         var limits = MovementLimits.For(hz);
-        var land = Walk.Land(7);
+        var terrain = Walk.CreateTerrain(7);
         int swum = 0,
             jumped = 0;
         for (ulong seed = 1; seed <= 24; seed++)
         {
             var walk = new Walk(seed, limits);
-            walk.State = Walk.OnGround(land, walk.Next(600) - 300, walk.Next(600) - 300);
+            walk.State = Walk.OnGround(terrain, walk.Next(600) - 300, walk.Next(600) - 300);
             for (var tick = 0; tick < 400; tick++)
             {
-                var after = walk.Step(land);
-                Assert.False(InsideSolid(after, land, limits), $"seed {seed} tick {tick}: inside a solid voxel");
+                var after = walk.Step(terrain);
+                Assert.False(InsideSolid(after, terrain, limits), $"seed {seed} tick {tick}: inside a solid voxel");
                 var speed = ((long)after.VelocityX * after.VelocityX) + ((long)after.VelocityZ * after.VelocityZ);
                 Assert.True(
                     speed <= (long)limits.SpeedMax * limits.SpeedMax,
@@ -52,17 +52,17 @@ public sealed class MovementTests
     public void A_body_seen_from_afar_keeps_to_its_course()
     {
         var rules = WorldDefinition.Of(new VoxelArenaGame()).Motion!;
-        var crowd = (IStateCompression)rules;
-        var land = Walk.Land(7);
-        var look = new byte[crowd.PackedBytes];
+        var compression = (IStateCompression)rules;
+        var terrain = Walk.CreateTerrain(7);
+        var packed = new byte[compression.PackedBytes];
         Span<byte> seen = stackalloc byte[rules.StateSizeBytes];
         for (ulong seed = 1; seed <= 24; seed++)
         {
             var walk = new Walk(seed, Limits);
-            walk.State = Walk.OnGround(land, walk.Next(600) - 300, walk.Next(600) - 300);
+            walk.State = Walk.OnGround(terrain, walk.Next(600) - 300, walk.Next(600) - 300);
             for (var tick = 1; tick <= 400; tick++)
             {
-                See(walk.Step(land), seen);
+                RoundTrip(walk.Step(terrain), seen);
                 Assert.True(MoveState.TryRead(seen, out var body));
                 Assert.Equal(walk.State.Buttons, body.Buttons);
                 // A body that touches a wall is not rounded into it.
@@ -74,27 +74,27 @@ public sealed class MovementTests
 
         static int LowestBlock(int middle) => (middle - Limits.HalfWidth) >> 12;
 
-        void See(in MoveState state, Span<byte> copy)
+        void RoundTrip(in MoveState state, Span<byte> copy)
         {
             Span<byte> bytes = stackalloc byte[rules.StateSizeBytes];
             state.Write(bytes);
-            crowd.Pack(bytes, look);
-            crowd.Unpack(rules.Position(bytes), look, copy);
+            compression.Pack(bytes, packed);
+            compression.Unpack(rules.Position(bytes), packed, copy);
         }
     }
 
     [Fact]
     public void The_same_seed_gives_the_same_walk_everywhere()
     {
-        var land = Walk.Land(7);
+        var terrain = Walk.CreateTerrain(7);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         Span<byte> bytes = stackalloc byte[MoveState.SizeBytes];
         for (ulong seed = 1; seed <= 8; seed++)
         {
-            var walk = new Walk(seed, Limits) { State = Walk.OnGround(land, (int)seed * 40, -(int)seed * 25) };
+            var walk = new Walk(seed, Limits) { State = Walk.OnGround(terrain, (int)seed * 40, -(int)seed * 25) };
             for (var tick = 0; tick < 500; tick++)
             {
-                walk.Step(land).Write(bytes);
+                walk.Step(terrain).Write(bytes);
                 hash.AppendData(bytes);
             }
         }
@@ -113,11 +113,11 @@ public sealed class MovementTests
         for (var i = 0; i < 20; i++)
             state = Step(state, MoveButtons.Forward, flat);
         Assert.Equal(-Limits.Walk, state.VelocityZ, 2.0);
-        var there = state.Z;
+        var startZ = state.Z;
         for (var i = 0; i < 10; i++)
             state = Step(state, MoveButtons.None, flat);
         Assert.Equal(0, state.VelocityZ);
-        Assert.InRange(there - state.Z, 0, Block / 2);
+        Assert.InRange(startZ - state.Z, 0, Block / 2);
     }
 
     [Fact]
@@ -190,7 +190,7 @@ public sealed class MovementTests
     [Fact]
     public void A_step_from_any_bytes_stays_in_the_world()
     {
-        var land = Walk.Land(3);
+        var terrain = Walk.CreateTerrain(3);
         var random = new Walk(99, Limits);
         var bytes = new byte[MoveState.SizeBytes];
         for (var i = 0; i < 20_000; i++)
@@ -200,7 +200,7 @@ public sealed class MovementTests
             for (var n = random.Next(6); n >= 0; n--)
                 bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
             MoveState.TryRead(bytes, out var hostile);
-            var stepped = VoxelMovement.Step(hostile, hostile.Input, land, Limits);
+            var stepped = VoxelMovement.Step(hostile, hostile.Input, terrain, Limits);
             Assert.InRange(stepped.X, -Limits.BorderUnits, Limits.BorderUnits);
         }
         Assert.False(MoveState.TryRead(bytes.AsSpan(1), out _));

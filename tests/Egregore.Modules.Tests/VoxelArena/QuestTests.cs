@@ -19,7 +19,7 @@ public sealed class QuestTests(ITestOutputHelper output)
         var world = new VillageWorld();
         Assert.Equal(world.Named("Mira"), world.Goal.Npc);
         world.Walk(() => VillagePlan.At(5, -5));
-        world.Walk(() => world.Where("Mira"));
+        world.Walk(() => world.PositionOfNpc("Mira"));
         world.Say("Mira", "Buy a pickaxe (5 gold).");
         Assert.Equal("It costs 15 gold, and you have 3.", world.Refusal(world.Choice("Buy a sword")));
 
@@ -164,7 +164,7 @@ public sealed class QuestTests(ITestOutputHelper output)
         world.Say(npc.Name, Accept);
         for (var steps = 0; steps < 24 && world.Goal.Npc != npc.Id; steps++)
             Do(world);
-        Assert.NotEqual(character.At.X / 4096.0, world.Where(npc.Name).X);
+        Assert.NotEqual(character.At.X / 4096.0, world.PositionOfNpc(npc.Name).X);
         world.Say(npc.Name, "It is done.");
         Assert.InRange(world.Purse.Gold - 8, 4, 25);
         Assert.Null(ContentValidator.Check(Assert.Single(world.Rows<Belonging>()).Creation.Span, out _));
@@ -208,7 +208,7 @@ public sealed class QuestTests(ITestOutputHelper output)
             {
                 world.Put(at.X * i / 4, at.Z * i / 4);
                 world.AdvanceUntil(() =>
-                    IsDone() || VillagePlan.Across(world.Where("Pilgrim"), world.Ada.Position) < 4
+                    IsDone() || VillagePlan.Across(world.PositionOfNpc("Pilgrim"), world.Ada.Position) < 4
                 );
             }
         }

@@ -26,7 +26,7 @@ public sealed class ReducerTests : ITransactorOutput
             this
         );
         _transactor.Sessions.Open(Ann, 0, 0, _now);
-        Stand(Ann, Spawn(Ann));
+        SetState(Ann, Spawn(Ann));
     }
 
     [Fact]
@@ -79,13 +79,13 @@ public sealed class ReducerTests : ITransactorOutput
     public void A_block_cannot_be_placed_on_a_player_until_the_player_has_moved_away()
     {
         var at = new BlockAt(0, 21, 0);
-        Stand(Bob, MoveState.AtBlock(0, 21, 0));
+        SetState(Bob, MoveState.AtBlock(0, 21, 0));
         Assert.Equal("Somebody is standing there.", Place(at));
-        Stand(Bob, MoveState.AtBlock(1, 21, 0) with { X = MoveState.BlockUnits + 1000 });
+        SetState(Bob, MoveState.AtBlock(1, 21, 0) with { X = MoveState.BlockUnits + 1000 });
         Assert.Equal("Somebody is standing there.", Place(at));
-        Stand(Bob, MoveState.AtBlock(0, 19, 0) with { Y = (19 * MoveState.BlockUnits) + 1000 });
+        SetState(Bob, MoveState.AtBlock(0, 19, 0) with { Y = (19 * MoveState.BlockUnits) + 1000 });
         Assert.Equal("Somebody is standing there.", Place(at));
-        Stand(Bob, MoveState.AtBlock(2, 21, 0));
+        SetState(Bob, MoveState.AtBlock(2, 21, 0));
         Assert.Equal("", Place(at));
         Assert.Equal("Somebody is standing there.", Place(new BlockAt(2, 21, 0)));
         _transactor.Simulation.Avatars.Remove(Bob);
@@ -95,9 +95,9 @@ public sealed class ReducerTests : ITransactorOutput
     [Fact]
     public void Reach_is_measured_from_the_players_position_on_the_server()
     {
-        Stand(Ann, MoveState.AtBlock(200, 40, 0));
+        SetState(Ann, MoveState.AtBlock(200, 40, 0));
         Assert.Equal("That is too far away.", Dig(new BlockAt(1, 20, 1)));
-        Stand(Ann, MoveState.AtBlock(2, 21, 0));
+        SetState(Ann, MoveState.AtBlock(2, 21, 0));
         Assert.Equal("", Dig(new BlockAt(1, 20, 1)));
         _transactor.Simulation.Avatars.Remove(Ann);
         Assert.Equal("You have not spawned yet.", Dig(new BlockAt(2, 20, 1)));
@@ -192,7 +192,7 @@ public sealed class ReducerTests : ITransactorOutput
 
     private Player Player(PeerId peer) => _transactor.Db.Table<Player, PeerId>().Find(peer)!;
 
-    private void Stand(PeerId peer, MoveState body)
+    private void SetState(PeerId peer, MoveState body)
     {
         var state = new byte[MoveState.SizeBytes];
         body.Write(state);

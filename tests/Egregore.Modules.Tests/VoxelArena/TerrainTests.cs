@@ -76,14 +76,14 @@ public sealed class TerrainTests
     {
         foreach (var seed in new ulong[] { 1, 2, 3, 4, 5 })
         {
-            var land = Walk.Land(seed);
+            var terrain = Walk.CreateTerrain(seed);
             for (ulong peer = 1; peer < 200; peer++)
             {
                 var spawn = VoxelArenaGame.Spawn(new PeerId(9, peer));
                 var after = VoxelMovement.Step(
                     spawn,
                     new MoveInput(MoveButtons.None, spawn.Yaw, 0),
-                    land,
+                    terrain,
                     MovementLimits.Default
                 );
                 Assert.Equal(spawn, after);
@@ -113,17 +113,17 @@ public sealed class TerrainTests
     [Fact]
     public void A_ray_hits_the_first_block_and_reports_the_face()
     {
-        var land = Walk.Land(7);
+        var terrain = Walk.CreateTerrain(7);
         var down = MoveState.AtBlock(2, 21, 2) with { Pitch = -127 };
-        Assert.True(VoxelRaycast.Look(down, 6 * MoveState.BlockUnits, land, MovementLimits.Default, out var hit));
+        Assert.True(VoxelRaycast.Look(down, 6 * MoveState.BlockUnits, terrain, MovementLimits.Default, out var hit));
         Assert.Equal(new VoxelHit(2, 20, 2, 0, 1, 0), hit);
         var up = down with { Pitch = 127 };
-        Assert.False(VoxelRaycast.Look(up, 6 * MoveState.BlockUnits, land, MovementLimits.Default, out _));
-        land.Changes[(2, 22, -2)] = VoxelClass.Solid;
+        Assert.False(VoxelRaycast.Look(up, 6 * MoveState.BlockUnits, terrain, MovementLimits.Default, out _));
+        terrain.Changes[(2, 22, -2)] = VoxelClass.Solid;
         var ahead = down with { Pitch = 0 };
-        Assert.True(VoxelRaycast.Look(ahead, 6 * MoveState.BlockUnits, land, MovementLimits.Default, out hit));
+        Assert.True(VoxelRaycast.Look(ahead, 6 * MoveState.BlockUnits, terrain, MovementLimits.Default, out hit));
         Assert.Equal(new VoxelHit(2, 22, -2, 0, 0, 1), hit);
-        Assert.False(VoxelRaycast.Look(ahead, 3 * MoveState.BlockUnits, land, MovementLimits.Default, out _));
+        Assert.False(VoxelRaycast.Look(ahead, 3 * MoveState.BlockUnits, terrain, MovementLimits.Default, out _));
     }
 
     [Fact]

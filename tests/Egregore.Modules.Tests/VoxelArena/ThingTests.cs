@@ -19,42 +19,42 @@ public sealed class ThingTests : IDisposable
     public ThingTests()
     {
         _world.Transactor.Sessions.Open(Bob, 0, 0, _world.Now);
-        Stand(Bob, _world.Feet);
+        SetState(Bob, _world.Feet);
     }
 
     [Fact]
     public void An_item_lies_on_the_ground_and_only_one_player_gets_it()
     {
-        var bow = Make(AssetDataType.Item);
+        var bow = GenerateAsset(AssetDataType.Item);
         Assert.Equal("", Put(bow));
-        var thing = Assert.Single(Things.Rows);
-        Assert.Equal((ThingKind.Item, BodyWorld.Ann), (thing.Kind, thing.Maker));
-        Assert.Equal((_world.Feet.X, _world.Feet.Y, _world.Feet.Z), (thing.At.X, thing.At.Y, thing.At.Z));
-        Assert.Equal(bow, thing.Creation.ToArray());
+        var asset = Assert.Single(PlacedAssets.Rows);
+        Assert.Equal((ThingKind.Item, BodyWorld.Ann), (asset.Kind, asset.Maker));
+        Assert.Equal((_world.Feet.X, _world.Feet.Y, _world.Feet.Z), (asset.At.X, asset.At.Y, asset.At.Z));
+        Assert.Equal(bow, asset.Creation.ToArray());
 
-        Assert.Equal("", Run(Calls.TakeThing(thing.Id), Bob));
-        Assert.Equal("Somebody was faster.", Run(Calls.TakeThing(thing.Id)));
-        Assert.Empty(Things.Rows);
+        Assert.Equal("", Run(Calls.TakeThing(asset.Id), Bob));
+        Assert.Equal("Somebody was faster.", Run(Calls.TakeThing(asset.Id)));
+        Assert.Empty(PlacedAssets.Rows);
         Assert.Equal(Bob, Assert.Single(Belongings.Rows).Owner);
 
-        Assert.Equal("You do not have that.", Run(Calls.DropThing(thing.Id)));
-        Assert.Equal("", Run(Calls.DropThing(thing.Id), Bob));
-        Assert.Equal((thing.Id, Bob), (Assert.Single(Things.Rows).Id, Assert.Single(Things.Rows).Maker));
+        Assert.Equal("You do not have that.", Run(Calls.DropThing(asset.Id)));
+        Assert.Equal("", Run(Calls.DropThing(asset.Id), Bob));
+        Assert.Equal((asset.Id, Bob), (Assert.Single(PlacedAssets.Rows).Id, Assert.Single(PlacedAssets.Rows).Maker));
         Assert.True(_world.Replay().IsEqual);
     }
 
     [Fact]
     public void A_player_cannot_take_a_distant_item_or_a_character_or_overfill_its_bag()
     {
-        Assert.Equal("", Put(Make(AssetDataType.Character)));
-        Assert.Equal("Only items can be taken.", Run(Calls.TakeThing(Things.Rows.First().Id), Bob));
+        Assert.Equal("", Put(GenerateAsset(AssetDataType.Character)));
+        Assert.Equal("Only items can be taken.", Run(Calls.TakeThing(PlacedAssets.Rows.First().Id), Bob));
         for (ulong seed = 0; seed <= BagMax; seed++)
         {
-            Assert.Equal("", Put(Make(AssetDataType.Item, seed)));
-            var item = Things.Rows.Last().Id;
-            Stand(Bob, MoveState.AtBlock(30, 21, 0));
+            Assert.Equal("", Put(GenerateAsset(AssetDataType.Item, seed)));
+            var item = PlacedAssets.Rows.Last().Id;
+            SetState(Bob, MoveState.AtBlock(30, 21, 0));
             Assert.Equal("That is too far away.", Run(Calls.TakeThing(item), Bob));
-            Stand(Bob, _world.Feet);
+            SetState(Bob, _world.Feet);
             Assert.Equal(seed < BagMax ? "" : "Your bag is full.", Run(Calls.TakeThing(item), Bob));
         }
     }
@@ -70,7 +70,7 @@ public sealed class ThingTests : IDisposable
         Assert.Contains("Stats is 60000", Put((strong with { Data = AssetData.Item(item) }).ToArray()));
         item = (Item)strong.Data.Value! with { Name = "<img src=x onerror=alert(1)>" };
         Assert.Contains("name", Put((strong with { Data = AssetData.Item(item) }).ToArray()));
-        Assert.Equal("Stand next to the character that gets it.", Put(Make(AssetDataType.Dialog)));
+        Assert.Equal("Stand next to the character you want to give this to.", Put(GenerateAsset(AssetDataType.Dialog)));
         Assert.Equal(before, _world.Transactor.Db.StateHash());
     }
 
@@ -79,23 +79,23 @@ public sealed class ThingTests : IDisposable
     {
         for (var i = 0; i < 4; i++)
             Assert.NotEqual("Not so fast.", Run(Calls.PutThing(new byte[] { 1 })));
-        Assert.Equal("Not so fast.", Run(Calls.PutThing(Make(AssetDataType.Item))));
-        Assert.Equal("", Run(Calls.PutThing(Make(AssetDataType.Item)), Bob));
+        Assert.Equal("Not so fast.", Run(Calls.PutThing(GenerateAsset(AssetDataType.Item))));
+        Assert.Equal("", Run(Calls.PutThing(GenerateAsset(AssetDataType.Item)), Bob));
         _world.Now += 500;
-        Assert.Equal("", Run(Calls.PutThing(Make(AssetDataType.Item))));
+        Assert.Equal("", Run(Calls.PutThing(GenerateAsset(AssetDataType.Item))));
     }
 
     [Fact]
     public void Each_player_can_place_a_limited_number_of_assets_and_can_remove_them_again()
     {
         for (ulong seed = 0; seed < ThingsPerPlayerMax; seed++)
-            Assert.Equal("", Put(Make(AssetDataType.Item, seed)));
-        Assert.StartsWith("You have put 16 things", Put(Make(AssetDataType.Item)), StringComparison.Ordinal);
-        var first = Things.Rows.First().Id;
+            Assert.Equal("", Put(GenerateAsset(AssetDataType.Item, seed)));
+        Assert.StartsWith("You have already placed 16 assets", Put(GenerateAsset(AssetDataType.Item)), StringComparison.Ordinal);
+        var first = PlacedAssets.Rows.First().Id;
         Assert.StartsWith("Only the player who put it", Run(Calls.RemoveThing(first), Bob), StringComparison.Ordinal);
         Assert.Equal("", Run(Calls.RemoveThing(first)));
         Assert.Equal("It has already been removed.", Run(Calls.RemoveThing(first)));
-        Assert.Equal("", Put(Make(AssetDataType.Item)));
+        Assert.Equal("", Put(GenerateAsset(AssetDataType.Item)));
     }
 
     [Fact]
@@ -105,10 +105,10 @@ public sealed class ThingTests : IDisposable
         var bytes = ContentGenerator.Make(map).ToArray();
         Assert.Equal("The plaza must stay clear. Move farther away.", Put(bytes));
 
-        var place = FlatGround();
-        Stand(BodyWorld.Ann, place);
+        var spot = FlatGround();
+        SetState(BodyWorld.Ann, spot);
         Assert.Equal("", Put(bytes));
-        var feet = new BlockAt(place.X >> 12, place.Y >> 12, place.Z >> 12);
+        var feet = new BlockAt(spot.X >> 12, spot.Y >> 12, spot.Z >> 12);
         Assert.InRange(_world.Blocks.Count, 500, BuildingBlocksMax);
         Assert.Equal(BlockKind.Planks, _world.KindAt(feet with { Y = feet.Y - 1 }));
         Assert.Equal(BlockKind.Air, _world.KindAt(feet));
@@ -116,7 +116,7 @@ public sealed class ThingTests : IDisposable
         Assert.True(_world.Replay().IsEqual);
 
         Assert.Equal("Somebody has built or dug here.", Put(bytes));
-        Stand(BodyWorld.Ann, FlatGround(feet.X + 40));
+        SetState(BodyWorld.Ann, FlatGround(feet.X + 40));
         Assert.Equal("Not so fast.", Put(bytes));
     }
 
@@ -125,36 +125,36 @@ public sealed class ThingTests : IDisposable
     {
         var map = new Recipe(AssetDataType.Map, 1) { Theme = "city", Wanted = ["size:small"] };
         var bytes = ContentGenerator.Make(map).ToArray();
-        var place = FlatGround();
-        Stand(BodyWorld.Ann, place);
-        Stand(Bob, place with { X = place.X + 4096 });
+        var spot = FlatGround();
+        SetState(BodyWorld.Ann, spot);
+        SetState(Bob, spot with { X = spot.X + 4096 });
         Assert.Equal("Somebody is standing there.", Put(bytes));
-        Stand(Bob, _world.Feet);
-        Assert.Equal("", Put(Make(AssetDataType.Character)));
-        Assert.Equal($"{Things.Rows.First().Name} is in the way.", Put(bytes));
-        Assert.Equal("", Run(Calls.RemoveThing(Things.Rows.First().Id)));
-        Assert.Equal("", _world.Stack(new BlockAt((place.X >> 12) + 1, place.Y >> 12, (place.Z >> 12) + 1)));
+        SetState(Bob, _world.Feet);
+        Assert.Equal("", Put(GenerateAsset(AssetDataType.Character)));
+        Assert.Equal($"{PlacedAssets.Rows.First().Name} is in the way.", Put(bytes));
+        Assert.Equal("", Run(Calls.RemoveThing(PlacedAssets.Rows.First().Id)));
+        Assert.Equal("", _world.Stack(new BlockAt((spot.X >> 12) + 1, spot.Y >> 12, (spot.Z >> 12) + 1)));
         Assert.Equal("Something is in the way.", Put(bytes));
     }
 
     public void Dispose() => _world.Dispose();
 
-    private Table<VoxelArenaGame.Thing, ulong> Things => _world.Transactor.Db.Table<VoxelArenaGame.Thing, ulong>();
+    private Table<VoxelArenaGame.Thing, ulong> PlacedAssets => _world.Transactor.Db.Table<VoxelArenaGame.Thing, ulong>();
 
     private Table<Belonging, ulong> Belongings => _world.Transactor.Db.Table<Belonging, ulong>();
 
     /// <summary>Finds a spot where the terrain is nearly flat for 24 blocks in each direction.</summary>
     private MoveState FlatGround(int x = 40)
     {
-        var land = _world.Game.Terrain.Generator;
-        while (!Enumerable.Range(0, 49 * 49).All(i => IsFlat(land.GroundAt(x - 24 + (i % 49), (i / 49) - 24))))
+        var terrain = _world.Game.Terrain.Generator;
+        while (!Enumerable.Range(0, 49 * 49).All(i => IsFlat(terrain.GroundAt(x - 24 + (i % 49), (i / 49) - 24))))
             x += 5;
-        return MoveState.AtBlock(x, land.GroundAt(x, 0) + 1, 0);
+        return MoveState.AtBlock(x, terrain.GroundAt(x, 0) + 1, 0);
 
-        bool IsFlat(int ground) => Math.Abs(ground - land.GroundAt(x, 0)) <= SlopeMax && ground > 17;
+        bool IsFlat(int ground) => Math.Abs(ground - terrain.GroundAt(x, 0)) <= SlopeMax && ground > 17;
     }
 
-    private static byte[] Make(AssetDataType kind, ulong seed = 1) =>
+    private static byte[] GenerateAsset(AssetDataType kind, ulong seed = 1) =>
         ContentGenerator.Make(new Recipe(kind, seed)).ToArray();
 
     private string Put(byte[] creation)
@@ -166,7 +166,7 @@ public sealed class ThingTests : IDisposable
     private string Run(ReducerCall call, PeerId? player = null) =>
         _world.Transactor.Run(call, player ?? BodyWorld.Ann, _world.Now).Text;
 
-    private void Stand(PeerId player, MoveState body)
+    private void SetState(PeerId player, MoveState body)
     {
         var state = new byte[MoveState.SizeBytes];
         body.Write(state);

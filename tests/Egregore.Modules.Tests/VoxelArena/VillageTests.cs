@@ -25,11 +25,11 @@ public sealed class VillageTests
         var villagers = world.Rows<Npc>().Select(npc => npc.Id).ToHashSet();
 
         Until(hour: 12);
-        Assert.True(world.Where("Mira").DistanceTo(VillagePlan.Smithy.Porch) < 4, world.Statuses());
+        Assert.True(world.PositionOfNpc("Mira").DistanceTo(VillagePlan.Smithy.Porch) < 4, world.Statuses());
         Until(hour: 14);
-        Assert.All(homes.Keys, name => Assert.True(world.Where(name).DistanceTo(VillagePlan.Well) < 5, name));
+        Assert.All(homes.Keys, name => Assert.True(world.PositionOfNpc(name).DistanceTo(VillagePlan.Well) < 5, name));
         Until(hour: 23);
-        Assert.All(homes, home => Assert.True(world.Where(home.Key).DistanceTo(home.Value.Middle) < 1.5, home.Key));
+        Assert.All(homes, home => Assert.True(world.PositionOfNpc(home.Key).DistanceTo(home.Value.Middle) < 1.5, home.Key));
         Assert.NotEmpty(world.Ada.Rows<Creature>());
         Until(hour: 24 + 5);
         var crops = world.Village.Crops;
@@ -62,15 +62,15 @@ public sealed class VillageTests
     {
         for (ulong seed = 1; seed <= 40; seed++)
         {
-            var land = new Terrain.TerrainCache(new Terrain.TerrainGenerator(seed), 1 << 20);
-            var blocks = VillagePlan.Plots.SelectMany(plot => plot.Blocks(land, isNew: true));
+            var terrain = new Terrain.TerrainCache(new Terrain.TerrainGenerator(seed), 1 << 20);
+            var blocks = VillagePlan.Plots.SelectMany(plot => plot.Blocks(terrain, isNew: true));
             Assert.InRange(
-                blocks.Count(block => land.At(block.At.X, block.At.Y, block.At.Z) != block.Kind),
+                blocks.Count(block => terrain.At(block.At.X, block.At.Y, block.At.Z) != block.Kind),
                 500,
                 3_500
             );
             foreach (var porch in VillagePlan.Plots.Select(plot => plot.Porch))
-                Assert.Equal(VillagePlan.Floor - 1, land.Generator.GroundAt(porch.RawX >> 8, porch.RawZ >> 8));
+                Assert.Equal(VillagePlan.Floor - 1, terrain.Generator.GroundAt(porch.RawX >> 8, porch.RawZ >> 8));
         }
     }
 
@@ -119,7 +119,7 @@ public sealed class VillageTests
         world.Put(0.5, -30.5);
         world.Ada.Call(Calls.Blast(smithy.X, 22, smithy.Z, 3));
         Assert.Equal(world.Ada.Id, Assert.Single(world.Ada.Rows<Outlaw>()).Player);
-        Assert.False(IsWhole());
+        Assert.False(IsIntact());
 
         world.Advance(seconds: 1);
         Assert.Equal("chase", world.Rows<NpcStatus>().Single(one => one.Id == world.Named("Hakon")).Goal);
@@ -131,7 +131,7 @@ public sealed class VillageTests
         Assert.True(world.Purse is { HasPickaxe: true, Gold: 0 });
 
         world.Put(0.5, 5.5);
-        for (var seconds = 0; !IsWhole(); seconds++)
+        for (var seconds = 0; !IsIntact(); seconds++)
         {
             Assert.True(seconds < 30, world.Statuses());
             world.Advance(seconds: 1);
@@ -139,7 +139,7 @@ public sealed class VillageTests
 
         world.AssertSound();
 
-        bool IsWhole() => world.KindAt(smithy.X, 24, smithy.Z) == BlockKind.Lamp;
+        bool IsIntact() => world.KindAt(smithy.X, 24, smithy.Z) == BlockKind.Lamp;
     }
 
     [Fact]
@@ -151,10 +151,10 @@ public sealed class VillageTests
         world.Put(-6.5, -8.5);
         world.Ada.Call(Calls.Blast(smithy.X, 19, smithy.Z, 3));
         world.Advance(seconds: 2);
-        Assert.True(world.Where("Mira").Y < VillagePlan.Floor - 2, world.Statuses());
+        Assert.True(world.PositionOfNpc("Mira").Y < VillagePlan.Floor - 2, world.Statuses());
 
         world.Call(Calls.SetHour(6));
-        world.AdvanceUntil(() => world.Where("Mira").DistanceTo(smithy.Porch) < 1, secondsMax: 10);
+        world.AdvanceUntil(() => world.PositionOfNpc("Mira").DistanceTo(smithy.Porch) < 1, secondsMax: 10);
         Assert.Contains(world.GameLog, line => line.Contains("Mira was trapped", StringComparison.Ordinal));
         world.AssertSound();
     }

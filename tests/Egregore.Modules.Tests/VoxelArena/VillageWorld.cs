@@ -40,10 +40,10 @@ internal sealed class VillageWorld : TestWorld
 
     public PeerId Named(string name) => Rows<Npc>().Single(npc => npc.Name == name).Id;
 
-    public Position Where(string name) => PositionOf(Named(name))!.Value;
+    public Position PositionOfNpc(string name) => PositionOf(Named(name))!.Value;
 
     public BlockKind KindAt(int x, int y, int z) =>
-        new VoxelWorld(Land, World(null).Transactor.Db.Table<Block, ulong>()).KindAt(x, y, z);
+        new VoxelWorld(CachedTerrain, World(null).Transactor.Db.Table<Block, ulong>()).KindAt(x, y, z);
 
     /// <summary>The lowest free block above all others of a column.</summary>
     public BlockAt Above(double x, double z)
@@ -81,10 +81,10 @@ internal sealed class VillageWorld : TestWorld
     /// <summary>Goes to an NPC, starts a dialog, and takes the options that begin with these words.</summary>
     public void Say(string name, params string[] options)
     {
-        if (Ada.Position.DistanceTo(Where(name)) > 3)
+        if (Ada.Position.DistanceTo(PositionOfNpc(name)) > 3)
         {
             // The wait is too short for the NPC to walk out of range.
-            Call(VoxelArenaGame.Calls.MovePlayer(Ada.Id, Where(name)));
+            Call(VoxelArenaGame.Calls.MovePlayer(Ada.Id, PositionOfNpc(name)));
             Advance(seconds: 0.3);
         }
 
@@ -159,5 +159,5 @@ internal sealed class VillageWorld : TestWorld
         Assert.True(report.IsEqual, string.Join('\n', report.Mismatches));
     }
 
-    private Terrain.TerrainCache Land => field ??= new(new Terrain.TerrainGenerator(_seed), 4 << 20);
+    private Terrain.TerrainCache CachedTerrain => field ??= new(new Terrain.TerrainGenerator(_seed), 4 << 20);
 }

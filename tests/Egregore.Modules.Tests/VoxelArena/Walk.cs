@@ -12,12 +12,12 @@ internal sealed class Walk(ulong seed, MovementLimits limits)
 
     public MoveState State { get; set; }
 
-    public static TerrainVoxels Land(ulong seed) => new(new TerrainCache(new TerrainGenerator(seed), 16 << 20));
+    public static TerrainVoxels CreateTerrain(ulong seed) => new(new TerrainCache(new TerrainGenerator(seed), 16 << 20));
 
-    public static MoveState OnGround(TerrainVoxels land, int x, int z)
+    public static MoveState OnGround(TerrainVoxels terrain, int x, int z)
     {
         var y = TerrainGenerator.Height;
-        while (land.At(x, y - 1, z) == VoxelClass.Air)
+        while (terrain.At(x, y - 1, z) == VoxelClass.Air)
             y--;
         return MoveState.AtBlock(x, y, z);
     }
@@ -30,7 +30,7 @@ internal sealed class Walk(ulong seed, MovementLimits limits)
         return (int)(_random % (ulong)below);
     }
 
-    public MoveState Step(TerrainVoxels land)
+    public MoveState Step(TerrainVoxels terrain)
     {
         if (_hold-- <= 0)
         {
@@ -45,7 +45,7 @@ internal sealed class Walk(ulong seed, MovementLimits limits)
             {
                 Yaw = (ushort)(_input.Yaw + (_hold * 300)),
             },
-            land,
+            terrain,
             limits
         );
     }

@@ -77,8 +77,8 @@ public sealed class BoundsTests
         for (var number = 3; number <= Reputations.OwnersMax + 1; number++)
             rig.Leave(rig.TryJoin(number)!);
         Assert.Null(rig.TryJoin(1));
-        Assert.Null(rig.Standing(2));
-        Assert.NotNull(rig.Standing(3));
+        Assert.Null(rig.ReputationOf(2));
+        Assert.NotNull(rig.ReputationOf(3));
         Assert.Equal(100, rig.BalanceOf(Rig.Peer(2)));
     }
 }

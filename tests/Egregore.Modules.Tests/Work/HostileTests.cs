@@ -35,7 +35,7 @@ public sealed class HostileTests
         var stolen = sent with { Helper = _rig.Join(2) };
         Assert.Equal(WorkVerdict.Refused, _rig.Answer(stolen));
         Assert.Empty(_rig.Settlements);
-        Assert.StartsWith("forged", _rig.Standing(2).Reason, StringComparison.Ordinal);
+        Assert.StartsWith("forged", _rig.ReputationOf(2).Reason, StringComparison.Ordinal);
         Assert.Equal(WorkVerdict.Provisional, _rig.Answer(sent));
         Assert.Equal(WorkVerdict.Refused, _rig.Answer(stolen));
         Assert.Equal(2, _rig.Work.Counters.Forged);
@@ -67,7 +67,7 @@ public sealed class HostileTests
         Assert.Equal(WorkVerdict.Late, rig.Answer(Assert.Single(rig.Assigned)));
         Assert.Equal(TaskFailure.DeadlineMissed, Assert.Single(rig.Settlements).Failure);
         Assert.Empty(rig.Payments);
-        Assert.Equal(1u, rig.Standing(1).Kernels[0].Late);
+        Assert.Equal(1u, rig.ReputationOf(1).Kernels[0].Late);
     }
 
     [Fact]
@@ -194,7 +194,7 @@ public sealed class HostileTests
         var helper = _rig.Join(1);
         foreach (var kind in new[] { Kind.Subscribe, Kind.Ping, Kind.WorkAssign, Kind.HelperHello, Kind.None })
             Assert.Equal(RefusalCode.Forbidden, _rig.Send(helper, kind, []));
-        Assert.Equal((5L, 3_600_000u), (_rig.Work.Counters.Forged, _rig.Standing(1).BannedMs));
+        Assert.Equal((5L, 3_600_000u), (_rig.Work.Counters.Forged, _rig.ReputationOf(1).BannedMs));
         Assert.All(_rig.Receipts, receipt => Assert.Equal(WorkVerdict.Refused, receipt.Verdict));
 
         _rig.Park(helper, new WorkPark { Slots = 4 });

@@ -30,7 +30,7 @@ public sealed class LifeOfATaskTests
             [(WorkVerdict.Accepted, 100L), (WorkVerdict.Accepted, 100L)],
             rig.Receipts.Select(one => (one.Verdict, one.Credits))
         );
-        Assert.Equal((100L, 100L, 0), (rig.Standing(1).Balance, rig.Standing(2).Balance, rig.Work.TaskCount));
+        Assert.Equal((100L, 100L, 0), (rig.ReputationOf(1).Balance, rig.ReputationOf(2).Balance, rig.Work.TaskCount));
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class LifeOfATaskTests
         Assert.Equal([TaskOutcome.Provisional, TaskOutcome.RolledBack], rig.Settlements.Select(one => one.Outcome));
         Assert.Equal(Rig.Right(), rig.Settlements[1].Output.ToArray());
         Assert.Equal(WorkVerdict.Wrong, Assert.Single(rig.Receipts).Verdict);
-        Assert.StartsWith("wrong", rig.Standing(1).Reason, StringComparison.Ordinal);
+        Assert.StartsWith("wrong", rig.ReputationOf(1).Reason, StringComparison.Ordinal);
         Assert.Empty(rig.Payments);
     }
 

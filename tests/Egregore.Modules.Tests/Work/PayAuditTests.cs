@@ -81,17 +81,17 @@ public sealed class PayAuditTests
     {
         var rig = Pair(Options);
         var task = Rig.Task() with { Input = new byte[1 << 20], FuelExpected = Rig.Fuel };
-        var taken = Enumerable.Range(10, 300).TakeWhile(payer => Submit(payer)).Count();
-        Assert.InRange(taken, 250, 260);
+        var accepted = Enumerable.Range(10, 300).TakeWhile(payer => Submit(payer)).Count();
+        Assert.InRange(accepted, 250, 260);
         rig.CompleteRuns();
         Assert.True(rig.Submit(task).Taken);
 
         bool Submit(int payer)
         {
-            var isTaken = rig.Submit(task with { Payer = Rig.Peer(payer) }).Taken;
+            var isAccepted = rig.Submit(task with { Payer = Rig.Peer(payer) }).Taken;
             rig.AnswerAll([1], Rig.Fuel);
             rig.Advance(600_000, stepUs: 600_000);
-            return isTaken;
+            return isAccepted;
         }
     }
 

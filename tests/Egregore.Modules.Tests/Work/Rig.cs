@@ -103,7 +103,7 @@ internal sealed class Rig : IWorkLedger
 
     public void Park(Helper helper, WorkPark park) => Send(helper, Kind.WorkPark, park.ToArray());
 
-    public WorkStanding Standing(int number) => Work.StandingOf(Peer(number), Now)!;
+    public WorkStanding ReputationOf(int number) => Work.StandingOf(Peer(number), Now)!;
 
     public SubmitResult Submit(string input = "hello") => Submit(Task(input));
 

@@ -143,7 +143,7 @@ public sealed class SchedulingTests
         _rig.Advance(900_000);
         Assert.Equal(3, _rig.Assigned.Count);
         _rig.Advance(100_000);
-        Assert.Equal((4, 3u), (_rig.Assigned.Count, _rig.Standing(1).Kernels[0].Late));
+        Assert.Equal((4, 3u), (_rig.Assigned.Count, _rig.ReputationOf(1).Kernels[0].Late));
     }
 
     [Fact]

@@ -16,10 +16,10 @@ public sealed class StandingTests
         var before = Worked();
         var after = Restarted(Write(before));
         foreach (var number in (int[])[1, 2])
-            Assert.Equal(before.Standing(number).ToArray(), after.Standing(number).ToArray());
+            Assert.Equal(before.ReputationOf(number).ToArray(), after.ReputationOf(number).ToArray());
         Assert.Null(after.TryJoin(2));
-        Assert.StartsWith("wrong", after.Standing(2).Reason, StringComparison.Ordinal);
-        Assert.Equal(50, after.Standing(1).Kernels[0].Sampled);
+        Assert.StartsWith("wrong", after.ReputationOf(2).Reason, StringComparison.Ordinal);
+        Assert.Equal(50, after.ReputationOf(1).Kernels[0].Sampled);
 
         // The transfers' numbers continue.
         after.Join(1);
@@ -31,13 +31,13 @@ public sealed class StandingTests
     public void A_ban_expires_and_evidence_decays_while_the_server_is_down()
     {
         var bytes = Write(Worked());
-        Assert.Equal(1_800_000u, Restarted(bytes, HourUs / 2).Standing(2).BannedMs);
+        Assert.Equal(1_800_000u, Restarted(bytes, HourUs / 2).ReputationOf(2).BannedMs);
         Assert.NotNull(Restarted(bytes, HourUs).TryJoin(2));
         // Of 60 right results, half the weight is left after seven days.
-        Assert.InRange(Restarted(bytes, 7 * 24 * HourUs).Standing(1).Kernels[0].Trust, 967, 969);
+        Assert.InRange(Restarted(bytes, 7 * 24 * HourUs).ReputationOf(1).Kernels[0].Trust, 967, 969);
 
         var setBack = Restarted(bytes, -365 * 24 * HourUs);
-        Assert.Equal((3_600_000u, 983), (setBack.Standing(2).BannedMs, (int)setBack.Standing(1).Kernels[0].Trust));
+        Assert.Equal((3_600_000u, 983), (setBack.ReputationOf(2).BannedMs, (int)setBack.ReputationOf(1).Kernels[0].Trust));
     }
 
     [Fact]
@@ -45,8 +45,8 @@ public sealed class StandingTests
     {
         var between = Restarted(Write(Worked()));
         between.Work.RemoveKernel(Rig.Kernel);
-        Assert.Empty(between.Standing(1).Kernels);
-        Assert.Equal(60u, Restarted(Write(between)).Standing(1).Kernels[0].Accepted);
+        Assert.Empty(between.ReputationOf(1).Kernels);
+        Assert.Equal(60u, Restarted(Write(between)).ReputationOf(1).Kernels[0].Accepted);
     }
 
     /// <summary>The file has accounts for the mint, the operator and a funded world.</summary>
@@ -54,9 +54,9 @@ public sealed class StandingTests
     public void A_file_of_an_earlier_release_opens()
     {
         var rig = Restarted(
-            File.ReadAllBytes(Path.Combine(Path.GetDirectoryName(Here())!, "Golden", "standing-1.bin"))
+            File.ReadAllBytes(Path.Combine(Path.GetDirectoryName(SourcePath())!, "Golden", "standing-1.bin"))
         );
-        var (trusted, liar) = (rig.Standing(1), rig.Standing(2));
+        var (trusted, liar) = (rig.ReputationOf(1), rig.ReputationOf(2));
         Assert.Equal((6_000L, 60u, 0u), (trusted.Balance, trusted.Kernels[0].Accepted, trusted.BannedMs));
         Assert.InRange(trusted.Kernels[0].Sampled, 50, 200);
         Assert.Equal((0L, 4u), (liar.Balance, liar.Kernels[0].Wrong));
@@ -95,7 +95,7 @@ public sealed class StandingTests
         }
     }
 
-    private static string Here([CallerFilePath] string path = "") => path;
+    private static string SourcePath([CallerFilePath] string path = "") => path;
 
     private static byte[] Write(Rig rig) => StandingFile.Write(rig.Work, rig.Credits, rig.Now, UnixUs);
 

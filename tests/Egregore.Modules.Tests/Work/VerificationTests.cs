@@ -16,7 +16,7 @@ public sealed class VerificationTests
             if (i == 3)
                 rig.Submit("leased");
             rig.CompleteRuns();
-            Assert.Equal(i == 3 ? 3_600_000u : 0, rig.Standing(1).BannedMs);
+            Assert.Equal(i == 3 ? 3_600_000u : 0, rig.ReputationOf(1).BannedMs);
         }
 
         Assert.Equal((1L, 4), (rig.Work.Counters.Bans, liar.Standings));
@@ -183,7 +183,7 @@ public sealed class VerificationTests
             Assert.Equal(verdict, rig.Answer(ringer, output, park: 0));
         }
 
-        Assert.Equal((0L, 100L), (rig.Standing(2).Balance, rig.Standing(3).Balance));
+        Assert.Equal((0L, 100L), (rig.ReputationOf(2).Balance, rig.ReputationOf(3).Balance));
     }
 
     [Fact]
@@ -213,7 +213,7 @@ public sealed class VerificationTests
             rig.Train(tasks: 20);
             rig.Submit();
             offend(rig);
-            return rig.Standing(1).Kernels[0].Trust;
+            return rig.ReputationOf(1).Kernels[0].Trust;
         }
     }
 
@@ -223,10 +223,10 @@ public sealed class VerificationTests
         var rig = new Rig();
         var helper = rig.Join(1);
         rig.Train(tasks: 30);
-        var before = rig.Standing(1);
+        var before = rig.ReputationOf(1);
         rig.Leave(helper);
         rig.Join(1);
-        Assert.Equal(before.ToArray(), rig.Standing(1).ToArray());
+        Assert.Equal(before.ToArray(), rig.ReputationOf(1).ToArray());
         Assert.True(before.Kernels[0].Trust > 900);
     }
 
@@ -264,7 +264,7 @@ public sealed class VerificationTests
         {
             rig.Submit();
             var expected = audits < 10 ? 1_000 : Math.Max(50, 3_000 / (2.0 + audits));
-            Assert.InRange(rig.Standing(1).Kernels[0].Sampled, expected - 2, expected + 2);
+            Assert.InRange(rig.ReputationOf(1).Kernels[0].Sampled, expected - 2, expected + 2);
             rig.AnswerAll();
             audits += rig.CompleteRuns();
         }

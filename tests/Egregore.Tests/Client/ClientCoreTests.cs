@@ -20,7 +20,7 @@ public sealed class ClientCoreTests
         arena.Run(30_000, () =>
         {
             walker.Step();
-            viewer.Stand();
+            viewer.Idle();
         });
 
         var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
@@ -43,7 +43,7 @@ public sealed class ClientCoreTests
         ada.Ignore(Kind.Neighbours);
         eve.Ignore(Kind.Neighbours);
         arena.Join(eve);
-        Place(eve, bob, Spawn(bob.Id));
+        Introduce(eve, bob, Spawn(bob.Id));
         arena.Run(3_000);
         arena.StopServer();
         Assert.Equal((true, false), (eve.ClientCore.IsDirect(bob.Id), eve.ClientCore.IsDirect(ada.Id)));
@@ -98,7 +98,7 @@ public sealed class ClientCoreTests
     {
         var arena = new Arena();
         var (ada, eve) = (arena.Add("Ada"), arena.Add("Eve"));
-        arena.KeepApart(ada, eve);
+        arena.BlockLink(ada, eve);
         arena.Join(ada, eve);
         arena.Run(2_000);
         // Eve asks for heartbeats again and again; each stranger is told that there is no room.
@@ -139,8 +139,8 @@ public sealed class ClientCoreTests
             Transaction = 1,
             Tables = [new TableDelta { Name = "bodies", Patches = new byte[] { 0, 8, 0, 0, 0, 0, 0, 0, 0, 9, 0 } }],
         };
-        ada.Tell(Kind.Delta, delta.ToArray());
-        ada.Tell(Kind.Delta, delta.ToArray());
+        ada.Inject(Kind.Delta, delta.ToArray());
+        ada.Inject(Kind.Delta, delta.ToArray());
         Assert.Equal([Body.Schema.Hash, 0], ada.Subscribes.Select(subscribe => subscribe.RowSchema));
         Assert.Equal((3u, "bodies", 2), (ada.Subscribes[1].Id, ada.Subscribes[1].TableName, ada.Subscribes[1].Radius));
         Assert.Equal(1, ada.ClientCore.Cache.Subscriptions.UnreadTables);
@@ -167,7 +167,7 @@ public sealed class ClientCoreTests
 
         void Offer(PeerId from, uint connection)
         {
-            ada.Tell(Kind.Introductions, new Neighbours { Peers = [new() { Peer = from }] }.ToArray());
+            ada.Inject(Kind.Introductions, new Neighbours { Peers = [new() { Peer = from }] }.ToArray());
             var payload = new Signal
             {
                 Type = SignalType.Offer,
@@ -238,22 +238,22 @@ public sealed class ClientCoreTests
             Name = "x",
             Handle = 9,
         };
-        ada.Tell(Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
+        ada.Inject(Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
         var state = MoveState.AtBlock(3, 21, 4);
-        TellRoom(ada, 9, state);
+        SendSnapshot(ada, 9, state);
         arena.Run(60_000);
         Assert.True(MoveState.TryRead(ada.ClientCore.FindNeighbour(stander)!.Track.Newest, out var seen));
         Assert.Equal((state.X, state.Y, state.Z), (seen.X, seen.Y, seen.Z));
         Assert.False(ada.ClientCore.Cache.States.Find(stander).IsEmpty);
 
-        ada.Tell(Kind.Neighbours, new Neighbours { Left = [9] }.ToArray());
+        ada.Inject(Kind.Neighbours, new Neighbours { Left = [9] }.ToArray());
         arena.Run(2_000);
         Assert.Empty(ada.ClientCore.Neighbours);
         Assert.True(ada.ClientCore.Cache.States.Find(stander).IsEmpty);
 
         // Without the server, a silent player times out.
-        ada.Tell(Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
-        TellRoom(ada, 9, state);
+        ada.Inject(Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
+        SendSnapshot(ada, 9, state);
         arena.Run(20_000);
         Assert.Single(ada.ClientCore.Neighbours);
         arena.StopServer();
@@ -264,11 +264,11 @@ public sealed class ClientCoreTests
     }
 
     /// <summary>Sends a snapshot with the full state of one body (docs/reference/server-protocol.md).</summary>
-    private static void TellRoom(Puppet to, ushort handle, MoveState state)
+    private static void SendSnapshot(Puppet to, ushort handle, MoveState state)
     {
         byte[] header = [0, 0, 0, 0, 0x00, 0x80, 0, 0, 0xFF, 0x7F];
         var position = System.Runtime.InteropServices.MemoryMarshal.AsBytes([state.X >> 4, state.Y >> 4, state.Z >> 4]);
-        to.Tell(
+        to.Inject(
             Kind.Snapshot,
             [.. header, (byte)handle, 0xFF, 0xFF, 0xFF, .. position, .. new byte[7]],
             (uint)(to.NowMs / 50)
@@ -308,7 +308,7 @@ public sealed class ClientCoreTests
         arena.Run(5_000, () =>
         {
             walker.Step();
-            viewer.Stand();
+            viewer.Idle();
         });
         Assert.Equal(NeighbourPath.Direct, Assert.Single(bob.ClientCore.Neighbours).Path);
     }
@@ -321,7 +321,7 @@ public sealed class ClientCoreTests
         arena.Join(ada);
         ada.Ignore(Kind.Delta);
         ada.ClientCore.Subscribe(new Subscribe { Id = 2, TableName = "blocks" });
-        ada.Tell(Kind.Refusal, new Refusal { Code = RefusalCode.RateLimited }.ToArray());
+        ada.Inject(Kind.Refusal, new Refusal { Code = RefusalCode.RateLimited }.ToArray());
         arena.Run(11_000);
         Assert.Equal([2u, 2u], ada.Subscribes.Select(subscribe => subscribe.Id));
     }
@@ -333,9 +333,9 @@ public sealed class ClientCoreTests
         var ada = arena.Add("Ada");
         var bob = arena.Add("Bob");
         arena.Join(ada);
-        Place(ada, bob, Spawn(bob.Id));
+        Introduce(ada, bob, Spawn(bob.Id));
         Assert.Single(ada.ClientCore.Neighbours);
-        ada.Tell(Kind.Neighbours, new Neighbours { Left = [9] }.ToArray());
+        ada.Inject(Kind.Neighbours, new Neighbours { Left = [9] }.ToArray());
         Assert.Empty(ada.ClientCore.Neighbours);
     }
 
@@ -357,32 +357,32 @@ public sealed class ClientCoreTests
             arena.Join(ada);
         else
             ada.ClientCore.ServerOpened("ticket", arena.NowMs);
-        ada.Tell(Kind.Refusal, new Refusal { Code = code, Text = "why" }.ToArray());
+        ada.Inject(Kind.Refusal, new Refusal { Code = code, Text = "why" }.ToArray());
         ada.ClientCore.ServerClosed(arena.NowMs);
-        Assert.Equal((state, code, "why"), Why(ada));
+        Assert.Equal((state, code, "why"), StatusOf(ada));
 
         // The server is then unreachable. That is expected if it was stopping, so only that refusal is kept.
         ada.ClientCore.ServerUnreachable(null);
         if (state == ConnectionState.Down)
             Assert.Equal(code == RefusalCode.Stopping, ada.ClientCore.ServerRefusal is not null);
 
-        static (ConnectionState, RefusalCode?, string?) Why(Puppet host) =>
+        static (ConnectionState, RefusalCode?, string?) StatusOf(Puppet host) =>
             (host.ClientCore.ConnectionState, host.ClientCore.ServerRefusal?.Code, host.ClientCore.ServerRefusal?.Text);
     }
 
     /// <summary>Sends the server's introduction of a neighbour.</summary>
-    private static void Place(Puppet to, Puppet who, MoveState state)
+    private static void Introduce(Puppet to, Puppet neighbour, MoveState state)
     {
         var near = new Wire.Neighbour
         {
-            Peer = who.Id,
+            Peer = neighbour.Id,
             Name = "x",
             Handle = 9,
             X = state.X >> 4,
             Y = state.Y >> 4,
             Z = state.Z >> 4,
         };
-        to.Tell(Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
+        to.Inject(Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
     }
 
     [Fact]

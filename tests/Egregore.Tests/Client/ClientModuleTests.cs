@@ -26,8 +26,8 @@ public sealed class ClientModuleTests
     [Fact]
     public void It_exchanges_messages_with_its_instances_on_other_machines_and_with_its_page()
     {
-        var news = new List<byte>();
-        _bob.ClientCore.Modules.Emitted += (_, said) => news.AddRange(said.Span);
+        var emitted = new List<byte>();
+        _bob.ClientCore.Modules.Emitted += (_, payload) => emitted.AddRange(payload.Span);
         Assert.True(_adas.Mail.Publish([1]));
         Assert.True(_adas.Mail.Send(_bob.Id, [2]));
         Assert.False(_adas.Mail.Send(default, [3]));
@@ -35,7 +35,7 @@ public sealed class ClientModuleTests
         _arena.Run(500);
         var ada = _ada.Id;
         Assert.Equal([(ada, 1, false), (ada, 2, true)], _bobs.Letters.Order());
-        Assert.Equal<byte>([1, 2], [.. news.Order()]);
+        Assert.Equal<byte>([1, 2], [.. emitted.Order()]);
         Assert.Equal([(ada, 4)], _bobs.Routed);
         Assert.Equal([7], _bob.ClientCore.Modules.Request("postman", [6], _arena.NowMs));
         Assert.Equal([ada], _bobs.Mail.Players);
@@ -92,8 +92,8 @@ public sealed class ClientModuleTests
         var received = new List<(string, int)>();
         _ada.ClientCore.Modules.MessageReceived += (name, body) => received.Add((name, body.Span[0]));
         _arena.Join(_ada);
-        _ada.Tell(Kind.Module, new ModuleMessage { Name = "postman", Body = new byte[] { 1 } }.ToArray());
-        _ada.Tell(Kind.Module, new ModuleMessage { Name = "other", Body = new byte[] { 2 } }.ToArray());
+        _ada.Inject(Kind.Module, new ModuleMessage { Name = "postman", Body = new byte[] { 1 } }.ToArray());
+        _ada.Inject(Kind.Module, new ModuleMessage { Name = "other", Body = new byte[] { 2 } }.ToArray());
         Assert.Equal([1], _adas.FromServer);
         Assert.Equal([("postman", 1), ("other", 2)], received);
     }
@@ -109,7 +109,7 @@ public sealed class ClientModuleTests
             CallsPerSecond = 5,
             BytesPerSecond = 100_000,
         };
-        _ada.Tell(Kind.Welcome, welcome.ToArray());
+        _ada.Inject(Kind.Welcome, welcome.ToArray());
         Assert.False(_adas.Mail.SendToServer(new byte[ProtocolLimits.ModuleBytesMax + 1]));
         Assert.True(_adas.Mail.SendToServer(new byte[ProtocolLimits.ModuleBytesMax]));
         Assert.False(_adas.Mail.SendToServer(new byte[ProtocolLimits.ModuleBytesMax]));
@@ -117,7 +117,7 @@ public sealed class ClientModuleTests
         _arena.Run(200);
         Assert.True(_adas.Mail.SendToServer([8]));
 
-        var sent = _ada.Told.FindAll(message => message.Kind == Kind.Module);
+        var sent = _ada.SentToServer.FindAll(message => message.Kind == Kind.Module);
         Assert.Equal(6, sent.Count);
         Assert.Equal(new ModuleMessage { Name = "postman", Body = new byte[] { 8 } }.ToArray(), sent[^1].Payload);
     }

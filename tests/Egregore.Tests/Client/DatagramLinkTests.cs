@@ -19,7 +19,7 @@ public sealed class DatagramLinkTests
         _link = new DatagramLink(_ada.ClientCore.Context, _ada.ClientCore.Server);
         _link.Restart(new Welcome { TakesDatagrams = true });
         _link.Update();
-        _ada.Told.Clear();
+        _ada.SentToServer.Clear();
         _ada.Signals.Clear();
     }
 
@@ -27,7 +27,7 @@ public sealed class DatagramLinkTests
     public void Events_of_an_abandoned_attempt_change_nothing()
     {
         _link.OnLocalSignal(Abandoned, SignalType.Offer, "");
-        Assert.Empty(_ada.Told);
+        Assert.Empty(_ada.SentToServer);
 
         _link.OnLocalSignal(Current, SignalType.Offer, "");
         _link.OnSignal(new Signal { Type = SignalType.Answer, Connection = Abandoned });
@@ -50,7 +50,7 @@ public sealed class DatagramLinkTests
         _link.OnSignal(new Signal { Type = SignalType.Answer, Connection = Current });
         _link.OnOpened(Current);
 
-        Assert.Equal((false, 0, 0), (_link.IsOpen, _ada.Told.Count, _ada.Signals.Count));
+        Assert.Equal((false, 0, 0), (_link.IsOpen, _ada.SentToServer.Count, _ada.Signals.Count));
     }
 
     [Fact]

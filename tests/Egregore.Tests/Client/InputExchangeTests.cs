@@ -193,13 +193,13 @@ public sealed class InputExchangeTests
     public void A_flood_of_signatures_is_verified_only_in_part(int peers)
     {
         Stream(Rest, ticks: 1);
-        var (lie, exchanges) = (Signed(Tick, ticks: 1, Right, _key), new InputExchange[peers]);
+        var (forged, exchanges) = (Signed(Tick, ticks: 1, Right, _key), new InputExchange[peers]);
         for (var i = 0; i < peers; i++)
         {
             (exchanges[i] = new(_ada.Context, _ada.Server, _crypto, _key.Peer)).Start();
             exchanges[i].Receive(new InputReader([0, 0, 0, 0, 1, Rest, 0], 2, Tick), _eve, hasServerCopy: true);
             for (var copy = 0; copy < 100 / peers; copy++)
-                exchanges[i].ReceiveSignature(lie);
+                exchanges[i].ReceiveSignature(forged);
         }
 
         Assert.Equal(peers == 1, _crypto.CanVerify);
@@ -227,7 +227,7 @@ public sealed class InputExchangeTests
         _exchange.Update(_eve);
 
         _exchange.Stop();
-        _exchange.Excuse();
+        _exchange.ForgiveStall();
         Stream(Rest, ticks: 70);
         Assert.Equal((ExchangeState.Paused, 2), (_exchange.State, _exchange.Points));
 

@@ -30,9 +30,9 @@ public sealed class InputSenderTests
     [Fact]
     public void A_player_at_rest_sends_no_inputs()
     {
-        _arena.Run(1_000, _walker.Stand);
+        _arena.Run(1_000, _walker.Idle);
         _ada.InputsSent.Clear();
-        _arena.Run(10_000, _walker.Stand);
+        _arena.Run(10_000, _walker.Idle);
         Assert.Empty(_ada.InputsSent);
     }
 

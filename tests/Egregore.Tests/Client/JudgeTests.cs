@@ -46,7 +46,7 @@ public sealed class JudgeTests
         _arena.Join([.. _honest, _mallory]);
         _arena.Run(15_000, Play);
         Assert.All(_judges, judge => Assert.Empty(judge.Removed));
-        Assert.All(_honest, host => Assert.Contains(host.Told, told => told.Kind == Kind.Vote));
+        Assert.All(_honest, host => Assert.Contains(host.SentToServer, sent => sent.Kind == Kind.Vote));
     }
 
     [Fact]

@@ -148,7 +148,7 @@ public sealed class LeadTests
 
     private void Wander(TestPlayer player, int seconds)
     {
-        for (var turn = 0; turn < 4 * seconds; turn++, _world.Advance(seconds: 0.25))
-            player.Move(new TopDownInput(turn % 2 == 0 ? (sbyte)127 : (sbyte)-127, 0));
+        for (var leg = 0; leg < 4 * seconds; leg++, _world.Advance(seconds: 0.25))
+            player.Move(new TopDownInput(leg % 2 == 0 ? (sbyte)127 : (sbyte)-127, 0));
     }
 }

@@ -23,12 +23,12 @@ public sealed class LimitTests
     [InlineData(1_025, false)]
     public void Bytes_of_a_chat_message(int bytes, bool fits)
     {
-        var heard = new List<string>();
-        _bob.ChatReceived += (_, said) => heard.Add(said);
+        var received = new List<string>();
+        _bob.ChatReceived += (_, message) => received.Add(message);
         var text = TextOf(bytes);
         Assert.Equal(fits, _ada.Say(text, _arena.NowMs));
         _arena.Run(1_000);
-        Assert.Equal(fits ? [text] : [], heard);
+        Assert.Equal(fits ? [text] : [], received);
     }
 
     [Theory]

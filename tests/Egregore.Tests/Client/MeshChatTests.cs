@@ -11,12 +11,12 @@ public sealed class MeshChatTests
     private readonly Arena _arena = new();
     private readonly Puppet _ada;
     private readonly Puppet _bob;
-    private readonly List<(PeerId Speaker, string Text)> _heard = [];
+    private readonly List<(PeerId Speaker, string Text)> _received = [];
 
     public MeshChatTests()
     {
         (_ada, _bob) = (_arena.Add("Ada"), _arena.Add("Bob"));
-        _bob.ClientCore.ChatReceived += (speaker, text) => _heard.Add((speaker, text));
+        _bob.ClientCore.ChatReceived += (speaker, text) => _received.Add((speaker, text));
     }
 
     [Fact]
@@ -32,8 +32,8 @@ public sealed class MeshChatTests
         _arena.Run(2_000);
         Assert.True(_ada.ClientCore.Say("Grüße\u001b[2J\n", _arena.NowMs));
         _arena.Run(1_000);
-        Assert.Equal(["Hello", "Grüße [2J "], _heard.Select(said => said.Text));
-        Assert.All(_heard, said => Assert.Equal(_ada.Id, said.Speaker));
+        Assert.Equal(["Hello", "Grüße [2J "], _received.Select(message => message.Text));
+        Assert.All(_received, message => Assert.Equal(_ada.Id, message.Speaker));
         Assert.Equal(["Hello", "Grüße [2J "], own);
     }
 
@@ -48,7 +48,7 @@ public sealed class MeshChatTests
         _arena.Run(1_000);
         Assert.Equal([true, true, false], Enumerable.Range(5, 3).Select(i => say($"{i}")));
         _arena.Run(1_000);
-        Assert.Equal(6, _heard.Count);
+        Assert.Equal(6, _received.Count);
         Assert.Equal(0, _bob.ClientCore.Stats.ChatRefused);
     }
 
@@ -59,17 +59,17 @@ public sealed class MeshChatTests
         _arena.Run(2_000);
         _arena.StopServer();
         Flood(100, 10);
-        Assert.Equal(8, _heard.Count);
+        Assert.Equal(8, _received.Count);
         Assert.Equal(92, _bob.ClientCore.Stats.ChatRefused);
 
         _arena.Run(5_000);
         Flood(1, 10);
-        Assert.Equal(8, _heard.Count);
+        Assert.Equal(8, _received.Count);
         _arena.Run(6_000);
         Flood(1, 1_025);
-        Assert.Equal(8, _heard.Count);
+        Assert.Equal(8, _received.Count);
         Flood(1, 1_024);
-        Assert.Equal(9, _heard.Count);
+        Assert.Equal(9, _received.Count);
     }
 
     /// <summary>Floods the mesh like a modified client that ignores its own rate limit.</summary>

@@ -42,8 +42,8 @@ public sealed class MotionTrackTests
                 ada.Move(new TopDownInput(Axis(ada.Position.X), Axis(ada.Position.Y)));
             // Her own screen interpolates, so it is one tick behind her clock.
             path.Add((world.NowMs + own.Lead.OffsetMs - 50, own.ShownAt(world.NowMs)));
-            var place = Draw(bob);
-            drawn.Add((bob.ClientCore.Neighbours[0].Track.DrawnMs(0)!.Value, place));
+            var position = Draw(bob);
+            drawn.Add((bob.ClientCore.Neighbours[0].Track.DrawnMs(0)!.Value, position));
         }
 
         var steps = drawn.Zip(drawn.Skip(1), (one, next) => (next.Place - one.Place).Length);
@@ -101,8 +101,8 @@ public sealed class MotionTrackTests
     private static ShownPosition Draw(TestPlayer viewer)
     {
         Assert.True(
-            viewer.ClientCore.TryShow(viewer.ClientCore.Neighbours[0], viewer.Client.NowMs, out var place, out _)
+            viewer.ClientCore.TryShow(viewer.ClientCore.Neighbours[0], viewer.Client.NowMs, out var position, out _)
         );
-        return place;
+        return position;
     }
 }

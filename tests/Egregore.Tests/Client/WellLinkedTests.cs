@@ -17,7 +17,7 @@ public sealed class WellLinkedTests
     {
         var all = _all = Enumerable.Range(0, 8).Select(i => _arena.Add($"P{i}")).ToArray();
         (_first, _second, _last) = (all[0], all[1], all[^1]);
-        _arena.KeepApart(_first, _last);
+        _arena.BlockLink(_first, _last);
         _arena.Join(all);
         _arena.Run(30_000);
         Assert.True(_first.ClientCore.Mesh.IsWellLinked && _last.ClientCore.Mesh.IsWellLinked);

@@ -19,14 +19,14 @@ public sealed class JudgePartTests
         Watch(machine, 10);
         Vote(machine, 10);
         machine.NowMs += 1_000;
-        machine.Part.Tick();
+        machine.Module.Tick();
         Assert.Empty(machine.Removed);
 
         // The client now observes the violation itself, and agrees with the voters.
-        machine.Part.OnViolation(Ballot);
-        machine.Part.Tick();
+        machine.Module.OnViolation(Ballot);
+        machine.Module.Tick();
         machine.NowMs += 31_000;
-        machine.Part.Tick();
+        machine.Module.Tick();
         Assert.Equal([Accused], machine.Removed);
     }
 
@@ -35,10 +35,10 @@ public sealed class JudgePartTests
     {
         var machine = Convict(Offence.Pace);
         machine.NowMs += 59 * 60_000;
-        machine.Part.Tick();
+        machine.Module.Tick();
         Assert.Equal([Accused], machine.Removed);
         machine.NowMs += 2 * 60_000;
-        machine.Part.Tick();
+        machine.Module.Tick();
         Assert.Empty(machine.Removed);
     }
 
@@ -48,7 +48,7 @@ public sealed class JudgePartTests
         var machine = Convict(Offence.Pace);
         Assert.Equal([Accused], machine.Removed);
         (machine.HasServer, machine.NowMs) = (true, machine.NowMs + 1_000);
-        machine.Part.Tick();
+        machine.Module.Tick();
         Assert.Empty(machine.Removed);
     }
 
@@ -67,7 +67,7 @@ public sealed class JudgePartTests
     {
         var machine = new Machine(Accused);
         Watch(machine, others);
-        machine.Part.OnViolation(Ballot);
+        machine.Module.OnViolation(Ballot);
         machine.NowMs += 1_000;
         Vote(machine, votes);
         Assert.Equal(isRemoved, machine.Removed.Contains(Accused));
@@ -78,12 +78,12 @@ public sealed class JudgePartTests
     {
         var machine = new Machine(Accused);
         Watch(machine, 10);
-        machine.Part.OnViolation(Ballot);
-        machine.Part.Tick();
+        machine.Module.OnViolation(Ballot);
+        machine.Module.Tick();
         for (ulong i = 0; i < 4_000; i++)
-            machine.Part.Receive(new PeerId(9, i), [2, .. Ballot], isDirect: false);
+            machine.Module.Receive(new PeerId(9, i), [2, .. Ballot], isDirect: false);
         machine.NowMs += 31_000;
-        machine.Part.Tick();
+        machine.Module.Tick();
         Assert.Empty(machine.Removed);
     }
 
@@ -96,12 +96,12 @@ public sealed class JudgePartTests
     {
         var machine = new Machine(Accused);
         Watch(machine, 10);
-        machine.Part.OnViolation(BallotFor(offence));
-        machine.Part.Tick();
+        machine.Module.OnViolation(BallotFor(offence));
+        machine.Module.Tick();
         for (ulong i = 0; i < 10; i++)
-            machine.Part.Receive(new PeerId(1, i), [2, .. BallotFor(offence)], isDirect: false);
+            machine.Module.Receive(new PeerId(1, i), [2, .. BallotFor(offence)], isDirect: false);
         machine.NowMs += 31_000;
-        machine.Part.Tick();
+        machine.Module.Tick();
         return machine;
     }
 
@@ -112,14 +112,14 @@ public sealed class JudgePartTests
         message[0] = 3;
         Accused.Write(message.AsSpan(1));
         for (var i = 0; i < count; i++)
-            Assert.True(machine.Part.Receive(new PeerId(1, (ulong)i), message, isDirect: true));
+            Assert.True(machine.Module.Receive(new PeerId(1, (ulong)i), message, isDirect: true));
     }
 
     private static void Vote(Machine machine, int count)
     {
         for (var i = 0; i < count; i++)
-            Assert.True(machine.Part.Receive(new PeerId(1, (ulong)i), [2, .. Ballot], isDirect: false));
-        machine.Part.Tick();
+            Assert.True(machine.Module.Receive(new PeerId(1, (ulong)i), [2, .. Ballot], isDirect: false));
+        machine.Module.Tick();
     }
 
     private sealed class Machine : IJudgeHost
@@ -129,10 +129,10 @@ public sealed class JudgePartTests
         public Machine(PeerId other)
         {
             _other = other;
-            Part.Start(this);
+            Module.Start(this);
         }
 
-        public JudgesClient Part { get; } = new();
+        public JudgesClient Module { get; } = new();
 
         public HashSet<PeerId> Removed { get; } = [];
 

@@ -11,18 +11,18 @@ public sealed class SuspicionTests
             accused += honest.Add(isSuspicious: random.Next(5) == 0, nowMs: i) ? 1 : 0;
         Assert.Equal(0, accused);
 
-        var looks = new List<int>();
+        var observations = new List<int>();
         for (var run = 0; run < 1_000; run++)
         {
             var cheat = default(Suspicion);
             var count = 1;
             while (!cheat.Add(isSuspicious: random.Next(5) != 0, nowMs: count))
                 count++;
-            looks.Add(count);
+            observations.Add(count);
         }
 
-        Assert.InRange(looks.Average(), 18, 22);
-        Assert.InRange(looks.Max(), 20, 80);
+        Assert.InRange(observations.Average(), 18, 22);
+        Assert.InRange(observations.Max(), 20, 80);
     }
 
     [Fact]

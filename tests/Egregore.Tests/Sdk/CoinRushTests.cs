@@ -19,9 +19,9 @@ public sealed class CoinRushTests
 
         Assert.Equal("You are not in the world yet.", run.Call(Ann, CoinRush.Calls.Take(3)));
         var coin = coins.Find(3)!;
-        Stand(run, coin.X + 2, coin.Y);
+        SetPosition(run, coin.X + 2, coin.Y);
         Assert.Equal("Too far away.", run.Call(Ann, CoinRush.Calls.Take(3)));
-        Stand(run, coin.X + 1, coin.Y);
+        SetPosition(run, coin.X + 1, coin.Y);
         Assert.Equal("", run.Call(Ann, CoinRush.Calls.Take(3)));
         Assert.Equal("Somebody was faster.", run.Call(Ann, CoinRush.Calls.Take(99)));
 
@@ -38,7 +38,7 @@ public sealed class CoinRushTests
         for (var i = 0; i < 11; i++)
         {
             var coin = run.Db.Table<CoinRush.Coin, int>().Find(3)!;
-            Stand(run, coin.X, coin.Y);
+            SetPosition(run, coin.X, coin.Y);
             Assert.Equal("", run.Call(Ann, CoinRush.Calls.Take(3)));
             scores.Add(run.Db.Table<CoinRush.Score, PeerId>().Find(Ann)?.Coins ?? 0);
         }
@@ -47,7 +47,7 @@ public sealed class CoinRushTests
     }
 
     /// <summary>The player's state: a position in 1/256 unit, and no input.</summary>
-    private static void Stand(GameRun run, int x, int y)
+    private static void SetPosition(GameRun run, int x, int y)
     {
         Span<byte> state = stackalloc byte[new TopDown().StateSizeBytes];
         MemoryMarshal.Write(state, new TopDownState(x * 256, y * 256));

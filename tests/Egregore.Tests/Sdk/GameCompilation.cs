@@ -65,8 +65,8 @@ internal static class GameCompilation
     /// <summary>Runs the generator and the compiler, and returns the assembly. Both must succeed.</summary>
     public static byte[] Emit(CSharpCompilation compilation)
     {
-        Driver().RunGeneratorsAndUpdateCompilation(compilation, out var built, out var said);
-        Assert.Empty(said);
+        Driver().RunGeneratorsAndUpdateCompilation(compilation, out var built, out var diagnostics);
+        Assert.Empty(diagnostics);
         using var library = new MemoryStream();
         var result = built.Emit(library);
         Assert.True(result.Success, string.Join('\n', result.Diagnostics));
@@ -87,7 +87,7 @@ internal static class GameCompilation
     /// <summary>The compiler's diagnostics for a game and its generated code.</summary>
     public static ImmutableArray<Diagnostic> Compile(string code)
     {
-        Driver().RunGeneratorsAndUpdateCompilation(Of(code), out var compilation, out var said);
-        return [.. said, .. compilation.GetDiagnostics().Where(d => d.Severity >= DiagnosticSeverity.Warning)];
+        Driver().RunGeneratorsAndUpdateCompilation(Of(code), out var compilation, out var diagnostics);
+        return [.. diagnostics, .. compilation.GetDiagnostics().Where(d => d.Severity >= DiagnosticSeverity.Warning)];
     }
 }

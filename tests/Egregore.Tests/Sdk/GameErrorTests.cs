@@ -249,16 +249,16 @@ public sealed class GameErrorTests
     public void One_error_causes_no_further_errors(string id, string fields)
     {
         const string Use = "[Reducer] void Take(ReducerContext ctx, int id) => Coins.Delete(Coins.Find(id)!.Id);";
-        var said = GameCompilation.Compile(InGame($"[Table] public partial record Coin({fields}); {Use}"));
-        Assert.Equal([id], said.Select(error => error.Id));
+        var diagnostics = GameCompilation.Compile(InGame($"[Table] public partial record Coin({fields}); {Use}"));
+        Assert.Equal([id], diagnostics.Select(error => error.Id));
     }
 
     [Fact]
     public void An_ambiguous_key_attribute_is_named()
     {
         const string Other = "using Other; namespace Other { class KeyAttribute : Attribute; } ";
-        var said = GameCompilation.Compile(Other + InGame("[Table] public partial record Coin([Key] int Id);"));
-        Assert.Contains(said, error => error.ToString().Contains("write [Egregore.Key]", StringComparison.Ordinal));
+        var diagnostics = GameCompilation.Compile(Other + InGame("[Table] public partial record Coin([Key] int Id);"));
+        Assert.Contains(diagnostics, error => error.ToString().Contains("write [Egregore.Key]", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -343,13 +343,13 @@ public sealed class GameErrorTests
 
     private static string InGame(string code) => $"public partial class G : Game {{ {code} }}";
 
-    private static void Check(string id, string says, string code)
+    private static void Check(string id, string message, string code)
     {
         var column = code.IndexOf('|', StringComparison.Ordinal);
         var error = Assert.Single(GameCompilation.Diagnose(code.Remove(column, 1)));
         Assert.Equal((id, DiagnosticSeverity.Error), (error.Id, error.Severity));
-        Assert.Contains(says, error.GetMessage(), StringComparison.Ordinal);
-        var place = error.Location.GetLineSpan();
-        Assert.Equal(("Game.cs", 0, column), (place.Path, place.Span.Start.Line, place.Span.Start.Character));
+        Assert.Contains(message, error.GetMessage(), StringComparison.Ordinal);
+        var span = error.Location.GetLineSpan();
+        Assert.Equal(("Game.cs", 0, column), (span.Path, span.Span.Start.Line, span.Span.Start.Character));
     }
 }

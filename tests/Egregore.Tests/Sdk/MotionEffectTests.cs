@@ -153,19 +153,19 @@ public sealed partial class MotionEffectTests
             }
         );
 
-    private interface IPlaced
+    private interface IPositioned
     {
         int X { get; }
 
         int Y { get; }
     }
 
-    private readonly record struct Xy(int X, int Y) : IPlaced;
+    private readonly record struct Xy(int X, int Y) : IPositioned;
 
-    private readonly record struct Xyv(int X, int Y, int Fall) : IPlaced;
+    private readonly record struct Xyv(int X, int Y, int Fall) : IPositioned;
 
     private sealed class Earlier<TState> : Motion<TState, TopDownInput>
-        where TState : unmanaged, IPlaced
+        where TState : unmanaged, IPositioned
     {
         protected override double ReachPerTick => 1;
 

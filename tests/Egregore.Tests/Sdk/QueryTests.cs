@@ -26,7 +26,7 @@ public sealed class QueryTests
         _run.Call(Bob, CardGame.Calls.Draw(2, 9));
         _run.Call(Bob, CardGame.Calls.Draw(3, 1));
         Assert.Equal(Bob, Winner());
-        var cards = Ask<CardGame.Calls.CardsOfResult>("cards_of", new CardGame.Calls.CardsOfArgs(Bob).ToArray()).Value;
+        var cards = RunQuery<CardGame.Calls.CardsOfResult>("cards_of", new CardGame.Calls.CardsOfArgs(Bob).ToArray()).Value;
         Assert.Equal<int[]>([2, 3], [.. cards]);
     }
 
@@ -34,7 +34,7 @@ public sealed class QueryTests
     public void A_query_cannot_write_and_leaves_the_tables_closed()
     {
         Assert.Throws<InvalidOperationException>(() =>
-            Ask<CardGame.Calls.StealResult>("steal", new CardGame.Calls.StealArgs().ToArray())
+            RunQuery<CardGame.Calls.StealResult>("steal", new CardGame.Calls.StealArgs().ToArray())
         );
         Assert.Empty(_run.Db.Table<CardGame.Card, int>().Rows);
         Assert.Throws<InvalidOperationException>(() => ReducerContext.Current);
@@ -49,9 +49,9 @@ public sealed class QueryTests
     }
 
     private PeerId? Winner() =>
-        Ask<CardGame.Calls.WinnerResult>("winner", new CardGame.Calls.WinnerArgs().ToArray()).Value;
+        RunQuery<CardGame.Calls.WinnerResult>("winner", new CardGame.Calls.WinnerArgs().ToArray()).Value;
 
-    private T Ask<T>(string name, byte[] arguments)
+    private T RunQuery<T>(string name, byte[] arguments)
         where T : class, IFlatTable<T>
     {
         var answer = _run.Db.Definition.FindQuery(name)!.Ask(_run.Db, arguments);

@@ -46,7 +46,7 @@ public sealed class ClientCacheTests
         var request = _cache.Act("put-block", new PutBlock { Key = 1, Kind = 2 }, _world.Now)!;
         // Another peer was faster.
         var other = _world.Open(2);
-        _world.Act(other, 1, "put-block", new PutBlock { Key = 1, Kind = 3 });
+        _world.Call(other, 1, "put-block", new PutBlock { Key = 1, Kind = 3 });
         Send(request);
         _world.Settle();
         Assert.Equal((RefusalCode.Rejected, "occupied"), (_settled[0].Code, _settled[0].Text));
@@ -110,12 +110,12 @@ public sealed class ClientCacheTests
     {
         for (uint i = 1; i <= 10; i++)
         {
-            _world.Act(_session, i, "put-block", new PutBlock { Key = i, Kind = 1 });
+            _world.Call(_session, i, "put-block", new PutBlock { Key = i, Kind = 1 });
         }
         _world.Settle();
         _world.Output.Caches.Clear();
-        _world.Act(_session, 11, "take-block", new TakeBlock { Key = 4 });
-        _world.Act(_session, 12, "put-block", new PutBlock { Key = 40, Kind = 1 });
+        _world.Call(_session, 11, "take-block", new TakeBlock { Key = 4 });
+        _world.Call(_session, 12, "put-block", new PutBlock { Key = 40, Kind = 1 });
         _world.Persist();
         _changes.Clear();
         var again = _world.Restart();
@@ -136,9 +136,9 @@ public sealed class ClientCacheTests
     public void A_refused_subscription_does_not_keep_a_resync_waiting()
     {
         _cache.Subscriptions.Add(new Subscribe { Id = 7, TableName = "no-such-table" });
-        _world.Act(_session, 1, "put-block", new PutBlock { Key = 1, Kind = 2 });
+        _world.Call(_session, 1, "put-block", new PutBlock { Key = 1, Kind = 2 });
         _world.Settle();
-        _world.Act(_session, 2, "put-block", new PutBlock { Key = 2, Kind = 2 });
+        _world.Call(_session, 2, "put-block", new PutBlock { Key = 2, Kind = 2 });
         _world.Persist();
         var again = _world.Restart();
         var opening = again.Transactor.Sessions.Open(new PeerId(1, 1), _session, _cache.Transaction, again.Now);
@@ -175,7 +175,7 @@ public sealed class ClientCacheTests
     [Fact]
     public void Malformed_bytes_change_nothing()
     {
-        _world.Act(_session, 1, "put-block", new PutBlock { Key = 1, Kind = 2 });
+        _world.Call(_session, 1, "put-block", new PutBlock { Key = 1, Kind = 2 });
         _world.Settle();
         var good = _world.Output.Sent.Last(message => message.Kind == Kind.Delta).Payload;
         var random = new DeterministicRandom(5);

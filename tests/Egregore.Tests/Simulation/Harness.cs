@@ -81,7 +81,7 @@ public sealed class Output : ITransactorOutput
 
     public List<Exception> Failures { get; } = [];
 
-    public bool Keep { get; set; } = true;
+    public bool IsRecording { get; set; } = true;
 
     public IEnumerable<CallResult> Results =>
         Sent.Where(message => message.Kind == Kind.CallResult)
@@ -93,7 +93,7 @@ public sealed class Output : ITransactorOutput
 
     public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload)
     {
-        if (Keep)
+        if (IsRecording)
         {
             Sent.Add((session, kind, payload.ToArray()));
         }
@@ -137,7 +137,7 @@ public sealed class World
     public ulong Open(ulong peer, ulong session = 0, ulong last = 0) =>
         Transactor.Sessions.Open(new PeerId(1, peer), session, last, Now).Session;
 
-    public void Act<TArgs>(ulong session, uint request, string reducer, TArgs arguments)
+    public void Call<TArgs>(ulong session, uint request, string reducer, TArgs arguments)
         where TArgs : class, IFlatTable<TArgs> =>
         Transactor.Calls.Submit(
             session,

@@ -67,11 +67,11 @@ public sealed class JournalTests
         {
             if (i % 3 == 0)
             {
-                world.Act(session, i, "roll", new Roll { Id = 5, Sides = 9 });
+                world.Call(session, i, "roll", new Roll { Id = 5, Sides = 9 });
             }
             else
             {
-                world.Act(session, i, "put-item", World.Item(i, 1));
+                world.Call(session, i, "put-item", World.Item(i, 1));
             }
             hashes.Add(world.Transactor.Db.StateHash());
             if (i % 3 == 0)
@@ -106,7 +106,7 @@ public sealed class JournalTests
         var session = world.Open(1);
         for (uint i = 1; i <= 9; i++)
         {
-            world.Act(session, i, "put-item", World.Item(i, 1));
+            world.Call(session, i, "put-item", World.Item(i, 1));
         }
         world.Persist();
         var bytes = world.Store.Groups[1];
@@ -122,7 +122,7 @@ public sealed class JournalTests
     public void A_group_from_a_newer_engine_is_refused_and_not_mistaken_for_damage()
     {
         var world = new World();
-        world.Act(world.Open(1), 1, "put-item", World.Item(1, 1));
+        world.Call(world.Open(1), 1, "put-item", World.Item(1, 1));
         world.Persist();
         var group = world.Store.Groups[1];
         group[4] = JournalFormat.VersionWithReads + 1;
@@ -134,7 +134,7 @@ public sealed class JournalTests
     public void A_snapshot_of_a_newer_engine_is_refused_and_one_wrong_version_is_damage()
     {
         var world = new World();
-        world.Act(world.Open(1), 1, "put-item", World.Item(1, 1));
+        world.Call(world.Open(1), 1, "put-item", World.Item(1, 1));
         world.Persist();
         world.Transactor.Journal.RequestSnapshot();
         world.Transactor.Journal.TakeSnapshot()!.WriteAll(world.Store);
@@ -163,7 +163,7 @@ public sealed class JournalTests
         var session = world.Open(1);
         for (uint i = 1; i <= 5; i++)
         {
-            world.Act(session, i, "put-item", World.Item(i, 1));
+            world.Call(session, i, "put-item", World.Item(i, 1));
             world.Persist();
         }
         world.Store.Groups.Remove(3);
@@ -182,15 +182,15 @@ public sealed class JournalTests
         {
             for (var i = 0; i < 5; i++)
             {
-                world.Act(session, ++request, "put-item", World.Item(request, round));
+                world.Call(session, ++request, "put-item", World.Item(request, round));
                 world.Persist();
             }
             // The snapshot is taken while transactions continue.
-            world.Act(session, ++request, "put-item", World.Item(request, round));
+            world.Call(session, ++request, "put-item", World.Item(request, round));
             world.Transactor.Journal.RequestSnapshot();
             Assert.Null(world.Transactor.Journal.TakeSnapshot());
             var group = world.Transactor.Journal.TakeGroup()!;
-            world.Act(session, ++request, "put-item", World.Item(1, 77 + round));
+            world.Call(session, ++request, "put-item", World.Item(1, 77 + round));
             Assert.Null(world.Transactor.Journal.TakeSnapshot());
             world.Store.Append(group.Number, group.Bytes.Span);
             world.Transactor.Journal.Persisted(group);
@@ -215,7 +215,7 @@ public sealed class JournalTests
         var world = new World();
         var session = world.Open(1);
         world.Persist();
-        world.Act(session, 1, "put-item", World.Item(1, 1));
+        world.Call(session, 1, "put-item", World.Item(1, 1));
         world.Transactor.Journal.RequestSnapshot();
         var group = world.Transactor.Journal.TakeGroup()!;
         world.Transactor.Journal.Failed(group, "full");

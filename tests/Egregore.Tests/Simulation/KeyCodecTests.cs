@@ -41,14 +41,14 @@ public sealed class KeyCodecTests
         Assert.Throws<NotSupportedException>(() => KeyCodec.For<DateTime>());
     }
 
-    private static void Check<TKey>(Func<int, TKey> make)
+    private static void Check<TKey>(Func<int, TKey> create)
         where TKey : IComparable<TKey>
     {
         var codec = KeyCodec.For<TKey>();
-        var previous = make(0);
+        var previous = create(0);
         for (var i = 0; i < 200; i++)
         {
-            var key = make(i);
+            var key = create(i);
             var bytes = Bytes(key);
             Assert.True(codec.TryRead(bytes, out var back));
             Assert.Equal(key, back);

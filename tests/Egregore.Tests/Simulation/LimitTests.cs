@@ -43,10 +43,10 @@ public sealed class LimitTests
     {
         var session = _world.Open(1);
         for (var request = 1u; request <= calls; request++)
-            _world.Act(session, request, "put-item", World.Item(request, 1));
+            _world.Call(session, request, "put-item", World.Item(request, 1));
         _world.Settle();
         _world.Output.Sent.Clear();
-        _world.Act(session, 1, "put-item", World.Item(1, 2));
+        _world.Call(session, 1, "put-item", World.Item(1, 2));
         Assert.Equal(code, _world.Result(1).Code);
         Assert.Equal(1, _world.Transactor.Db.Table(_world.Game.Items).Find(1)!.Count);
     }

@@ -43,11 +43,11 @@ public sealed class OrderedMapTests
     {
         var random = new DeterministicRandom((ulong)seed);
         var (map, model) = (new OrderedMap<int, string>(), new Dictionary<int, string>());
-        List<(OrderedMap<int, string> Map, Dictionary<int, string> Model)> kept = [];
+        List<(OrderedMap<int, string> Map, Dictionary<int, string> Model)> snapshots = [];
         for (var round = 0; round < 300; round++)
         {
-            kept.Add((map.Snapshot(), new(model)));
-            Assert.Same(kept[^1].Map, map.Snapshot());
+            snapshots.Add((map.Snapshot(), new(model)));
+            Assert.Same(snapshots[^1].Map, map.Snapshot());
             // Runs of adjacent keys fill, split and empty whole chunks.
             var (start, deletes) = (random.Next(range), random.Chance(1, 3));
             foreach (var key in Enumerable.Range(start, random.Next(random.Chance(1, 2) ? 3 : 300)))
@@ -57,7 +57,7 @@ public sealed class OrderedMapTests
                 map.Set(key, deletes ? null : model[key] = $"{key}:{round}");
             }
 
-            var (then, was) = kept[random.Next(kept.Count)];
+            var (then, was) = snapshots[random.Next(snapshots.Count)];
             List<(int, string?, string?)> differences = [];
             then.Diff(map, (key, before, after) => differences.Add((key, before, after)));
             Assert.Equal(

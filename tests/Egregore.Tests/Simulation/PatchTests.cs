@@ -110,7 +110,7 @@ public sealed class PatchTests
             }
         );
         _world.Settle();
-        Act(
+        Call(
             new PutItem
             {
                 Id = 7,
@@ -146,7 +146,7 @@ public sealed class PatchTests
                     name.AsSpan(at, Math.Min(1 + random.Next(40), name.Length - at))
                         .Fill((char)('a' + random.Next(26)));
                 }
-                Act(
+                Call(
                     new PutItem
                     {
                         Id = id,
@@ -251,7 +251,7 @@ public sealed class PatchTests
         _world.Transactor.Replicator.Subscribe(session, subscribes[0]);
         _world.Settle();
         Put(7, 2, Name);
-        _world.Act(_other, ++_request, "take-item", new TakeItem { Id = 8 });
+        _world.Call(_other, ++_request, "take-item", new TakeItem { Id = 8 });
         _world.Settle();
         Assert.Equal(1, Rows.Find(7)!.Count);
         _world.Transactor.Replicator.Subscribe(session, subscribes[1]);
@@ -264,7 +264,7 @@ public sealed class PatchTests
         Assert.Equal(RefusalCode.None, _world.Subscribe(_session, _cache.Subscriptions.Add(subscribe)));
 
     private void Put(ulong id, int count, string name) =>
-        Act(
+        Call(
             new PutItem
             {
                 Id = id,
@@ -274,7 +274,7 @@ public sealed class PatchTests
             }
         );
 
-    private void Act(PutItem item) => _world.Act(_other, ++_request, "put-item", item);
+    private void Call(PutItem item) => _world.Call(_other, ++_request, "put-item", item);
 
     private TableDelta Settled()
     {

@@ -11,7 +11,7 @@ public sealed class PlaceTests : IDisposable
     private static readonly PeerId Ann = new(1, 1);
     private static readonly PeerId Bob = new(1, 2);
 
-    private readonly WorldDefinition _game = new PlaceGame(asks: true).Build();
+    private readonly WorldDefinition _game = new PositionGame(readsPositions: true).Build();
     private readonly MemoryStore _store = new();
 
     public void Dispose() => _store.Dispose();
@@ -43,7 +43,7 @@ public sealed class PlaceTests : IDisposable
     [Fact]
     public void A_journal_from_before_positions_were_recorded_is_replayed_unchanged()
     {
-        var before = new PlaceGame(asks: false).Build();
+        var before = new PositionGame(readsPositions: false).Build();
         var transactor = WorldRecovery.Open(before, _store, new Output()).Transactor;
         Assert.Equal("", Put(transactor, 1).Text);
         Assert.Equal("", Put(transactor, 2).Text);
@@ -113,7 +113,7 @@ public sealed class PlaceTests : IDisposable
 
     private static byte[] At(int x)
     {
-        var state = new byte[PlaceGame.StateBytes];
+        var state = new byte[PositionGame.StateBytes];
         BinaryPrimitives.WriteInt32LittleEndian(state, x);
         return state;
     }
@@ -130,7 +130,7 @@ public sealed class PlaceTests : IDisposable
     /// <summary>
     /// Players move on a line. An item records its creator's position, and the number of nearby players.
     /// </summary>
-    private sealed class PlaceGame(bool asks) : IMotionRules
+    private sealed class PositionGame(bool readsPositions) : IMotionRules
     {
         public const int StateBytes = 4;
 
@@ -146,7 +146,7 @@ public sealed class PlaceTests : IDisposable
             world
                 .Reducer<PutItem>("put-item", (ctx, args) =>
                 {
-                    var name = asks ? $"{ctx.Here.RawX} near {ctx.PeersNear(ctx.Here, 1).Count}" : "somewhere";
+                    var name = readsPositions ? $"{ctx.Here.RawX} near {ctx.PeersNear(ctx.Here, 1).Count}" : "somewhere";
                     ctx.Table(items).Put(new Item { Id = args.Id, Name = name });
                 })
                 .Predicted();

@@ -16,9 +16,9 @@ public sealed partial class SubscriptionTests
         var other = world.Open(2);
         var mine = Attach(world, owner, 1);
         var theirs = Attach(world, other, 2);
-        Whole(world, mine, owner, 1, "secret");
-        Whole(world, theirs, other, 1, "secret");
-        world.Act(
+        SubscribeTable(world, mine, owner, 1, "secret");
+        SubscribeTable(world, theirs, other, 1, "secret");
+        world.Call(
             owner,
             1,
             "put-secret",
@@ -35,7 +35,7 @@ public sealed partial class SubscriptionTests
         Assert.DoesNotContain(world.Output.Sent, message =>
             message.Session == other && message.Payload.AsSpan().IndexOf("the hidden word"u8) >= 0
         );
-        world.Act(
+        world.Call(
             owner,
             2,
             "put-friend",
@@ -48,10 +48,10 @@ public sealed partial class SubscriptionTests
         );
         world.Settle();
         Assert.Single(theirs.Db.Table(world.Game.Secrets).Rows);
-        world.Act(owner, 3, "put-friend", new PutFriend { Id = 1, Delete = true });
+        world.Call(owner, 3, "put-friend", new PutFriend { Id = 1, Delete = true });
         world.Settle();
         Assert.Empty(theirs.Db.Table(world.Game.Secrets).Rows);
-        world.Act(
+        world.Call(
             owner,
             4,
             "put-secret",
@@ -73,7 +73,7 @@ public sealed partial class SubscriptionTests
         var world = new World();
         var (owner, other) = (world.Open(1), world.Open(2));
         var theirs = Attach(world, other, 2);
-        Whole(world, theirs, other, 1, "secret");
+        SubscribeTable(world, theirs, other, 1, "secret");
         world.Settle();
         var secret = new PutSecret
         {
@@ -81,12 +81,12 @@ public sealed partial class SubscriptionTests
             Owner = 1,
             Text = "the hidden word",
         };
-        world.Act(owner, 1, "put-secret", secret);
+        world.Call(owner, 1, "put-secret", secret);
         world.Persist();
 
         // The secret is durable, and is gone before the friendship begins.
-        world.Act(owner, 2, "put-secret", secret with { Delete = true });
-        world.Act(
+        world.Call(owner, 2, "put-secret", secret with { Delete = true });
+        world.Call(
             owner,
             3,
             "put-friend",
@@ -98,7 +98,7 @@ public sealed partial class SubscriptionTests
             }
         );
         var state = world.Transactor.Db.StateHash();
-        Whole(world, theirs, other, 2, "secret");
+        SubscribeTable(world, theirs, other, 2, "secret");
         world.Transactor.Replicator.Flush();
         Assert.Equal(state, world.Transactor.Db.StateHash());
         world.Settle();

@@ -16,7 +16,7 @@ public sealed partial class SubscriptionTests
     public void Caches_are_the_servers_rows_filtered_by_subscription_and_visibility(int seed, int recent)
     {
         var world = new World(new TransactorOptions { RecentChangesMax = recent });
-        world.Output.Keep = false;
+        world.Output.IsRecording = false;
         var random = new DeterministicRandom((ulong)seed);
         var clients = new List<Client>();
         for (ulong peer = 1; peer <= 4; peer++)
@@ -46,7 +46,7 @@ public sealed partial class SubscriptionTests
                     client.Reconnect();
                     break;
                 case 5:
-                    world.Act(
+                    world.Call(
                         actor,
                         ++request,
                         "put-secret",
@@ -60,7 +60,7 @@ public sealed partial class SubscriptionTests
                     );
                     break;
                 case 6:
-                    world.Act(
+                    world.Call(
                         actor,
                         ++request,
                         "put-friend",
@@ -74,7 +74,7 @@ public sealed partial class SubscriptionTests
                     );
                     break;
                 case 7 or 8:
-                    world.Act(
+                    world.Call(
                         actor,
                         ++request,
                         "put-item",
@@ -85,13 +85,13 @@ public sealed partial class SubscriptionTests
                     );
                     break;
                 case 9:
-                    world.Act(actor, ++request, "take-item", new TakeItem { Id = (ulong)random.Next(30) });
+                    world.Call(actor, ++request, "take-item", new TakeItem { Id = (ulong)random.Next(30) });
                     break;
                 case 10 or 11:
                     Put(world, actor, ++request, random.Next(100), random.Next(160) - 80, random.Next(160) - 80);
                     break;
                 case 12:
-                    world.Act(actor, ++request, "take-block", new TakeBlock { Key = random.Next(100) });
+                    world.Call(actor, ++request, "take-block", new TakeBlock { Key = random.Next(100) });
                     break;
                 case 13 when random.Chance(1, 3) && world.Transactor.Journal.TakeGroup() is { } group:
                     if (random.Chance(1, 2))
@@ -138,8 +138,8 @@ public sealed partial class SubscriptionTests
         private readonly Dictionary<long, Block> _mirror = [];
         private ulong _session;
         private bool _connected;
-        private bool _deaf;
-        private bool _dumb;
+        private bool _dropsIncoming;
+        private bool _dropsOutgoing;
 
         public Client(World world, ulong peer)
         {
@@ -164,9 +164,9 @@ public sealed partial class SubscriptionTests
         /// </summary>
         public void Fail(DeterministicRandom random)
         {
-            _deaf |= _connected && random.Chance(1, 2);
-            _dumb |= _connected && random.Chance(1, 2);
-            if (_deaf)
+            _dropsIncoming |= _connected && random.Chance(1, 2);
+            _dropsOutgoing |= _connected && random.Chance(1, 2);
+            if (_dropsIncoming)
             {
                 _world.Output.Caches.Remove(_session);
             }
@@ -178,7 +178,7 @@ public sealed partial class SubscriptionTests
 
         public void Reconnect()
         {
-            if (_deaf || _dumb)
+            if (_dropsIncoming || _dropsOutgoing)
             {
                 Drop();
             }
@@ -186,8 +186,8 @@ public sealed partial class SubscriptionTests
             {
                 return;
             }
-            _deaf = false;
-            _dumb = false;
+            _dropsIncoming = false;
+            _dropsOutgoing = false;
             var opening = _world.Transactor.Sessions.Open(_peer, _session, _cache.Transaction, _world.Now);
             _session = opening.Session;
             _connected = true;
@@ -261,7 +261,7 @@ public sealed partial class SubscriptionTests
             {
                 var cancel = known with { Cancel = true };
                 _cache.Subscriptions.Add(cancel);
-                if (!_dumb)
+                if (!_dropsOutgoing)
                 {
                     _world.Subscribe(_session, cancel);
                 }
@@ -299,7 +299,7 @@ public sealed partial class SubscriptionTests
             {
                 _wanted[subscribe.Id] = subscribe;
                 subscribe = _cache.Subscriptions.Add(subscribe);
-                if (!_dumb)
+                if (!_dropsOutgoing)
                 {
                     Assert.Equal(RefusalCode.None, _world.Subscribe(_session, subscribe));
                 }

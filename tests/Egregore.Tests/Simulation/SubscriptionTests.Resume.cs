@@ -25,7 +25,7 @@ public sealed partial class SubscriptionTests
         world.Output.Caches.Remove(session);
         world.Transactor.Sessions.Disconnected(session, world.Now);
         Put(world, other, 21, 99, 1, 1);
-        world.Act(other, 22, "take-block", new TakeBlock { Key = 3 });
+        world.Call(other, 22, "take-block", new TakeBlock { Key = 3 });
         Put(world, other, 23, 98, 999, 1);
         world.Settle();
         world.Output.Sent.Clear();

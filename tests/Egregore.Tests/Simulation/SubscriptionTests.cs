@@ -23,7 +23,7 @@ public sealed partial class SubscriptionTests
         Put(world, session, 3, 12, x: 20, z: 20);
         world.Settle();
         Assert.Equal([10L, 12L], Keys(world, cache));
-        world.Act(session, 4, "take-block", new TakeBlock { Key = 10 });
+        world.Call(session, 4, "take-block", new TakeBlock { Key = 10 });
         world.Settle();
         Assert.Equal([12L], Keys(world, cache));
         Assert.Equal(world.Transactor.DurableTransaction, cache.Transaction);
@@ -98,7 +98,7 @@ public sealed partial class SubscriptionTests
         var cache = Attach(world, session, 1);
         Put(world, session, 1, 1, 0, 0);
         world.Settle();
-        world.Act(session, 2, "take-block", new TakeBlock { Key = 1 });
+        world.Call(session, 2, "take-block", new TakeBlock { Key = 1 });
         Put(world, session, 3, 2, 0, 0);
         var group = world.Transactor.Journal.TakeGroup()!;
         Put(world, session, 4, 3, 0, 0);
@@ -205,7 +205,7 @@ public sealed partial class SubscriptionTests
         var session = world.Open(1);
         for (uint i = 1; i <= 3000; i++)
         {
-            world.Act(session, i, "put-item", World.Item(i, 1) with { Name = new string('n', 60) });
+            world.Call(session, i, "put-item", World.Item(i, 1) with { Name = new string('n', 60) });
         }
         world.Settle();
         var cache = Attach(world, session, 1);
@@ -217,7 +217,7 @@ public sealed partial class SubscriptionTests
             sizeAtFirst = sizeAtFirst < 0 ? cache.Db.Table(world.Game.Items).Count : sizeAtFirst;
         });
         world.Output.Sent.Clear();
-        Whole(world, cache, session, 1, "item");
+        SubscribeTable(world, cache, session, 1, "item");
         world.Settle();
         Assert.True(world.Output.Sent.Count > 3);
         Assert.All(world.Output.Sent, message => Assert.True(message.Payload.Length <= 48 * 1024));
@@ -233,7 +233,7 @@ public sealed partial class SubscriptionTests
     }
 
     private static void Put(World world, ulong session, uint request, long key, int x, int z) =>
-        world.Act(
+        world.Call(
             session,
             request,
             "put-block",
@@ -265,7 +265,7 @@ public sealed partial class SubscriptionTests
             }
         );
 
-    private static void Whole(World world, ClientCache cache, ulong session, uint id, string table) =>
+    private static void SubscribeTable(World world, ClientCache cache, ulong session, uint id, string table) =>
         Send(world, cache, session, new Subscribe { Id = id, TableName = table });
 
     private static void Send(World world, ClientCache cache, ulong session, Subscribe subscribe)

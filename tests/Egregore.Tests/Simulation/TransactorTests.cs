@@ -12,10 +12,10 @@ public sealed class TransactorTests
         var world = new World();
         var session = world.Open(1);
         world.Persist();
-        world.Act(session, 1, "put-item", World.Item(7, 3));
+        world.Call(session, 1, "put-item", World.Item(7, 3));
         Assert.Equal(3, world.Transactor.Db.Table(world.Game.Items).Find(7)!.Count);
         var group = world.Transactor.Journal.TakeGroup()!;
-        world.Act(session, 2, "put-item", World.Item(8, 3));
+        world.Call(session, 2, "put-item", World.Item(8, 3));
         Assert.Null(world.Transactor.Journal.TakeGroup());
         Assert.Empty(world.Output.Results);
         world.Transactor.Journal.Persisted(group);
@@ -33,11 +33,11 @@ public sealed class TransactorTests
     {
         var world = new World();
         var session = world.Open(1);
-        world.Act(session, 1, "put-item", World.Item(7, 3));
+        world.Call(session, 1, "put-item", World.Item(7, 3));
         world.Persist();
         var before = world.Transactor.Db.StateHash();
-        world.Act(session, 2, "put-item", World.Item(7, 4, fail: 1));
-        world.Act(session, 3, "put-item", World.Item(9, 4, fail: 2));
+        world.Call(session, 2, "put-item", World.Item(7, 4, fail: 1));
+        world.Call(session, 3, "put-item", World.Item(9, 4, fail: 2));
         Assert.Equal(before, world.Transactor.Db.StateHash());
         Assert.Equal((RefusalCode.Rejected, "as asked"), (world.Result(2).Code, world.Result(2).Text));
         Assert.Equal(RefusalCode.Internal, world.Result(3).Code);
@@ -51,10 +51,10 @@ public sealed class TransactorTests
         var world = new World();
         var session = world.Open(1);
         world.Persist();
-        world.Act(session, 1, "no-such", World.Item(1, 1));
-        world.Act(session, 2, "ring", new Later { Id = 1 });
-        world.Act(session, 3, "$connect", new Later { Id = 1 });
-        world.Act(
+        world.Call(session, 1, "no-such", World.Item(1, 1));
+        world.Call(session, 2, "ring", new Later { Id = 1 });
+        world.Call(session, 3, "$connect", new Later { Id = 1 });
+        world.Call(
             session,
             4,
             "put-item",
@@ -74,8 +74,8 @@ public sealed class TransactorTests
             world.Now
         );
         world.Transactor.Calls.Submit(session, new byte[] { 1, 2, 3 }, world.Now);
-        world.Act(12345, 1, "put-item", World.Item(1, 1));
-        world.Act(session, 0, "put-item", World.Item(1, 1));
+        world.Call(12345, 1, "put-item", World.Item(1, 1));
+        world.Call(session, 0, "put-item", World.Item(1, 1));
         Assert.Equal(
             [
                 RefusalCode.UnknownReducer,
@@ -91,7 +91,7 @@ public sealed class TransactorTests
         );
         Assert.All(world.Output.Results, result => Assert.NotEqual("", result.Text));
         Assert.Equal(1, world.Transactor.Db.Table(world.Game.Items).Count);
-        world.Act(session, 6, "put-block", new PutBlock { Key = 1, Kind = 1 });
+        world.Call(session, 6, "put-block", new PutBlock { Key = 1, Kind = 1 });
         world.Persist();
         Assert.Equal(RefusalCode.None, world.Result(6).Code);
     }
@@ -144,12 +144,12 @@ public sealed class TransactorTests
     {
         var world = new World();
         var session = world.Open(1);
-        world.Act(session, 1, "put-item", World.Item(1, 1));
-        world.Act(session, 1, "put-item", World.Item(1, 2));
+        world.Call(session, 1, "put-item", World.Item(1, 1));
+        world.Call(session, 1, "put-item", World.Item(1, 2));
         world.Persist();
-        world.Act(session, 1, "put-item", World.Item(1, 3));
-        world.Act(session, 2, "put-item", World.Item(1, 9, fail: 1));
-        world.Act(session, 2, "put-item", World.Item(1, 9));
+        world.Call(session, 1, "put-item", World.Item(1, 3));
+        world.Call(session, 2, "put-item", World.Item(1, 9, fail: 1));
+        world.Call(session, 2, "put-item", World.Item(1, 9));
         Assert.Equal(1, world.Transactor.Db.Table(world.Game.Items).Find(1)!.Count);
         CallResult[] results = [.. world.Output.Results];
         Assert.Equal([1u, 1u, 2u, 2u], results.Select(result => result.Request));
@@ -157,10 +157,10 @@ public sealed class TransactorTests
         Assert.Equal(results[2], results[3]);
         for (uint i = 3; i < 3 + WorldLimits.AnswersMax; i++)
         {
-            world.Act(session, i, "put-item", World.Item(i, 1));
+            world.Call(session, i, "put-item", World.Item(i, 1));
         }
         world.Persist();
-        world.Act(session, 2, "put-item", World.Item(1, 9));
+        world.Call(session, 2, "put-item", World.Item(1, 9));
         Assert.Equal(RefusalCode.Replayed, world.Output.Results.Last().Code);
     }
 
@@ -169,12 +169,12 @@ public sealed class TransactorTests
     {
         var world = new World();
         var session = world.Open(1);
-        world.Act(session, 1, "put-item", World.Item(1, 1));
+        world.Call(session, 1, "put-item", World.Item(1, 1));
         world.Persist();
         var again = world.Restart();
         var opening = again.Transactor.Sessions.Open(new PeerId(1, 1), session, 0, again.Now);
         Assert.Equal((session, true, false), (opening.Session, opening.SameSession, opening.Resumed));
-        again.Act(session, 1, "put-item", World.Item(1, 5));
+        again.Call(session, 1, "put-item", World.Item(1, 5));
         Assert.Equal(1, again.Transactor.Db.Table(again.Game.Items).Find(1)!.Count);
         Assert.Equal(world.Result(1).Transaction, again.Result(1).Transaction);
         Assert.NotEqual(session, again.Transactor.Sessions.Open(new PeerId(1, 2), session, 0, again.Now).Session);
@@ -185,15 +185,15 @@ public sealed class TransactorTests
     {
         var world = new World();
         var session = world.Open(1);
-        world.Act(session, 1, "put-item", World.Item(1, 1));
+        world.Call(session, 1, "put-item", World.Item(1, 1));
         world.Persist();
         var before = world.Transactor.Db.StateHash();
         var transaction = world.Transactor.Transaction;
-        world.Act(session, 2, "put-item", World.Item(1, 2));
-        world.Act(session, 3, "put-block", new PutBlock { Key = 5, Kind = 1 });
+        world.Call(session, 2, "put-item", World.Item(1, 2));
+        world.Call(session, 3, "put-block", new PutBlock { Key = 5, Kind = 1 });
         var group = world.Transactor.Journal.TakeGroup()!;
-        world.Act(session, 4, "take-item", new TakeItem { Id = 1 });
-        world.Act(session, 5, "put-block", new PutBlock { Key = 5, Kind = 1 });
+        world.Call(session, 4, "take-item", new TakeItem { Id = 1 });
+        world.Call(session, 5, "put-block", new PutBlock { Key = 5, Kind = 1 });
         world.Transactor.Journal.Failed(group, "no space left");
         Assert.Equal(before, world.Transactor.Db.StateHash());
         Assert.Equal(transaction, world.Transactor.Transaction);
@@ -205,7 +205,7 @@ public sealed class TransactorTests
             );
         }
         // Once there is space again, the same requests succeed.
-        world.Act(session, 2, "put-item", World.Item(1, 2));
+        world.Call(session, 2, "put-item", World.Item(1, 2));
         world.Persist();
         Assert.Equal((RefusalCode.None, transaction + 1), (world.Result(2).Code, world.Result(2).Transaction));
     }
@@ -214,7 +214,7 @@ public sealed class TransactorTests
     public void A_loop_does_not_make_up_for_a_pause()
     {
         var world = new World();
-        world.Act(
+        world.Call(
             world.Open(1),
             1,
             "later",
@@ -238,7 +238,7 @@ public sealed class TransactorTests
         var world = new World();
         var session = world.Open(1);
         var startMs = world.Now;
-        world.Act(
+        world.Call(
             session,
             1,
             "later",
@@ -254,7 +254,7 @@ public sealed class TransactorTests
             world.Now = startMs + (tick * tickMs) + (tick * 7 % 11);
             if (withActions)
             {
-                world.Act(session, tick + 1, "roll", new Roll { Id = 1, Sides = 6 });
+                world.Call(session, tick + 1, "roll", new Roll { Id = 1, Sides = 6 });
             }
             world.Transactor.Tick(world.Now);
             world.Persist();
@@ -282,7 +282,7 @@ public sealed class TransactorTests
     {
         var world = new World();
         var session = world.Open(1);
-        world.Act(
+        world.Call(
             session,
             1,
             "later",
@@ -353,7 +353,7 @@ public sealed class TransactorTests
         var second = world.Open(1);
         Assert.NotEqual(first, second);
         Assert.Null(world.Transactor.Sessions.PeerOf(first));
-        world.Act(first, 1, "put-item", World.Item(1, 1));
+        world.Call(first, 1, "put-item", World.Item(1, 1));
         Assert.Equal(RefusalCode.Unauthenticated, world.Output.Results.Last().Code);
         Assert.False(world.Transactor.Sessions.Open(new PeerId(1, 2), first, 0, world.Now).SameSession);
         world.Persist();
@@ -437,13 +437,13 @@ public sealed class TransactorTests
             switch (random.Next(8))
             {
                 case 0:
-                    world.Act(session, ++request, "put-item", World.Item(id, count, fail: 1));
+                    world.Call(session, ++request, "put-item", World.Item(id, count, fail: 1));
                     break;
                 case 1:
-                    world.Act(session, ++request, "put-item", World.Item(id, count, fail: 2));
+                    world.Call(session, ++request, "put-item", World.Item(id, count, fail: 2));
                     break;
                 case 2 or 3:
-                    world.Act(session, ++request, "take-item", new TakeItem { Id = id });
+                    world.Call(session, ++request, "take-item", new TakeItem { Id = id });
                     model.Remove(id);
                     break;
                 case 4 when random.Chance(1, 4) && world.Transactor.Journal.TakeGroup() is { } group:
@@ -456,7 +456,7 @@ public sealed class TransactorTests
                     durable = new SortedDictionary<ulong, int>(model);
                     break;
                 default:
-                    world.Act(session, ++request, "put-item", World.Item(id, count));
+                    world.Call(session, ++request, "put-item", World.Item(id, count));
                     model[id] = count;
                     break;
             }

@@ -79,7 +79,7 @@ public sealed class UndoTests
                 Tick = new MotionClock(world.Motion!.TickRateHz).TickAt(StartMs),
             };
             var tables = _simulation.Db.Tables.ToArray();
-            _simulation.KeepUndoLog(
+            _simulation.StartUndoLog(
                 UndoTicks,
                 [.. tables.OrderBy(table => table.Definition.Name != WorldBuilder.RankStampsName)]
             );

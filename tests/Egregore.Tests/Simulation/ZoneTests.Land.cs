@@ -37,9 +37,9 @@ public sealed partial class ZoneTests
         for (var key = 1; key <= 5_000; key++)
             parent.Mint(key, x: key % 16);
 
-        Assert.False(parent.Transactor.Zone!.Regions.Give(Quadrant, Sight, bytesMax: 500_000, 0));
+        Assert.False(parent.Transactor.Zone!.Regions.Give(Quadrant, ViewCells, bytesMax: 500_000, 0));
         Assert.Equal(RefusalCode.None, parent.Mint(5_001, x: 0));
-        Assert.True(parent.Transactor.Zone!.Regions.Give(Quadrant, Sight, RegionBytesMax, 0));
+        Assert.True(parent.Transactor.Zone!.Regions.Give(Quadrant, ViewCells, RegionBytesMax, 0));
         Assert.Equal(RefusalCode.Rejected, parent.Mint(5_002, x: 0));
         Assert.Empty(parent.Transactor.Zone!.Regions.Handoffs);
         parent.Restart();
@@ -52,17 +52,17 @@ public sealed partial class ZoneTests
     public void A_key_that_is_used_on_both_sides_costs_no_row()
     {
         var (parent, child) = (new OneZone(default), new OneZone(Quadrant));
-        parent.Transactor.Zone!.Regions.Give(Quadrant, Sight, RegionBytesMax, 0);
+        parent.Transactor.Zone!.Regions.Give(Quadrant, ViewCells, RegionBytesMax, 0);
         parent.SendTo(child);
         parent.Mint(7, x: -1);
         child.Mint(7, x: 1);
 
         parent.Transactor.Zone!.Borders.Apply(
-            child.Transactor.Zone!.Borders.Watch(default, Sight).Take([])!,
+            child.Transactor.Zone!.Borders.Watch(default, ViewCells).Take([])!,
             Quadrant,
             0
         );
-        Assert.True(child.Transactor.Zone!.Regions.Give(Quadrant, Sight, RegionBytesMax, 0));
+        Assert.True(child.Transactor.Zone!.Regions.Give(Quadrant, ViewCells, RegionBytesMax, 0));
         child.SendTo(parent);
         parent.SendTo(child);
 
@@ -101,7 +101,7 @@ public sealed partial class ZoneTests
             default,
             0
         );
-        Assert.True(newer.Transactor.Zone!.Regions.Give(Quadrant, Sight, RegionBytesMax, 0));
+        Assert.True(newer.Transactor.Zone!.Regions.Give(Quadrant, ViewCells, RegionBytesMax, 0));
         newer.Restart();
 
         Assert.Equal(

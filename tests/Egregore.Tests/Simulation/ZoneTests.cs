@@ -8,7 +8,7 @@ namespace Egregore.World.Tests;
 public sealed partial class ZoneTests
 {
     private const int SideCells = 32;
-    private const int Sight = 8;
+    private const int ViewCells = 8;
     private const int PolishMsMax = 20_000;
     private const int RegionBytesMax = 4 * 1024 * 1024;
 
@@ -47,12 +47,12 @@ public sealed partial class ZoneTests
     public void The_strip_at_a_border_is_what_a_neighbour_sees()
     {
         var map = new ZoneMap(SideCells, new ZoneId(1, 0));
-        var strip = map.Strip(default, Sight).ToArray();
+        var strip = map.Strip(default, ViewCells).ToArray();
 
-        Assert.Equal(SideCells * Sight, strip.Length);
+        Assert.Equal(SideCells * ViewCells, strip.Length);
         Assert.All(strip, cell => Assert.Equal(new ZoneId(1, 0), map.Of(cell)));
-        Assert.All(strip, cell => Assert.InRange(map.Outside(default, cell), 1, Sight));
-        Assert.Equal(Sight * Sight, map.Strip(new ZoneId(0, 1), Sight).Count());
+        Assert.All(strip, cell => Assert.InRange(map.Outside(default, cell), 1, ViewCells));
+        Assert.Equal(ViewCells * ViewCells, map.Strip(new ZoneId(0, 1), ViewCells).Count());
     }
 
     [Theory]
@@ -69,11 +69,11 @@ public sealed partial class ZoneTests
     {
         for (ulong seed = 1; seed <= (ulong)seeds; seed++)
         {
-            var land = new Land(seed, splits);
+            var cluster = new ZoneCluster(seed, splits);
             for (var step = 0; step < 2_000; step++)
-                land.Step();
-            land.Settle();
-            land.Check();
+                cluster.Step();
+            cluster.Settle();
+            cluster.Check();
         }
     }
 
@@ -96,7 +96,7 @@ public sealed partial class ZoneTests
                 if (purse is not { Coins: > 0 })
                     throw ctx.Reject("nothing to drop");
                 ctx.Table(Purses).Put(purse with { Coins = purse.Coins - 1 });
-                Lay(
+                PlaceCoin(
                     ctx,
                     new Block
                     {
@@ -121,7 +121,7 @@ public sealed partial class ZoneTests
                         }
                     );
             });
-            world.Reducer<Block>("mint", Lay).Internal();
+            world.Reducer<Block>("mint", PlaceCoin).Internal();
             world.Reducer<TakeBlock>("polish", (ctx, args) =>
             {
                 if (ctx.Table(Coins).Find(args.Key) is { } coin)
@@ -130,7 +130,7 @@ public sealed partial class ZoneTests
             world.Zones(SideCells);
         }
 
-        private void Lay(ReducerContext ctx, Block coin)
+        private void PlaceCoin(ReducerContext ctx, Block coin)
         {
             ctx.Table(Coins).Insert(coin);
             ctx.Schedule("polish", new TakeBlock { Key = coin.Key }, ctx.WorldTimeMs + ctx.Random.Next(PolishMsMax));
@@ -138,7 +138,7 @@ public sealed partial class ZoneTests
     }
 
     /// <summary>Simulates three zones with their quadrants, hosts and players, and injects faults.</summary>
-    private sealed class Land
+    private sealed class ZoneCluster
     {
         private const int Players = 4;
         private const int Coins = 30;
@@ -152,9 +152,9 @@ public sealed partial class ZoneTests
         private readonly bool _splits;
         private readonly Client[] _clients;
         private long _now = 1_000_000;
-        private int _turnedAway;
+        private int _rejected;
 
-        public Land(ulong seed, bool splits)
+        public ZoneCluster(ulong seed, bool splits)
         {
             _splits = splits;
             _random = new DeterministicRandom(seed);
@@ -172,11 +172,11 @@ public sealed partial class ZoneTests
             var zone = _zones[_random.Next(_zones.Count)];
             zone.Transactor.Tick(_now);
             if (_splits)
-                MoveLand(zone);
+                MoveRegions(zone);
             switch (_random.Next(100))
             {
                 case < 35:
-                    Act(_clients[_random.Next(Players)]);
+                    SendCall(_clients[_random.Next(Players)]);
                     break;
                 case < 55:
                     Persist(zone, fails: _random.Next(10) == 0);
@@ -188,7 +188,7 @@ public sealed partial class ZoneTests
                     Deliver(zone);
                     break;
                 case < 97:
-                    Tell(zone);
+                    SyncBorders(zone);
                     break;
                 case < 98:
                     Start(zone);
@@ -208,13 +208,13 @@ public sealed partial class ZoneTests
                 foreach (var zone in _zones.ToArray())
                 {
                     Persist(zone, fails: false);
-                    SendLand(zone, loses: false);
+                    SendRegions(zone, loses: false);
                     Deliver(zone, loses: false);
                     zone.Transactor.Tick(_now);
-                    Tell(zone, loses: false);
+                    SyncBorders(zone, loses: false);
                 }
                 foreach (var client in _clients)
-                    Act(client, onlyAgain: true);
+                    SendCall(client, onlyAgain: true);
             }
         }
 
@@ -231,14 +231,14 @@ public sealed partial class ZoneTests
             }
             foreach (var zone in _zones)
             {
-                coins += Own(zone).Length;
-                Assert.All(Own(zone), coin => Assert.Equal(1, coin.Kind));
+                coins += OwnedCoins(zone).Length;
+                Assert.All(OwnedCoins(zone), coin => Assert.Equal(1, coin.Kind));
                 Assert.False(zone.Transactor.Zone!.Regions.IsInTransit);
                 // Rows beyond the borders match those in their own zones, and no other foreign rows are kept.
-                zone.Transactor.Zone!.Regions.ForgetFarRows(Sight, _now);
+                zone.Transactor.Zone!.Regions.ForgetFarRows(ViewCells, _now);
                 var there = _zones
-                    .SelectMany(Own)
-                    .Where(coin => zone.Map.Outside(zone.At, new Cell(coin.X, coin.Z)) <= Sight);
+                    .SelectMany(OwnedCoins)
+                    .Where(coin => zone.Map.Outside(zone.At, new Cell(coin.X, coin.Z)) <= ViewCells);
                 Assert.Equal(there.OrderBy(coin => coin.Key), zone.Transactor.Db.Table(_game.Coins).Rows);
                 Assert.True(JournalReplay.Run(_definition, zone.Store).IsEqual);
             }
@@ -246,7 +246,7 @@ public sealed partial class ZoneTests
             Assert.All(Middles, cell => Assert.Single(_zones, zone => zone.Map.Of(cell) == zone.At));
             Assert.Equal(_splits, _sent.Any(handoff => handoff.Ownership.Number > 2));
             Assert.True(_clients.Sum(client => client.Crossings) > 0);
-            Assert.True(_turnedAway > 0);
+            Assert.True(_rejected > 0);
         }
 
         /// <summary>One cell of each smallest square.</summary>
@@ -269,17 +269,17 @@ public sealed partial class ZoneTests
         private Zone Find(string name) =>
             Find(ZoneId.TryParse(name, out var at) ? at : throw new FormatException(name));
 
-        private void MoveLand(Zone zone)
+        private void MoveRegions(Zone zone)
         {
             switch (_random.Next(20))
             {
                 // Few quadrants, so that each changes hands often. They meet at the border of the first two squares.
                 case < 2 when zone.At is { Depth: < 2, X: < 2 }:
                     var quadrant = zone.At.Quadrant(zone.At == default ? 1 + (2 * _random.Next(2)) : zone.At.Depth);
-                    zone.Transactor.Zone!.Regions.Give(quadrant, Sight, RegionBytesMax, _now);
+                    zone.Transactor.Zone!.Regions.Give(quadrant, ViewCells, RegionBytesMax, _now);
                     break;
                 case 2:
-                    zone.Transactor.Zone!.Regions.Give(zone.At, Sight, RegionBytesMax, _now);
+                    zone.Transactor.Zone!.Regions.Give(zone.At, ViewCells, RegionBytesMax, _now);
                     break;
                 // A handoff that was presumed lost arrives late.
                 case 3 when _sent.Count > 0:
@@ -287,17 +287,17 @@ public sealed partial class ZoneTests
                     Assert.True(Find(late.Ownership.Holder).Transactor.Zone!.Regions.Accept(late, _now));
                     break;
                 case 4:
-                    zone.Transactor.Zone!.Regions.ForgetFarRows(Sight, _now);
+                    zone.Transactor.Zone!.Regions.ForgetFarRows(ViewCells, _now);
                     break;
                 case < 12:
-                    SendLand(zone, loses: true);
+                    SendRegions(zone, loses: true);
                     break;
                 default:
                     break;
             }
         }
 
-        private void SendLand(Zone zone, bool loses)
+        private void SendRegions(Zone zone, bool loses)
         {
             foreach (var handoff in zone.Transactor.Zone!.Regions.Handoffs.ToArray())
             {
@@ -310,7 +310,7 @@ public sealed partial class ZoneTests
             }
         }
 
-        private Block[] Own(Zone zone) =>
+        private Block[] OwnedCoins(Zone zone) =>
             [
                 .. zone
                     .Transactor.Db.Table(_game.Coins)
@@ -318,7 +318,7 @@ public sealed partial class ZoneTests
             ];
 
         private static bool IsHome(Zone zone, PeerId player) =>
-            zone.Transactor.Zone!.Players.WhereIs(player) is { } place ? place.Zone.Length == 0 : zone.At == default;
+            zone.Transactor.Zone!.Players.WhereIs(player) is { } location ? location.Zone.Length == 0 : zone.At == default;
 
         /// <summary>Starts a zone's host, after a crash if it ran before.</summary>
         private void Start(Zone zone)
@@ -334,7 +334,7 @@ public sealed partial class ZoneTests
                 return true;
             };
             zone.Watches.Clear();
-            zone.Asked.Clear();
+            zone.Watched.Clear();
             zone.Drawn.Clear();
             foreach (var client in _clients ?? [])
             {
@@ -365,7 +365,7 @@ public sealed partial class ZoneTests
                 {
                     zone.Transactor.Journal.Failed(group, "full");
                     // The crash may have lost the neighbours' updates.
-                    zone.Asked.Clear();
+                    zone.Watched.Clear();
                 }
                 else
                 {
@@ -376,7 +376,7 @@ public sealed partial class ZoneTests
             zone.Transactor.Replicator.Flush();
         }
 
-        private void Act(Client client, bool onlyAgain = false)
+        private void SendCall(Client client, bool onlyAgain = false)
         {
             Read(client);
             if (!client.IsLive && !Connect(client))
@@ -444,12 +444,12 @@ public sealed partial class ZoneTests
         /// <summary>Follows the player from zone to zone, as a client follows the server's redirects.</summary>
         private bool Connect(Client client)
         {
-            var place = client.Zone.Transactor.Zone!.Players.WhereIs(client.Peer);
-            if (place is { Handoff.Length: > 0 })
+            var location = client.Zone.Transactor.Zone!.Players.WhereIs(client.Peer);
+            if (location is { Handoff.Length: > 0 })
                 return false;
-            if (place is null ? client.Zone.At != default : place.Value.Zone.Length > 0)
+            if (location is null ? client.Zone.At != default : location.Value.Zone.Length > 0)
             {
-                client.Zone = place is null ? _zones[0] : Find(place.Value.Zone);
+                client.Zone = location is null ? _zones[0] : Find(location.Value.Zone);
                 client.Crossings++;
                 return false;
             }
@@ -483,15 +483,15 @@ public sealed partial class ZoneTests
         {
             foreach (var player in zone.Transactor.Zone!.Players.InTransit.ToArray())
             {
-                var place = zone.Transactor.Zone!.Players.WhereIs(player)!.Value;
+                var location = zone.Transactor.Zone!.Players.WhereIs(player)!.Value;
                 // A handoff that is not durable may still be rolled back.
                 if (zone.Transactor.DurableTransaction < zone.Transactor.Transaction || (loses && _random.Next(3) == 0))
                     continue;
-                var next = Find(place.Zone);
+                var next = Find(location.Zone);
                 // The zone is full for a moment, and then another copy of the handoff comes.
                 if (loses && _random.Next(5) == 0)
-                    next.Transactor.Zone!.Players.Reject(player, place.Number, zone.At, _now);
-                var outcome = next.Transactor.Zone!.Players.Arrive(place.Handoff, place.Number, _now);
+                    next.Transactor.Zone!.Players.Reject(player, location.Number, zone.At, _now);
+                var outcome = next.Transactor.Zone!.Players.Arrive(location.Handoff, location.Number, _now);
                 if (outcome.Code == RefusalCode.Rejected)
                 {
                     Persist(next, fails: false);
@@ -499,57 +499,57 @@ public sealed partial class ZoneTests
                     {
                         Assert.Equal(
                             RefusalCode.None,
-                            zone.Transactor.Zone!.Players.Arrive(place.Handoff, place.Number + 1, _now).Code
+                            zone.Transactor.Zone!.Players.Arrive(location.Handoff, location.Number + 1, _now).Code
                         );
                     }
-                    _turnedAway++;
+                    _rejected++;
                     continue;
                 }
                 Assert.Equal(RefusalCode.None, outcome.Code);
                 Persist(next, loses && _random.Next(10) == 0);
                 Persist(next, fails: false);
-                var isThere =
-                    next.Transactor.Zone!.Players.WhereIs(player) is { } there && there.Number >= place.Number;
+                var hasArrived =
+                    next.Transactor.Zone!.Players.WhereIs(player) is { } there && there.Number >= location.Number;
                 if (
-                    isThere
+                    hasArrived
                     && next.Transactor.DurableTransaction >= outcome.Transaction
                     && !(loses && _random.Next(3) == 0)
                 )
                 {
-                    zone.Transactor.Zone!.Players.Delivered(player, place.Number, _now);
+                    zone.Transactor.Zone!.Players.Delivered(player, location.Number, _now);
                 }
             }
         }
 
         /// <summary>Each zone asks the neighbours on its own map for the rows that it can see.</summary>
-        private void Tell(Zone next, bool loses = true)
+        private void SyncBorders(Zone next, bool loses = true)
         {
-            if (next.AskedVersion != next.Map.Version)
-                next.Asked.Clear();
-            next.AskedVersion = next.Map.Version;
+            if (next.WatchedVersion != next.Map.Version)
+                next.Watched.Clear();
+            next.WatchedVersion = next.Map.Version;
             var near = Middles
                 .Where(cell => next.Map.Of(cell) == next.At)
-                .SelectMany(cell => next.Map.Near(cell, Sight))
+                .SelectMany(cell => next.Map.Near(cell, ViewCells))
                 .Where(at => at.Depth > 0 || at is { X: >= 0 and < Squares, Z: 0 });
             foreach (var zone in near.Distinct().Select(Find).ToArray())
             {
                 zone.Transactor.Zone!.Regions.ApplyOwnerships(next.Transactor.Zone!.Regions.Ownerships, _now);
                 if (!zone.Watches.TryGetValue(next, out var watch))
-                    zone.Watches.Add(next, watch = zone.Transactor.Zone!.Borders.Watch(next.At, Sight));
+                    zone.Watches.Add(next, watch = zone.Transactor.Zone!.Borders.Watch(next.At, ViewCells));
                 // A new neighbour needs everything.
-                if (next.Asked.Add(zone))
+                if (next.Watched.Add(zone))
                     watch.Restart();
                 // An update stays in flight until the next call, and regions may change owners meanwhile.
-                if (next.Coming.Remove(zone, out var earlier))
+                if (next.Incoming.Remove(zone, out var earlier))
                     next.Transactor.Zone!.Borders.Apply(earlier, zone.At, _now);
                 next.Transactor.Zone!.Regions.ApplyOwnerships(zone.Transactor.Zone!.Regions.Ownerships, _now);
                 PeerId[] players = [.. _clients.Select(client => client.Peer).Where(peer => IsHome(zone, peer))];
-                if (watch.Take(players) is not { } news)
+                if (watch.Take(players) is not { } update)
                     continue;
                 if (loses && _random.Next(4) == 0)
                     watch.Restart();
                 else
-                    next.Coming.Add(zone, news);
+                    next.Incoming.Add(zone, update);
             }
         }
 
@@ -559,9 +559,9 @@ public sealed partial class ZoneTests
 
             public ZoneMap Map => Transactor.Zone!.Map;
 
-            public long AskedVersion { get; set; }
+            public long WatchedVersion { get; set; }
 
-            public Dictionary<Zone, BorderNews> Coming { get; } = [];
+            public Dictionary<Zone, BorderNews> Incoming { get; } = [];
 
             public MemoryStore Store { get; } = new();
 
@@ -571,7 +571,7 @@ public sealed partial class ZoneTests
 
             public Dictionary<Zone, BorderWatch> Watches { get; } = [];
 
-            public HashSet<Zone> Asked { get; } = [];
+            public HashSet<Zone> Watched { get; } = [];
 
             public List<ZoneId> Drawn { get; } = [];
         }

@@ -86,13 +86,13 @@ internal sealed class ChildProcess : IAsyncDisposable
         }
         catch (Win32Exception missing)
         {
-            var getIt = program switch
+            var installHint = program switch
             {
                 "node" or "npm" or "npm.cmd" => "apt-get install nodejs npm (Node.js 20 or later)",
                 "ip" => "apt-get install iproute2",
                 _ => $"apt-get install {program}",
             };
-            throw new BenchException($"{program} was not found; get it: {getIt}", missing);
+            throw new BenchException($"{program} was not found; get it: {installHint}", missing);
         }
     }
 

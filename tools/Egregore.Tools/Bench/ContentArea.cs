@@ -13,7 +13,7 @@ public sealed class ContentArea : IBenchArea
     private const int Assets = 10_000;
     private const int TabAssets = 200;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(130);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(130);
 
     private static readonly AssetDataType[] Kinds =
     [
@@ -48,11 +48,11 @@ public sealed class ContentArea : IBenchArea
         foreach (var kind in Kinds)
         {
             cancellation.ThrowIfCancellationRequested();
-            var (made, times) = Make(kind);
+            var (generated, times) = GenerateAssets(kind);
             p50 = Math.Max(p50, times[times.Length / 2]);
             p99 = Math.Max(p99, times[times.Length * 99 / 100]);
-            invalid += made.Count(asset => ContentValidator.Check(asset.ToArray(), out _) is not null);
-            distinct = Math.Min(distinct, made.Select(Read).Distinct(StringComparer.Ordinal).Count() / (double)Assets);
+            invalid += generated.Count(asset => ContentValidator.Check(asset.ToArray(), out _) is not null);
+            distinct = Math.Min(distinct, generated.Select(Read).Distinct(StringComparer.Ordinal).Count() / (double)Assets);
             context.Log(
                 $"{kind}: p50 {times[times.Length / 2]:0.000} ms, p99 {times[times.Length * 99 / 100]:0.000} ms"
             );
@@ -88,7 +88,7 @@ public sealed class ContentArea : IBenchArea
         await using var server = await ServedGame.StartAsync(cancellation).ConfigureAwait(false);
         await using var tab = ChildProcess.Start("node", ["studio.mjs", server.Url], context.PeersDirectory);
         await tab.WriteAsync(JsonSerializer.Serialize(Kinds.Select(Questions))).ConfigureAwait(false);
-        var json = await tab.ReadAsync("{", Patience, cancellation).ConfigureAwait(false);
+        var json = await tab.ReadAsync("{", WaitTimeout, cancellation).ConfigureAwait(false);
         var times = JsonSerializer.Deserialize<InTab>(json, JsonSerializerOptions.Web)!.MedianMs;
         context.Log("in a tab: " + string.Join(", ", Kinds.Zip(times, (kind, ms) => $"{kind} {ms:0.0} ms")));
         return times.Max();
@@ -105,19 +105,19 @@ public sealed class ContentArea : IBenchArea
                 Seed = (ulong)i,
                 Count = 1,
             })
-            .Select(make => Convert.ToBase64String(new StudioRequest { Request = Request.Generate(make) }.ToArray()));
+            .Select(request => Convert.ToBase64String(new StudioRequest { Request = Request.Generate(request) }.ToArray()));
 
-    private static (Asset[] Made, double[] TimesMs) Make(AssetDataType kind)
+    private static (Asset[] Made, double[] TimesMs) GenerateAssets(AssetDataType kind)
     {
-        var (made, times) = (new Asset[Assets], new double[Assets]);
+        var (generated, times) = (new Asset[Assets], new double[Assets]);
         for (var i = 0; i < Assets; i++)
         {
             var started = Stopwatch.GetTimestamp();
-            made[i] = ContentGenerator.Make(RecipeOf(kind, i));
+            generated[i] = ContentGenerator.Make(RecipeOf(kind, i));
             times[i] = Stopwatch.GetElapsedTime(started).TotalMilliseconds;
         }
         Array.Sort(times);
-        return (made, times);
+        return (generated, times);
     }
 
     internal static Recipe RecipeOf(AssetDataType kind, int i) =>

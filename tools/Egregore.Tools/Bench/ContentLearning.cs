@@ -97,10 +97,10 @@ internal static class ContentLearning
 
         return test.Average(example =>
         {
-            var (node, chance) = ((Node?)root, 1.0 / MapModel.Symbols);
+            var (node, probability) = ((Node?)root, 1.0 / MapModel.Symbols);
             for (var i = 0; i < inputs.Length && (node = node!.Children[example.Context[inputs[i]]]) is not null; i++)
-                chance = (node.Counts[example.Tile] + (smoothing * chance)) / (node.Counts.Sum() + smoothing);
-            return -Math.Log2(chance);
+                probability = (node.Counts[example.Tile] + (smoothing * probability)) / (node.Counts.Sum() + smoothing);
+            return -Math.Log2(probability);
         });
     }
 

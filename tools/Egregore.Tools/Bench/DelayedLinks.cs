@@ -43,7 +43,7 @@ internal sealed class DelayedLinks : IDisposable
         var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         listener.Listen();
-        Keep(listener);
+        Track(listener);
         _ = AcceptAsync(listener, target, link);
         return ((IPEndPoint)listener.LocalEndPoint!).Port;
     }
@@ -57,7 +57,7 @@ internal sealed class DelayedLinks : IDisposable
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         socket.Bind(new IPEndPoint(target.Address, 0));
-        Keep(socket);
+        Track(socket);
         _ = RelayAsync(socket, target, link);
         return ((IPEndPoint)socket.LocalEndPoint!).Port;
     }
@@ -91,8 +91,8 @@ internal sealed class DelayedLinks : IDisposable
                     NoDelay = true,
                 };
                 near.NoDelay = true;
-                Keep(near);
-                Keep(far);
+                Track(near);
+                Track(far);
                 await far.ConnectAsync(target, _end.Token).ConfigureAwait(false);
                 _ = PipeAsync(near, far, link);
                 _ = PipeAsync(far, near, link);
@@ -134,17 +134,17 @@ internal sealed class DelayedLinks : IDisposable
         {
             try
             {
-                var came = await socket
+                var received = await socket
                     .ReceiveFromAsync(buffer, SocketFlags.None, new IPEndPoint(IPAddress.Any, 0), _end.Token)
                     .ConfigureAwait(false);
-                if (!came.RemoteEndPoint.Equals(target))
-                    other = came.RemoteEndPoint;
+                if (!received.RemoteEndPoint.Equals(target))
+                    other = received.RemoteEndPoint;
                 else if (other == target)
                     continue;
-                var to = came.RemoteEndPoint.Equals(target) ? other : target;
+                var to = received.RemoteEndPoint.Equals(target) ? other : target;
                 if (Lost(link) || IsFull())
                     continue;
-                var datagram = buffer.AsSpan(0, came.ReceivedBytes).ToArray();
+                var datagram = buffer.AsSpan(0, received.ReceivedBytes).ToArray();
                 Add(Stopwatch.GetTimestamp() + Ticks(Delay(link)), () => SendTo(socket, datagram, to));
             }
             catch (SocketException)
@@ -209,7 +209,7 @@ internal sealed class DelayedLinks : IDisposable
     private static bool IsEnd(Exception e) =>
         e is SocketException or OperationCanceledException or ObjectDisposedException;
 
-    private void Keep(Socket socket)
+    private void Track(Socket socket)
     {
         lock (_sockets)
         {

@@ -40,12 +40,12 @@ internal static partial class FilterAccuracy
 
         var listed = profane.ToHashSet(StringComparer.OrdinalIgnoreCase);
         var words = File.ReadLines(Dictionary).Where(word => !listed.Contains(word.Split('\'')[0])).ToArray();
-        var wrong = words.Count(IsCaught);
+        var falsePositives = words.Count(IsCaught);
         yield return Measure.Alone(
             "content.filter_wrong",
             "of 1",
-            wrong / (double)words.Length,
-            $"{wrong} of {words.Length} unlisted words in the dictionary that supplied the filter's allowlist"
+            falsePositives / (double)words.Length,
+            $"{falsePositives} of {words.Length} unlisted words in the dictionary that supplied the filter's allowlist"
         );
 
         string Read(string file) => File.ReadAllText(Path.Combine(context.PeersDirectory, "node_modules", file));

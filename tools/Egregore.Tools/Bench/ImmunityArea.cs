@@ -16,7 +16,7 @@ public sealed class ImmunityArea : IBenchArea
     /// <summary>A signature covers two seconds, here at 20 Hz.</summary>
     private const int SignedTicks = 40;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(130);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(130);
 
     private sealed record InTab(double Signed, double Verified);
 
@@ -45,7 +45,7 @@ public sealed class ImmunityArea : IBenchArea
         var bytes = InputProof.SigningBytes(inputs);
         var signature = key.Sign(bytes);
         var figures = await Sampling
-            .InTurnsAsync(
+            .InterleavedAsync(
                 context.Repeats,
                 1,
                 () => Task.FromResult(Signatures / Seconds(() => Repeat(() => key.Sign(bytes)))),
@@ -94,7 +94,7 @@ public sealed class ImmunityArea : IBenchArea
         for (var i = 0; i < runs.Length; i++)
         {
             await tab.WriteAsync("").ConfigureAwait(false);
-            var json = await tab.ReadAsync("{", Patience, cancellation).ConfigureAwait(false);
+            var json = await tab.ReadAsync("{", WaitTimeout, cancellation).ConfigureAwait(false);
             runs[i] = JsonSerializer.Deserialize<InTab>(json, JsonSerializerOptions.Web)!;
         }
 

@@ -27,7 +27,7 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
         NpcDecide(),
         RayTile(),
         PhotoTile(),
-        Sight(),
+        LineOfSight(),
         VoxelLight(),
         VoxelMesh(),
         VoxelTerrain(),
@@ -111,11 +111,11 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
     private static KernelTask RayTile()
     {
         const int side = 48;
-        var looks = new RayLook[256];
-        looks[1] = new RayLook(120, 110, 100, RayForm.Solid);
-        looks[2] = new RayLook(80, 140, 60, RayForm.Solid);
-        looks[3] = new RayLook(255, 240, 200, RayForm.Solid, 60, 50, 30);
-        var scene = RayScene.Encode((side, side, side), looks, Land(side, side, side));
+        var materials = new RayLook[256];
+        materials[1] = new RayLook(120, 110, 100, RayForm.Solid);
+        materials[2] = new RayLook(80, 140, 60, RayForm.Solid);
+        materials[3] = new RayLook(255, 240, 200, RayForm.Solid, 60, 50, 30);
+        var scene = RayScene.Encode((side, side, side), materials, CreateTerrain(side, side, side));
         var view = new RayView
         {
             Camera = new Vector3(3, 40, 3),
@@ -143,18 +143,18 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
         const int side = 125,
             height = 64,
             lake = 26;
-        var looks = new RayLook[256];
-        looks[1] = new RayLook(120, 110, 100, RayForm.Solid) { Grain = 60 };
-        looks[2] = new RayLook(110, 90, 60, RayForm.Solid) { Top = (80, 140, 60), Grain = 80 };
-        looks[3] = new RayLook(255, 240, 200, RayForm.Solid, 60, 50, 30);
-        looks[4] = new RayLook(150, 200, 230, RayForm.Clear) { Gloss = 12 };
-        var cells = Land(side, height, side);
+        var materials = new RayLook[256];
+        materials[1] = new RayLook(120, 110, 100, RayForm.Solid) { Grain = 60 };
+        materials[2] = new RayLook(110, 90, 60, RayForm.Solid) { Top = (80, 140, 60), Grain = 80 };
+        materials[3] = new RayLook(255, 240, 200, RayForm.Solid, 60, 50, 30);
+        materials[4] = new RayLook(150, 200, 230, RayForm.Clear) { Gloss = 12 };
+        var cells = CreateTerrain(side, height, side);
         for (var i = 0; i < lake * side * side; i++)
         {
             if (cells[i] == 0)
                 cells[i] = 4;
         }
-        var scene = RayScene.Encode((side, height, side), looks, cells);
+        var scene = RayScene.Encode((side, height, side), materials, cells);
         Vector3 forward = Vector3.Normalize(new Vector3(1, -0.2f, 0.9f)),
             right = Vector3.Normalize(Vector3.Cross(forward, Vector3.UnitY));
         var view = new RayView
@@ -185,14 +185,14 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
         );
     }
 
-    private static KernelTask Sight()
+    private static KernelTask LineOfSight()
     {
         const int side = 64;
         var random = new Random(Seed);
-        var land = Land(side, side, side);
-        var walls = new byte[land.Length / 8];
-        for (var i = 0; i < land.Length; i++)
-            walls[i >> 3] |= (byte)(land[i] != 0 ? 1 << (i & 7) : 0);
+        var terrain = CreateTerrain(side, side, side);
+        var walls = new byte[terrain.Length / 8];
+        for (var i = 0; i < terrain.Length; i++)
+            walls[i >> 3] |= (byte)(terrain[i] != 0 ? 1 << (i & 7) : 0);
         var points = new SightPoint[128];
         for (var i = 0; i < points.Length; i++)
         {
@@ -210,17 +210,17 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
 
     private static KernelTask VoxelLight()
     {
-        var looks = new byte[256];
-        (looks[1], looks[2], looks[3]) = (LightInput.Opaque, LightInput.Opaque, LightInput.Opaque | 14);
-        var input = LightInput.Encode((64, 64, 64), 2, looks, Land(64, 64, 64));
+        var materials = new byte[256];
+        (materials[1], materials[2], materials[3]) = (LightInput.Opaque, LightInput.Opaque, LightInput.Opaque | 14);
+        var input = LightInput.Encode((64, 64, 64), 2, materials, CreateTerrain(64, 64, 64));
         return new KernelTask("voxel-light", "", "64 cubed cells", [], input);
     }
 
     private static KernelTask VoxelMesh()
     {
-        var looks = new MeshLook[256];
-        looks.AsSpan(1, 3).Fill(MeshLook.Opaque);
-        var input = MeshInput.Encode((32, 64, 32), looks, Land(34, 66, 34));
+        var materials = new MeshLook[256];
+        materials.AsSpan(1, 3).Fill(MeshLook.Opaque);
+        var input = MeshInput.Encode((32, 64, 32), materials, CreateTerrain(34, 66, 34));
         return new KernelTask("voxel-mesh", "", "four chunks, 32 by 64 by 32 cells", [], input);
     }
 
@@ -254,7 +254,7 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
     }
 
     // Rolling hills with pits, some grass and lamps.
-    private static byte[] Land(int width, int height, int depth)
+    private static byte[] CreateTerrain(int width, int height, int depth)
     {
         var random = new Random(Seed);
         var cells = new byte[width * height * depth];

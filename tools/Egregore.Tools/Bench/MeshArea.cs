@@ -17,7 +17,7 @@ public sealed class MeshArea : IBenchArea
 {
     private const int Seconds = 15;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(100);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(100);
 
     /// <summary>All links take 28 to 32 ms each way, so that neither route has an advantage.</summary>
     private static readonly SimulationSettings Links = new()
@@ -130,7 +130,7 @@ public sealed class MeshArea : IBenchArea
     {
         while (true)
         {
-            var json = await pages.ReadAsync("{", Patience, cancellation).ConfigureAwait(false);
+            var json = await pages.ReadAsync("{", WaitTimeout, cancellation).ConfigureAwait(false);
             var line = JsonSerializer.Deserialize<Line>(json, JsonSerializerOptions.Web)
                 ?? throw new BenchException($"mesh-latency.mjs wrote: {json}");
             if (line.Way is not null)

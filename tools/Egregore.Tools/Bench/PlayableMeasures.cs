@@ -10,7 +10,7 @@ internal static class PlayableMeasures
 {
     private const string Peer = "Colyseus";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(130);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(130);
 
     private sealed record Visit(double Seconds, int Bytes, int SocketBytes);
 
@@ -47,7 +47,7 @@ internal static class PlayableMeasures
                 ["--experimental-websocket", "playable.mjs", url, $"{context.Repeats}", $"{megabits}", $"{rttMs}"],
                 context.PeersDirectory
             );
-            var json = await node.ReadAsync("{", Patience, cancellation).ConfigureAwait(false);
+            var json = await node.ReadAsync("{", WaitTimeout, cancellation).ConfigureAwait(false);
             return JsonSerializer.Deserialize<Visits>(json, JsonSerializerOptions.Web)!;
         }
     }

@@ -35,10 +35,10 @@ public sealed class PreferencesArea : IBenchArea
         for (var fold = 0; fold < Folds; fold++)
         {
             cancellation.ThrowIfCancellationRequested();
-            var (known, asked) = context.FoldsDirectory is { } folder
+            var (known, heldOut) = context.FoldsDirectory is { } folder
                 ? (Read(Path.Combine(folder, $"u{fold + 1}.base")), Read(Path.Combine(folder, $"u{fold + 1}.test")))
                 : (Where(all, i => i % Folds != fold), Where(all, i => i % Folds == fold));
-            (errors[fold], learnMs[fold]) = Run(known, asked);
+            (errors[fold], learnMs[fold]) = Run(known, heldOut);
             context.Log($"fold {fold + 1}: {errors[fold]:0.0000}, learned in {learnMs[fold]:0} ms");
         }
 
@@ -47,7 +47,7 @@ public sealed class PreferencesArea : IBenchArea
         yield return Measure.Alone("preferences.learn_ms", "ms", learnMs.Average(), "to learn from all ratings");
     }
 
-    private static (double Rmse, double LearnMs) Run(Line[] known, Line[] asked)
+    private static (double Rmse, double LearnMs) Run(Line[] known, Line[] heldOut)
     {
         var preferences = new PreferenceModel();
         foreach (var line in known)
@@ -55,8 +55,8 @@ public sealed class PreferencesArea : IBenchArea
         var started = Stopwatch.GetTimestamp();
         preferences.FitIfDue();
         var learnMs = Stopwatch.GetElapsedTime(started).TotalMilliseconds;
-        var squares = asked.Sum(line => Square(preferences.Predict(line.Player, line.Asset, []) - line.Stars));
-        return (Math.Sqrt(squares / asked.Length), learnMs);
+        var squares = heldOut.Sum(line => Square(preferences.Predict(line.Player, line.Asset, []) - line.Stars));
+        return (Math.Sqrt(squares / heldOut.Length), learnMs);
     }
 
     private static double Square(double value) => value * value;

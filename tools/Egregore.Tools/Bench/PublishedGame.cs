@@ -17,32 +17,32 @@ internal sealed class PublishedGame : IDisposable
 
     /// <summary>Builds and publishes the game.</summary>
     /// <exception cref="BenchException">There are no packages, or it cannot be published.</exception>
-    public static async Task<PublishedGame> MakeAsync(BenchContext context, CancellationToken cancellation)
+    public static async Task<PublishedGame> CreateAsync(BenchContext context, CancellationToken cancellation)
     {
         var packages = Path.GetFullPath(Path.Combine(context.PeersDirectory, "../../../artifacts/packages"));
         if (!Directory.Exists(packages) || Directory.GetFiles(packages, "Egregore.Templates.*.nupkg") is not [var game])
             throw new BenchException("there are no packages: run ./pack first.");
         context.Log("Publishing CoinRush ...");
-        var made = new PublishedGame();
+        var published = new PublishedGame();
         try
         {
-            await ZipFile.ExtractToDirectoryAsync(game, made._folder.FullName, cancellation).ConfigureAwait(false);
+            await ZipFile.ExtractToDirectoryAsync(game, published._folder.FullName, cancellation).ConfigureAwait(false);
             await using var publish = ChildProcess.Start(
                 "dotnet",
-                ["publish", "-o", made.Published, "-p:RestoreAdditionalProjectSources=" + packages],
-                Path.Combine(made._folder.FullName, "content", "coinrush"),
+                ["publish", "-o", published.Published, "-p:RestoreAdditionalProjectSources=" + packages],
+                Path.Combine(published._folder.FullName, "content", "coinrush"),
                 // Another build of the packages may be in the common folder under the same version.
-                ("NUGET_PACKAGES", Path.Combine(made._folder.FullName, "packages")),
+                ("NUGET_PACKAGES", Path.Combine(published._folder.FullName, "packages")),
                 // Leave no build process running, since it would keep the output pipe open.
                 ("MSBUILDDISABLENODEREUSE", "1")
             );
-            await publish.ReadLineWithAsync(made.Published, PublishTimeout, cancellation).ConfigureAwait(false);
+            await publish.ReadLineWithAsync(published.Published, PublishTimeout, cancellation).ConfigureAwait(false);
             await publish.EndsAsync(cancellation).ConfigureAwait(false);
-            return made;
+            return published;
         }
         catch
         {
-            made.Dispose();
+            published.Dispose();
             throw;
         }
     }

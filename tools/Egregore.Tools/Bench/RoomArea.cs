@@ -34,7 +34,7 @@ public sealed class RoomArea : IBenchArea
         + "a package that npm does not have: dev.to/sahaj-b/benchmarking-socketio-servers-4n9k finds that faster than "
         + "ws throughout. A profile gave ws and Node's sockets about a third of Colyseus' CPU, so it cannot save more";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
     private static readonly Load Crowd = new(Clients, SpreadSeconds, [], ["--walk-only", "--side", $"{SideBlocks}"]);
     private static readonly Load Few = new(
@@ -192,19 +192,19 @@ public sealed class RoomArea : IBenchArea
             ("SIDE_BLOCKS", SideFor(others).ToString("0", CultureInfo.InvariantCulture)),
         ];
         await using var server = ChildProcess.Start("node", ["room-server.mjs"], context.PeersDirectory, settings);
-        var port = (await server.ReadAsync("ready ", Patience, cancellation).ConfigureAwait(false))["ready ".Length..];
+        var port = (await server.ReadAsync("ready ", WaitTimeout, cancellation).ConfigureAwait(false))["ready ".Length..];
         await using var clients = ChildProcess.Start(
             "node",
             ["room-clients.mjs", port],
             context.PeersDirectory,
             settings
         );
-        await clients.ReadAsync("start", Patience, cancellation).ConfigureAwait(false);
+        await clients.ReadAsync("start", WaitTimeout, cancellation).ConfigureAwait(false);
         (var cpu, var clientsCpu, var started) = (server.CpuSeconds(), clients.CpuSeconds(), Stopwatch.GetTimestamp());
         var windows = new List<Window>();
         for (var i = 0; i < context.Repeats; i++)
         {
-            var json = await clients.ReadAsync("{", Patience, cancellation).ConfigureAwait(false);
+            var json = await clients.ReadAsync("{", WaitTimeout, cancellation).ConfigureAwait(false);
             (var cpuNow, var clientsNow, var now) = (
                 server.CpuSeconds(),
                 clients.CpuSeconds(),
@@ -230,7 +230,7 @@ public sealed class RoomArea : IBenchArea
 
     private static async Task<BotsLine> BotsAsync(ChildProcess bots, CancellationToken cancellation)
     {
-        var json = await bots.ReadAsync("{", Patience, cancellation).ConfigureAwait(false);
+        var json = await bots.ReadAsync("{", WaitTimeout, cancellation).ConfigureAwait(false);
         return JsonSerializer.Deserialize<BotsLine>(json, JsonSerializerOptions.Web)
             ?? throw new BenchException($"bots wrote: {json}");
     }

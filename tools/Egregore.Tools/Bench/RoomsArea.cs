@@ -19,7 +19,7 @@ public sealed class RoomsArea : IBenchArea
     private const int WarmSeconds = 10;
     private const int WindowSeconds = 10;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
     private sealed record ClientsLine(int Live, double Neighbours, double MessagesInPerSecond);
 
@@ -106,7 +106,7 @@ public sealed class RoomsArea : IBenchArea
             ("NODE_ENV", "production"),
         ];
         await using var server = ChildProcess.Start("node", ["rooms-server.mjs"], context.PeersDirectory, settings);
-        var port = (await server.ReadAsync("ready ", Patience, cancellation).ConfigureAwait(false))["ready ".Length..];
+        var port = (await server.ReadAsync("ready ", WaitTimeout, cancellation).ConfigureAwait(false))["ready ".Length..];
         await using var clients = ChildProcess.Start(
             "node",
             ["rooms-clients.mjs", port],
@@ -158,7 +158,7 @@ public sealed class RoomsArea : IBenchArea
 
     private static async Task<ClientsLine> LineAsync(ChildProcess clients, CancellationToken cancellation)
     {
-        var json = await clients.ReadAsync("{", Patience, cancellation).ConfigureAwait(false);
+        var json = await clients.ReadAsync("{", WaitTimeout, cancellation).ConfigureAwait(false);
         return JsonSerializer.Deserialize<ClientsLine>(json, JsonSerializerOptions.Web)
             ?? throw new BenchException($"the clients wrote: {json}");
     }

@@ -23,7 +23,7 @@ public static class Sampling
     /// <param name="warmUps">The number of warm-up rounds.</param>
     /// <param name="measures">For each measurement, a function that does one run and returns its result.</param>
     /// <returns>One result per measurement, in the same order.</returns>
-    public static async Task<Figure[]> InTurnsAsync(int repeats, int warmUps, params Func<Task<double>>[] measures)
+    public static async Task<Figure[]> InterleavedAsync(int repeats, int warmUps, params Func<Task<double>>[] measures)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(repeats, 1);
         var runs = new double[measures.Length][];

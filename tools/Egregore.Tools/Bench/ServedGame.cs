@@ -6,7 +6,7 @@ internal sealed class ServedGame : IAsyncDisposable
     /// <summary>The clients of a benchmark all have one address, and join at once.</summary>
     public static readonly string[] OneAddress = ["--set", "RequestUnitsPerSecond=1000000"];
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
     private readonly DirectoryInfo _data;
 
@@ -40,7 +40,7 @@ internal sealed class ServedGame : IAsyncDisposable
         var served = new ServedGame(data, ChildProcess.StartCli(all));
         try
         {
-            served.Url = await served.Process.ReadAsync("http", Patience, cancellation).ConfigureAwait(false);
+            served.Url = await served.Process.ReadAsync("http", WaitTimeout, cancellation).ConfigureAwait(false);
             return served;
         }
         catch

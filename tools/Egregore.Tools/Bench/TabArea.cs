@@ -18,7 +18,7 @@ public sealed class TabArea : IBenchArea
     private const int FrameSeconds = 15;
     private const double BytesPerMegabyte = 1e6;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(130);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(130);
 
     private sealed record Start(double StartS, long Bytes, Dictionary<string, int> Encodings);
 
@@ -45,7 +45,7 @@ public sealed class TabArea : IBenchArea
         await NodePeers.InstallAsync(context, cancellation).ConfigureAwait(false);
         await foreach (var measure in MeasureArenaAsync(context, cancellation).ConfigureAwait(false))
             yield return measure;
-        using var game = await PublishedGame.MakeAsync(context, cancellation).ConfigureAwait(false);
+        using var game = await PublishedGame.CreateAsync(context, cancellation).ConfigureAwait(false);
         await foreach (var measure in MeasureAsync(game, context, cancellation).ConfigureAwait(false))
             yield return measure;
     }
@@ -69,7 +69,7 @@ public sealed class TabArea : IBenchArea
             $"{OthersSideBlocks}",
             "--json"
         );
-        await bots.ReadAsync("{", Patience, cancellation).ConfigureAwait(false);
+        await bots.ReadAsync("{", WaitTimeout, cancellation).ConfigureAwait(false);
         await tab.WriteAsync("frames").ConfigureAwait(false);
         var drawn = await ReadFramesAsync(tab, cancellation).ConfigureAwait(false);
         var undrawn = await ReadFramesAsync(tab, cancellation).ConfigureAwait(false);
@@ -92,7 +92,7 @@ public sealed class TabArea : IBenchArea
     )
     {
         await using var server = game.Serve();
-        var url = await server.ReadAsync("http", Patience, cancellation).ConfigureAwait(false);
+        var url = await server.ReadAsync("http", WaitTimeout, cancellation).ConfigureAwait(false);
         foreach (var measure in await PlayableMeasures.RunAsync(url, context, cancellation).ConfigureAwait(false))
             yield return measure;
 
@@ -102,7 +102,7 @@ public sealed class TabArea : IBenchArea
             yield return measure;
 
         await using var bots = game.StartBots(url, Others);
-        await bots.ReadAsync("{", Patience, cancellation).ConfigureAwait(false);
+        await bots.ReadAsync("{", WaitTimeout, cancellation).ConfigureAwait(false);
         await tab.WriteAsync("frames").ConfigureAwait(false);
         var frames = await ReadFramesAsync(tab, cancellation).ConfigureAwait(false);
         yield return Measure.Alone(
@@ -159,7 +159,7 @@ public sealed class TabArea : IBenchArea
 
     private static async Task<T> ReadAsync<T>(ChildProcess process, CancellationToken cancellation)
     {
-        var json = await process.ReadAsync("{", Patience, cancellation).ConfigureAwait(false);
+        var json = await process.ReadAsync("{", WaitTimeout, cancellation).ConfigureAwait(false);
         return JsonSerializer.Deserialize<T>(json, JsonSerializerOptions.Web)
             ?? throw new BenchException($"tab.mjs wrote: {json}");
     }
@@ -169,7 +169,7 @@ public sealed class TabArea : IBenchArea
         string line;
         do
         {
-            line = await tab.ReadAsync("{", Patience, cancellation).ConfigureAwait(false);
+            line = await tab.ReadAsync("{", WaitTimeout, cancellation).ConfigureAwait(false);
         } while (!line.Contains("meanMs", StringComparison.Ordinal));
         return JsonSerializer.Deserialize<Frames>(line, JsonSerializerOptions.Web)!;
     }

@@ -39,13 +39,13 @@ public sealed class WasmArea : IBenchArea
             await using var peer = await WasmPeer.StartAsync(context, cancellation).ConfigureAwait(false);
             using var engine = WasmtimeEngine.Create();
             double product = 1;
-            var least = double.MaxValue;
+            var min = double.MaxValue;
             foreach (var kernel in WasmKernel.All)
             {
                 var measure = await KernelAsync(engine, kernel, context, folder, peer, cancellation)
                     .ConfigureAwait(false);
                 product *= measure.Ratio!.Value;
-                least = Math.Min(least, measure.Ratio.Value);
+                min = Math.Min(min, measure.Ratio.Value);
                 yield return measure;
             }
 
@@ -57,7 +57,7 @@ public sealed class WasmArea : IBenchArea
                 V8,
                 1,
                 mean,
-                $"geometric mean of {WasmKernel.All.Count} kernels, metered in both; the lowest is {least:0.00}"
+                $"geometric mean of {WasmKernel.All.Count} kernels, metered in both; the lowest is {min:0.00}"
             );
             yield return MeterCost(engine, context, cancellation);
             foreach (var measure in Load(folder))
@@ -166,8 +166,8 @@ public sealed class WasmArea : IBenchArea
 
         var size = $"the physics kernel, {module.Length / 1e6:0.0} MB";
         yield return Measure.Alone("wasm.compile_ms", "ms", LoadMs(), $"{size}, checked and compiled");
-        var kept = Enumerable.Range(0, Rounds).Min(_ => LoadMs());
-        yield return Measure.Alone("wasm.load_ms", "ms", kept, $"{size}, checked and read from its compiled file");
+        var cachedMs = Enumerable.Range(0, Rounds).Min(_ => LoadMs());
+        yield return Measure.Alone("wasm.load_ms", "ms", cachedMs, $"{size}, checked and read from its compiled file");
     }
 
     private static Measure SmallRun()

@@ -188,7 +188,7 @@ internal sealed class ScenarioRun
         if (_swarm.Chance(_settings.Drop))
             return;
         if (_liars.Contains(player) && _swarm.Chance(0.1))
-            Lie(message, send);
+            SendForged(message, send);
         if (_swarm.Chance(_settings.Reorder))
             SendLater(_swarm.Next(50), message, send);
         else
@@ -203,12 +203,12 @@ internal sealed class ScenarioRun
         _swarm.World.Clock.After(ms, () => send(message));
 
     /// <summary>Sends an altered copy, and sometimes invents a member.</summary>
-    private void Lie(byte[] message, Action<byte[]> send)
+    private void SendForged(byte[] message, Action<byte[]> send)
     {
-        byte[] lie = [.. message];
+        byte[] forged = [.. message];
         for (var i = 1 + _swarm.Next(4); i > 0; i--)
-            lie[_swarm.Next(lie.Length)] = (byte)_swarm.Next(256);
-        send(lie);
+            forged[_swarm.Next(forged.Length)] = (byte)_swarm.Next(256);
+        send(forged);
         if (!_swarm.Chance(0.2))
             return;
         var phantom = new PeerJoin

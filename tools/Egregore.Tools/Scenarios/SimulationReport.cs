@@ -52,7 +52,9 @@ public sealed record SimulationReport
     /// <summary>The median peer-to-peer delay of an input, in milliseconds.</summary>
     public double? DirectMs { get; init; }
 
-    /// <summary>The median delay until the server's snapshot with the input's result arrives.</summary>
+    /// <summary>
+    /// The median delay until the server's snapshot with the input's result arrives, in milliseconds.
+    /// </summary>
     public double? ServerMs { get; init; }
 
     /// <summary><see cref="ServerMs"/> divided by <see cref="DirectMs"/>.</summary>
@@ -61,7 +63,7 @@ public sealed record SimulationReport
     /// <summary>The mean number of links per peer at the end.</summary>
     public double Links { get; init; }
 
-    /// <summary>The mean bytes sent per peer and second during the measurement.</summary>
+    /// <summary>The mean bytes sent per peer per second during the measurement.</summary>
     public double BytesPerSecond { get; init; }
 
     /// <summary>Messages that arrived at clients.</summary>
@@ -73,7 +75,7 @@ public sealed record SimulationReport
     /// <summary>The command line that reproduces this run.</summary>
     public required string Command { get; init; }
 
-    /// <summary>One line of JSON, without what was not measured.</summary>
+    /// <summary>Serializes to one line of JSON, omitting null metrics.</summary>
     public string ToJsonLine() => JsonSerializer.Serialize(this, ReportJson.Default.SimulationReport);
 
     /// <summary>Formats the report as a short readable summary.</summary>

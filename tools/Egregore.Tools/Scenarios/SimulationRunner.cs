@@ -38,9 +38,9 @@ public static class SimulationRunner
     /// <exception cref="ArgumentException">A setting is out of range.</exception>
     public static SimulationReport Run(SimulationSettings settings, CancellationToken cancel = default)
     {
-        var wrong = settings.Check();
-        if (wrong.Length > 0)
-            throw new ArgumentException(wrong, nameof(settings));
+        var problem = settings.Check();
+        if (problem.Length > 0)
+            throw new ArgumentException(problem, nameof(settings));
         var run = new ScenarioRun(settings, cancel);
         return settings.Scenario switch
         {

@@ -137,12 +137,12 @@ public sealed record SimulationSettings
             else if (
                 name == "--latency"
                 && value.Split('-') is [var from, var to]
-                && int.TryParse(from, CultureInfo.InvariantCulture, out var least)
-                && int.TryParse(to, CultureInfo.InvariantCulture, out var most)
+                && int.TryParse(from, CultureInfo.InvariantCulture, out var min)
+                && int.TryParse(to, CultureInfo.InvariantCulture, out var max)
             )
             {
-                var jitterMs = Math.Clamp(most - least, 0, settings.JitterMs);
-                settings = settings with { LatencyMinMs = least, LatencyMaxMs = most, JitterMs = jitterMs };
+                var jitterMs = Math.Clamp(max - min, 0, settings.JitterMs);
+                settings = settings with { LatencyMinMs = min, LatencyMaxMs = max, JitterMs = jitterMs };
             }
             else
             {

@@ -22,7 +22,7 @@ internal sealed class Swarm
 
     private readonly SimulationSettings _settings;
     private readonly CancellationToken _cancel;
-    private readonly ReputationService _firstConduct;
+    private readonly ReputationService _initialReputation;
     private readonly Dictionary<VirtualClient, int> _numbers = [];
     private readonly Dictionary<(int, int), TestNetwork?> _paths = [];
     private readonly HashSet<VirtualClient> _vanished = [];
@@ -48,14 +48,14 @@ internal sealed class Swarm
             },
         };
         World = new TestWorld(newGame, settings.Seed, options) { Path = Path };
-        _firstConduct = World.Server!.Services.Reputation;
+        _initialReputation = World.Server!.Services.Reputation;
         Every(CheckMs, Check);
     }
 
     public TestWorld World { get; }
 
     /// <summary>The server's reputations and penalties; while it is down, those of its first run.</summary>
-    public ReputationService Reputation => World.Server?.Services.Reputation ?? _firstConduct;
+    public ReputationService Reputation => World.Server?.Services.Reputation ?? _initialReputation;
 
     /// <summary>The players who have not left.</summary>
     public IReadOnlyList<TestPlayer> Players => _players;
@@ -174,10 +174,10 @@ internal sealed class Swarm
                     Require(false, $"{player.Name} knows a member that never existed: {member}");
             }
 
-            void Bound(long count, long max, string what)
+            void Bound(long count, long max, string label)
             {
                 if (count > max)
-                    Require(false, $"{player.Name} has {count} {what}; the limit is {max}");
+                    Require(false, $"{player.Name} has {count} {label}; the limit is {max}");
             }
         }
     }

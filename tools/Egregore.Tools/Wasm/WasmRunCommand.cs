@@ -7,7 +7,9 @@ using Wasmtime;
 
 namespace Egregore.Tools;
 
-/// <summary><c>egregore wasm run FILE --invoke NAME ARGS</c>: calls a function of a module without imports.</summary>
+/// <summary>
+/// <c>egregore wasm run FILE --invoke NAME ARGS</c>: calls an export of a module that has no imports.
+/// </summary>
 internal sealed class WasmRunCommand : WasmFileCommand
 {
     private const long MemoryBytesMax = 1L << 30;

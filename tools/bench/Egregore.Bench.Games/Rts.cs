@@ -85,17 +85,17 @@ internal sealed partial class Rts : Game
         foreach (var unit in units)
         {
             var (x, y, hits) = ((int)unit.X, (int)unit.Y, 0);
-            var (wayX, wayY) = (unit.ToX - x, unit.ToY - y);
-            var distance = DeterministicMath.ToInt(MathF.Sqrt(((float)wayX * wayX) + ((float)wayY * wayY)));
+            var (toTargetX, toTargetY) = (unit.ToX - x, unit.ToY - y);
+            var distance = DeterministicMath.ToInt(MathF.Sqrt(((float)toTargetX * toTargetX) + ((float)toTargetY * toTargetY)));
             if (distance > Speed)
-                (x, y) = (x + (wayX * Speed / distance), y + (wayY * Speed / distance));
+                (x, y) = (x + (toTargetX * Speed / distance), y + (toTargetY * Speed / distance));
             for (var at = first[CellOf(unit)]; at != 0; at = next[at - 1])
             {
                 var other = units[at - 1];
-                var (apartX, apartY) = (unit.X - other.X, unit.Y - other.Y);
-                if ((apartX * apartX) + (apartY * apartY) >= Reach * Reach)
+                var (gapX, gapY) = (unit.X - other.X, unit.Y - other.Y);
+                if ((gapX * gapX) + (gapY * gapY) >= Reach * Reach)
                     continue;
-                (x, y) = (x + (apartX / 8), y + (apartY / 8));
+                (x, y) = (x + (gapX / 8), y + (gapY / 8));
                 hits += other.Team == unit.Team ? 0 : 1;
             }
 

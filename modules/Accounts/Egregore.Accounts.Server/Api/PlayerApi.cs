@@ -141,7 +141,7 @@ internal sealed class PlayerApi(
         }
         catch (Exception e) when (AccountStore.IsOutage(e))
         {
-            store.NoteOutage(e);
+            store.ReportOutage(e);
             return PlayerLogins.Refuse(
                 StatusCodes.Status503ServiceUnavailable,
                 "unreachable",
@@ -167,7 +167,7 @@ internal sealed class PlayerApi(
             await signIns.SignInAsync(device, LabelOf(context), await tokens.VerifyAsync(token, store.NowMs));
         var account = await RequireAsync(device);
         if (account.Devices.FirstOrDefault(one => one.Id == device.ToString()) is { } own)
-            await store.NoteSeenAsync(own);
+            await store.RecordSeenAsync(own);
         var key = logins.Certify(request.PublicKey, device, account.Player)
             ?? throw AccountRefusal.Bad("publicKey must be the key that the ticket was issued for.");
         return new LoginResponse(account, device.ToString(), key, providers.All);

@@ -50,7 +50,7 @@ internal sealed class HostTokens
         if (!_options.IsSet)
             throw AccountRefusal.BadToken("This server accepts no tokens. Set Accounts:Token:Secret or Authority.");
         if (_rules.ConfigurationManager is { } keys)
-            await _http.AskAsync("The issuer of the token", () => keys.GetBaseConfigurationAsync(default));
+            await _http.CallAsync("The issuer of the token", () => keys.GetBaseConfigurationAsync(default));
         var result = await _handler.ValidateTokenAsync(token, _rules);
         if (!result.IsValid || result.SecurityToken is not JsonWebToken jwt)
             throw AccountRefusal.BadToken(TextOf(result.Exception));

@@ -25,10 +25,10 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
 {
     public const string CallbackPath = "/api/account/callback/";
 
-    private const int CodeMs = 300_000;
-    private const int StartMs = 60_000;
-    private const string Device = "egregore.device";
-    private const string Home = "egregore.home";
+    private const int CodeLifetimeMs = 300_000;
+    private const int StartLifetimeMs = 60_000;
+    private const string DeviceKey = "egregore.device";
+    private const string HomeKey = "egregore.home";
 
     private readonly Dictionary<string, OpenIdConnectOptions> _handlers = [];
     private readonly ProviderHttp _http;
@@ -78,10 +78,10 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
     {
         var title = Find(name).Title;
         (home, page) = _pages.RequirePage(request, home, page);
-        await _http.AskAsync(title, () =>
+        await _http.CallAsync(title, () =>
             _http.Client.GetByteArrayAsync(ProviderHttp.DiscoveryOf(_handlers[name].Authority!))
         );
-        return _starts.Close(new Start(device.ToString(), name, home, page), NowMs + StartMs);
+        return _starts.Close(new Start(device.ToString(), name, home, page), NowMs + StartLifetimeMs);
     }
 
     /// <summary>Sends the browser to the provider.</summary>
@@ -99,7 +99,7 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
             throw AccountRefusal.Failed("This sign-in did not begin here. Go to the game, and sign in there.");
         var title = Find(name).Title;
         var properties = new AuthenticationProperties { RedirectUri = page };
-        (properties.Items[Device], properties.Items[Home]) = (device, home);
+        (properties.Items[DeviceKey], properties.Items[HomeKey]) = (device, home);
         try
         {
             await (await HandlerAsync(context, name)).ChallengeAsync(properties);
@@ -172,7 +172,7 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
 
         options.Events.OnRedirectToIdentityProvider = redirect =>
         {
-            redirect.ProtocolMessage.RedirectUri = redirect.Properties.Items[Home] + CallbackPath + info.Name;
+            redirect.ProtocolMessage.RedirectUri = redirect.Properties.Items[HomeKey] + CallbackPath + info.Name;
             return Task.CompletedTask;
         };
         options.Events.OnTicketReceived = ticket =>
@@ -183,8 +183,8 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
             properties.RedirectUri = ticket.ReturnUri;
             if (Proof.Of(info.Name, (ClaimsIdentity)ticket.Principal!.Identity!, provider.RolesClaim) is { } proof)
             {
-                var grant = new Grant(proof, properties.Items[Device]!, RandomNumberGenerator.GetHexString(32));
-                var code = _codes.Close(grant, NowMs + CodeMs);
+                var grant = new Grant(proof, properties.Items[DeviceKey]!, RandomNumberGenerator.GetHexString(32));
+                var code = _codes.Close(grant, NowMs + CodeLifetimeMs);
                 ticket.Response.Redirect($"{properties.RedirectUri}#egregore-code={code}");
             }
             else
@@ -207,7 +207,7 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
 
     private void Fail(HttpContext context, AuthenticationProperties properties, string title, Exception cause)
     {
-        _http.Note(title, cause);
+        _http.LogFailure(title, cause);
         var text = ProviderHttp.IsOutage(cause)
             ? AccountRefusal.Unavailable(title).Message
             : $"{title} did not sign you in. Nothing has changed.";

@@ -47,8 +47,8 @@ internal sealed class Passkeys(
             Name = name,
             DisplayName = name,
         };
-        var made = await HandlerFor(context).MakeCreationOptionsAsync(user, context);
-        return ChallengeOf(made.CreationOptionsJson, made.AttestationState, $"add {device}");
+        var created = await HandlerFor(context).MakeCreationOptionsAsync(user, context);
+        return ChallengeOf(created.CreationOptionsJson, created.AttestationState, $"add {device}");
     }
 
     /// <exception cref="AccountRefusal">The state or the credential is not valid.</exception>
@@ -71,8 +71,8 @@ internal sealed class Passkeys(
 
     public async Task<PasskeyChallenge> BeginSignInAsync(HttpContext context, PeerId device)
     {
-        var made = await HandlerFor(context).MakeRequestOptionsAsync(null, context);
-        return ChallengeOf(made.RequestOptionsJson, made.AssertionState, $"use {device}");
+        var created = await HandlerFor(context).MakeRequestOptionsAsync(null, context);
+        return ChallengeOf(created.RequestOptionsJson, created.AssertionState, $"use {device}");
     }
 
     /// <exception cref="AccountRefusal">The state or the credential is not valid.</exception>

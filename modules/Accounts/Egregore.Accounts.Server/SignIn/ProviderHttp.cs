@@ -23,20 +23,20 @@ internal sealed partial class ProviderHttp(ILogger<ProviderHttp> log) : IDisposa
     /// <exception cref="AccountRefusal">
     /// The provider is unreachable, or its response is invalid. The log has the details.
     /// </exception>
-    public async Task AskAsync(string title, Func<Task> ask)
+    public async Task CallAsync(string title, Func<Task> call)
     {
         try
         {
-            await ask().WaitAsync(Client.Timeout);
+            await call().WaitAsync(Client.Timeout);
         }
         catch (Exception e) when (IsOutage(e) || e is InvalidOperationException or TimeoutException)
         {
-            Note(title, e);
+            LogFailure(title, e);
             throw AccountRefusal.Unavailable(title);
         }
     }
 
-    public void Note(string title, Exception exception) =>
+    public void LogFailure(string title, Exception exception) =>
         LogFailed(log, title, Proof.Clean(exception.GetBaseException().Message, 300));
 
     public void Dispose() => Client.Dispose();

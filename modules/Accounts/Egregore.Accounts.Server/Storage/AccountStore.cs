@@ -18,7 +18,7 @@ internal sealed partial class AccountStore(SqlDatabase database, ILogger<Account
     private const int ChangesPerReadMax = 1_000;
 
     private readonly Lock _outageLock = new();
-    private TokenBucket _outageLines = new(1, 1, 0);
+    private TokenBucket _outageLogLimit = new(1, 1, 0);
     private long _lastChange;
 
     public SqlDatabase Database => database;
@@ -109,7 +109,7 @@ internal sealed partial class AccountStore(SqlDatabase database, ILogger<Account
         );
 
     /// <summary>Records that a device has logged in, at most once an hour.</summary>
-    public Task NoteSeenAsync(DeviceInfo device) =>
+    public Task RecordSeenAsync(DeviceInfo device) =>
         NowMs - device.SeenMs < HourMs
             ? Task.CompletedTask
             : database.WriteAsync(sql =>
@@ -158,11 +158,11 @@ internal sealed partial class AccountStore(SqlDatabase database, ILogger<Account
     }
 
     /// <summary>Logs a database outage, at most once a second.</summary>
-    public void NoteOutage(Exception exception)
+    public void ReportOutage(Exception exception)
     {
         lock (_outageLock)
         {
-            if (_outageLines.TryTake(1, NowMs))
+            if (_outageLogLimit.TryTake(1, NowMs))
                 LogOutage(log, exception.Message);
         }
     }
@@ -199,7 +199,7 @@ internal sealed partial class AccountStore(SqlDatabase database, ILogger<Account
         }
         catch (Exception e) when (IsOutage(e) || e is InvalidDataException)
         {
-            NoteOutage(e);
+            ReportOutage(e);
         }
         finally
         {

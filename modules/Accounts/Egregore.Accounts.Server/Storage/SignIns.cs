@@ -170,8 +170,8 @@ internal sealed class SignIns(AccountStore store)
     /// <summary>Chooses the account of a login that has none, and creates it if necessary.</summary>
     private static PeerId ChooseAccount(Sql sql, PeerId device, PeerId? current, string id, string provider)
     {
-        var removedFrom = TakeFormer(Removed + id);
-        var former = removedFrom ?? TakeFormer(id);
+        var removedFrom = RemoveFormer(Removed + id);
+        var former = removedFrom ?? RemoveFormer(id);
         var account = current is { } known ? Find(sql, known) : null;
         var joins =
             account is { IsGuest: false }
@@ -198,7 +198,7 @@ internal sealed class SignIns(AccountStore store)
         PutAccount(sql, player, createdMs: sql.NowMs, deletedMs: 0);
         return player;
 
-        PeerId? TakeFormer(string login) =>
+        PeerId? RemoveFormer(string login) =>
             sql.Find<PeerId?>($"DELETE FROM account_former_login WHERE id = {login} RETURNING player");
     }
 

@@ -83,7 +83,7 @@ internal sealed class ClusterLogins(LoginKeys keys, NpgsqlDataSource data, TimeP
 
     private async Task WriteNoncesAsync()
     {
-        while (TakeGroup() is { Count: > 0 } group)
+        while (DequeueBatch() is { Count: > 0 } group)
         {
             var inserted = await InsertAsync(group);
             foreach (var (nonce, _, result) in group)
@@ -97,7 +97,7 @@ internal sealed class ClusterLogins(LoginKeys keys, NpgsqlDataSource data, TimeP
         }
     }
 
-    private List<PendingNonce> TakeGroup()
+    private List<PendingNonce> DequeueBatch()
     {
         lock (_lock)
         {

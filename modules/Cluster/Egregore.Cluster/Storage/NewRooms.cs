@@ -11,14 +11,14 @@ namespace Egregore.Cluster.Storage;
 /// <remarks>Thread-safe. Concurrent requests can exceed the limit, by one room for each connection.</remarks>
 internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
 {
-    private static readonly TimeSpan RememberFor = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CacheLifetime = TimeSpan.FromSeconds(1);
 
-    // See GameRooms.IsMadeByServer.
-    private const string MadeByServer = "^[pm]-|^r-[2-9][2-9a-hjkmnp-z]{9}$";
+    // See GameRooms.IsReservedName.
+    private const string ServerRoomPattern = "^[pm]-|^r-[2-9][2-9a-hjkmnp-z]{9}$";
 
     // A running room has an alarm. The victim's conditions are on the locked row, so they are checked again if a node
     // has opened it meanwhile.
-    private const string Make = $"""
+    private const string CreateSql = $"""
         WITH room AS MATERIALIZED (
           SELECT name, maker, greatest(taken, visited) AS used, (name LIKE 'm-%') = (@room LIKE 'm-%') AS same_kind,
             alarm IS NULL AND retention < 2 AND maker <> @ServerAddress
@@ -42,7 +42,7 @@ internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
           SELECT world.name FROM world JOIN room USING (name) JOIN sites USING (site), share
           WHERE evictable AND NOT (within_share AND free > 0) AND NOT EXISTS (SELECT FROM room WHERE name = @room)
             AND (within_share OR (room.maker = @address AND (within_quota OR same_kind)
-              AND (name ~ '{MadeByServer}' OR used < now() - @abandonedAfter)))
+              AND (name ~ '{ServerRoomPattern}' OR used < now() - @abandonedAfter)))
             AND alarm IS NULL AND greatest(taken, visited) = used
           ORDER BY CASE WHEN used >= now() - @abandonedAfter THEN rooms END DESC NULLS FIRST, used
           LIMIT 1 FOR UPDATE OF world SKIP LOCKED),
@@ -59,7 +59,7 @@ internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
     // Caches the results of the last second. A failed world's players all ask at once, and counting rooms is expensive.
     private readonly Dictionary<string, Task<bool>> _rooms = new(StringComparer.Ordinal);
     private readonly HashSet<string> _refused = new(StringComparer.Ordinal);
-    private long _forgottenAt;
+    private long _clearedAt;
 
     /// <summary>Whether a world exists. If so, it is not deleted before the caller opens it.</summary>
     public async Task<bool> ExistsAsync(string world, CancellationToken cancel)
@@ -86,24 +86,24 @@ internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
         (await data.QueryAsync<long>("SELECT count(maker) FROM world", null, cancel))[0];
 
     /// <summary>Creates a room unless it exists. Returns false if the address has used up its share.</summary>
-    public Task<bool> TryMakeAsync(string room, string address, int roomsMax, int perAddressMax)
+    public Task<bool> TryCreateAsync(string room, string address, int roomsMax, int perAddressMax)
     {
         lock (_gate)
         {
-            if (time.GetElapsedTime(_forgottenAt) > RememberFor)
+            if (time.GetElapsedTime(_clearedAt) > CacheLifetime)
             {
-                _forgottenAt = time.GetTimestamp();
+                _clearedAt = time.GetTimestamp();
                 _rooms.Clear();
                 _refused.Clear();
             }
 
-            if (!_rooms.TryGetValue(room, out var made))
-                _rooms[room] = made = Task.Run(() => MakeAsync(room, address, roomsMax, perAddressMax));
-            return made;
+            if (!_rooms.TryGetValue(room, out var creation))
+                _rooms[room] = creation = Task.Run(() => CreateAsync(room, address, roomsMax, perAddressMax));
+            return creation;
         }
     }
 
-    private async Task<bool> MakeAsync(string room, string address, int roomsMax, int perAddressMax)
+    private async Task<bool> CreateAsync(string room, string address, int roomsMax, int perAddressMax)
     {
         if (await ExistsAsync(room, CancellationToken.None))
             return true;
@@ -124,7 +124,7 @@ internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
                 RoomRules.SiteLength,
             };
             // Another node may have been faster.
-            if (await data.ExecuteAsync(Make, values) == 1 || await ExistsAsync(room, CancellationToken.None))
+            if (await data.ExecuteAsync(CreateSql, values) == 1 || await ExistsAsync(room, CancellationToken.None))
                 return true;
         }
 

@@ -159,7 +159,7 @@ internal sealed class PgJournalStore : IJournalStore
                 }
             ) == 1
                 ? true
-                : throw Taken()
+                : throw TakenOverError()
         );
 
     /// <summary>Runs statements in one transaction, if this is still the world's owner.</summary>
@@ -169,7 +169,7 @@ internal sealed class PgJournalStore : IJournalStore
             using var connection = _data.OpenConnection();
             using var transaction = connection.BeginTransaction(IsolationLevel.ReadCommitted);
             if (connection.ExecuteScalar($"SELECT 1 {Owned}", new { World, Epoch = _epoch }) is null)
-                throw Taken();
+                throw TakenOverError();
             connection.Execute(sql, values);
             transaction.Commit();
             return true;
@@ -203,7 +203,7 @@ internal sealed class PgJournalStore : IJournalStore
                 {
                     const string Sql =
                         "UPDATE world SET epoch = epoch + 1 WHERE name = @World AND owner = @Owner RETURNING epoch";
-                    _epoch = RaiseEpoch(Sql) ?? throw Taken();
+                    _epoch = RaiseEpoch(Sql) ?? throw TakenOverError();
                     _isUncertain = false;
                 }
 
@@ -257,5 +257,5 @@ internal sealed class PgJournalStore : IJournalStore
             exception
         );
 
-    private JournalStoreException Taken() => new($"another node has taken over {World}") { IsTaken = true };
+    private JournalStoreException TakenOverError() => new($"another node has taken over {World}") { IsTaken = true };
 }

@@ -152,7 +152,7 @@ internal sealed class ClusterNodes(
     public Task<bool> TryMakeRoomAsync(string room, string address, CancellationToken cancel) =>
         RetryAsync(
             () =>
-                rooms.TryMakeAsync(room, address, server.RoomsMax * Math.Max(1, All.Count), server.RoomsPerAddressMax),
+                rooms.TryCreateAsync(room, address, server.RoomsMax * Math.Max(1, All.Count), server.RoomsPerAddressMax),
             cancel
         );
 
@@ -193,14 +193,14 @@ internal sealed class ClusterNodes(
     /// Repeats a call to a grain. A call to a node that has just died gets no answer, and the next one finds the grain
     /// on its new node.
     /// </summary>
-    private async Task<T> RetryAsync<T>(Func<Task<T>> ask, CancellationToken cancel)
+    private async Task<T> RetryAsync<T>(Func<Task<T>> call, CancellationToken cancel)
     {
         var started = Stopwatch.GetTimestamp();
         while (true)
         {
             try
             {
-                var answer = ask().WaitAsync(TimeSpan.FromMilliseconds(CallMs), cancel);
+                var answer = call().WaitAsync(TimeSpan.FromMilliseconds(CallMs), cancel);
                 await ((Task)answer)
                     .WaitAsync(TimeSpan.FromMilliseconds(RetryMs), cancel)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

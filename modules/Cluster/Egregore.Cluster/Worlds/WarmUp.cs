@@ -80,9 +80,9 @@ internal sealed partial class WarmUp(
     {
         using var key = EcdsaP256.Create();
         var publicKey = Convert.ToBase64String(key.PublicKey.Span);
-        using var asked = await http.PostAsJsonAsync("api/session/challenge", new ChallengeRequest(publicKey), cancel);
+        using var challengeResponse = await http.PostAsJsonAsync("api/session/challenge", new ChallengeRequest(publicKey), cancel);
         var challenge = (
-            await asked.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<ChallengeResponse>(cancel)
+            await challengeResponse.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<ChallengeResponse>(cancel)
         )!.Challenge;
         var signature = Convert.ToBase64String(key.Sign(Base64Url.DecodeFromChars(challenge)));
         using var ticket = await http.PostAsJsonAsync(

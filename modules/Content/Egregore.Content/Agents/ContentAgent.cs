@@ -31,14 +31,14 @@ public sealed class ContentAgent(
     private const double ShareMax = 0.5;
 
     // A favourite tag that adds fewer stars than this is requested less often.
-    private const double ClearStars = 0.25;
+    private const double SignificantStars = 0.25;
 
     private readonly ImmutableArray<Memory> _recalled = memories.Recall(
         recipe.Theme is "" ? [$"kind:{recipe.KindName}"] : [$"kind:{recipe.KindName}", $"theme:{recipe.Theme}"],
         nowMs,
         RecalledMax
     );
-    private ImmutableArray<string> _madeTags = [];
+    private ImmutableArray<string> _generatedTags = [];
 
     /// <summary>Generates the asset. The same recipe, memories and preferences give the same one.</summary>
     public Asset Make() => Make(ContentGenerator.Make)!;
@@ -47,7 +47,7 @@ public sealed class ContentAgent(
     /// <exception cref="InvalidOperationException">It has made nothing yet.</exception>
     public void Learn(int stars, long timeMs)
     {
-        if (_madeTags.IsEmpty)
+        if (_generatedTags.IsEmpty)
             throw new InvalidOperationException("Call Make before Learn.");
         stars = Math.Clamp(stars, 1, 5);
         // Agents request what was liked, so high ratings matter most.
@@ -55,7 +55,7 @@ public sealed class ContentAgent(
         memories.Add(
             new()
             {
-                Tags = _madeTags,
+                Tags = _generatedTags,
                 Stars = (byte)stars,
                 Importance = importance,
                 Recalled = timeMs,
@@ -66,10 +66,10 @@ public sealed class ContentAgent(
     /// <summary>The same as <see cref="Make()"/>, with a generator that may fail.</summary>
     internal Asset? Make(Func<Recipe, Asset?> generate)
     {
-        if (generate(Plan()) is not { } made)
+        if (generate(Plan()) is not { } generated)
             return null;
-        memories.AddDraft(recipe.KindName, _madeTags = ContentTags.Of(made));
-        return made;
+        memories.AddDraft(recipe.KindName, _generatedTags = ContentTags.Of(generated));
+        return generated;
     }
 
     /// <summary>Draws the theme and the tags to request.</summary>
@@ -102,7 +102,7 @@ public sealed class ContentAgent(
             .GroupBy(like => like.Tag, (tag, all) => (Tag: tag, Stars: all.Sum(like => like.Stars)))
             .OrderByDescending(like => like.Stars)
             .ToArray();
-        var best = Math.Max(ClearStars, likes.FirstOrDefault().Stars);
+        var best = Math.Max(SignificantStars, likes.FirstOrDefault().Stars);
         return likes.Select(like => (like.Tag, like.Stars * like.Stars / (best * best)));
     }
 }

@@ -10,7 +10,7 @@ internal static class CharacterGenerator
     private static readonly int[] FirstAttribute = [0, 1, 4, 4, 1, 5, 0, 3];
     private static readonly int[] SecondAttribute = [2, 3, 3, 5, 5, 1, 4, 4];
 
-    public static Character Make(TextTemplates templates, WantedTags wanted, int level)
+    public static Character Generate(TextTemplates templates, WantedTags wanted, int level)
     {
         var kind = wanted.FirstOrAny("class", Names.Classes, templates);
         var traits = Traits(templates, wanted);
@@ -64,13 +64,13 @@ internal static class CharacterGenerator
     {
         Span<byte> values = stackalloc byte[Attributes.SizeBytes];
         values.Fill(CharacterRules.AttributeMin);
-        var most = CharacterRules.AttributeMax(level);
-        values[main.First] = (byte)(most - templates.Random.Next(2));
+        var max = CharacterRules.AttributeMax(level);
+        values[main.First] = (byte)(max - templates.Random.Next(2));
         var left = CharacterRules.Budget(level) - values[main.First] - values.Length + 1;
         while (left > 0)
         {
             var at = templates.Random.Chance(1, 3) ? main.Second : templates.Random.Next(values.Length);
-            if (values[at] >= most - (at == main.First ? 0 : 1))
+            if (values[at] >= max - (at == main.First ? 0 : 1))
                 continue;
             values[at]++;
             left--;

@@ -9,11 +9,11 @@ namespace Egregore.Content.Contests;
 /// </summary>
 internal sealed class ContestBook(ContentCatalog catalog)
 {
-    public const int RecordsAtOnce = 32;
+    public const int BatchRecordsMax = 32;
 
     // The contests with the latest deadlines are kept. One host can run at most half of them.
     private const int CountMax = 8;
-    private const int BytesAtOnce = 24_000;
+    private const int BatchBytesMax = 24_000;
     private const long PhaseMsMax = 30L * 24 * 3_600_000;
 
     /// <summary>The latest deadline first.</summary>
@@ -46,7 +46,7 @@ internal sealed class ContestBook(ContentCatalog catalog)
     public Contest? Find(ulong key) => Contests.Find(contest => contest.Announced.Key == key);
 
     /// <summary>Whether another contest of a host would displace no running one, and not be displaced itself.</summary>
-    public bool HasRoom(PeerId host, long nowMs)
+    public bool HasCapacity(PeerId host, long nowMs)
     {
         var running = Contests.FindAll(contest => contest.PhaseAt(nowMs) != ContestPhase.Ended);
         return running.Count < CountMax && running.Count(contest => contest.Announced.Author == host) < CountMax / 2;
@@ -108,7 +108,7 @@ internal sealed class ContestBook(ContentCatalog catalog)
         var reply = new ContestSync
         {
             Records = Fit(All.Where(signed => listed.Contains(signed.Key) != areHeld)),
-            Keys = areHeld ? [.. sync.Keys.Except(keys).Take(RecordsAtOnce)] : [],
+            Keys = areHeld ? [.. sync.Keys.Except(keys).Take(BatchRecordsMax)] : [],
         };
         return reply.Records.IsEmpty && reply.Keys.IsEmpty ? null : reply;
     }
@@ -120,8 +120,8 @@ internal sealed class ContestBook(ContentCatalog catalog)
         [
             .. records
                 .Select(one => one.Record)
-                .Take(RecordsAtOnce)
-                .TakeWhile(one => (bytes += one.SizeMax) <= BytesAtOnce),
+                .Take(BatchRecordsMax)
+                .TakeWhile(one => (bytes += one.SizeMax) <= BatchBytesMax),
         ];
     }
 
@@ -137,7 +137,7 @@ internal sealed class ContestBook(ContentCatalog catalog)
     private string? Check(Submission entry, string kind) =>
         entry.Asset.Length > Contest.EntryBytesMax ? $"An entry may have at most {Contest.EntryBytesMax} bytes."
         : catalog.Check(entry.Asset.Span, out var asset).FirstMessage is { } problem ? problem
-        : Voters.IsRemoved(ContentId.Of(entry.Asset.Span).A) ? ContentCatalog.TakenDown
+        : Voters.IsRemoved(ContentId.Of(entry.Asset.Span).A) ? ContentCatalog.TakenDownMessage
         : catalog.KindOf(asset).Kind == kind ? null
         : $"This contest is for the kind {kind}.";
 

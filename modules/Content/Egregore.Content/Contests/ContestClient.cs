@@ -18,7 +18,7 @@ internal sealed class ContestClient(IClientHost host, ContentCatalog catalog)
     private readonly PeerLimiter _peers = new(MessagesPerSecond, 2 * MessagesPerSecond);
 
     // Signing takes a moment, in which the player may vote again.
-    private ContestRecord? _lastOwn;
+    private ContestRecord? _lastOwnRecord;
     private long _watchedUntilMs;
     private long _syncDueMs;
 
@@ -59,7 +59,7 @@ internal sealed class ContestClient(IClientHost host, ContentCatalog catalog)
 
     public string? Start(StartContest start)
     {
-        if (!Book.HasRoom(host.Self, host.NowMs))
+        if (!Book.HasCapacity(host.Self, host.NowMs))
             return "Too many contests are running. Wait until one has ended.";
         var entriesUntil = host.NowMs + (1_000L * start.EntrySeconds);
         var rules = new Announcement
@@ -135,8 +135,8 @@ internal sealed class ContestClient(IClientHost host, ContentCatalog catalog)
     private ImmutableArray<Preference> OwnVotes(ulong contest)
     {
         var sheet =
-            _lastOwn is { Part.Value: VoteSheet } && _lastOwn.Contest == contest
-                ? _lastOwn
+            _lastOwnRecord is { Part.Value: VoteSheet } && _lastOwnRecord.Contest == contest
+                ? _lastOwnRecord
                 : Book.Find(contest)?.Sheets.Find(one => one.Author == host.Self)?.Record;
         return (sheet?.Part.Value as VoteSheet)?.Votes ?? [];
     }
@@ -148,13 +148,13 @@ internal sealed class ContestClient(IClientHost host, ContentCatalog catalog)
         var record = new ContestRecord
         {
             Contest = contest,
-            Time = Math.Max(host.NowMs, _lastOwn?.Time + 1 ?? 0),
+            Time = Math.Max(host.NowMs, _lastOwnRecord?.Time + 1 ?? 0),
             Part = part,
             PublicKey = host.PublicKey,
         };
         if (Book.Check(record) is { } problem)
             return problem;
-        (_lastOwn, _watchedUntilMs) = (record, host.NowMs + WatchedMs);
+        (_lastOwnRecord, _watchedUntilMs) = (record, host.NowMs + WatchedMs);
         host.Sign(Signed.Bytes(record), signature =>
         {
             var signed = record with { Signature = signature };
@@ -166,7 +166,7 @@ internal sealed class ContestClient(IClientHost host, ContentCatalog catalog)
 
     private void Verify(ImmutableArray<ContestRecord> records)
     {
-        foreach (var record in records.Take(ContestBook.RecordsAtOnce).Where(record => Book.Wants(record, host.NowMs)))
+        foreach (var record in records.Take(ContestBook.BatchRecordsMax).Where(record => Book.Wants(record, host.NowMs)))
         {
             host.Verify(record.PublicKey.Span, record.Signature.Span, Signed.Bytes(record), isValid =>
             {

@@ -18,7 +18,7 @@ internal sealed class DialogGenerator(TextTemplates templates)
     private readonly Scene _hub = new("Talk", "", "", Parent: null);
     private readonly List<Scene> _scenes = [];
 
-    public static Dialog Make(TextTemplates templates, WantedTags wanted, Character? speaker)
+    public static Dialog Generate(TextTemplates templates, WantedTags wanted, Character? speaker)
     {
         var topic = wanted.FirstOrAny("topic", Names.Topics, templates);
         templates["speaker"] =

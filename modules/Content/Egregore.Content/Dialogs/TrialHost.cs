@@ -55,8 +55,8 @@ internal sealed class TrialHost : IYarnHost
                 yield return turn;
             while (_decisions is [.., var last] && last.Taken == last.Count - 1)
                 _decisions.RemoveAt(_decisions.Count - 1);
-            if (_decisions is [.., var (taken, count)])
-                _decisions[^1] = (taken + 1, count);
+            if (_decisions is [.., var (choice, count)])
+                _decisions[^1] = (choice + 1, count);
         } while (_decisions.Count > 0);
     }
 

@@ -9,7 +9,7 @@ internal static class ItemGenerator
     // The percentage of each rarity.
     private static readonly int[] Shares = [45, 28, 16, 8, 3];
 
-    public static Item Make(TextTemplates templates, WantedTags wanted, int level)
+    public static Item Generate(TextTemplates templates, WantedTags wanted, int level)
     {
         var wantedAffixes = wanted.All("affix", Names.Affixes);
         var kind = wanted.FirstOrAny("item", Names.Items, templates);
@@ -52,12 +52,12 @@ internal static class ItemGenerator
             if (!kinds.Contains(kind))
                 kinds.Add(kind);
         }
-        var most = ItemRules.PercentMax(rarity);
+        var percentMax = ItemRules.PercentMax(rarity);
         return
         [
             .. kinds
                 .Take(ItemRules.AffixesMax(rarity))
-                .Select(kind => new Affix((AffixKind)kind, (byte)templates.Random.Next(most / 2, most + 1))),
+                .Select(kind => new Affix((AffixKind)kind, (byte)templates.Random.Next(percentMax / 2, percentMax + 1))),
         ];
     }
 

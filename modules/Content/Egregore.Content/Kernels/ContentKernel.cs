@@ -44,15 +44,15 @@ public static class ContentKernel
     )
     {
         asset = null;
-        if (GeneratorInput.TryRead(input, out var asked) != VerifyError.None)
+        if (GeneratorInput.TryRead(input, out var request) != VerifyError.None)
             return "The generator's input is damaged.";
         if (output.IsEmpty)
             return "It does not generate this kind.";
         if (output.Length > OutputBytesMax || Asset.TryRead(output, out var read) != VerifyError.None)
             return $"Its output is not an asset of up to {OutputBytesMax} bytes.";
-        if ((byte)read!.Data.Type != asked!.Kind)
+        if ((byte)read!.Data.Type != request!.Kind)
             return "It generated a different kind than was requested.";
-        asset = read with { Theme = asked.Theme, Level = asked.Level, Seed = asked.Seed };
+        asset = read with { Theme = request.Theme, Level = request.Level, Seed = request.Seed };
         return catalog.Check(asset.ToArray(), out _).FirstMessage;
     }
 

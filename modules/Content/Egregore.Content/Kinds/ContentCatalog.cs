@@ -7,7 +7,7 @@ namespace Egregore.Content;
 /// <summary>A game's kinds and options: the rules that its clients and its server apply alike.</summary>
 public sealed record ContentCatalog(IReadOnlyList<ContentKind> Kinds, ContentOptions Options)
 {
-    internal const string TakenDown = "The operator has taken it down.";
+    internal const string TakenDownMessage = "The operator has taken it down.";
 
     // With its signatures, an asset of this size fits in both a gossip message and a row.
     private const int SharedBytesMax = 14_500;

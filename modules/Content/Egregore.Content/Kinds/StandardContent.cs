@@ -19,7 +19,7 @@ public static class StandardContent
             Refine = Refine,
             Validate = CharacterRules.Check,
             Learn = characters => new NameModel(characters),
-            Follow = recipe => CharacterGenerator.Make(new(recipe, "characters"), new(recipe.Wanted), recipe.Level),
+            Follow = recipe => CharacterGenerator.Generate(new(recipe, "characters"), new(recipe.Wanted), recipe.Level),
         };
 
     /// <summary>Weapons, armour and potions, with stats within a budget.</summary>
@@ -30,7 +30,7 @@ public static class StandardContent
             Wrap = AssetData.Item,
             Refine = Refine,
             Validate = ItemRules.Check,
-            Follow = recipe => ItemGenerator.Make(new(recipe, "items"), new(recipe.Wanted), recipe.Level),
+            Follow = recipe => ItemGenerator.Generate(new(recipe, "items"), new(recipe.Wanted), recipe.Level),
         };
 
     /// <summary>Branching quests in which no player can get stuck.</summary>
@@ -41,7 +41,7 @@ public static class StandardContent
             Wrap = AssetData.Quest,
             Refine = Refine,
             Validate = QuestRules.Check,
-            Follow = recipe => QuestGenerator.Make(new(recipe, "quests"), new(recipe.Wanted), recipe.Level),
+            Follow = recipe => QuestGenerator.Generate(new(recipe, "quests"), new(recipe.Wanted), recipe.Level),
         };
 
     /// <summary>Dungeons and landscapes with an entry and an exit.</summary>
@@ -54,7 +54,7 @@ public static class StandardContent
             Learn = maps => new MapModel(maps),
             Unwrap = data => MapLayout.Of((Map)data.Value),
             Validate = (layout, check) => MapRules.Check(layout.ToMap(), check),
-            Follow = recipe => MapLayout.Of(MapGenerator.Make(recipe)),
+            Follow = recipe => MapLayout.Of(MapGenerator.Generate(recipe)),
         };
 
     /// <summary>Conversations in Yarn that always end.</summary>
@@ -65,7 +65,7 @@ public static class StandardContent
             Wrap = AssetData.Dialog,
             Refine = Refine,
             Validate = (dialog, check) => check.Report(DialogRules.Check(dialog, check.Options), nameof(Dialog.Yarn)),
-            Follow = recipe => DialogGenerator.Make(new(recipe, "dialogs"), new(recipe.Wanted), recipe.Speaker),
+            Follow = recipe => DialogGenerator.Generate(new(recipe, "dialogs"), new(recipe.Wanted), recipe.Speaker),
         };
 
     /// <summary>Generators and validators that players write, share and install in their studios.</summary>

@@ -51,7 +51,7 @@ internal sealed class MapModel(IReadOnlyList<Asset> maps) : LearnedModel(Inputs,
         if (maps.All(map => map.Theme != recipe.Theme))
             recipe = recipe with { Theme = maps[(int)(recipe.Seed % (ulong)maps.Count)].Theme };
         return ContentGenerator.Make(recipe, valid =>
-            AssetData.Map(MapGenerator.Make(valid, (grid, random) => TryDraw(grid, valid.Theme, random)))
+            AssetData.Map(MapGenerator.Generate(valid, (grid, random) => TryDraw(grid, valid.Theme, random)))
         );
     }
 

@@ -35,7 +35,7 @@ internal sealed class NameModel : LearnedModel
         {
             recipe = recipe with
             {
-                Words = recipe.Words.With("common", $"she: {Names.Capital(fresh)}\nhe: {Names.Capital(fresh)}"),
+                Words = recipe.Words.With("common", $"she: {Names.Capitalize(fresh)}\nhe: {Names.Capitalize(fresh)}"),
             };
         }
         return ContentGenerator.Make(recipe);

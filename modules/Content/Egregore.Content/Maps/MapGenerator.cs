@@ -25,7 +25,7 @@ internal static class MapGenerator
 
     /// <param name="recipe">A recipe with a valid theme.</param>
     /// <param name="tryDraw">Draws the ground instead of the wave function, unless it returns false.</param>
-    public static Map Make(Recipe recipe, Func<Grid, DeterministicRandom, bool>? tryDraw = null)
+    public static Map Generate(Recipe recipe, Func<Grid, DeterministicRandom, bool>? tryDraw = null)
     {
         var (width, height) = new WantedTags(recipe.Wanted)
             .Of("size")

@@ -27,7 +27,7 @@ public static class MapRules
     /// <summary>The first problem, with its cell or -1.</summary>
     private static (string Message, int Cell)? Find(Map map)
     {
-        const string OneOfEach = "A map must have one entry and one exit.";
+        const string EntryExitMessage = "A map must have one entry and one exit.";
         if (map is not { Width: >= SideMin and <= SideMax, Height: >= SideMin and <= SideMax })
             return ($"A map must be {SideMin} to {SideMax} tiles wide and high.", -1);
         if (map.Tiles.Length != map.Width * map.Height)
@@ -40,8 +40,8 @@ public static class MapRules
         )
             ?? At("The map's edge is open.", grid.Cells.Where(cell => grid.IsWalkable(cell) && grid.IsEdge(cell)))
             ?? At("A door must be in a wall.", cells[Tile.Door].Where(cell => !grid.IsDoorway(cell)))
-            ?? At(OneOfEach, cells[Tile.Entry].Skip(1).Concat(cells[Tile.Exit].Skip(1)))
-            ?? (cells.Contains(Tile.Entry) && cells.Contains(Tile.Exit) ? null : At(OneOfEach, [-1]))
+            ?? At(EntryExitMessage, cells[Tile.Entry].Skip(1).Concat(cells[Tile.Exit].Skip(1)))
+            ?? (cells.Contains(Tile.Entry) && cells.Contains(Tile.Exit) ? null : At(EntryExitMessage, [-1]))
             ?? At(
                 "The map has more treasure than its size allows.",
                 cells[Tile.Treasure].Skip(grid.Count / TilesPerTreasure)
@@ -51,7 +51,7 @@ public static class MapRules
                 grid.Cells.Where(grid.IsWalkable).Except(grid.Reach(cells[Tile.Entry].First()))
             );
 
-        static (string, int)? At(string message, IEnumerable<int> wrong) =>
-            wrong.Take(1).ToArray() is [var cell] ? (message, cell) : null;
+        static (string, int)? At(string message, IEnumerable<int> invalidCells) =>
+            invalidCells.Take(1).ToArray() is [var cell] ? (message, cell) : null;
     }
 }

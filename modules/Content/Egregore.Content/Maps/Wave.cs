@@ -75,13 +75,13 @@ internal sealed class Wave(WaveTiles tiles, int width, int count)
             Restrict(order[i], decisions.Peek().Choice);
             while (!Propagate())
             {
-                if (!decisions.TryPop(out var wrong) || ++backtracks > BacktracksMax)
+                if (!decisions.TryPop(out var failed) || ++backtracks > BacktracksMax)
                     return false;
-                while (_trail.Count > wrong.TrailLength && _trail.TryPop(out var change))
+                while (_trail.Count > failed.TrailLength && _trail.TryPop(out var change))
                     _cells[change.Cell] = change.Before;
                 _changed.Clear();
-                Restrict(order[wrong.Index], ~wrong.Choice);
-                i = wrong.Index - 1;
+                Restrict(order[failed.Index], ~failed.Choice);
+                i = failed.Index - 1;
             }
         }
         return true;

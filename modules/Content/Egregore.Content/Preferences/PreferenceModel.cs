@@ -266,10 +266,10 @@ public sealed class PreferenceModel
             return false;
         if (!_players.ContainsKey(player) && _players.Count >= PlayersMax)
         {
-            var (leastId, least) = _players.MinBy(one => one.Value.Weight);
-            if (least.Weight > trust)
+            var (lightestId, lightest) = _players.MinBy(one => one.Value.Weight);
+            if (lightest.Weight > trust)
                 return false;
-            Erase(leastId);
+            Erase(lightestId);
         }
         // Erasing that player may have made room already.
         if (weakest is not null && _assets.Count >= AssetsMax)

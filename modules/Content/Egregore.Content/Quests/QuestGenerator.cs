@@ -13,10 +13,10 @@ internal static class QuestGenerator
     private const byte Witness = 1;
     private const byte Helper = 2;
     private const byte Main = 0;
-    private const byte There = 0;
-    private const byte OnTheWay = 1;
+    private const byte Destination = 0;
+    private const byte Waypoint = 1;
 
-    public static Quest Make(TextTemplates templates, WantedTags wanted, int level)
+    public static Quest Generate(TextTemplates templates, WantedTags wanted, int level)
     {
         var goal = wanted.FirstOrAny("goal", Names.Goals, templates);
         var difficulty = wanted.FirstOrAny("difficulty", Names.Difficulties, templates);
@@ -34,7 +34,7 @@ internal static class QuestGenerator
         else
             draft.Add(StepKind.Talk, templates.Expand(name + " clue"), Witness);
 
-        var isOnTheWay = Trials(templates, draft, difficulty);
+        var usesWaypoint = AddObstacles(templates, draft, difficulty);
         var hasGift = goal != (int)QuestGoal.Reconcile && templates.Random.Chance(1, 2);
         var gift = hasGift ? templates.Expand("gift").Split(" | ") : null;
         if (gift is not null)
@@ -53,7 +53,7 @@ internal static class QuestGenerator
             Name = Names.Title(templates.Expand(name + " name")),
             Summary = summary,
             People = [.. people],
-            Places = isOnTheWay ? [templates["place"], templates["place3"]] : [templates["place"]],
+            Places = usesWaypoint ? [templates["place"], templates["place3"]] : [templates["place"]],
             Items = [.. hasMain ? [templates["main"]] : ImmutableArray<string>.Empty, .. gift?[..1] ?? []],
             Steps = [.. draft.Steps],
             Reward = new Reward(
@@ -72,17 +72,17 @@ internal static class QuestGenerator
     }
 
     /// <summary>Adds obstacles, and returns whether one of them is at the second place.</summary>
-    private static bool Trials(TextTemplates templates, QuestDraft draft, int count)
+    private static bool AddObstacles(TextTemplates templates, QuestDraft draft, int count)
     {
-        var isOnTheWay = false;
+        var usesWaypoint = false;
         for (var i = 0; i < count; i++)
         {
             var trial = templates.Expand("trial");
-            var isThere = trial.Contains(templates["place3"], StringComparison.Ordinal);
-            isOnTheWay |= isThere;
-            draft.Add(StepKind.Act, trial, place: isThere ? OnTheWay : null);
+            var isAtWaypoint = trial.Contains(templates["place3"], StringComparison.Ordinal);
+            usesWaypoint |= isAtWaypoint;
+            draft.Add(StepKind.Act, trial, place: isAtWaypoint ? Waypoint : null);
         }
-        return isOnTheWay;
+        return usesWaypoint;
     }
 
     /// <summary>Adds an optional chore that earns a gift.</summary>
@@ -99,13 +99,13 @@ internal static class QuestGenerator
 
     private static void Fork(TextTemplates templates, QuestDraft draft, string name, string[]? gift, byte giftItem)
     {
-        draft.Add(StepKind.Travel, templates.Expand("travel"), place: There);
-        var decision = draft.Add(StepKind.Decide, templates.Expand("fork"), place: There);
+        draft.Add(StepKind.Travel, templates.Expand("travel"), place: Destination);
+        var decision = draft.Add(StepKind.Decide, templates.Expand("fork"), place: Destination);
         for (var i = 0; i < 2; i++)
         {
-            var way = templates.Expand(name + " way").Split(" | ");
-            draft.Choose(decision, way[0]);
-            draft.Add(StepKind.Act, way[1], place: There);
+            var approach = templates.Expand(name + " way").Split(" | ");
+            draft.Choose(decision, approach[0]);
+            draft.Add(StepKind.Act, approach[1], place: Destination);
         }
         if (gift is not null)
         {
@@ -122,7 +122,7 @@ internal static class QuestGenerator
         switch (goal)
         {
             case QuestGoal.Rescue or QuestGoal.Hunt:
-                draft.Add(StepKind.Act, climax, place: There);
+                draft.Add(StepKind.Act, climax, place: Destination);
                 draft.Add(StepKind.Talk, end, Giver);
                 break;
             case QuestGoal.Deliver:
@@ -130,12 +130,12 @@ internal static class QuestGenerator
                 draft.Add(StepKind.Talk, end, Giver);
                 break;
             default:
-                draft.Add(StepKind.Find, climax, place: There, item: Main);
+                draft.Add(StepKind.Find, climax, place: Destination, item: Main);
                 draft.Add(StepKind.Give, end, Giver, item: Main);
                 break;
         }
     }
 
     /// <summary>80 to 100 % of a maximum.</summary>
-    private static int Share(TextTemplates templates, int most) => most - templates.Random.Next((most / 5) + 1);
+    private static int Share(TextTemplates templates, int max) => max - templates.Random.Next((max / 5) + 1);
 }

@@ -22,9 +22,9 @@ public static class QuestSolver
             var (step, name) = (quest.Steps[stuckAt], $"step {stuckAt + 1} of the quest");
             if (arrivals[stuckAt].Count == 0)
                 return $"No path leads to {name}.";
-            foreach (var (before, taken) in arrivals[stuckAt])
+            foreach (var (before, stepsTaken) in arrivals[stuckAt])
             {
-                var count = taken + (step.Kind == StepKind.Decide ? 0 : 1);
+                var count = stepsTaken + (step.Kind == StepKind.Decide ? 0 : 1);
                 if (InventoryAfter(step, before) is not { } after)
                     return $"A player can reach {name} without the {quest.Items[step.Item ?? 0]}.";
                 if (step.Next.IsEmpty)

@@ -48,7 +48,7 @@ internal sealed class Archive(PeerId self, int breadth, RosterSync roster, Prese
     public Func<byte, int> NetworkSizes() => networks.Sizes(presence.Peers.Select(peer => peer.Kinds));
 
     /// <summary>Whether to store a key. The region is a third wider here, since others may know fewer peers.</summary>
-    public bool IsOwn(ulong key, int peers) => Covers(key, self, peers * 3 / 4, breadth);
+    public bool ShouldStore(ulong key, int peers) => Covers(key, self, peers * 3 / 4, breadth);
 
     public Entry? Find(ContentId id) => _entries.GetValueOrDefault(id);
 
@@ -58,11 +58,11 @@ internal sealed class Archive(PeerId self, int breadth, RosterSync roster, Prese
     public void Offer(Entry entry)
     {
         var peers = NetworkSizes()(entry.Kinds);
-        if (IsOwn(entry.Id.A, peers) && (Find(entry.Id)?.Decisions.Count ?? 0) < entry.Decisions.Count)
+        if (ShouldStore(entry.Id.A, peers) && (Find(entry.Id)?.Decisions.Count ?? 0) < entry.Decisions.Count)
             _entries[entry.Id] = entry;
         var tags = entry.Tags.Select(tag => tag[(tag.IndexOf(':') + 1)..]);
         var words = KeysOf($"{ContentTexts.NameOf(entry.Asset)} {string.Join(' ', tags)}");
-        if (words.Any(word => IsOwn(word, peers)))
+        if (words.Any(word => ShouldStore(word, peers)))
             Add(new IndexEntry { AssetId = entry.Id.ToArray(), Words = words });
         Trim();
     }

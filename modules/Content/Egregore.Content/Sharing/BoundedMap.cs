@@ -37,9 +37,9 @@ internal sealed class PeerLimiter(int perSecond, int burst, int peersMax = 1_024
     public bool TryTake(PeerId peer, int cost, long nowMs)
     {
         var bucket = CopyOf(peer, nowMs);
-        var isTaken = bucket.TryTake(cost, nowMs);
+        var isAllowed = bucket.TryTake(cost, nowMs);
         _buckets[peer] = bucket;
-        return isTaken;
+        return isAllowed;
     }
 
     /// <summary>Removes tokens, even if the balance becomes negative.</summary>

@@ -201,7 +201,7 @@ internal sealed class HashTable(
             return;
         var sizeOf = archive.NetworkSizes();
         var known = library
-            .Entries.Where(entry => archive.IsOwn(entry.Id.A, sizeOf(entry.Kinds)))
+            .Entries.Where(entry => archive.ShouldStore(entry.Id.A, sizeOf(entry.Kinds)))
             .Concat(archive.Entries);
         var lookup = new Lookup
         {

@@ -135,10 +135,10 @@ internal sealed class Library(PeerId self, int countMax, RosterSync roster, SubN
     {
         while (!_isLoading && (_entries.Count > countMax || Entries.Sum(entry => entry.SizeBytes) > BytesMax))
         {
-            var least = Entries.MinBy(one => (_pinned[one.Id], one.WorthBy(roster.Voters), one.TimeMs))!;
-            _entries.Remove(least.Id);
-            _evicted[least.Id.A] = true;
-            archive.Offer(least);
+            var victim = Entries.MinBy(one => (_pinned[one.Id], one.WorthBy(roster.Voters), one.TimeMs))!;
+            _entries.Remove(victim.Id);
+            _evicted[victim.Id.A] = true;
+            archive.Offer(victim);
         }
     }
 }

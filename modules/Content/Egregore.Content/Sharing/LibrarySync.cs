@@ -18,7 +18,7 @@ internal sealed class LibrarySync(IClientHost host, RosterSync roster, Presence 
     // A key with its digest has 12 bytes, so this pause per key limits summaries to 4 KB a second.
     private const int PauseMsPerKey = 3;
 
-    private readonly BoundedMap<PeerId, bool> _isAsked = new(PeersMax);
+    private readonly BoundedMap<PeerId, bool> _isQueried = new(PeersMax);
     private readonly PeerLimiter _summaries = new(perSecond: 2, burst: 1);
     private readonly PeerLimiter _fetches = new(perSecond: 2, burst: 1);
     private long _comparedMs;
@@ -27,22 +27,22 @@ internal sealed class LibrarySync(IClientHost host, RosterSync roster, Presence 
 
     // The number of responses since the library last changed. Full libraries evict different assets, and so never
     // agree.
-    private int _fruitless;
+    private int _responsesSinceChange;
 
-    public void OnLibraryChanged() => _fruitless = 0;
+    public void OnLibraryChanged() => _responsesSinceChange = 0;
 
     public void Tick()
     {
         var linked = host.Linked;
         // The interval starts to double after every linked peer has been queried without result.
-        var intervalMs = IntervalMs << Math.Clamp(_fruitless - linked.Count, 0, DoublingsMax);
+        var intervalMs = IntervalMs << Math.Clamp(_responsesSinceChange - linked.Count, 0, DoublingsMax);
         if (host.NowMs - _comparedMs < Math.Max(_pauseMs, intervalMs) || linked.Count == 0)
             return;
         _comparedMs = host.NowMs;
         var peer = linked[_nextPeer++ % linked.Count];
         var kinds = (byte)((presence.Find(peer)?.Kinds ?? joined) & joined);
         if (kinds != 0)
-            _isAsked[peer] = host.Send(peer, MessageBody.Summary(Summarize(kinds)).Pack());
+            _isQueried[peer] = host.Send(peer, MessageBody.Summary(Summarize(kinds)).Pack());
     }
 
     public bool Receive(PeerId from, Summary summary)
@@ -53,25 +53,25 @@ internal sealed class LibrarySync(IClientHost host, RosterSync roster, Presence 
             return true;
         if (!summary.IsAnswer)
             return _summaries.TryTake(from, 1, host.NowMs) && SendKeys(from, kinds);
-        if (!_isAsked[from] || summary.RatingDigests.Length != summary.Keys.Length)
+        if (!_isQueried[from] || summary.RatingDigests.Length != summary.Keys.Length)
             return false;
-        _isAsked[from] = false;
-        _fruitless++;
+        _isQueried[from] = false;
+        _responsesSinceChange++;
         _pauseMs = PauseMsPerKey * summary.Keys.Length;
 
-        var theirs = summary.Keys.Zip(summary.RatingDigests).DistinctBy(one => one.First).ToDictionary();
+        var peerDigests = summary.Keys.Zip(summary.RatingDigests).DistinctBy(one => one.First).ToDictionary();
         foreach (var entry in library.EntriesOf(kinds))
         {
-            if (theirs.ContainsKey(entry.KeyOf(entry.Decisions.Count)))
+            if (peerDigests.ContainsKey(entry.KeyOf(entry.Decisions.Count)))
                 entry.Witnesses.Add(from);
             else
                 entry.Witnesses.Remove(from);
         }
-        var missing = theirs
+        var missing = peerDigests
             .Keys.Except(Items(library.Entries).Select(one => one.Key))
             .Where(key => !library.WasEvicted(key));
         var differing = library.Entries.Where(one =>
-            theirs.GetValueOrDefault(one.Id.A, one.RatingsDigest) != one.RatingsDigest
+            peerDigests.GetValueOrDefault(one.Id.A, one.RatingsDigest) != one.RatingsDigest
         );
         var fetch = new Fetch
         {

@@ -51,7 +51,7 @@ internal sealed class Outbox(
         if (library.Find(id) is { } entry)
             return entry.IsRemoved ? "Players have removed it from the library." : "It is already in the library.";
         if (roster.Voters.IsRemoved(id.A))
-            return ContentCatalog.TakenDown;
+            return ContentCatalog.TakenDownMessage;
         if (Contains(id) || voting.Open.Any(round => round.AssetId == id))
             return "A vote on it is already open.";
         if (_pending.Count >= CountMax)

@@ -10,7 +10,7 @@ internal sealed class PeerState(PeerId id, long sinceMs)
 
     public long SinceMs => sinceMs;
 
-    public long HeardMs { get; set; }
+    public long LastSeenMs { get; set; }
 
     /// <summary>Whether the mesh has listed it. In a large world, the mesh does not know every player.</summary>
     public bool WasMember { get; set; }
@@ -40,7 +40,7 @@ internal sealed class Presence(IClientHost host, RosterSync roster, Beacon own)
 
     private readonly Dictionary<PeerId, PeerState> _peers = [];
     private readonly BoundedMap<PeerId, PeerId?> _listedBy = new(PeersMax);
-    private readonly HashSet<PeerId> _asked = [];
+    private readonly HashSet<PeerId> _queried = [];
     private readonly HashSet<PeerId> _answered = [];
     private readonly PeerLimiter _lists = new(perSecond: 2, burst: 1);
     private long _beaconDueMs;
@@ -63,12 +63,12 @@ internal sealed class Presence(IClientHost host, RosterSync roster, Beacon own)
         if (Find(id) is not { } peer)
         {
             if (_peers.Count >= PeersMax)
-                _peers.Remove(Peers.MinBy(one => (roster.Voters.Has(one.Id), one.HeardMs))!.Id);
+                _peers.Remove(Peers.MinBy(one => (roster.Voters.Has(one.Id), one.LastSeenMs))!.Id);
             peer = new(id, host.NowMs);
             if (id != host.Self)
                 _peers[id] = peer;
         }
-        peer.HeardMs = host.NowMs;
+        peer.LastSeenMs = host.NowMs;
         return peer;
     }
 
@@ -78,7 +78,7 @@ internal sealed class Presence(IClientHost host, RosterSync roster, Beacon own)
         var (members, oldestMs) = (host.Players.ToHashSet(), host.NowMs - (3 * IntervalMs));
         foreach (var peer in _peers.Values)
         {
-            if (peer.HeardMs < oldestMs || (peer.WasMember && !members.Contains(peer.Id)))
+            if (peer.LastSeenMs < oldestMs || (peer.WasMember && !members.Contains(peer.Id)))
                 _peers.Remove(peer.Id);
             peer.WasMember = members.Contains(peer.Id);
         }
@@ -94,7 +94,7 @@ internal sealed class Presence(IClientHost host, RosterSync roster, Beacon own)
             Sweep();
         foreach (var peer in _answered.Count < ListsMax ? linked : [])
         {
-            if (_asked.Count < PeersMax && _asked.Add(peer))
+            if (_queried.Count < PeersMax && _queried.Add(peer))
                 host.Send(peer, MessageBody.Beacon(own with { WantsPeers = true }).Pack());
         }
         if (host.NowMs < _beaconDueMs)
@@ -120,7 +120,7 @@ internal sealed class Presence(IClientHost host, RosterSync roster, Beacon own)
             return beacon.Peers.IsEmpty;
         if (beacon.WantsPeers)
             return _lists.TryTake(from, 1, host.NowMs) && SendList(from);
-        if (!_asked.Contains(from) || !_answered.Add(from))
+        if (!_queried.Contains(from) || !_answered.Add(from))
             return false;
         // One list alone could invent thousands of peers, so a second one must confirm each.
         foreach (var listed in beacon.Peers.Take(ListLengthMax).Where(one => Find(one.Member) is null))

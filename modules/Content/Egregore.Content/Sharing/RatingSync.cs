@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.Content.Sharing;
 
-/// <summary>Signs and verifies ratings. With their signatures, a late joiner can get them from any peer.</summary>
+/// <summary>Signs and verifies ratings. Because they are signed, a late joiner can get them from any peer.</summary>
 internal sealed class RatingSync(IClientHost host, RosterSync roster, Library library)
 {
     private const int QueuedMax = 2_048;
@@ -18,7 +18,9 @@ internal sealed class RatingSync(IClientHost host, RosterSync roster, Library li
     /// <summary>Raised when this player's rating is signed.</summary>
     public event Action? Published;
 
-    /// <summary>The unverified player of a rating; null if it is malformed or dated in the future.</summary>
+    /// <summary>
+    /// The claimed author of a rating, not yet verified; null if the rating is malformed or dated in the future.
+    /// </summary>
     public static PeerId? RaterOf(AssetRating rating, long nowMs) =>
         rating is { Stars: >= 1 and <= 5, AssetId.Length: ContentId.SizeBytes }
         && rating.Time <= nowMs + Signed.AheadMsMax

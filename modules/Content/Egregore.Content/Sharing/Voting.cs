@@ -59,7 +59,7 @@ internal sealed class Voting(
     public Round? Propose(Proposal proposal, out string? problem)
     {
         problem =
-            !HasRoom(proposal, out _) ? "Too many votes are open. Try again later."
+            !HasCapacity(proposal, out _) ? "Too many votes are open. Try again later."
             : !host.Publish(MessageBody.Proposal(proposal).Pack()) ? "It could not be sent. It may be too large."
             : null;
         return problem is null ? Start(proposal, detectsAbsence: true) : null;
@@ -140,7 +140,7 @@ internal sealed class Voting(
     /// <summary>Opens a round; null if the question is decided or open already, or if there is no room.</summary>
     private Round? Start(Proposal proposal, bool detectsAbsence)
     {
-        if (!library.IsNext(proposal) || HasFailed(proposal) || !HasRoom(proposal, out var displaced))
+        if (!library.IsNext(proposal) || HasFailed(proposal) || !HasCapacity(proposal, out var displaced))
             return null;
         var problem = rules.Validate(proposal.Asset.Span, out var asset);
         var round = new Round(proposal.ToArray(), proposal, asset, host.NowMs) { Problem = problem, IsOpen = true };
@@ -165,7 +165,7 @@ internal sealed class Voting(
     /// Proposers share the open votes by weight. When all slots are taken, the proposer with the highest load loses
     /// one.
     /// </summary>
-    private bool HasRoom(Proposal proposal, out Round? displaced)
+    private bool HasCapacity(Proposal proposal, out Round? displaced)
     {
         displaced = null;
         var (id, isAppeal) = (proposal.AssetId(), proposal.Stage > 0);

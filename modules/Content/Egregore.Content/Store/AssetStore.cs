@@ -35,7 +35,7 @@ internal sealed class AssetStore(IWorldHost world, ContentOptions options)
         );
 
     /// <summary>Returns why there is no room for another asset of an author, or null.</summary>
-    public string? CheckRoom(PeerId author, Voters voters) =>
+    public string? CheckCapacity(PeerId author, Voters voters) =>
         world.ReadShared(db =>
             Assets(db).Where("author", author).Count >= PerAuthorMax
                 ? $"The server stores at most {PerAuthorMax} assets per player."
@@ -51,7 +51,7 @@ internal sealed class AssetStore(IWorldHost world, ContentOptions options)
         {
             var reports = db.Table<ContentReport, string>();
             if (db.Table<ContentTakedown, ulong>().Contains(asset))
-                return ContentCatalog.TakenDown;
+                return ContentCatalog.TakenDownMessage;
             // The operator would have to dismiss invented ids one by one.
             if (!voters.Has(player) && !Assets(db).Contains(asset))
                 return "The server does not have this asset. Ask an established player to report it.";

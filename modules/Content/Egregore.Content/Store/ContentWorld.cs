@@ -106,7 +106,7 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
             && _key.Verify(sent.PublicKey.Span, sent.Signature.Span, Signed.Asset(id));
         var problem = isAuthentic ? null : "Its signature is not yours.";
         var stored = _store.Find(id.A);
-        if (problem is null && stored is null && (problem = _store.CheckRoom(player, Voters)) is null)
+        if (problem is null && stored is null && (problem = _store.CheckCapacity(player, Voters)) is null)
         {
             var proposal = new Proposal
             {
@@ -190,7 +190,7 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
         _contests.Load(rows.Where(row => !_storedRecords.Contains(row.Key)));
         _storedRecords = [.. rows.Select(row => row.Key)];
 
-        var wanted = sync.Records.Take(ContestBook.RecordsAtOnce).Where(record => _contests.Wants(record, nowMs));
+        var wanted = sync.Records.Take(ContestBook.BatchRecordsMax).Where(record => _contests.Wants(record, nowMs));
         foreach (var record in wanted.TakeWhile(_ => TryCharge(player, WriteCost, nowMs)))
         {
             if (

@@ -19,7 +19,7 @@ internal sealed class DraftGenerator
     private const int CandidatesMax = 12;
     private const int ExamplesMin = 3;
     private const int ExamplesMax = 60;
-    private const int StepsAtOnce = 300;
+    private const int StepsPerBatch = 300;
 
     // The rating that a vote's outcome gives to the agent that generated the asset.
     private const int AcceptedStars = 4;
@@ -131,7 +131,7 @@ internal sealed class DraftGenerator
             _learned = (kind, model = learn(examples));
         }
 
-        model.Train(StepsAtOnce);
+        model.Train(StepsPerBatch);
         return new() { Total = (uint)model.Percent };
     }
 

@@ -35,7 +35,7 @@ internal sealed class StudioApi
         node.Roster.Changed += _ =>
         {
             foreach (var entry in Library.RemoveTakenDown())
-                Emit(Describe(entry) with { Status = AssetStatus.Removed, Objection = ContentCatalog.TakenDown });
+                Emit(Describe(entry) with { Status = AssetStatus.Removed, Objection = ContentCatalog.TakenDownMessage });
         };
     }
 

@@ -29,13 +29,13 @@ internal static class Names
 
     private static readonly string[] SmallWords = Split("a an the of for to in at by and from on near as with");
 
-    public static string Capital(string text) => char.ToUpperInvariant(text[0]) + text[1..];
+    public static string Capitalize(string text) => char.ToUpperInvariant(text[0]) + text[1..];
 
     /// <summary>Converts to title case.</summary>
     public static string Title(string text) =>
         string.Join(
             ' ',
-            text.Split(' ').Select((word, i) => i > 0 && SmallWords.Contains(word) ? word : Capital(word))
+            text.Split(' ').Select((word, i) => i > 0 && SmallWords.Contains(word) ? word : Capitalize(word))
         );
 
     private static string[] Split(string names) => names.Split(' ');

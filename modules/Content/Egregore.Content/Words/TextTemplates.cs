@@ -59,7 +59,7 @@ internal sealed class TextTemplates(Recipe recipe, string file)
             var word = valueOf(isCapital ? char.ToLowerInvariant(initial) + slot[1..] : slot);
             if ("aeiouAEIOU".Contains(word[0]) && EndsWithArticle(text))
                 text.Insert(text.Length - 1, 'n');
-            text.Append(isCapital ? Names.Capital(word) : word).Append(rest);
+            text.Append(isCapital ? Names.Capitalize(word) : word).Append(rest);
         }
         return text.ToString();
     }

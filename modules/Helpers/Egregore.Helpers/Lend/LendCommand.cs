@@ -89,7 +89,7 @@ internal sealed class LendCommand : Command
     /// <summary>Returns bubblewrap's path if a worker starts under it. Otherwise it warns, and returns null.</summary>
     private static async Task<string?> TryBubblewrapAsync(bool isWanted, long workerBytes, CancellationToken cancel)
     {
-        var why = isWanted ? "bubblewrap is not installed" : "as requested";
+        var reason = isWanted ? "bubblewrap is not installed" : "as requested";
         if (isWanted && Isolation.FindBubblewrap() is { } path)
         {
             try
@@ -100,12 +100,12 @@ internal sealed class LendCommand : Command
             }
             catch (WorkerException e)
             {
-                why = $"bubblewrap does not work here: {e.Message}";
+                reason = $"bubblewrap does not work here: {e.Message}";
             }
         }
 
         Console.Error.WriteLine(
-            $"warning: workers are ordinary processes of this user ({why}); only WebAssembly isolates a task"
+            $"warning: workers are ordinary processes of this user ({reason}); only WebAssembly isolates a task"
         );
         return null;
     }
@@ -184,7 +184,7 @@ internal sealed class LendCommand : Command
             result.GetValue(_json) ? new JsonView(Console.Out) : new PlainView(Console.Out)
         )
         {
-            Pay = new PayWatch(result.GetValue(_watts), result.GetValue(_kwhPrice), payTo),
+            Pay = new PayMonitor(result.GetValue(_watts), result.GetValue(_kwhPrice), payTo),
         };
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         if (result.GetValue(_seconds) > 0)

@@ -71,7 +71,7 @@ internal sealed class Lender
     }
 
     /// <summary>Adds an estimate of earnings and electricity to the status.</summary>
-    public PayWatch? Pay { get; init; }
+    public PayMonitor? Pay { get; init; }
 
     /// <summary>The workers' process ids.</summary>
     public IEnumerable<int> ProcessIds => _slots.Select(slot => slot.ProcessId).OfType<int>();
@@ -282,10 +282,10 @@ internal sealed class Lender
         }
     }
 
-    private void SetState(LendState state, string why = "")
+    private void SetState(LendState state, string reason = "")
     {
         var isNew = state != _status.State;
-        (_status.State, _status.Why) = (state, why);
+        (_status.State, _status.Why) = (state, reason);
         if (isNew)
             _view.Show(_status);
     }

@@ -144,16 +144,16 @@ public sealed class PhysicsInvariant : IInvariant
             mass += bodyMass;
             // Rapier ignores gyroscopic forces, so the rotational energy is only bounded by the least and the greatest
             // moment of inertia.
-            kinetic += bodyMass / 2 * (Square(linear[i]) + (Greatest(inertia) * Square(angular[i])));
+            kinetic += bodyMass / 2 * (Square(linear[i]) + (MaxComponent(inertia) * Square(angular[i])));
             kineticAfter +=
-                bodyMass / 2 * (Square(after.LinearVelocity) + (Least(inertia) * Square(after.AngularVelocity)));
+                bodyMass / 2 * (Square(after.LinearVelocity) + (MinComponent(inertia) * Square(after.AngularVelocity)));
             gained += bodyMass * Vector3.Dot(settings.Gravity, after.Position - before.Position);
         }
 
         // d(kinetic)/dt is at most gravity times momentum, and momentum at most the root of twice mass times kinetic
         // energy.
         var root = Math.Sqrt(kinetic) + (gravity * seconds * Math.Sqrt(mass / 2));
-        var most = root * root * (1 + Slack);
+        var kineticMax = root * root * (1 + Slack);
         var error = (mass * gravity * CorrectionMeanMetres) + (Slack * kinetic) + (mass * 0.001);
         for (var i = 0; i < task.Bodies.Length; i++)
         {
@@ -161,7 +161,7 @@ public sealed class PhysicsInvariant : IInvariant
             if (before.IsImmovable)
                 continue;
             var after = answer.Body(i);
-            var speed = Math.Sqrt((most + error) * 2 / before.Mass);
+            var speed = Math.Sqrt((kineticMax + error) * 2 / before.Mass);
             if (after.LinearVelocity.Length() > speed)
                 return Doubted(i, "is faster than the total energy allows");
             if (
@@ -205,12 +205,12 @@ public sealed class PhysicsInvariant : IInvariant
             for (var j = 0; j < task.Bodies.Length; j++)
             {
                 var body = task.Bodies[j];
-                var away = body.Position - blast.Centre;
-                var distance = away.Length();
+                var offset = body.Position - blast.Centre;
+                var distance = offset.Length();
                 if (distance >= blast.Radius)
                     continue;
                 var impulse = blast.Strength * (1 - (distance / blast.Radius));
-                linear[j] += (distance < 0.0001f ? Vector3.UnitY : away / distance) * impulse / (float)body.Mass;
+                linear[j] += (distance < 0.0001f ? Vector3.UnitY : offset / distance) * impulse / (float)body.Mass;
             }
         }
 
@@ -221,13 +221,13 @@ public sealed class PhysicsInvariant : IInvariant
     private static double Depth(in PhysicsTask task, in PhysicsBody body, Vector3 at)
     {
         var unit = task.VoxelMetres;
-        var radius = Least(body.HalfExtents);
+        var radius = MinComponent(body.HalfExtents);
         double deepest = 0;
         foreach (var box in task.Boxes)
         {
             var low = at - (new Vector3(box.MinX, box.MinY, box.MinZ) * unit);
             var high = (new Vector3(box.MaxX, box.MaxY, box.MaxZ) * unit) - at;
-            var inside = Math.Min(Least(low), Least(high));
+            var inside = Math.Min(MinComponent(low), MinComponent(high));
             if (inside <= -radius)
                 continue;
             // Outside the box, use the distance to the nearest face, edge or corner.
@@ -239,9 +239,9 @@ public sealed class PhysicsInvariant : IInvariant
         return deepest;
     }
 
-    private static InvariantVerdict Doubted(int body, string what) => InvariantVerdict.Doubted($"Body {body} {what}");
+    private static InvariantVerdict Doubted(int body, string problem) => InvariantVerdict.Doubted($"Body {body} {problem}");
 
-    private static InvariantVerdict Broken(int body, string what) => InvariantVerdict.Broken($"Body {body} {what}");
+    private static InvariantVerdict Broken(int body, string problem) => InvariantVerdict.Broken($"Body {body} {problem}");
 
     private static bool IsFinite(Vector3 value) =>
         float.IsFinite(value.X) && float.IsFinite(value.Y) && float.IsFinite(value.Z);
@@ -249,7 +249,7 @@ public sealed class PhysicsInvariant : IInvariant
     private static double Square(Vector3 value) =>
         (double)value.X * value.X + ((double)value.Y * value.Y) + ((double)value.Z * value.Z);
 
-    private static float Least(Vector3 value) => Math.Min(value.X, Math.Min(value.Y, value.Z));
+    private static float MinComponent(Vector3 value) => Math.Min(value.X, Math.Min(value.Y, value.Z));
 
-    private static float Greatest(Vector3 value) => Math.Max(value.X, Math.Max(value.Y, value.Z));
+    private static float MaxComponent(Vector3 value) => Math.Max(value.X, Math.Max(value.Y, value.Z));
 }

@@ -9,7 +9,7 @@ public readonly record struct RayView
     public const int SamplesMax = 16_384;
 
     internal const int BouncesMax = 4;
-    private const int PictureMax = 8192;
+    private const int ImageSideMax = 8192;
 
     /// <summary>The camera's position, in cells. It must be inside the scene.</summary>
     public Vector3 Camera { get; init; }
@@ -75,7 +75,7 @@ public readonly record struct RayView
             Horizon = reader.Vector("horizon's light", 0, 1000),
             SunSize = reader.F32("sun's size", 0, 0.5f),
             Reach = reader.F32("reach", 0, 1000),
-            Picture = (reader.U16("image's width", 1, PictureMax), reader.U16("image's height", 1, PictureMax)),
+            Picture = (reader.U16("image's width", 1, ImageSideMax), reader.U16("image's height", 1, ImageSideMax)),
         };
         var (left, top) = (reader.Read<ushort>(), reader.Read<ushort>());
         var width = reader.U16("tile's width", 1, view.Picture.Width - left);

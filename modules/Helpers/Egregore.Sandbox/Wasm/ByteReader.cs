@@ -25,10 +25,10 @@ internal ref struct ByteReader(ReadOnlySpan<byte> module, int start, int end)
     /// Refuses an encoding that is not WebAssembly 2.0. If a newer Wasmtime accepted one, the meter would misread the
     /// bytes after it, and could leave a loop unmetered.
     /// </summary>
-    public readonly void Require(bool isSupported, string what)
+    public readonly void Require(bool isSupported, string feature)
     {
         if (!isSupported)
-            throw new KernelRefusedException($"the module has an unsupported {what} before byte {Position}");
+            throw new KernelRefusedException($"the module has an unsupported {feature} before byte {Position}");
     }
 
     public byte Byte() => _bytes[Position++];

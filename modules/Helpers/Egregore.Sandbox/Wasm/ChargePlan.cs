@@ -151,7 +151,7 @@ internal sealed class ChargePlan
         if (_current == Dead)
             return;
         var target = _frames.Count - 1 - (int)label;
-        _frames[^1].LeastTarget = Math.Min(_frames[^1].LeastTarget, target);
+        _frames[^1].OutermostTarget = Math.Min(_frames[^1].OutermostTarget, target);
         var frame = _frames[target];
         if (frame.Kind != OpCode.Loop)
             return;
@@ -175,7 +175,7 @@ internal sealed class ChargePlan
                 _loops[_loop].HasCalls = true;
         }
 
-        _frames[^1].LeastTarget = Math.Min(_frames[^1].LeastTarget, frame.LeastTarget);
+        _frames[^1].OutermostTarget = Math.Min(_frames[^1].OutermostTarget, frame.OutermostTarget);
         if (frame.Before == Dead)
         {
             _current = Dead;
@@ -186,7 +186,7 @@ internal sealed class ChargePlan
             MoveHead(frame);
         if (frame.Kind == OpCode.If && frame.ElseArm != Dead)
             MoveShared(frame);
-        var left = frame.LeastTarget < _frames.Count;
+        var left = frame.OutermostTarget < _frames.Count;
         _current = left ? NewCharge(position) : frame.Before;
     }
 
@@ -244,7 +244,7 @@ internal sealed class ChargePlan
         public required int ElseArm { get; set; }
 
         /// <summary>The outermost frame that a branch from inside goes to.</summary>
-        public int LeastTarget { get; set; } = NoBranch;
+        public int OutermostTarget { get; set; } = NoBranch;
 
         /// <summary>Whether a loop is repeated by a conditional branch, or directly from its head.</summary>
         public bool PaysAtHead { get; set; }

@@ -34,8 +34,8 @@ public static class Meter
         ArgumentOutOfRangeException.ThrowIfLessThan(options.CallDepthMax ?? 1, 1, nameof(options));
         var source = new WasmModule(module);
         var names = source.Exports.Select(export => export.Name).Concat(source.Imports.Select(import => import.Name));
-        if (names.FirstOrDefault(name => name is FuelName or DepthName) is { } taken)
-            throw new KernelRefusedException($"the module is already metered: it imports or exports \"{taken}\"");
+        if (names.FirstOrDefault(name => name is FuelName or DepthName) is { } conflict)
+            throw new KernelRefusedException($"the module is already metered: it imports or exports \"{conflict}\"");
         return Write(source, options);
     }
 

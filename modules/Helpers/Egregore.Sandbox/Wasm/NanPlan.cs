@@ -28,16 +28,16 @@ internal sealed class NanPlan
             switch (instructions.Op)
             {
                 case OpCode.Drop:
-                    Take();
+                    Pop();
                     break;
                 case OpCode.LocalGet or OpCode.GlobalGet:
                     _stack.Add(default);
                     break;
                 case OpCode.LocalSet or OpCode.GlobalSet:
-                    Need(Take());
+                    Need(Pop());
                     break;
                 case OpCode.LocalTee:
-                    Need(Take());
+                    Need(Pop());
                     _stack.Add(default);
                     break;
                 default:
@@ -123,7 +123,7 @@ internal sealed class NanPlan
 
         for (var i = 0; i < OpCodeTable.Operands(op); i++)
         {
-            var value = Take();
+            var value = Pop();
             if (!Ignores(op, value.Shape))
                 Need(value);
         }
@@ -132,7 +132,7 @@ internal sealed class NanPlan
             _stack.Add((start, Computes(op)));
     }
 
-    private (int Start, NanShape Shape) Take()
+    private (int Start, NanShape Shape) Pop()
     {
         if (_stack.Count == 0)
             return default;

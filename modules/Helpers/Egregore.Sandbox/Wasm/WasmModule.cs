@@ -58,10 +58,10 @@ internal sealed class WasmModule
     /// <summary>The index in <see cref="Types"/> of one of the <see cref="Bodies"/>.</summary>
     public int TypeOfBody(int body) => Functions[Functions.Count - Bodies.Count + body];
 
-    private static void Add<T>(List<T> list, T item, int countMax, string what)
+    private static void Add<T>(List<T> list, T item, int countMax, string description)
     {
         if (list.Count == countMax)
-            throw new KernelRefusedException($"the module has more than {countMax} {what}");
+            throw new KernelRefusedException($"the module has more than {countMax} {description}");
         list.Add(item);
     }
 

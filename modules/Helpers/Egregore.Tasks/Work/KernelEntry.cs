@@ -44,7 +44,7 @@ public sealed class KernelEntry
     /// <summary>The price of a run, in millionths of a credit.</summary>
     internal long PriceOf(ulong fuel) => long.CreateSaturating((Int128)fuel * Manifest.PricePerMegafuel / 1_000_000);
 
-    internal void NoteTask(double fuelExpected) => _largestFuel = Math.Max(fuelExpected, _largestFuel * 0.999);
+    internal void RecordTask(double fuelExpected) => _largestFuel = Math.Max(fuelExpected, _largestFuel * 0.999);
 
     /// <summary>
     /// How much a run says about speed, 0 to 1. Small runs are mostly setup, so only those of at least a quarter of the

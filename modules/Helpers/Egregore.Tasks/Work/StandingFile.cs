@@ -132,7 +132,7 @@ public static class StandingFile
         var id = ReadPeer(reader);
         if (id.IsNone || reputations.Find(id) is not null || reputations.FindOrAdd(id, nowUs) is not { } owner)
             throw new InvalidDataException("it has an invalid owner");
-        (owner.Offences, owner.LastOffenceUs) = (reader.ReadUInt32(), ReadPast());
+        (owner.Offences, owner.LastOffenceUs) = (reader.ReadUInt32(), ReadPastTime());
         if (reader.ReadInt64() - unixUs is > 0 and var banLeftUs)
             owner.BannedUntilUs = nowUs + Math.Min(banLeftUs, Reputations.BanUs);
         owner.Reason = Encoding.UTF8.GetString(ReadBytes(reader, reader.ReadByte()));
@@ -140,14 +140,14 @@ public static class StandingFile
         for (var left = reader.ReadUInt32(); left > 0; left--)
         {
             var record = owner.RecordOf(KernelHash.Read(ReadBytes(reader, KernelHash.Size)));
-            record.Trust = TrustPosterior.Of(reader.ReadDouble(), reader.ReadDouble(), ReadPast());
+            record.Trust = TrustPosterior.Of(reader.ReadDouble(), reader.ReadDouble(), ReadPastTime());
             (record.AuditsInRow, record.Accepted) = (reader.ReadUInt32(), reader.ReadUInt32());
             (record.Late, record.Wrong) = (reader.ReadUInt32(), reader.ReadUInt32());
             if (record.Trust.Evidence is not { Right: >= 0 and < 1e15, Wrong: >= 0 and < 1e15 })
                 throw new InvalidDataException("it has an invalid reputation");
         }
 
-        long ReadPast() => Math.Min(nowUs, reader.ReadInt64() - unixUs + nowUs);
+        long ReadPastTime() => Math.Min(nowUs, reader.ReadInt64() - unixUs + nowUs);
     }
 
     private static void WritePeer(BinaryWriter writer, PeerId id)

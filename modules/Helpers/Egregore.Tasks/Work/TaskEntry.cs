@@ -75,7 +75,7 @@ internal sealed class TaskEntry
     public TaskEntry(WorkTask work, KernelEntry kernel, Block? block, int criticalQuorum, long nowUs)
     {
         (Work, Kernel, Block, SubmittedUs) = (work, kernel, block, nowUs);
-        Class = work.Class is { } asked && asked < kernel.Manifest.Class ? asked : kernel.Manifest.Class;
+        Class = work.Class is { } requested && requested < kernel.Manifest.Class ? requested : kernel.Manifest.Class;
         OnlyServerVerifies = Class == VerificationClass.Critical && criticalQuorum == 0;
         Quorum = Math.Max(work.IsAlwaysAudited ? 2 : 1, Class == VerificationClass.Critical ? criticalQuorum : 1);
         FuelExpected = work.FuelExpected > 0 ? Math.Min(work.FuelExpected, kernel.Manifest.FuelMax) : kernel.FuelMean;
@@ -110,7 +110,7 @@ internal sealed class TaskEntry
     public long DueUs { get; set; }
 
     /// <summary>Every helper that has had a lease on it.</summary>
-    public List<HelperProfile> Asked { get; } = [];
+    public List<HelperProfile> TriedHelpers { get; } = [];
     public List<Lease> Leases { get; } = [];
     public int Hedges { get; set; }
     public List<Answer> Answers { get; } = [];

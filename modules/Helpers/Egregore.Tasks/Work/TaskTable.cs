@@ -32,7 +32,7 @@ internal sealed class TaskTable
     public TaskEntry? Find(TaskId id) => _tasks.GetValueOrDefault(id);
 
     /// <summary>Cosmetic tasks may fill only three quarters of each limit.</summary>
-    public bool HasRoomFor(TaskEntry task, long otherBytes)
+    public bool HasCapacityFor(TaskEntry task, long otherBytes)
     {
         var quarters = task.Class == VerificationClass.Cosmetic ? 3 : 4;
         return Count < TasksMax / 4 * quarters
@@ -81,7 +81,7 @@ internal sealed class TaskTable
     /// <summary>
     /// Returns a task that is due. It leaves the timers and the waiting queue until its next step adds it again.
     /// </summary>
-    public TaskEntry? TakeDue(long nowUs)
+    public TaskEntry? DequeueDue(long nowUs)
     {
         if (_timers.Min is not { } task || task.DueUs > nowUs)
             return null;

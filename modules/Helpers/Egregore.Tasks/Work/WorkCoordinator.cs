@@ -107,15 +107,15 @@ public sealed class WorkCoordinator
         // The store keeps one copy of each block, so the task does not keep the submitter's.
         var block = work.Shared.Hash.IsNone ? null : _blocks.Add(work.Shared);
         var task = new TaskEntry(work with { Shared = default }, kernel, block, _options.CriticalQuorum, nowUs);
-        if ((block is null && !work.Shared.Hash.IsNone) || !MakeRoom(task, nowUs))
+        if ((block is null && !work.Shared.Hash.IsNone) || !TryShedFor(task, nowUs))
             return new(default, TaskFailure.Overloaded);
         var isOverBudget = _budgets.IsWorldOverBudget(work.Payer, nowUs);
-        if ((isOverBudget && !_server.HasRoomFor(task)) || !_budgets.TryCharge(task, nowUs))
+        if ((isOverBudget && !_server.CanQueue(task)) || !_budgets.TryCharge(task, nowUs))
             return new(default, TaskFailure.NoCredit);
 
         task.SkipsHelpers = isOverBudget || work.IsSecret || (work.IsLocalIfCheaper && IsCheaperOnServer(task));
         Counters.Submitted++;
-        kernel.NoteTask(task.FuelExpected);
+        kernel.RecordTask(task.FuelExpected);
         _tasks.Add(task);
         Tick(nowUs);
         return new(task.Id, TaskFailure.None);
@@ -137,7 +137,7 @@ public sealed class WorkCoordinator
     {
         if (Reputations.FindOrAdd(profile.Owner, nowUs) is not { } owner || owner.IsBanned(nowUs))
             return null;
-        var helper = new HelperEntry(profile, owner, link) { Load = _pool.UsualLoad };
+        var helper = new HelperEntry(profile, owner, link) { Load = _pool.AverageLoad };
         Reputations.Connect(helper);
         HelperCount++;
         return helper;
@@ -177,7 +177,7 @@ public sealed class WorkCoordinator
         if (!isValid)
         {
             var reason = code == RefusalCode.Malformed ? "a malformed message" : "a message that helpers may not send";
-            Reputations.Forged(helper, new Receipt(0, default, WorkVerdict.Refused, 0, 0, reason), nowUs);
+            Reputations.RecordForged(helper, new Receipt(0, default, WorkVerdict.Refused, 0, 0, reason), nowUs);
         }
 
         Tick(nowUs);
@@ -218,7 +218,7 @@ public sealed class WorkCoordinator
         {
             do
             {
-                while (_tasks.TakeDue(nowUs) is { } task)
+                while (_tasks.DequeueDue(nowUs) is { } task)
                     Advance(task, nowUs);
             } while (_tasks.RunNextCallback());
             _server.StartQueued(nowUs);
@@ -319,7 +319,7 @@ public sealed class WorkCoordinator
             else if (failure.Code == WorkFault.Missing)
                 helper.Blocks.Clear();
             else if (failure.Code == WorkFault.TooLate)
-                Reputations.Late(lease, nowUs);
+                Reputations.RecordLate(lease, nowUs);
         }
 
         Park(helper, failure.Park, nowUs);
@@ -354,9 +354,9 @@ public sealed class WorkCoordinator
         || task.FuelExpected <= _options.SendFuel + ((double)task.Input.Length * SendFuelPerByte);
 
     /// <summary>Sheds waiting cosmetic tasks until a more important one fits.</summary>
-    private bool MakeRoom(TaskEntry task, long nowUs)
+    private bool TryShedFor(TaskEntry task, long nowUs)
     {
-        while (!_tasks.HasRoomFor(task, _payouts.Bytes))
+        while (!_tasks.HasCapacityFor(task, _payouts.Bytes))
         {
             if (task.Class == VerificationClass.Cosmetic || _tasks.FirstSheddable is not { } shed)
                 return false;

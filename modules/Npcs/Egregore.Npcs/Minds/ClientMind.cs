@@ -51,7 +51,7 @@ internal sealed class ClientMind : MindView, IClientBot
         Plan = decision.Plan;
         _walker.Set(decision.Route, decision.Input, nowMs);
         foreach (var note in decision.Notes)
-            Memories = [.. Mind.With(Memories, this, note, nowMs).TakeLast(MemoriesMax)];
+            Memories = [.. Mind.ApplyNote(Memories, this, note, nowMs).TakeLast(MemoriesMax)];
         return decision.Calls.Select(call => new ReducerCall(call.Reducer, call.Arguments));
     }
 

@@ -55,7 +55,7 @@ public sealed partial class Mind
         };
 
     /// <summary>The memories after a note, without the server's bounds.</summary>
-    internal static NpcMemory[] With(NpcMemory[] memories, MindView view, Note note, long nowMs)
+    internal static NpcMemory[] ApplyNote(NpcMemory[] memories, MindView view, Note note, long nowMs)
     {
         var (about, isClaim) = (note.About.ToPeer(), view.Kind.Hosts == NpcHosts.Anyone);
         var id = NpcMemory.IdOf(view.Id, note.Topic, about);
@@ -81,7 +81,7 @@ public sealed partial class Mind
                 HandleEvent(message.Bytes.Span);
             Choose(Sense());
             if (_plan.Actions != 0)
-                Act(view.Kind.Actions[(byte)_plan.Actions - 1]);
+                RunAction(view.Kind.Actions[(byte)_plan.Actions - 1]);
         }
 
         return new Decision
@@ -192,7 +192,7 @@ public sealed partial class Mind
         return best;
     }
 
-    private void Act(ActionRule action)
+    private void RunAction(ActionRule action)
     {
         (_phase, _steps, _seedMs) = (Phase.Acting, 0, _plan.ActionMs);
         var isDone = action.Run(this);
@@ -252,7 +252,7 @@ public sealed partial class Mind
             UntilMs = untilMs,
             After = _calls.Count,
         };
-        var changed = With(_memories, _view, note, TimeMs);
+        var changed = ApplyNote(_memories, _view, note, TimeMs);
         if (changed != _memories)
             _notes.Add(note);
         _memories = changed;

@@ -219,10 +219,10 @@ public abstract class NpcKind : IClientBotFactory
         return condition;
     }
 
-    private int Add<T>(List<T> list, T item, [CallerArgumentExpression(nameof(list))] string what = "")
+    private int Add<T>(List<T> list, T item, [CallerArgumentExpression(nameof(list))] string listName = "")
     {
         if (list.Count == CountMax)
-            throw new ArgumentException($"{GetType().Name} has more than {CountMax} {what}: split it into two kinds.");
+            throw new ArgumentException($"{GetType().Name} has more than {CountMax} {listName}: split it into two kinds.");
         list.Add(item);
         return list.Count - 1;
     }

@@ -98,7 +98,7 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
     public void Follow(ReadOnlyMemory<byte>? path, Position from)
     {
         (NeedsPath, _path, _square) = (false, path ?? default, Navigator.SquareOf(motion, from));
-        (_hasSquare, CanWaitForPath) = (TryTakeSquare(), false);
+        (_hasSquare, CanWaitForPath) = (TryNextSquare(), false);
         if (path is null)
             Route = Route with { Gait = Gait.Blocked };
     }
@@ -131,7 +131,7 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
             _progress = (here, nowMs);
             if (HasStalled)
             {
-                NoteObstacle(here, nowMs);
+                RecordObstacle(here, nowMs);
                 Route = _stalls < StallsMax ? Route : Route with { Gait = Gait.Blocked };
                 DropPath();
                 return null;
@@ -143,7 +143,7 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
             var centre = motion.OnGround(_square.X + 0.5, _square.Z + 0.5, here);
             if (motion.GroundDistance(here, centre) > Slack)
                 return centre;
-            _hasSquare = TryTakeSquare();
+            _hasSquare = TryNextSquare();
             // The path has ended short of the target, which is far away or cannot be reached.
             if (!_hasSquare && left > 2)
                 DropPath();
@@ -152,7 +152,7 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
         return NeedsPath ? null : _target;
     }
 
-    private void NoteObstacle(Position here, long nowMs)
+    private void RecordObstacle(Position here, long nowMs)
     {
         var ((x, z), (toX, toZ)) = (motion.Ground(here), motion.Ground(_target));
         var length = Math.Max(1, Math.Max(Math.Abs(toX - x), Math.Abs(toZ - z)));
@@ -163,7 +163,7 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
         _obstaclesUntilMs = nowMs + ObstaclesMs;
     }
 
-    private bool TryTakeSquare()
+    private bool TryNextSquare()
     {
         if (_path.IsEmpty)
             return false;

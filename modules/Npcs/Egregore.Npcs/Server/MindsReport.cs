@@ -65,8 +65,8 @@ public sealed record MindsReport(int Count, IReadOnlyList<MindInfo> Npcs)
         var about = memory.About.IsNone ? "" : BotRules.NameOf(db, memory.About);
         if (Deeds.IsDeed(memory))
         {
-            var heard = Deeds.IsFirstHand(memory) ? "" : ", a rumour";
-            return $"{about} {Deeds.Describe(db, memory)} ({memory.Value:+0;-0;0}{heard})";
+            var rumourSuffix = Deeds.IsFirstHand(memory) ? "" : ", a rumour";
+            return $"{about} {Deeds.Describe(db, memory)} ({memory.Value:+0;-0;0}{rumourSuffix})";
         }
         string[] parts = [memory.Topic, about, $"{memory.Value:0.##}", memory.Text, memory.IsClaim ? "unverified" : ""];
         return string.Join(" · ", parts.Where(part => part.Length > 0));

@@ -192,7 +192,7 @@ internal sealed class NpcWorld : WorldModule
         if (refusal is not null)
         {
             Counters.RefusedCalls++;
-            GiveUp(agent, decision.Plan, $"{decision.Calls[calls].Reducer}: {refusal}", nowMs);
+            AbandonPlan(agent, decision.Plan, $"{decision.Calls[calls].Reducer}: {refusal}", nowMs);
             return;
         }
 
@@ -207,7 +207,7 @@ internal sealed class NpcWorld : WorldModule
     {
         foreach (var (index, (name, _)) in kind.Allowed.Index())
         {
-            var reducer = game.Reducers.FirstOrDefault(known => !known.IsInternal && Plain(known.Name) == Plain(name))
+            var reducer = game.Reducers.FirstOrDefault(known => !known.IsInternal && NormalizeName(known.Name) == NormalizeName(name))
                 ?? throw new InvalidOperationException(
                     $"The NPC kind {kind.Name} allows {name}, which is not a reducer that players can call."
                 );
@@ -223,7 +223,7 @@ internal sealed class NpcWorld : WorldModule
             _handledEvents.Add((kind, known.Name));
         }
 
-        static string Plain(string name) => name.Replace("_", "", StringComparison.Ordinal).ToUpperInvariant();
+        static string NormalizeName(string name) => name.Replace("_", "", StringComparison.Ordinal).ToUpperInvariant();
     }
 
     private void BeginThought(Agent agent, long nowMs)
@@ -320,10 +320,10 @@ internal sealed class NpcWorld : WorldModule
     public void OnException(Agent agent, PlanState plan, Exception exception, long nowMs)
     {
         _host.LogFailure($"the mind of the kind {agent.Kind.Name}", exception);
-        GiveUp(agent, plan, exception.Message, nowMs);
+        AbandonPlan(agent, plan, exception.Message, nowMs);
     }
 
-    private void GiveUp(Agent agent, PlanState plan, string problem, long nowMs)
+    private void AbandonPlan(Agent agent, PlanState plan, string problem, long nowMs)
     {
         (agent.Plan, agent.Problem) = (Mind.Failed(plan, nowMs), (Mind.Shorten(problem), nowMs));
         agent.Walker.Set(default, default, nowMs);

@@ -13,7 +13,7 @@ public static class Deeds
 {
     internal const string Prefix = "deed:";
     private const int WeightMax = 100;
-    private const int NewsWeightMin = 10;
+    private const int NotableWeightMin = 10;
     private const int DeedsMax = 32;
     private const int DeedsOfPlayerMax = 8;
     private const int NameLengthMax = 40;
@@ -45,7 +45,7 @@ public static class Deeds
             );
         }
         var sum = Math.Clamp((ctx.Recall(npc, Prefix + deed, by)?.Value ?? 0) + weight, -WeightMax, WeightMax);
-        Keep(ctx, npc, Prefix + deed, by, sum, seconds, source: npc);
+        Store(ctx, npc, Prefix + deed, by, sum, seconds, source: npc);
     }
 
     /// <summary>Makes an NPC forget a deed. Other NPCs keep what they have heard.</summary>
@@ -68,7 +68,7 @@ public static class Deeds
 
     internal static IEnumerable<NpcMemory> Of(ReducerContext ctx, PeerId npc) => ctx.MemoriesOf(npc).Where(IsDeed);
 
-    internal static bool IsNews(NpcMemory deed) => Math.Abs(deed.Value) >= NewsWeightMin;
+    internal static bool IsNotable(NpcMemory deed) => Math.Abs(deed.Value) >= NotableWeightMin;
 
     /// <summary>As in <c>robbed Mira</c>, or <c>robbed me</c>.</summary>
     internal static string Describe(Database db, NpcMemory deed) =>
@@ -77,7 +77,7 @@ public static class Deeds
     internal static bool IsFirstHand(NpcMemory deed) => deed.Source == deed.Npc;
 
     /// <summary>Tells an NPC of a deed, unless it already has a better account of it.</summary>
-    internal static void Tell(ReducerContext ctx, PeerId hearer, NpcMemory deed)
+    internal static void PassOn(ReducerContext ctx, PeerId hearer, NpcMemory deed)
     {
         var weight = Math.Truncate(deed.Value / 2);
         var known = ctx.Recall(hearer, deed.Topic, deed.About);
@@ -87,11 +87,11 @@ public static class Deeds
             && (known is null || (!IsFirstHand(known) && Math.Abs(known.Value) < Math.Abs(weight)))
         )
         {
-            Keep(ctx, hearer, deed.Topic, deed.About, weight, seconds, deed.Source);
+            Store(ctx, hearer, deed.Topic, deed.About, weight, seconds, deed.Source);
         }
     }
 
-    private static void Keep(
+    private static void Store(
         ReducerContext ctx,
         PeerId npc,
         string topic,
@@ -119,7 +119,7 @@ public static class Deeds
             }
         }
         ctx.Remember(npc, topic, by, weight, seconds: seconds, source: source);
-        if (Math.Abs(weight) >= NewsWeightMin)
+        if (Math.Abs(weight) >= NotableWeightMin)
             ctx.Db.Table<NpcGossip, PeerId>().Put(new(npc, ctx.WorldTimeMs));
     }
 

@@ -78,7 +78,7 @@ internal sealed class DialogRun(ReducerContext context, Game game, DialogScript 
     internal static string Rumour(ReducerContext ctx) =>
         Deeds
             .Of(ctx, ctx.TalkingTo())
-            .Where(deed => deed.About != ctx.Sender && Deeds.IsNews(deed))
+            .Where(deed => deed.About != ctx.Sender && Deeds.IsNotable(deed))
             .MaxBy(deed => deed.AtMs)
             is { } newest
             ? $"{BotRules.NameOf(ctx.Db, newest.About)} {Deeds.Describe(ctx.Db, newest)}"

@@ -15,11 +15,11 @@ namespace Egregore.Npcs;
 [ServerOnly]
 internal sealed class DialogScript
 {
-    private const int OwnLengthMax = 16_000;
+    private const int NpcScriptLengthMax = 16_000;
     private const int PersonaLengthMax = 1_000;
 
     // All rooms of a game share one script.
-    private static readonly ConditionalWeakTable<Type, DialogScript> OfGames = [];
+    private static readonly ConditionalWeakTable<Type, DialogScript> ByGame = [];
     private static readonly Dictionary<string, MethodInfo> BuiltIn = MethodsOf(typeof(DialogRun), []);
     private static readonly Dictionary<string, MethodInfo> BuiltInFunctions = BuiltIn
         .Where(one => one.Value.ReturnType != typeof(void))
@@ -50,14 +50,14 @@ internal sealed class DialogScript
     /// <exception cref="YarnException">A script or a method is invalid.</exception>
     public static DialogScript OfGame(Type game, string[] texts)
     {
-        if (OfGames.TryGetValue(game, out var script) && script.Texts.AsSpan().SequenceEqual(texts))
+        if (ByGame.TryGetValue(game, out var script) && script.Texts.AsSpan().SequenceEqual(texts))
             return script;
         var sources =
             texts.Length > 0
                 ? texts.Select((text, i) => ($"script {i + 1}", text))
                 : Lineage(game).Select(type => type.Assembly).Distinct().SelectMany(FilesOf);
         script = new DialogScript(sources, MethodsOf(game, new(BuiltIn))) { Texts = texts };
-        OfGames.AddOrUpdate(game, script);
+        ByGame.AddOrUpdate(game, script);
         return script;
     }
 
@@ -77,8 +77,8 @@ internal sealed class DialogScript
     /// <summary>An NPC's own script. A player may have written it, so it gets only the exposed methods.</summary>
     /// <exception cref="YarnException">It is invalid.</exception>
     public static DialogScript OfNpc(string name, string text, Dictionary<string, MethodInfo> exposed) =>
-        text.Length > OwnLengthMax
-            ? throw new YarnException($"The script of {name} has more than {OwnLengthMax} characters.")
+        text.Length > NpcScriptLengthMax
+            ? throw new YarnException($"The script of {name} has more than {NpcScriptLengthMax} characters.")
             : new([($"the script of {name}", text)], exposed)
             {
                 Hash = BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text))),

@@ -31,9 +31,9 @@ public sealed partial class DialogsModule
     private void TellNpc(ReducerContext ctx, int turn, string text)
     {
         var (run, cursor) = Resume(ctx, turn, ConversationState.Listening);
-        if (ModelPrompt.Complain(text, TextLengthMax, AllowsText) is { } complaint)
+        if (ModelPrompt.CheckText(text, TextLengthMax, AllowsText) is { } complaint)
             throw ctx.Reject(complaint);
-        var history = cursor.History.Add(ModelPrompt.Said("player", text));
+        var history = cursor.History.Add(ModelPrompt.HistoryEntry("player", text));
         var conversation = Conversations.Find(ctx.Sender)!;
         Conversations.Put(conversation with { State = ConversationState.Waiting });
         DialogCursors.Put(cursor with { History = history, AtMs = ctx.WorldTimeMs });
@@ -54,7 +54,7 @@ public sealed partial class DialogsModule
     {
         var answer = await NpcModel
             .Of(ctx.Services)
-            .AskAsync(ctx, new(prompt[0], prompt[1..], request.Choices, AllowsText), request.AtMs)
+            .QueryAsync(ctx, new(prompt[0], prompt[1..], request.Choices, AllowsText), request.AtMs)
             .ConfigureAwait(false);
         return answer is var (choice, text) ? $"{choice} {text}" : "";
     }

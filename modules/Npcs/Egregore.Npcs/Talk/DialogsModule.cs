@@ -203,7 +203,7 @@ public sealed partial class DialogsModule(Game game, params string[] scripts) : 
         if ((uint)index >= cursor.Options.Length)
             throw ctx.Reject("That option is not offered.");
         var next = run.Choose(cursor, index) ?? throw ctx.Reject("That is no longer possible.");
-        Show(ctx, run, next, cursor.History.Add(ModelPrompt.Said("player", cursor.Texts[index])));
+        Show(ctx, run, next, cursor.History.Add(ModelPrompt.HistoryEntry("player", cursor.Texts[index])));
     }
 
     /// <summary>Ends the player's conversation, if it has one.</summary>
@@ -270,7 +270,7 @@ public sealed partial class DialogsModule(Game game, params string[] scripts) : 
                 state == ConversationState.Choosing ? texts : []
             )
         );
-        var said = turn.Lines.Select(line => ModelPrompt.Said(line.Speaker.Length > 0 ? "npc" : "narrator", line.Text));
+        var entries = turn.Lines.Select(line => ModelPrompt.HistoryEntry(line.Speaker.Length > 0 ? "npc" : "narrator", line.Text));
         DialogCursors.Put(
             new(
                 ctx.Sender,
@@ -279,7 +279,7 @@ public sealed partial class DialogsModule(Game game, params string[] scripts) : 
                 turn.Position,
                 [.. turn.Options.Select(option => option.Index)],
                 texts,
-                DialogRun.HasModel(ctx) ? [.. history.Concat(said).TakeLast(HistoryMax)] : []
+                DialogRun.HasModel(ctx) ? [.. history.Concat(entries).TakeLast(HistoryMax)] : []
             )
         );
         Hold(ctx, run.Partner.Id, state != ConversationState.Over);

@@ -10,7 +10,7 @@ namespace Egregore.Npcs;
 
 /// <summary>One request to the language model, and the check of its answer.</summary>
 /// <param name="System">The instructions. They contain nothing that the player has typed, not even its name.</param>
-/// <param name="History">What was said last, from <see cref="Said"/>. The last entry is the player's text.</param>
+/// <param name="History">What was said last, from <see cref="HistoryEntry"/>. The last entry is the player's text.</param>
 /// <param name="Choices">The number of options that the model can choose from.</param>
 /// <param name="AllowsText">See <see cref="DialogsModule.AllowsText"/>.</param>
 [ServerOnly]
@@ -29,7 +29,7 @@ internal sealed record ModelPrompt(
         [new(ChatRole.System, System), new(ChatRole.User, string.Join('\n', History))];
 
     /// <summary>An entry of the history. Its text is a JSON string, so it cannot pose as another entry.</summary>
-    public static string Said(string speaker, string text)
+    public static string HistoryEntry(string speaker, string text)
     {
         var bytes = Encoding.UTF8.GetBytes(text[..Math.Min(text.Length, HistoryLineLengthMax)]);
         return $"{speaker}: \"{JsonEncodedText.Encode(bytes, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
@@ -59,7 +59,7 @@ internal sealed record ModelPrompt(
     }
 
     /// <summary>Why a text of a player or of the model is refused; null if it is not.</summary>
-    public static string? Complain(string text, int lengthMax, Func<string, bool>? allows) =>
+    public static string? CheckText(string text, int lengthMax, Func<string, bool>? allows) =>
         string.IsNullOrWhiteSpace(text) || text.Length > lengthMax ? $"Write 1 to {lengthMax} characters."
         : text.EnumerateRunes().Any(IsHidden) ? "Write one line, without invisible characters."
         : text.Contains("://", StringComparison.Ordinal) || text.Contains("www.", StringComparison.OrdinalIgnoreCase)
@@ -81,7 +81,7 @@ internal sealed record ModelPrompt(
                 int.TryParse($"{json.RootElement.GetProperty("choice")}", CultureInfo.InvariantCulture, out var choice)
                 && choice >= 1
                 && choice <= Choices
-                && Complain(text, LineLengthMax, AllowsText) is null
+                && CheckText(text, LineLengthMax, AllowsText) is null
                 ? (choice - 1, text)
                 : null;
         }

@@ -12,7 +12,7 @@ internal sealed class NpcModel(IChatClient? client, NpcModelOptions options)
     // The maximum number of requests that wait for the model at once.
     private const int RunningMax = 8;
 
-    private static readonly ConditionalWeakTable<IServiceProvider, NpcModel> OfServers = [];
+    private static readonly ConditionalWeakTable<IServiceProvider, NpcModel> ByServer = [];
 
     private readonly Lock _lock = new();
 
@@ -29,7 +29,7 @@ internal sealed class NpcModel(IChatClient? client, NpcModelOptions options)
     public bool IsPresent => client is not null;
 
     public static NpcModel Of(IServiceProvider services) =>
-        OfServers.GetValue(services, static services =>
+        ByServer.GetValue(services, static services =>
             new(
                 services.GetService(typeof(IChatClient)) as IChatClient,
                 services.GetService(typeof(NpcModelOptions)) as NpcModelOptions ?? new()
@@ -37,7 +37,7 @@ internal sealed class NpcModel(IChatClient? client, NpcModelOptions options)
         );
 
     /// <summary>The model's choice and its line; null if it may not be asked, or its answer is unusable.</summary>
-    public async Task<(int Choice, string Text)?> AskAsync(EffectContext ctx, ModelPrompt prompt, long nowMs)
+    public async Task<(int Choice, string Text)?> QueryAsync(EffectContext ctx, ModelPrompt prompt, long nowMs)
     {
         if (client is null || !TryBegin(ctx.Sender, nowMs))
             return null;

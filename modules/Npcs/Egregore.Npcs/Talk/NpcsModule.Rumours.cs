@@ -39,9 +39,9 @@ public sealed partial class NpcsModule
             {
                 var near = ctx.PeersNear(at, RumourRange);
                 positions += near.Count;
-                var news = Deeds
+                var rumours = Deeds
                     .Of(ctx, teller.Npc)
-                    .Where(deed => deed.AtMs >= sinceMs && Deeds.IsNews(deed))
+                    .Where(deed => deed.AtMs >= sinceMs && Deeds.IsNotable(deed))
                     .ToArray();
                 foreach (
                     var hearer in ctx
@@ -49,8 +49,8 @@ public sealed partial class NpcsModule
                         .Take(HearersMax)
                 )
                 {
-                    foreach (var deed in ctx.Random.Shuffle(news).Take(RumoursPerTeller))
-                        Deeds.Tell(ctx, hearer, deed);
+                    foreach (var deed in ctx.Random.Shuffle(rumours).Take(RumoursPerTeller))
+                        Deeds.PassOn(ctx, hearer, deed);
                 }
             }
         }

@@ -120,12 +120,12 @@ internal sealed class Audit
         foreach (var pending in _pendingByEnd.Values.Where(one => !open.Contains(one.Id.Split('/')[0])))
             Report($"Transfer {pending.Number} ({pending.Id}) is pending, but no order or payout will end it.");
 
-        void Compare(string what, long booked, long unit, FormattableString query)
+        void Compare(string label, long booked, long unit, FormattableString query)
         {
             if (sql.Find<long>(query) * unit is var sum && sum != booked)
             {
                 Report(
-                    $"{what} sum to {Ledger.InCredits(sum)} credits, but the ledger has {Ledger.InCredits(booked)}."
+                    $"{label} sum to {Ledger.InCredits(sum)} credits, but the ledger has {Ledger.InCredits(booked)}."
                 );
             }
         }

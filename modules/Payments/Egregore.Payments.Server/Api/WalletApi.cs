@@ -145,9 +145,9 @@ internal sealed class WalletApi(
             throw new PaymentRefusal(StatusCodes.Status403Forbidden, "not-admitted", refusal);
         if (needs.HasFlag(Needs.SignIn) && account.IsGuest && payments.Options.Provider != PaymentProvider.PlayMoney)
         {
-            const string Why =
+            const string GuestMessage =
                 "Sign in or add a passkey on your account page first. A guest's money is lost with its browser's data.";
-            throw new PaymentRefusal(StatusCodes.Status403Forbidden, "guest", Why);
+            throw new PaymentRefusal(StatusCodes.Status403Forbidden, "guest", GuestMessage);
         }
     }
 

@@ -34,12 +34,12 @@ internal sealed class Deposits(
 )
 {
     private const int PollMsMin = 10_000;
-    private const int PollsAtOnce = 4;
+    private const int PollBatchSize = 4;
 
     /// <summary>After this long, only a notice leads to another check of an unpaid checkout.</summary>
     private const long OpenMsMax = 30 * Times.DayMs;
 
-    public static void Note(Sql sql, Notice notice)
+    public static void RecordNotice(Sql sql, Notice notice)
     {
         var (id, subject, dispute) = notice;
         if (sql.Run($"INSERT INTO payment_notice VALUES ({id}, {subject}, {dispute}) ON CONFLICT DO NOTHING") == 0)
@@ -113,7 +113,7 @@ internal sealed class Deposits(
 
     public Task ReceiveWebhookAsync(string body, IHeaderDictionary headers) =>
         provider.ReadWebhook(body, headers, database.NowMs) is { } notice
-            ? database.WriteAsync(sql => Note(sql, notice))
+            ? database.WriteAsync(sql => RecordNotice(sql, notice))
             : Task.CompletedTask;
 
     /// <summary>Sets how much the operator has received, in all, for a manual deposit.</summary>
@@ -159,7 +159,7 @@ internal sealed class Deposits(
         );
         // Unpaid checkouts cost their creator nothing, and must not delay paid ones.
         var polls = due.FindAll(one => one is { State: DepositState.Open, DueMs: > 1 });
-        foreach (var deposit in due.Except(polls).Concat(polls.Take(PollsAtOnce)))
+        foreach (var deposit in due.Except(polls).Concat(polls.Take(PollBatchSize)))
         {
             if (await failures.TryAsync("checking a deposit", () => SynchronizeAsync(deposit)))
                 continue;
@@ -239,7 +239,7 @@ internal sealed class Deposits(
         chain.RepayDebt(player, exempt: wasDisputed && change > 0 ? UnpaidOf(sql, deposit, change) : unspent);
         if (!isDisputed && credits == deposit.Credits && (change > 0 || deposit.State == DepositState.Disputed))
             sql.EndDoubt(deposit);
-        Reconciliation.NoteBooked(sql, status.Charge);
+        Reconciliation.ClearMismatch(sql, status.Charge);
         if (credits < 0)
             Reconciliation.Report(sql, $"{deposit.Id}-twice", $"{deposit.Id} was both refunded and disputed.");
 

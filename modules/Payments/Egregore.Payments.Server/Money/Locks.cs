@@ -29,14 +29,14 @@ internal static class Locks
             foreach (var share in legs.Where(leg => leg.Credit.Kind == AccountKind.Earned))
             {
                 var amount = Math.Min(share.Amount, deposit.Credits * Ledger.Credit);
-                Add(sql, sale, share.Credit.Player, cause, amount, whole: share.Amount);
+                Add(sql, sale, share.Credit.Player, cause, amount, total: share.Amount);
             }
         }
     }
 
     /// <summary>Bought credit that pays off a debt can be charged back too, so it frees no earnings yet.</summary>
     public static void LockRepayment(this Sql sql, string transfer, PeerId player, long amount) =>
-        Add(sql, transfer, player, Repayment, amount, whole: amount);
+        Add(sql, transfer, player, Repayment, amount, total: amount);
 
     public static void UnlockOrder(this Sql sql, string order) =>
         sql.RepayDebts(sql.Rows<PeerId>($"DELETE FROM payment_lock WHERE subject = {order} RETURNING player"));
@@ -45,11 +45,11 @@ internal static class Locks
         sql.RepayDebts(sql.Rows<PeerId>($"DELETE FROM payment_lock WHERE cause = {cause} RETURNING player"));
 
     /// <summary>A player's repayments stay locked while one of its deposits is disputed.</summary>
-    public static void UnlockRepayments(this Sql sql, long madeByMs) =>
+    public static void UnlockRepayments(this Sql sql, long cutoffMs) =>
         sql.RepayDebts(
             sql.Rows<PeerId>(
                 $"""
-                DELETE FROM payment_lock WHERE cause = {Repayment} AND at_ms <= {madeByMs} AND NOT EXISTS
+                DELETE FROM payment_lock WHERE cause = {Repayment} AND at_ms <= {cutoffMs} AND NOT EXISTS
                   (SELECT 1 FROM payment_deposit d WHERE d.player = payment_lock.player AND d.state = 'Disputed')
                 RETURNING player
                 """
@@ -71,10 +71,10 @@ internal static class Locks
         sql.DebtOf(player) > 0 || sql.Exists($"SELECT 1 FROM payment_shortfall WHERE player = {player}");
 
     /// <summary>The amounts of several causes add up, but never exceed the whole share.</summary>
-    private static void Add(Sql sql, string subject, PeerId player, string cause, long amount, long whole) =>
+    private static void Add(Sql sql, string subject, PeerId player, string cause, long amount, long total) =>
         sql.Run(
             $"""
-            INSERT INTO payment_lock VALUES ({subject}, {player}, {cause}, {amount}, {sql.NowMs}, {whole})
+            INSERT INTO payment_lock VALUES ({subject}, {player}, {cause}, {amount}, {sql.NowMs}, {total})
             ON CONFLICT DO NOTHING
             """
         );

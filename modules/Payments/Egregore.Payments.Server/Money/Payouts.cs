@@ -54,7 +54,7 @@ internal sealed class Payouts(SqlDatabase database, PaymentOptions options, IPay
             throw PaymentRefusal.Conflict("final", $"{id} has already ended as {payout.State}.");
         sql.EndPending(id, result.IsPaid);
         new Chain(sql, id).RepayDebt(payout.Player);
-        Reconciliation.NoteBooked(sql, result.Reference);
+        Reconciliation.ClearMismatch(sql, result.Reference);
         sql.Run(
             $"UPDATE payment_payout SET state = {state}, reference = {result.Reference}, due_ms = 0 WHERE id = {id}"
         );
@@ -128,11 +128,11 @@ internal sealed class Payouts(SqlDatabase database, PaymentOptions options, IPay
     public Task DeclineAsync(string id, string? reason) =>
         database.WriteAsync(sql =>
         {
-            var (payout, why) = (Find(sql, id) ?? throw PaymentRefusal.Unknown("payout"), Input.Text(reason, "reason"));
+            var (payout, reasonText) = (Find(sql, id) ?? throw PaymentRefusal.Unknown("payout"), Input.Text(reason, "reason"));
             if (payout is { Provider: PaymentProvider.Stripe, State: PayoutState.Pending })
-                Stop(sql, id, why);
+                Stop(sql, id, reasonText);
             else
-                End(sql, id, new(IsPaid: false, why));
+                End(sql, id, new(IsPaid: false, reasonText));
         });
 
     public async Task SendAsync()

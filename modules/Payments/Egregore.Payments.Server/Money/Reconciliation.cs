@@ -18,17 +18,17 @@ internal sealed class Reconciliation(SqlDatabase database, PaymentOptions option
     private const long CatchUpMs = 10 * Times.MinuteMs;
 
     /// <summary>Stripe keeps events for 30 days.</summary>
-    private const long NoticesKeptMs = 29 * Times.DayMs;
+    private const long NoticeRetentionMs = 29 * Times.DayMs;
 
     /// <summary>The ledger may have been restored before this, so each start asks the provider at once.</summary>
     private readonly long _startMs = database.NowMs;
 
     /// <summary>Stores a mismatch for the operator. A dismissed mismatch stays dismissed.</summary>
-    public static void Report(Sql sql, string id, string what) =>
-        sql.Run($"INSERT INTO payment_mismatch VALUES ({id}, {what}, {sql.NowMs}, 1) ON CONFLICT DO NOTHING");
+    public static void Report(Sql sql, string id, string description) =>
+        sql.Run($"INSERT INTO payment_mismatch VALUES ({id}, {description}, {sql.NowMs}, 1) ON CONFLICT DO NOTHING");
 
     /// <summary>Clears the mismatch of a charge or a transfer that the statement had before the books.</summary>
-    public static void NoteBooked(Sql sql, string source) =>
+    public static void ClearMismatch(Sql sql, string source) =>
         sql.Run($"DELETE FROM payment_mismatch WHERE id = {source}");
 
     public static void Dismiss(Sql sql, string id)
@@ -56,9 +56,9 @@ internal sealed class Reconciliation(SqlDatabase database, PaymentOptions option
             {
                 if (notice.Origin is { } origin)
                     Recovery.BookDeposit(sql, notice.Subject, origin);
-                Deposits.Note(sql, notice);
+                Deposits.RecordNotice(sql, notice);
             }
-            if (nowMs - lastMs > NoticesKeptMs)
+            if (nowMs - lastMs > NoticeRetentionMs)
                 sql.Run($"UPDATE payment_deposit SET due_ms = 1, version = version + 1 WHERE payment <> ''");
             sql.Set(CaughtUpAt, $"{nowMs}");
             if (sql.IsPaused() || Deposits.AreUnchecked(sql))
@@ -105,7 +105,7 @@ internal sealed class Reconciliation(SqlDatabase database, PaymentOptions option
             line.Fee > 0 ? (AccountKind.Fees, AccountKind.Provider) : (AccountKind.Provider, AccountKind.Fees);
         new Chain(sql, $"fee-{line.Id}").Move(from, to, checked(Math.Abs(line.Fee) * Ledger.Credit), Reason.Fee);
         if (line.Notice is { } notice)
-            Deposits.Note(sql, notice);
+            Deposits.RecordNotice(sql, notice);
         if (line is { Kind: MovementKind.Payout, Origin: { } origin })
             Recovery.BookTransfer(sql, line.Source, origin);
         if (line.Kind == MovementKind.Other)
@@ -116,11 +116,11 @@ internal sealed class Reconciliation(SqlDatabase database, PaymentOptions option
             UNION ALL SELECT credits FROM payment_payout WHERE reference = {line.Source} AND state = 'Paid'
             """
         );
-        var what = $"The books lack this statement line: {line.Kind} {line.Source}, {line.Credits} credits.";
+        var description = $"The books lack this statement line: {line.Kind} {line.Source}, {line.Credits} credits.";
         if (line.Kind == MovementKind.PayoutReversal || (credits > 0 && credits != (line.Credits ?? credits)))
-            Report(sql, line.Id, what);
+            Report(sql, line.Id, description);
         else if (credits == 0)
-            Report(sql, line.Source, what);
+            Report(sql, line.Source, description);
     }
 
     private List<(string Id, string Source)> Booked(Sql sql, long sinceMs) =>

@@ -56,17 +56,17 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
             SuccessUrl = options.Stripe.ReturnUrl,
             CancelUrl = options.Stripe.ReturnUrl,
         };
-        var session = await Ask(_api.Checkout.Sessions.CreateAsync(request, Once(deposit)));
+        var session = await CallAsync(_api.Checkout.Sessions.CreateAsync(request, Idempotent(deposit)));
         return new(session.Id, session.Url);
     }
 
     public async Task<PaymentStatus?> GetPaymentAsync(string checkout, IReadOnlyList<string> disputes)
     {
-        var session = await Ask(_api.Checkout.Sessions.GetAsync(checkout));
+        var session = await CallAsync(_api.Checkout.Sessions.GetAsync(checkout));
         var isPaid = session.PaymentStatus == "paid";
         if (!isPaid && (session.Status != "complete" || session.PaymentIntentId is null))
             return new(session.Status == "expired" ? DepositState.Expired : DepositState.Open);
-        var charges = await Ask(_api.Charges.ListAsync(new() { PaymentIntent = session.PaymentIntentId }));
+        var charges = await CallAsync(_api.Charges.ListAsync(new() { PaymentIntent = session.PaymentIntentId }));
         // A bank debit takes days. If it fails, its checkout stays complete and unpaid.
         if (!isPaid)
         {
@@ -88,7 +88,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
         var disputed = 0L;
         foreach (var id in disputes)
         {
-            var dispute = await Ask(_api.Disputes.GetAsync(id));
+            var dispute = await CallAsync(_api.Disputes.GetAsync(id));
             if (dispute.Status is "won" or "warning_closed" or "prevented")
                 continue;
             // An inquiry withdraws nothing.
@@ -106,7 +106,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
         try
         {
             // A full refund can happen only once, and a fixed key would repeat a refusal for a day.
-            await Ask(_api.Refunds.CreateAsync(new() { PaymentIntent = payment }));
+            await CallAsync(_api.Refunds.CreateAsync(new() { PaymentIntent = payment }));
             return null;
         }
         catch (ProviderException e) when (FinalError(e) is { } error)
@@ -123,7 +123,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
             Capabilities = new() { Transfers = new() { Requested = true } },
             Metadata = new() { ["player"] = $"{player}" },
         };
-        payee ??= (await Ask(_api.Accounts.CreateAsync(account, Once($"payee-{player}")))).Id;
+        payee ??= (await CallAsync(_api.Accounts.CreateAsync(account, Idempotent($"payee-{player}")))).Id;
         var link = new AccountLinkCreateOptions
         {
             Account = payee,
@@ -131,12 +131,12 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
             ReturnUrl = options.Stripe.ReturnUrl,
             RefreshUrl = options.Stripe.ReturnUrl,
         };
-        return new(payee, (await Ask(_api.AccountLinks.CreateAsync(link))).Url);
+        return new(payee, (await CallAsync(_api.AccountLinks.CreateAsync(link))).Url);
     }
 
     // Stripe forgets an idempotency key after a day, but not the group.
     public async Task<string?> FindTransferAsync(string payout) =>
-        (await Ask(_api.Transfers.ListAsync(new() { TransferGroup = payout }))).FirstOrDefault()?.Id;
+        (await CallAsync(_api.Transfers.ListAsync(new() { TransferGroup = payout }))).FirstOrDefault()?.Id;
 
     public async Task<PayoutResult?> PayAsync(string payout, string tag, string payee, long credits)
     {
@@ -150,7 +150,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
         };
         try
         {
-            return new(IsPaid: true, (await Ask(_api.Transfers.CreateAsync(transfer, Once(payout)))).Id);
+            return new(IsPaid: true, (await CallAsync(_api.Transfers.CreateAsync(transfer, Idempotent(payout)))).Id);
         }
         catch (ProviderException e) when (FinalError(e) is { } error)
         {
@@ -199,7 +199,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
                 Limit = PageSize,
             }
         );
-        return await Ask(events.Select(NoticeOf).OfType<Notice>().ToListAsync().AsTask());
+        return await CallAsync(events.Select(NoticeOf).OfType<Notice>().ToListAsync().AsTask());
     }
 
     public async Task<List<Movement>?> ListMovementsAsync(long sinceMs)
@@ -212,7 +212,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
                 Limit = PageSize,
             }
         );
-        return await Ask(lines.Select(MovementOf).ToListAsync().AsTask());
+        return await CallAsync(lines.Select(MovementOf).ToListAsync().AsTask());
     }
 
     private Movement MovementOf(BalanceTransaction line)
@@ -261,7 +261,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
     private static DateRangeOptions Since(long timeMs) =>
         new() { GreaterThanOrEqual = DateTimeOffset.FromUnixTimeMilliseconds(timeMs).UtcDateTime };
 
-    private static RequestOptions Once(string key) => new() { IdempotencyKey = key };
+    private static RequestOptions Idempotent(string key) => new() { IdempotencyKey = key };
 
     /// <summary>The error, if it proves that nothing has happened (https://docs.stripe.com/error-low-level).</summary>
     private static StripeError? FinalError(ProviderException failure) =>
@@ -274,7 +274,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
             ? error
             : null;
 
-    private static async Task<T> Ask<T>(Task<T> request)
+    private static async Task<T> CallAsync<T>(Task<T> request)
     {
         try
         {

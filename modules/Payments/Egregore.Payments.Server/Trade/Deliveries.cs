@@ -95,15 +95,15 @@ internal sealed class Deliveries(SqlDatabase database, IGameLink game, Failures 
             active.RemoveWhere(id => !id.StartsWith("order-", StringComparison.Ordinal));
             if (active.Min() is { } first)
             {
-                var what = $"The game has {active.Count} purchases that the ledger lacks. Restore both together.";
-                Reconciliation.Report(sql, first, what);
+                var message = $"The game has {active.Count} purchases that the ledger lacks. Restore both together.";
+                Reconciliation.Report(sql, first, message);
             }
             foreach (var order in revived.Where(one => one is { Kind: OrderKind.Product, DueMs: 0 }))
             {
-                var what =
+                var message =
                     $"A restore has brought back “{order.Title}” of {order.Buyer}, which was refunded. "
                     + "It is revoked again. Check in the game that it had not been used or passed on at that time.";
-                Reconciliation.Report(sql, $"{order.Id}-revived-{sql.NowMs}", what);
+                Reconciliation.Report(sql, $"{order.Id}-revived-{sql.NowMs}", message);
             }
             orders.ForEach(one => sql.Run($"UPDATE payment_order SET due_ms = 1 WHERE id = {one.Id}"));
             listings.ForEach(one => sql.Run($"UPDATE payment_listing SET due_ms = 1 WHERE asset = {one.Asset}"));

@@ -14,7 +14,7 @@ internal readonly record struct Share(Account To, int BasisPoints, Reason Reason
 /// </summary>
 internal static class Orders
 {
-    public const int Whole = 10_000;
+    public const int TotalBasisPoints = 10_000;
 
     public static string RefundChain(string order) => $"{order}-refund";
 
@@ -144,7 +144,7 @@ internal static class Orders
         {
             // A player's budget pays helpers at once. Their earnings are held in turn.
             var phase = to is { Kind: HelperBudget, Player.IsNone: false } ? Phase.Immediate : Phase.Pending;
-            chain.Move(escrow, to, (long)((Int128)amount * basisPoints / Whole), reason, phase);
+            chain.Move(escrow, to, (long)((Int128)amount * basisPoints / TotalBasisPoints), reason, phase);
         }
         var shared = chain.Added.Where(leg => leg.Debit == escrow).Sum(leg => leg.Amount);
         chain.Move(escrow, rest, amount - shared, Reason.Commission, Phase.Pending);

@@ -31,11 +31,11 @@ internal sealed class GossipLimiter(int perSecond, int burst, int allPerSecond)
         if (!_origins.TryGetValue(peer, out var origin))
         {
             if (_origins.Count >= OriginsMax)
-                _origins.Remove(_origins.MinBy(known => known.Value.HeardAtMs).Key);
+                _origins.Remove(_origins.MinBy(known => known.Value.LastSeenMs).Key);
             _origins.Add(peer, origin = new Origin(new TokenBucket(perSecond, burst, nowMs)));
         }
 
-        origin.HeardAtMs = nowMs;
+        origin.LastSeenMs = nowMs;
         if (nowMs < origin.MutedUntilMs)
             return false;
         if (origin.Rate.TryTake(1, nowMs))
@@ -48,7 +48,7 @@ internal sealed class GossipLimiter(int perSecond, int burst, int allPerSecond)
     {
         public TokenBucket Rate = rate;
 
-        public long HeardAtMs { get; set; }
+        public long LastSeenMs { get; set; }
 
         public long MutedUntilMs { get; set; }
     }

@@ -73,7 +73,7 @@ internal sealed class PeerNetwork : IMeshHost
         Mesh.Position = new MeshPosition(player.RawX, player.RawY, player.RawZ);
         Permissions.Tick();
         Mesh.Tick();
-        Relay.OpenWaiting();
+        Relay.OpenQueued();
         Signalling.FailRefusedDials();
     }
 
@@ -87,7 +87,7 @@ internal sealed class PeerNetwork : IMeshHost
     }
 
     /// <summary>The server cannot relay to a peer, which has left. Only a direct link keeps it a neighbour.</summary>
-    public void OnPeerGone(PeerId peer)
+    public void OnPeerLeft(PeerId peer)
     {
         Mesh.LinkClosed(peer, LinkKind.Relay);
         Mesh.ConnectFailed(peer, refused: true);
@@ -142,7 +142,7 @@ internal sealed class PeerNetwork : IMeshHost
     {
         // A well-linked client gets the peer's gossip through others until the direct link is open.
         if (!Mesh.IsWellLinked)
-            Relay.OpenSoon(peer);
+            Relay.QueueOpen(peer);
         Signalling.Dial(peer);
     }
 

@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.Peer;
 
-/// <summary>Links that lead through the server, for peers without a direct link.</summary>
+/// <summary>Links relayed through the server, for peers without a direct link.</summary>
 internal sealed class ServerRelay(
     ClientContext context,
     ServerSession server,
@@ -16,9 +16,9 @@ internal sealed class ServerRelay(
     private readonly List<PeerId> _waiting = [];
 
     /// <summary>Opens a relayed link in the next tick, because the mesh's callbacks must not call the mesh.</summary>
-    public void OpenSoon(PeerId peer) => _waiting.Add(peer);
+    public void QueueOpen(PeerId peer) => _waiting.Add(peer);
 
-    public void OpenWaiting()
+    public void OpenQueued()
     {
         foreach (var peer in _waiting)
         {
@@ -63,7 +63,7 @@ internal sealed class ServerRelay(
         }
         else if (mesh.IsLinked(from) || mesh.LinkOpened(from, LinkKind.Relay))
         {
-            // The mesh gets it as a direct link would have brought it.
+            // Clear the addresses, so that the mesh sees the same envelope as on a direct link.
             mesh.Receive(from, Readdress(view, default, default).ToArray());
         }
         else

@@ -20,7 +20,7 @@ internal sealed class Signalling(
 )
 {
     /// <summary>In a bye: no link of any kind is wanted. Without it, the relay stays open.</summary>
-    private const string NoRoom = "no room";
+    private const string NoCapacity = "no room";
 
     private const int SignalBytesMax = 16 * 1024;
     private const int MeetingCodeBytesMax = 8 * 1024;
@@ -106,7 +106,7 @@ internal sealed class Signalling(
     }
 
     /// <summary>Tells a peer that this client accepts no relay from it.</summary>
-    public void RefuseRelay(PeerId peer) => SendBye(peer, 0, viaServer: true, NoRoom);
+    public void RefuseRelay(PeerId peer) => SendBye(peer, 0, viaServer: true, NoCapacity);
 
     /// <summary>The server has introduced a peer. An earlier offer may have gone to its last connection.</summary>
     public void OnIntroduced(PeerId peer)
@@ -180,9 +180,9 @@ internal sealed class Signalling(
             case SignalType.Bye when attempt is { IsOpen: false }:
                 HangUp(from);
                 if (attempt.IsOffering)
-                    mesh.ConnectFailed(from, refused: signal.Data == NoRoom);
+                    mesh.ConnectFailed(from, refused: signal.Data == NoCapacity);
                 return;
-            case SignalType.Bye when signal.Data == NoRoom && !_attempts.ContainsKey(from):
+            case SignalType.Bye when signal.Data == NoCapacity && !_attempts.ContainsKey(from):
                 mesh.LinkClosed(from, LinkKind.Relay);
                 return;
             case SignalType.Answer or SignalType.Candidate or SignalType.Bye when attempt is not null:
@@ -252,7 +252,7 @@ internal sealed class Signalling(
         if (!mesh.AcceptsLink(from))
         {
             context.Stats.SignalsRefused++;
-            SendBye(from, connection, viaServer, NoRoom);
+            SendBye(from, connection, viaServer, NoCapacity);
             return false;
         }
 

@@ -70,8 +70,8 @@ internal sealed class LinkChooser(
         }
 
         DialNearest();
-        var hasRoom = links.Count + _dials.Count < LinksMax;
-        if (hasRoom && LacksLongLinks && !_dials.Exists(static member => member.IsDialledAsLong))
+        var hasCapacity = links.Count + _dials.Count < LinksMax;
+        if (hasCapacity && LacksLongLinks && !_dials.Exists(static member => member.IsDialledAsLong))
             DialLong();
     }
 
@@ -139,8 +139,8 @@ internal sealed class LinkChooser(
         _nearest.Clear();
         foreach (var member in members.All)
         {
-            var isUnderWay = member.Link is { IsDirect: true } || member.Dial != DialState.None;
-            if (!member.HasPosition || !(isUnderWay || MayDial(member)))
+            var isLinkedOrDialling = member.Link is { IsDirect: true } || member.Dial != DialState.None;
+            if (!member.HasPosition || !(isLinkedOrDialling || MayDial(member)))
                 continue;
             var (at, distance) = (_nearest.Count, member.DistanceTo(Position));
             while (at > 0 && distance < _nearest[at - 1].DistanceTo(Position))
@@ -179,8 +179,8 @@ internal sealed class LinkChooser(
 
     private bool TryDial(Member member, bool asLong)
     {
-        var isUnderWay = member.Link is { IsDirect: true } || member.Dial != DialState.None;
-        if (isUnderWay || _dials.Count >= DialsMax || !MayDial(member))
+        var isLinkedOrDialling = member.Link is { IsDirect: true } || member.Dial != DialState.None;
+        if (isLinkedOrDialling || _dials.Count >= DialsMax || !MayDial(member))
             return false;
         member.IsDialledAsLong = asLong;
         _dials.Add(member);

@@ -24,7 +24,7 @@ internal sealed class Member(PeerId id, string name)
 
     public bool HasPosition { get; private set; }
 
-    public long HeardMs { get; set; }
+    public long LastSeenMs { get; set; }
 
     /// <summary>The number of its direct links, from its last heartbeat.</summary>
     public int DirectLinks { get; set; }

@@ -29,7 +29,7 @@ internal sealed class MemberTable(IMeshHost host)
             host.OnMemberJoined(id, name);
         }
 
-        member.HeardMs = host.NowMs;
+        member.LastSeenMs = host.NowMs;
         if (name.Length > 0)
             member.Name = name;
         return member;
@@ -48,7 +48,7 @@ internal sealed class MemberTable(IMeshHost host)
         {
             var member = All[i];
             var isIdle = member is { Link: null, Dial: DialState.None } && nowMs >= member.BannedUntilMs;
-            if (isIdle && nowMs - member.HeardMs > ForgetMs)
+            if (isIdle && nowMs - member.LastSeenMs > ForgetMs)
                 Forget(member);
         }
     }
@@ -58,7 +58,7 @@ internal sealed class MemberTable(IMeshHost host)
         Member? oldest = null;
         foreach (var member in All)
         {
-            if (member.Link is null && (oldest is null || member.HeardMs < oldest.HeardMs))
+            if (member.Link is null && (oldest is null || member.LastSeenMs < oldest.LastSeenMs))
                 oldest = member;
         }
 

@@ -120,7 +120,7 @@ public sealed class MeshNode
         for (var i = _links.Count - 1; i >= 0; i--)
         {
             var link = _links.All[i];
-            if (_host.NowMs - link.HeardMs > LinkTimeoutMs)
+            if (_host.NowMs - link.LastReceivedMs > LinkTimeoutMs)
                 Close(link, DisconnectReason.Timeout);
             else if (!link.IsDirect && link.Member.Dial == DialState.None && NeedsNoRelay(link.Member))
                 Close(link, DisconnectReason.Replaced);
@@ -256,7 +256,7 @@ public sealed class MeshNode
             return Count(link, ReceiveResult.TooLarge);
         if (EnvelopeCodec.TryRead(raw, out var envelope) != VerifyError.None)
             return Count(link, ReceiveResult.Malformed);
-        link.HeardMs = link.Member.HeardMs = nowMs;
+        link.LastReceivedMs = link.Member.LastSeenMs = nowMs;
         var result = Count(link, Dispatch(link, envelope, raw));
         if (!link.IsConfirmed && link.Member.Link == link)
         {

@@ -20,7 +20,7 @@ public sealed class PeerLink
     private int _invalid;
     private long _invalidAtMs;
 
-    internal PeerLink(Member member, long nowMs) => (Member, OpenedMs, HeardMs) = (member, nowMs, nowMs);
+    internal PeerLink(Member member, long nowMs) => (Member, OpenedMs, LastReceivedMs) = (member, nowMs, nowMs);
 
     /// <summary>The peer at the other end.</summary>
     public PeerId Peer => Member.Id;
@@ -38,7 +38,7 @@ public sealed class PeerLink
 
     internal long OpenedMs { get; }
 
-    internal long HeardMs { get; set; }
+    internal long LastReceivedMs { get; set; }
 
     internal bool IsDirect { get; set; }
 

@@ -79,7 +79,7 @@ public sealed class ClientModules
         var host = new ModuleHost(_context, _server, _network, _neighbours, this, name, module);
         _hosts.Add(host);
         module.Start(host);
-        AskForTrust();
+        RequestTrust();
     }
 
     /// <summary>The running client part of a module, or null.</summary>
@@ -146,7 +146,7 @@ public sealed class ClientModules
     }
 
     /// <summary>Only client modules use the trust snapshot, so a client without them does not request it.</summary>
-    internal void AskForTrust()
+    internal void RequestTrust()
     {
         if (_server.IsLive && _hosts.Count > 0)
             _server.Send(Kind.Trust, new TrustSnapshot { Time = _trust?.Time ?? 0 }.ToArray());
@@ -155,7 +155,7 @@ public sealed class ClientModules
     internal void RenewTrust()
     {
         if (_trust?.IsOld(_server.TimeMs) == true)
-            AskForTrust();
+            RequestTrust();
     }
 
     internal VerifyError ReceiveTrust(ReadOnlySpan<byte> payload) => TrustSnapshot.TryRead(payload, out _trust);
@@ -164,7 +164,7 @@ public sealed class ClientModules
 
     internal void RaiseSaved(string name, ReadOnlySpan<byte> state) => Saved?.Invoke(name, state.ToArray());
 
-    internal bool Catches(Exception exception) => Failed is not null && exception is not OutOfMemoryException;
+    internal bool ShouldCatch(Exception exception) => Failed is not null && exception is not OutOfMemoryException;
 
     internal void RaiseFailed(string name, Exception exception)
     {

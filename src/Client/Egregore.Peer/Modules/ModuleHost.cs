@@ -56,7 +56,7 @@ internal sealed class ModuleHost(
         {
             call(module, argument, bytes);
         }
-        catch (Exception e) when (modules.Catches(e))
+        catch (Exception e) when (modules.ShouldCatch(e))
         {
             modules.RaiseFailed(name, e);
         }
@@ -69,7 +69,7 @@ internal sealed class ModuleHost(
         {
             return module.Receive(from, message, isDirect);
         }
-        catch (Exception e) when (modules.Catches(e))
+        catch (Exception e) when (modules.ShouldCatch(e))
         {
             modules.RaiseFailed(name, e);
             return false;

@@ -2,10 +2,10 @@ using Egregore.Wire;
 
 namespace Egregore.Peer;
 
-/// <summary>Keeps subscriptions, reducer calls and module messages within the limits of the server's welcome.</summary>
+/// <summary>Keeps subscriptions, reducer calls and module messages within the limits in the Welcome message.</summary>
 internal sealed class RequestPacer(ClientContext context, ServerSession server)
 {
-    // Waiting subscriptions, in order. Those of a reconnect have the id 0.
+    // Waiting subscriptions, in order. Those resent after a reconnect have id 0.
     private readonly List<(uint Id, byte[] Payload)> _subscribes = [];
     private TokenBucket _subscribeRate;
     private TokenBucket _callRate;
@@ -73,8 +73,8 @@ internal sealed class RequestPacer(ClientContext context, ServerSession server)
     /// <summary>The server has dropped a message unread, which may have been a call or a subscription.</summary>
     public void OnDropped() => _hasDropped = true;
 
-    /// <summary>Repeats all unanswered requests if the server has dropped one, and returns true then.</summary>
-    public bool RepeatDropped()
+    /// <summary>Resends all unanswered requests if the server has dropped one. Returns whether it did.</summary>
+    public bool ResendDropped()
     {
         if (!_hasDropped)
             return false;

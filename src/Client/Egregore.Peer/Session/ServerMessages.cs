@@ -85,8 +85,8 @@ internal sealed class ServerMessages(ClientCore client)
             case Kind.Replay:
                 client.RaiseReplayReceived(payload.ToArray());
                 return true;
-            case Kind.Part when payload is [var whole and not (byte)Kind.Part, .. var piece]:
-                return ReceivePart((Kind)whole, piece);
+            case Kind.Part when payload is [var innerKind and not (byte)Kind.Part, .. var piece]:
+                return ReceivePart((Kind)innerKind, piece);
             case Kind.Welcome when Welcome.TryRead(payload, out var welcome) == Ok:
                 client.OnWelcome(welcome!);
                 return true;
@@ -132,9 +132,9 @@ internal sealed class ServerMessages(ClientCore client)
         // The first final reason stands.
         if (client.ConnectionState == ConnectionState.Refused)
             return;
-        if (refusal is { Code: RefusalCode.UnknownTarget, Target: { } gone })
+        if (refusal is { Code: RefusalCode.UnknownTarget, Target: { } target })
         {
-            client.Network?.OnPeerGone(gone);
+            client.Network?.OnPeerLeft(target);
         }
         else if (refusal is { Code: RefusalCode.Removed, Target: { } removed } && removed != client.Self)
         {
@@ -155,7 +155,7 @@ internal sealed class ServerMessages(ClientCore client)
         var parts = _parts ??= new();
         if (parts.WrittenCount + piece.Length > client.Context.Options.Cache.BatchBytesMax)
         {
-            client.GiveUp(RefusalCode.TooLarge, "The room has more rows than this client can hold.");
+            client.Abort(RefusalCode.TooLarge, "The room has more rows than this client can hold.");
             return false;
         }
 
@@ -171,7 +171,7 @@ internal sealed class ServerMessages(ClientCore client)
         var code = client.Cache.Receive(kind, payload);
         if (code is RefusalCode.TooLarge or RefusalCode.Overloaded)
         {
-            client.GiveUp(
+            client.Abort(
                 RefusalCode.TooLarge,
                 $"The world has more rows than this client can hold ({client.Context.Options.Cache.RowsMax} rows, or "
                     + $"{client.Context.Options.Cache.BatchBytesMax >> 20} MiB)."

@@ -11,7 +11,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     private const int SilenceMsMax = 6_500;
 
     private const int OutageMs = 2_000;
-    private const int PingsKept = 8;
+    private const int PingWindow = 8;
     private const int UpgradeRetryMs = 1_000;
 
     /// <summary>At most this much of the time between two ticks counts as silence, in milliseconds.</summary>
@@ -29,12 +29,12 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     private const int DoubtIntervalMs = 1_000;
 
     private int _burstLeft;
-    private long _leastRttMs;
+    private long _minRttMs;
     private uint _sequence;
     private uint _ping;
     private long _helloMs;
     private long _pingAtMs;
-    private long _upgradeAgainMs = long.MaxValue;
+    private long _upgradeRetryAtMs = long.MaxValue;
     private long _listenedAtMs;
     private long _liveAtMs = context.NowMs;
     private long _silenceMs;
@@ -156,7 +156,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
             OffsetMs = offsetMs + Math.Min((context.NowMs - _helloMs) / 2, OneWayMsMax / 2);
         if (!prediction.HasBegun)
             prediction.Lead.Restart((long)welcome.Time - _helloMs, OffsetMs, context.NowMs);
-        _leastRttMs = long.MaxValue / 2;
+        _minRttMs = long.MaxValue / 2;
         (_pingAtMs, _burstLeft) = (0, BurstPings);
         return isSameSession;
     }
@@ -164,17 +164,17 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     /// <summary>Continues with the measurements of a thin client.</summary>
     public void TakeOver(Takeover session)
     {
-        (OffsetMs, _leastRttMs, RttMs) = (session.OffsetMs, session.RttMs, session.RttMs);
+        (OffsetMs, _minRttMs, RttMs) = (session.OffsetMs, session.RttMs, session.RttMs);
         prediction.Lead.Restart(session.OffsetMs + (session.RttMs / 2), session.OffsetMs, context.NowMs);
-        _upgradeAgainMs = context.NowMs + UpgradeRetryMs;
+        _upgradeRetryAtMs = context.NowMs + UpgradeRetryMs;
     }
 
     /// <summary>The server takes this client for a thin one. A rate limit may have dropped its upgrade.</summary>
     public void OnOwnState()
     {
-        if (context.NowMs < _upgradeAgainMs)
+        if (context.NowMs < _upgradeRetryAtMs)
             return;
-        _upgradeAgainMs = context.NowMs + UpgradeRetryMs;
+        _upgradeRetryAtMs = context.NowMs + UpgradeRetryMs;
         Send(Kind.Upgrade, []);
     }
 
@@ -194,18 +194,18 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
 
     public void OnPong(Pong pong)
     {
-        if (pong.Id == 0 || pong.Id > _ping || _ping - pong.Id >= PingsKept || pong.Sent > (ulong)context.NowMs)
+        if (pong.Id == 0 || pong.Id > _ping || _ping - pong.Id >= PingWindow || pong.Sent > (ulong)context.NowMs)
             return;
         var rtt = Math.Max(0, context.NowMs - (long)pong.Sent);
         // A page that stalls while it starts inflates the first samples, and pings are rare.
         RttMs = RttMs < 0 || 2 * rtt < RttMs ? rtt : RttMs + ((rtt - RttMs) / 4);
         // The server's clock lies in an interval as wide as the round trip. A slow answer only confirms the estimate.
-        var most = (long)pong.Received - (long)pong.Sent;
-        prediction.Lead.AddSample(most);
-        _isClockInDoubt |= _leastRttMs > 2 * OneWayMsMax && rtt > 2 * OneWayMsMax;
-        _leastRttMs = Math.Min(rtt, _leastRttMs + RttAgeingMs);
+        var offsetMax = (long)pong.Received - (long)pong.Sent;
+        prediction.Lead.AddSample(offsetMax);
+        _isClockInDoubt |= _minRttMs > 2 * OneWayMsMax && rtt > 2 * OneWayMsMax;
+        _minRttMs = Math.Min(rtt, _minRttMs + RttAgeingMs);
         OffsetMs =
-            rtt == _leastRttMs ? most - rtt + Math.Min(rtt / 2, OneWayMsMax) : Math.Clamp(OffsetMs, most - rtt, most);
+            rtt == _minRttMs ? offsetMax - rtt + Math.Min(rtt / 2, OneWayMsMax) : Math.Clamp(OffsetMs, offsetMax - rtt, offsetMax);
     }
 
     public void Leave(bool mayReturn)
@@ -217,7 +217,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     }
 
     /// <summary>Ends the session for a reason that another attempt would meet again.</summary>
-    public void GiveUp(RefusalCode code, string text)
+    public void Abort(RefusalCode code, string text)
     {
         State = ConnectionState.Refused;
         Refusal = new Refusal { Code = code, Text = text };

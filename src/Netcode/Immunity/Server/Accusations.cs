@@ -25,7 +25,7 @@ internal sealed class Accusations(ReputationTable reputations, PenaltyTable pena
     private long _hour;
 
     /// <summary>Counts a vote, and returns its round. Null if the vote does not count.</summary>
-    public VoteRound? Add(PeerId voter, PeerId accused, Offence offence, IEnumerable<PeerId> couldSee, long nowMs)
+    public VoteRound? Add(PeerId voter, PeerId accused, Offence offence, IEnumerable<PeerId> witnesses, long nowMs)
     {
         Expire(nowMs);
         if (_votesThisHour.GetValueOrDefault(voter) >= PerHourMax || !MayVote(voter))
@@ -34,7 +34,7 @@ internal sealed class Accusations(ReputationTable reputations, PenaltyTable pena
         {
             if (_rounds.Count == RoundsMax)
                 return null;
-            var voters = couldSee.Where(MayVote).Select(peer => (peer, reputations.WeightOf(peer, nowMs)));
+            var voters = witnesses.Where(MayVote).Select(peer => (peer, reputations.WeightOf(peer, nowMs)));
             round = (new VoteRound(voters), nowMs + RoundMs);
         }
 

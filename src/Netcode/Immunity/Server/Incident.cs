@@ -21,7 +21,7 @@ internal sealed class Incident(int id, PeerId peer, string name)
 {
     private const int StepsMax = 40;
     private const long OpenMs = 600_000;
-    private const long AgainMs = 10_000;
+    private const long DuplicateWindowMs = 10_000;
 
     private readonly List<IncidentStep> _steps = [];
 
@@ -47,7 +47,7 @@ internal sealed class Incident(int id, PeerId peer, string name)
     /// </summary>
     public void Add(IncidentType type, string text, long nowMs)
     {
-        if (_steps.Exists(step => step.Type == type && step.Text == text && nowMs - step.TimeMs < AgainMs))
+        if (_steps.Exists(step => step.Type == type && step.Text == text && nowMs - step.TimeMs < DuplicateWindowMs))
             return;
         if (_steps.Count == StepsMax)
         {

@@ -33,8 +33,8 @@ internal sealed class ReputationTable
     public IEnumerable<KeyValuePair<PeerId, Reputation>> All =>
         _entries.Select(entry =>
         {
-            var (good, wrong, atUs) = entry.Value.Trust.Evidence;
-            return KeyValuePair.Create(entry.Key, new Reputation(good, wrong, atUs / 1_000));
+            var (good, bad, atUs) = entry.Value.Trust.Evidence;
+            return KeyValuePair.Create(entry.Key, new Reputation(good, bad, atUs / 1_000));
         });
 
     /// <summary>The players with the most weight, in multiples of a newcomer's, for the server to sign.</summary>

@@ -11,8 +11,8 @@ namespace Egregore.Immunity;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public struct Suspicion
 {
-    private const int Sure = 12;
-    private const int AgainMs = 5_000;
+    private const int ScoreThreshold = 12;
+    private const int RepeatMs = 5_000;
 
     private int _score;
     private long _quietUntilMs;
@@ -20,10 +20,10 @@ public struct Suspicion
     /// <summary>Adds an observation. Returns whether to accuse the player now: at most once in five seconds.</summary>
     public bool Add(bool isSuspicious, long nowMs)
     {
-        _score = Math.Clamp(_score + (isSuspicious ? 1 : -1), 0, 2 * Sure);
-        if (!isSuspicious || _score < Sure || nowMs < _quietUntilMs)
+        _score = Math.Clamp(_score + (isSuspicious ? 1 : -1), 0, 2 * ScoreThreshold);
+        if (!isSuspicious || _score < ScoreThreshold || nowMs < _quietUntilMs)
             return false;
-        _quietUntilMs = nowMs + AgainMs;
+        _quietUntilMs = nowMs + RepeatMs;
         return true;
     }
 }

@@ -137,7 +137,7 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
     /// <summary>
     /// Call it after this client has stalled. What it receives next says nothing about the peer's timing.
     /// </summary>
-    public void Excuse()
+    public void ForgiveStall()
     {
         if (State == ExchangeState.Streaming)
             _untilMs = context.NowMs + GraceMs;

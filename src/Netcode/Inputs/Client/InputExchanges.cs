@@ -118,7 +118,7 @@ internal sealed class InputExchanges(
     {
         if (!prediction.HasBegun)
             return;
-        ExcuseStall();
+        ForgiveOwnStall();
         var exchange = Find(from) ?? Add(from);
         var tick = MotionClock.Expand(sequence, prediction.Tick);
         if (kind == Kind.SignedInputs)
@@ -129,7 +129,7 @@ internal sealed class InputExchanges(
 
         if (!exchange.CheckPace(tick) || exchange.State > ExchangeState.Streaming)
             return;
-        var neighbour = server.IsLive ? neighbours.Find(from) : neighbours.Meet(from);
+        var neighbour = server.IsLive ? neighbours.Find(from) : neighbours.FindOrAdd(from);
         if (neighbour is null || !MayExchange(neighbour))
             return;
         neighbour.HeardAtMs = context.NowMs;
@@ -161,7 +161,7 @@ internal sealed class InputExchanges(
     /// </param>
     public void Update(bool isLoading)
     {
-        ExcuseStall();
+        ForgiveOwnStall();
         _updatedMs = context.NowMs;
         _used.Clear();
         _loadingMs = isLoading ? context.NowMs : _loadingMs;
@@ -282,10 +282,10 @@ internal sealed class InputExchanges(
         });
     }
 
-    private void ExcuseStall()
+    private void ForgiveOwnStall()
     {
         if (context.NowMs - _updatedMs > StallMs)
-            _all.ForEach(static exchange => exchange.Excuse());
+            _all.ForEach(static exchange => exchange.ForgiveStall());
     }
 
     private InputExchange Add(PeerId peer)

@@ -6,10 +6,10 @@ namespace Egregore.Peer;
 internal sealed class InputStream(IMotion motion)
 {
     // A signature covers two seconds, and takes a while to arrive.
-    private const int KeptSeconds = 4;
+    private const int HistorySeconds = 4;
 
-    private readonly long[] _ticks = new long[KeptSeconds * motion.TickRateHz];
-    private readonly byte[] _inputs = new byte[KeptSeconds * motion.TickRateHz * motion.InputSizeBytes];
+    private readonly long[] _ticks = new long[HistorySeconds * motion.TickRateHz];
+    private readonly byte[] _inputs = new byte[HistorySeconds * motion.TickRateHz * motion.InputSizeBytes];
 
     public long NewestTick { get; private set; }
 

@@ -19,7 +19,7 @@ internal sealed class PlayerInputs : IInputSource
     private const int RepeatMs = 250;
 
     // The buffer holds the ticks that have not run yet, and the past ones that a neighbour's evidence can cover.
-    private const int KeptSeconds = 8;
+    private const int HistorySeconds = 8;
 
     private readonly Session _session;
     private readonly Simulation _simulation;
@@ -37,7 +37,7 @@ internal sealed class PlayerInputs : IInputSource
     {
         (_session, _simulation, _inputBytes) = (session, simulation, motion.InputSizeBytes);
         _latch = new InputLatch(motion);
-        _entries = new Entry[KeptSeconds * motion.TickRateHz];
+        _entries = new Entry[HistorySeconds * motion.TickRateHz];
         _inputs = new byte[_entries.Length * _inputBytes];
         _repeatTicks = new MotionClock(motion.TickRateHz).TickAt(RepeatMs);
         WelcomeTick = NewestTick = _latchedTick = welcomeTick;
@@ -72,7 +72,7 @@ internal sealed class PlayerInputs : IInputSource
     public long CorrectedMs { get; set; }
 
     /// <summary>The start of the current series of corrections.</summary>
-    public long WrongSinceMs { get; set; }
+    public long MispredictedSinceMs { get; set; }
 
     /// <summary>The earliest tick for the player's next call. Its calls keep their order.</summary>
     public long CallTick { get; set; }

@@ -27,7 +27,7 @@ internal sealed class Interest(
     /// <summary>Handles belong to one connection, so a new connection starts without any.</summary>
     public void OnWelcome()
     {
-        LoseSight();
+        ClearRelevance();
         _handles.Clear();
         foreach (var neighbour in neighbours.All)
             (neighbour.Handle, neighbour.ServerTick) = (0, 0);
@@ -55,7 +55,7 @@ internal sealed class Interest(
 
             // A player that the server admits again has served its sanction.
             neighbours.Admit(one.Peer);
-            if (neighbours.Meet(one.Peer) is not { } neighbour)
+            if (neighbours.FindOrAdd(one.Peer) is not { } neighbour)
                 break;
             (neighbour.Name, neighbour.IsBot) = (one.Name, one.IsBot);
             neighbour.Handle = one.Handle;
@@ -80,7 +80,7 @@ internal sealed class Interest(
         var records = payload[SnapshotHeader.SizeBytes..];
         for (ushort handle = 0; _snapshotReader.TryRead(ref records, ref handle, out var position, out var packed); )
         {
-            if (!_handles.TryGetValue(handle, out var peer) || neighbours.Meet(peer) is not { } neighbour)
+            if (!_handles.TryGetValue(handle, out var peer) || neighbours.FindOrAdd(peer) is not { } neighbour)
                 continue;
             compression.Unpack(position, packed[..^1], neighbour.ServerState);
             SetServerState(neighbour, tick, (AvatarMarks)packed[^1]);
@@ -90,7 +90,7 @@ internal sealed class Interest(
     }
 
     /// <summary>Call it when the server stops reporting relevant players. Silent neighbours now time out.</summary>
-    public void LoseSight()
+    public void ClearRelevance()
     {
         _snapshotReader.Clear();
         foreach (var neighbour in neighbours.All)

@@ -14,7 +14,7 @@ namespace Egregore.Peer;
 /// </remarks>
 public sealed class MotionTrack
 {
-    private const int KeptSeconds = 2;
+    private const int HistorySeconds = 2;
 
     // Without a newer input or state, a neighbour stops after this long.
     private const int ExtrapolatedSeconds = 1;
@@ -40,7 +40,7 @@ public sealed class MotionTrack
 
     internal MotionTrack(IMotion motion, Simulation simulation, PeerId player)
     {
-        (_motion, _simulation, _player, _ticks) = (motion, simulation, player, KeptSeconds * motion.TickRateHz);
+        (_motion, _simulation, _player, _ticks) = (motion, simulation, player, HistorySeconds * motion.TickRateHz);
         _states = new byte[_ticks * motion.StateSizeBytes];
         (_base, _shown) = (new byte[motion.StateSizeBytes], new byte[motion.StateSizeBytes]);
     }

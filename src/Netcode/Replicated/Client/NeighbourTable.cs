@@ -19,7 +19,7 @@ internal sealed class NeighbourTable(ClientContext context)
     public Neighbour? Find(PeerId peer) => _neighbours.GetValueOrDefault(peer);
 
     /// <summary>Finds or adds a neighbour. Null for this player, for a removed one, or if the table is full.</summary>
-    public Neighbour? Meet(PeerId peer)
+    public Neighbour? FindOrAdd(PeerId peer)
     {
         if (_neighbours.TryGetValue(peer, out var neighbour))
         {

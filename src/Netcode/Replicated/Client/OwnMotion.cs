@@ -204,7 +204,7 @@ public sealed class OwnMotion
     }
 
     /// <summary>Starts from the server's state after a tick, and replays inputs that have been sent already.</summary>
-    internal void TakeOver(long tick, ReadOnlySpan<byte> state, ReadOnlySpan<byte> inputs)
+    internal void ResumeFrom(long tick, ReadOnlySpan<byte> state, ReadOnlySpan<byte> inputs)
     {
         Reconcile(tick, state[..^1], (AvatarMarks)state[^1]);
         for (; !inputs.IsEmpty; inputs = inputs[_motion.InputSizeBytes..])

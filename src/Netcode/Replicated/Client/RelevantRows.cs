@@ -100,7 +100,7 @@ public sealed class RelevantRows
         if (refusal.Subscription == 0 || refusal.Subscription > _tables.Length)
             return;
         var table = _tables[refusal.Subscription - 1].Name;
-        _core.GiveUp(RefusalCode.Rejected, $"The server does not send the table {table}: {refusal.Text}.");
+        _core.Abort(RefusalCode.Rejected, $"The server does not send the table {table}: {refusal.Text}.");
     }
 
     private static uint IdOf(int table) => (uint)table + 1;

@@ -38,13 +38,13 @@ internal sealed class InterestManager
     private readonly InterestOptions _options;
     private readonly int _capacity;
     private readonly int _rateHz;
-    private readonly int _lookBytes;
+    private readonly int _packedBytes;
     private readonly InterestGrid _grid;
     private readonly InterestViewer?[] _viewers;
     private readonly SnapshotBody?[] _bodies;
     private readonly int[] _x;
     private readonly int[] _z;
-    private readonly ushort[] _life;
+    private readonly ushort[] _generations;
     private readonly ushort[] _free;
     private readonly int[] _mark;
     private readonly long[] _scratch;
@@ -58,17 +58,17 @@ internal sealed class InterestManager
     /// <param name="options">The radius and the budgets.</param>
     /// <param name="capacity">The maximum number of bodies.</param>
     /// <param name="rateHz">Snapshots per second.</param>
-    /// <param name="lookBytes">The size of a packed state, without its position.</param>
-    public InterestManager(InterestOptions options, int capacity, int rateHz, int lookBytes)
+    /// <param name="packedBytes">The size of a packed state, without its position.</param>
+    public InterestManager(InterestOptions options, int capacity, int rateHz, int packedBytes)
     {
-        (_options, _capacity, _rateHz, _lookBytes) = (options, capacity, rateHz, lookBytes);
+        (_options, _capacity, _rateHz, _packedBytes) = (options, capacity, rateHz, packedBytes);
         var slots = capacity + 1;
         _grid = new InterestGrid(capacity);
         _viewers = new InterestViewer?[slots];
         _bodies = new SnapshotBody?[slots];
         _x = new int[slots];
         _z = new int[slots];
-        _life = new ushort[slots];
+        _generations = new ushort[slots];
         _mark = new int[slots];
         _scratch = new long[slots];
         _free = new ushort[capacity];
@@ -83,7 +83,7 @@ internal sealed class InterestManager
     public Func<ushort, ushort, bool>? IsVisible { get; init; }
 
     /// <summary>Whether bodies are relevant at any distance, as in a room whose clients simulate all of it.</summary>
-    internal bool IsSightUnlimited { get; init; }
+    internal bool IsRangeUnlimited { get; init; }
 
     /// <summary>The update rate of the nearest bodies outside the focus.</summary>
     public int NearRateHz { get; init; } = NearRateHzDefault;
@@ -122,7 +122,7 @@ internal sealed class InterestManager
         viewer.Active = true;
         viewer.Count = 0;
         viewer.Tokens = viewer.Reserve = 0;
-        _bodies[handle] ??= new SnapshotBody(_lookBytes);
+        _bodies[handle] ??= new SnapshotBody(_packedBytes);
         return true;
     }
 
@@ -148,10 +148,10 @@ internal sealed class InterestManager
     public void Leave(ushort handle)
     {
         var viewer = ViewerOf(handle);
-        if (IsPlaced(handle))
+        if (HasPosition(handle))
             _grid.Remove(handle, Cell.OnAxis(_x[handle]), Cell.OnAxis(_z[handle]));
         _bodies[handle]!.Clear();
-        _life[handle]++;
+        _generations[handle]++;
         viewer.Active = false;
         viewer.Count = 0;
         _free[(_freeHead + _capacity - Count) % _capacity] = handle;
@@ -159,20 +159,20 @@ internal sealed class InterestManager
     }
 
     /// <summary>Sets a body's position, in 1/256 unit, and the rest of its packed state.</summary>
-    public void Place(ushort handle, int x, int y, int z, ReadOnlySpan<byte> look)
+    public void SetBody(ushort handle, int x, int y, int z, ReadOnlySpan<byte> packed)
     {
         _ = ViewerOf(handle);
         Move(handle, x, z);
         _x[handle] = x;
         _z[handle] = z;
-        _bodies[handle]!.Set([x, y, z], look, Number);
+        _bodies[handle]!.Set([x, y, z], packed, Number);
     }
 
     /// <summary>A body's last position, in 1/256 unit. False if it has none.</summary>
     public bool TryPosition(ushort handle, out int x, out int y, out int z)
     {
         x = y = z = 0;
-        if (!IsPlaced(handle))
+        if (!HasPosition(handle))
             return false;
         var axes = _bodies[handle]!.Axes;
         (x, y, z) = (axes[0], axes[1], axes[2]);
@@ -190,8 +190,8 @@ internal sealed class InterestManager
     }
 
     /// <summary>Whether a body is in a viewer's relevant set, and not an earlier one with its handle.</summary>
-    internal bool Knows(ushort viewer, ushort handle) =>
-        IndexOf(ViewerOf(viewer), handle) is >= 0 and var index && ViewerOf(viewer).List[index].Life == _life[handle];
+    internal bool IsRelevantTo(ushort viewer, ushort handle) =>
+        IndexOf(ViewerOf(viewer), handle) is >= 0 and var index && ViewerOf(viewer).List[index].Generation == _generations[handle];
 
     /// <summary>
     /// Charges a viewer's budget for messages other than snapshots. The debt is at most one second's worth.
@@ -229,14 +229,14 @@ internal sealed class InterestManager
         var interest = ViewerOf(viewer);
         _enteredCount = 0;
         _leftCount = 0;
-        if (!IsPlaced(viewer))
+        if (!HasPosition(viewer))
             return false;
 
         (interest.List, interest.Old) = (interest.Old, interest.List);
         var oldCount = interest.Count;
         for (var i = 0; i < oldCount; i++)
             _mark[interest.Old[i].Handle] = i + 1;
-        var found = IsSightUnlimited ? FindAll(viewer) : Find(viewer, interest, _options.Radius);
+        var found = IsRangeUnlimited ? FindAll(viewer) : Find(viewer, interest, _options.Radius);
         _scratch.AsSpan(0, found).Sort();
         interest.Count = Math.Min(found, _options.RelevantMax);
         if (interest.List.Length < interest.Count)
@@ -350,7 +350,7 @@ internal sealed class InterestManager
         return -1;
     }
 
-    private bool IsPlaced(ushort handle) => _bodies[handle] is { ChangedAt: not 0 };
+    private bool HasPosition(ushort handle) => _bodies[handle] is { ChangedAt: not 0 };
 
     private int CountDue(InterestViewer interest, bool isAudit, SnapshotSet acked, int ackTicks)
     {
@@ -367,7 +367,7 @@ internal sealed class InterestManager
             var isPaced = !isUrgent && !other.IsLinked;
             other.Credit = Math.Min(other.Credit + (isPaced ? other.Weight : InterestViewer.Due), CreditMax);
             var waits = other.IsLinked && !isAudit && !isUrgent;
-            if ((body.ChangedAt <= sentAt && !isLost) || waits || other.Life != _life[other.Handle])
+            if ((body.ChangedAt <= sentAt && !isLost) || waits || other.Generation != _generations[other.Handle])
                 other.Credit = Math.Min(other.Credit, InterestViewer.Due);
             else if (other.Credit >= InterestViewer.Due)
                 _due[due++] = ((long)other.Credit << 16) | (uint)i;
@@ -382,7 +382,7 @@ internal sealed class InterestManager
         for (var slot = 1; slot < _bodies.Length; slot++)
         {
             var other = (ushort)slot;
-            if (other == viewer || !IsPlaced(other) || IsVisible?.Invoke(viewer, other) == false)
+            if (other == viewer || !HasPosition(other) || IsVisible?.Invoke(viewer, other) == false)
                 continue;
             var (dx, dz) = ((double)_x[other] - _x[viewer], (double)_z[other] - _z[viewer]);
             _scratch[count++] = ((long)Math.Min((dx * dx) + (dz * dz), long.MaxValue >> 17) << 16) | other;
@@ -409,7 +409,7 @@ internal sealed class InterestManager
                     var distance = (dx * dx) + (dz * dz);
                     // Hysteresis: a relevant body stays until it is an eighth beyond the radius, so that it does not
                     // flicker.
-                    var rim = _mark[other] != 0 && interest.Old[_mark[other] - 1].Life == _life[other] ? outer : inner;
+                    var rim = _mark[other] != 0 && interest.Old[_mark[other] - 1].Generation == _generations[other] ? outer : inner;
                     if (other != viewer && distance <= rim * rim && IsVisible?.Invoke(viewer, other) != false)
                         _scratch[count++] = (distance << 16) | other;
                 }
@@ -423,7 +423,7 @@ internal sealed class InterestManager
     {
         var weight = rank < _options.Focus ? InterestViewer.Due : WeightAt((long)Math.Sqrt(distanceSquared));
         var mark = _mark[handle];
-        if (mark != 0 && interest.Old[mark - 1].Life == _life[handle])
+        if (mark != 0 && interest.Old[mark - 1].Generation == _generations[handle])
         {
             _mark[handle] = 0;
             return interest.Old[mark - 1] with { Weight = weight };
@@ -433,7 +433,7 @@ internal sealed class InterestManager
         return new InterestViewer.Relevant
         {
             Handle = handle,
-            Life = _life[handle],
+            Generation = _generations[handle],
             Weight = weight,
             Credit = InterestViewer.Due,
         };
@@ -441,16 +441,16 @@ internal sealed class InterestManager
 
     private int WeightAt(long distance)
     {
-        var sight = (long)_options.Radius << 8;
+        var rawRadius = (long)_options.Radius << 8;
         var nearRateHz = Math.Min(NearRateHz, _rateHz);
-        var fall = (nearRateHz - FarRateHz) * (long)InterestViewer.Due * Math.Min(distance, sight) / sight;
+        var fall = (nearRateHz - FarRateHz) * (long)InterestViewer.Due * Math.Min(distance, rawRadius) / rawRadius;
         return (int)(((nearRateHz * (long)InterestViewer.Due) - fall) / _rateHz);
     }
 
     private void Move(ushort handle, int x, int z)
     {
         var (cellX, cellZ) = (Cell.OnAxis(x), Cell.OnAxis(z));
-        if (!IsPlaced(handle))
+        if (!HasPosition(handle))
         {
             _grid.Add(handle, cellX, cellZ);
             return;

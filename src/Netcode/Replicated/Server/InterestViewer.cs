@@ -29,7 +29,7 @@ internal sealed class InterestViewer
     public struct Relevant
     {
         public ushort Handle;
-        public ushort Life;
+        public ushort Generation;
 
         /// <summary>Whether the viewer draws it from its direct inputs, and is sent it in audits only.</summary>
         public bool IsLinked;

@@ -36,7 +36,7 @@ internal sealed partial class MotionHost
         _world.Sessions.AddBot(session);
         SetState(session, _state);
         Ticks.Add(session, session.Bot);
-        Place(session);
+        UpdateBody(session);
         InvalidateViewersOf(session);
         return session.Bot;
     }
@@ -58,13 +58,13 @@ internal sealed partial class MotionHost
         nearest.Fill(long.MaxValue);
         foreach (var found in _motion.Within(bot.Handle, units))
         {
-            var kept = nearest.Slice(_byHandle[(ushort)found]!.Bot is null ? 0 : countMax, countMax);
-            if (found > kept[^1])
+            var candidates = nearest.Slice(_byHandle[(ushort)found]!.Bot is null ? 0 : countMax, countMax);
+            if (found > candidates[^1])
                 continue;
             var at = countMax - 1;
-            for (; at > 0 && kept[at - 1] > found; at--)
-                kept[at] = kept[at - 1];
-            kept[at] = found;
+            for (; at > 0 && candidates[at - 1] > found; at--)
+                candidates[at] = candidates[at - 1];
+            candidates[at] = found;
         }
 
         nearest.Sort();

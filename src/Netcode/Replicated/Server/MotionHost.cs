@@ -56,7 +56,7 @@ internal sealed partial class MotionHost
     private readonly InterestManager _motion;
     private readonly Session?[] _byHandle;
     private readonly byte[] _state;
-    private readonly byte[] _look;
+    private readonly byte[] _packed;
     private readonly byte[] _frame = new byte[4096];
     private long _busyUntilMs;
 
@@ -83,13 +83,13 @@ internal sealed partial class MotionHost
         )
         {
             IsVisible = _visibility is null && world.SpectatorsMax == 0 ? null : IsVisible,
-            IsSightUnlimited = isRollback,
+            IsRangeUnlimited = isRollback,
             // A shot counts only if its target was drawn from a recent state.
             NearRateHz = rules.RewindMs > 0 ? rate : InterestManager.NearRateHzDefault,
         };
         _byHandle = new Session?[options.SessionsMax + world.SpectatorsMax + _botsMax + 1];
         _state = new byte[rules.StateSizeBytes];
-        _look = new byte[_states.PackedBytes + 1];
+        _packed = new byte[_states.PackedBytes + 1];
         Ticks = new TickRunner(world, rules, OnChanged);
     }
 
@@ -135,7 +135,7 @@ internal sealed partial class MotionHost
         session.ChargedBytes = session.Connection?.BytesQueued ?? 0;
         _byHandle[handle] = session;
         if (session.LastState.Length > 0)
-            Place(session);
+            UpdateBody(session);
         if (session.IsThin)
             SendOwnState(session);
     }
@@ -150,7 +150,7 @@ internal sealed partial class MotionHost
         if (ghost.Handle == 0)
             Join(ghost);
         else
-            Place(ghost);
+            UpdateBody(ghost);
         // A ghost that got no handle is not in the world.
         ghost.Avatar.IsPresent = ghost.Handle != 0;
     }
@@ -282,10 +282,10 @@ internal sealed partial class MotionHost
     {
         if (session.Inputs is null || (!session.MovedSinceStored && session.Avatar!.Changes == AvatarChanges.None))
             return;
-        Keep(session);
+        StoreNow(session);
     }
 
-    private void Keep(Session session)
+    private void StoreNow(Session session)
     {
         session.MovedSinceStored = session.NeedsStoring = false;
         _rules.Keep(
@@ -322,7 +322,7 @@ internal sealed partial class MotionHost
     {
         CameraView.TryRead(payload, out var camera);
         spectator.Camera = Position.FromRaw(Bounded(camera.X), Bounded(camera.Y), Bounded(camera.Z));
-        Place(spectator);
+        UpdateBody(spectator);
 
         // Interest management adds distances to it.
         static int Bounded(int raw) => Math.Clamp(raw, int.MinValue / 2, int.MaxValue / 2);
@@ -346,7 +346,7 @@ internal sealed partial class MotionHost
     }
 
     /// <summary>Whether a viewer has been told of a player.</summary>
-    public bool Sees(Session viewer, Session other) => viewer.Handle != 0 && _motion.Knows(viewer.Handle, other.Handle);
+    public bool Sees(Session viewer, Session other) => viewer.Handle != 0 && _motion.IsRelevantTo(viewer.Handle, other.Handle);
 
     /// <summary>Sends each session its visible players and their motion. Outboxes are not flushed here.</summary>
     public void Broadcast(long nowMs)
@@ -529,17 +529,17 @@ internal sealed partial class MotionHost
         session.Bot?.WasChanged |= isEdited;
         // A ghost's session will start from the stored state.
         if (isEdited && session is { Inputs: null, Bot: null })
-            Keep(session);
+            StoreNow(session);
         _mustCheckVisibility |= isEdited && HidesPlayers;
-        Place(session);
+        UpdateBody(session);
 
         // Distant viewers would extrapolate a bot's walk until their next update, and then pull it back.
         var hasBotStopped = false;
         if (session.Bot is { } bot)
             (hasBotStopped, bot.IsWalking) = IsReleased(session.LastState) ? (bot.IsWalking, false) : (false, true);
         // In a fight, a player must not be able to hide a step out of cover between two audits.
-        var isTurn = changes.HasFlag(AvatarChanges.Steered) && _rules.RewindMs > 0 && session.Bot is null;
-        if (session.Handle != 0 && (changes == AvatarChanges.None || isEdited || hasBotStopped || isTurn))
+        var hasSteered = changes.HasFlag(AvatarChanges.Steered) && _rules.RewindMs > 0 && session.Bot is null;
+        if (session.Handle != 0 && (changes == AvatarChanges.None || isEdited || hasBotStopped || hasSteered))
             _motion.SendAtOnce(session.Handle);
     }
 
@@ -552,17 +552,17 @@ internal sealed partial class MotionHost
         session.LastState = session.Avatar.State;
     }
 
-    private void Place(Session session)
+    private void UpdateBody(Session session)
     {
         // The state of a player who is owed ticks is older than what its neighbours have drawn.
         if (session.Handle == 0 || session.Inputs?.CatchUp is not null)
             return;
         var position = session.Camera ?? _rules.Position(session.LastState);
-        _states.Pack(session.LastState, _look.AsSpan(..^1));
-        _look[^1] = (byte)session.Marks;
+        _states.Pack(session.LastState, _packed.AsSpan(..^1));
+        _packed[^1] = (byte)session.Marks;
         if (_rules.IsFlat)
             position = Position.FromRaw(position.RawX, position.RawZ, position.RawY);
-        _motion.Place(session.Handle, position.RawX, position.RawY, position.RawZ, _look);
+        _motion.SetBody(session.Handle, position.RawX, position.RawY, position.RawZ, _packed);
         StayBusy();
     }
 }

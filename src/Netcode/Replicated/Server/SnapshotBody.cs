@@ -7,10 +7,10 @@ namespace Egregore.Authority.Interest;
 /// A body's newest bytes, each with the number of the first snapshot that has its value. It writes the records that
 /// <see cref="SnapshotReader"/> describes.
 /// </summary>
-internal sealed class SnapshotBody(int lookBytes)
+internal sealed class SnapshotBody(int packedBytes)
 {
-    private readonly byte[] _bytes = new byte[SnapshotReader.PositionBytes + lookBytes];
-    private readonly uint[] _changedAt = new uint[SnapshotReader.PositionBytes + lookBytes];
+    private readonly byte[] _bytes = new byte[SnapshotReader.PositionBytes + packedBytes];
+    private readonly uint[] _changedAt = new uint[SnapshotReader.PositionBytes + packedBytes];
 
     /// <summary>The first snapshot that has its newest state; 0 while it has no state.</summary>
     public uint ChangedAt { get; private set; }
@@ -29,13 +29,13 @@ internal sealed class SnapshotBody(int lookBytes)
     /// <summary>Forgets the state, because the handle is free.</summary>
     public void Clear() => ChangedAt = UrgentAt = 0;
 
-    public void Set(ReadOnlySpan<int> axes, ReadOnlySpan<byte> look, uint number)
+    public void Set(ReadOnlySpan<int> axes, ReadOnlySpan<byte> packed, uint number)
     {
         var position = MemoryMarshal.AsBytes(axes);
         var isNew = ChangedAt == 0;
         for (var i = 0; i < _bytes.Length; i++)
         {
-            var value = i < position.Length ? position[i] : look[i - position.Length];
+            var value = i < position.Length ? position[i] : packed[i - position.Length];
             if (isNew || _bytes[i] != value)
                 (_bytes[i], _changedAt[i], ChangedAt) = (value, number, number);
         }

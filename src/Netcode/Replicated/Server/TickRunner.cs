@@ -62,7 +62,7 @@ internal sealed class TickRunner
         _simulation.Tick = _clock.TickAt(world.NowMs);
         _rewind = new LagCompensation(motion, world, _simulation);
         _simulation.StepFailed = exception => world.Log.RuleFailed("the motion's step", exception);
-        _runCalls = tick => TakeCalls(only: null, runsThem: true, tick);
+        _runCalls = tick => DequeueCalls(only: null, runsThem: true, tick);
         // In a rollback room, a player acts in the tick that it sees, so there is nothing to rewind.
         if (world.Definition.IsRollback)
             Rollback = new RollbackHost(world, this, _runCalls);
@@ -195,7 +195,7 @@ internal sealed class TickRunner
     /// <summary>
     /// Dequeues a player's calls, and either runs them now, because the player is leaving, or discards them.
     /// </summary>
-    public void DropCalls(Session session, bool runsThem) => TakeCalls(session, runsThem, tick: 0);
+    public void DropCalls(Session session, bool runsThem) => DequeueCalls(session, runsThem, tick: 0);
 
     /// <summary>Runs the ticks that are due at a time.</summary>
     /// <param name="untilMs">Everything that arrived before it has been received.</param>
@@ -276,8 +276,8 @@ internal sealed class TickRunner
     {
         var inputs = session.Inputs!;
         if (nowMs - inputs.CorrectedMs > 4 * CorrectionIntervalMs)
-            inputs.WrongSinceMs = nowMs;
-        else if (nowMs - inputs.WrongSinceMs > MispredictsMs)
+            inputs.MispredictedSinceMs = nowMs;
+        else if (nowMs - inputs.MispredictedSinceMs > MispredictsMs)
             _world.Log.Mispredicts(session.Peer, session.RttMs, nowMs);
         (inputs.NeedsCorrection, inputs.CorrectedMs) = (false, nowMs);
         Corrections++;
@@ -355,7 +355,7 @@ internal sealed class TickRunner
     }
 
     /// <summary>Dequeues one player's calls, or else all calls that may run in a tick.</summary>
-    private void TakeCalls(Session? only, bool runsThem, long tick)
+    private void DequeueCalls(Session? only, bool runsThem, long tick)
     {
         var kept = 0;
         for (var i = 0; i < _calls.Count; i++)

@@ -80,9 +80,9 @@ public sealed class SmoothTracks<TRow, TKey>(TableDefinition<TRow, TKey> table, 
         if (atMs < 0)
         {
             _errors[key] = (-atMs, WithError(before, -atMs), after);
-            if (_tracks.TryGetValue(key, out var wrong))
+            if (_tracks.TryGetValue(key, out var mispredicted))
             {
-                _tracks[key] = wrong.ConvertAll(version => (version.AtMs, Shift(version.Row, before, after)));
+                _tracks[key] = mispredicted.ConvertAll(version => (version.AtMs, Shift(version.Row, before, after)));
             }
             return;
         }

@@ -64,7 +64,7 @@ public sealed class ReplayViewer
         isSeek |= timeMs < TimeMs || _replica.Tick == 0;
         if (isSeek)
             LoadKeyframeBefore(tick);
-        while (_replica.Tick < tick && (_replica.Tick < _replica.ConfirmedTick || TryTakePart()))
+        while (_replica.Tick < tick && (_replica.Tick < _replica.ConfirmedTick || TryApplyNextPart()))
             _replica.Advance(Math.Min(tick, _replica.ConfirmedTick));
         Cache.RaiseChanges(isSeek ? 0 : _clock.TimeOf(tick));
         if (_replica.State != ReplicaState.Synchronized)
@@ -107,7 +107,7 @@ public sealed class ReplayViewer
         _next = start + 1;
     }
 
-    private bool TryTakePart()
+    private bool TryApplyNextPart()
     {
         if (_next == _parts.Count || _replica.State != ReplicaState.Synchronized)
             return false;

@@ -143,12 +143,12 @@ internal sealed class RollbackHost
         var isCovered = Recorder.Covers(safeTick);
         var needsKeyframe = !isCovered || (viewer.WantsKeyframe && nowMs - viewer.KeyframeMs >= KeyframeIntervalMs);
         var isResendDue = nowMs - viewer.SentMs >= session.RttMs + ResendMs;
-        var isWrong = HasWrongInputs(viewer) && (viewer.AckedTick >= viewer.CorrectedTick || isResendDue);
+        var needsCorrection = HasWrongInputs(viewer) && (viewer.AckedTick >= viewer.CorrectedTick || isResendDue);
         var isDue =
             needsKeyframe
-            || isWrong
+            || needsCorrection
             || viewer.NeedsSocket
-            || NewsTick(viewer) > (isResendDue ? safeTick : viewer.SentTick)
+            || ServerOnlyTick(viewer) > (isResendDue ? safeTick : viewer.SentTick)
             || nowMs - viewer.SentMs >= ProtocolLimits.ConfirmationMs;
         var header = new SnapshotHeader((uint)Recorder.Tick);
         // With the ticks up to a keyframe, a client can tell what it mispredicted.
@@ -164,7 +164,7 @@ internal sealed class RollbackHost
             }
 
             (viewer.SentTick, viewer.SentMs, viewer.NeedsSocket) = (Recorder.Tick, nowMs, false);
-            viewer.CorrectedTick = isWrong ? Recorder.Tick : viewer.CorrectedTick;
+            viewer.CorrectedTick = needsCorrection ? Recorder.Tick : viewer.CorrectedTick;
         }
 
         if (!needsKeyframe)
@@ -193,14 +193,14 @@ internal sealed class RollbackHost
     }
 
     /// <summary>The newest tick with something that the viewer learns only from the server.</summary>
-    private long NewsTick(RollbackViewer viewer)
+    private long ServerOnlyTick(RollbackViewer viewer)
     {
         var tick = Recorder.EntryTick;
         for (var slot = 0; slot < Recorder.Inputs.SlotCount; slot++)
         {
             var isOnTime = false;
-            foreach (var heard in InputDigest.SlotsOf(viewer.Digest))
-                isOnTime |= heard.Slot == slot && heard.IsOnTime != 0;
+            foreach (var received in InputDigest.SlotsOf(viewer.Digest))
+                isOnTime |= received.Slot == slot && received.IsOnTime != 0;
             if (!isOnTime)
                 tick = Math.Max(tick, Recorder.Inputs[slot].ChangedTick);
         }

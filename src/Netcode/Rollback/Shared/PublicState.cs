@@ -53,7 +53,7 @@ internal sealed class PublicState(Simulation simulation)
         to.Byte(all.Count);
         for (var i = 0; i < all.Count; i++)
         {
-            var entry = to.Room(1 + AvatarBytes);
+            var entry = to.GetSpan(1 + AvatarBytes);
             entry.Clear();
             Write(all[i], entry[1..]);
             var start = 2 + (i * entry.Length);
@@ -65,7 +65,7 @@ internal sealed class PublicState(Simulation simulation)
     public static void WriteRow(PartWriter to, in RowChange change)
     {
         if (IsPublic(change))
-            to.Advance(ChangeWriter.Write(change, to.Room(ChangeWriter.SizeMax(change))));
+            to.Advance(ChangeWriter.Write(change, to.GetSpan(ChangeWriter.SizeMax(change))));
     }
 
     /// <summary>The key counter of a private table would reveal how many rows it has had.</summary>

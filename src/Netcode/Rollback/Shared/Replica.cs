@@ -33,7 +33,7 @@ public sealed class Replica : ISimulationHost
     private readonly MotionClock _clock;
     private readonly int _rateHz;
     private readonly Action<long> _runCalls;
-    private readonly TickNotes[] _ticks = new TickNotes[InputHistory.TicksMax + 1];
+    private readonly TickInfo[] _ticks = new TickInfo[InputHistory.TicksMax + 1];
     private readonly List<OwnCall> _calls = [];
     private (long Tick, uint Value) _expected;
 
@@ -117,7 +117,7 @@ public sealed class Replica : ISimulationHost
 
         Array.ForEach(_state.Tables, static table => table.DeleteAll());
         _state.Apply(keyframe[^reader.Left..], _inputs);
-        _simulation.KeepUndoLog((int)_clock.TickAt(PredictedMsMax) + 1, _state.Tables);
+        _simulation.StartUndoLog((int)_clock.TickAt(PredictedMsMax) + 1, _state.Tables);
         Array.Clear(_ticks);
         (_simulation.Tick, ConfirmedTick, State) = (tick, tick, ReplicaState.Synchronized);
         (_staleTick, _expected) = (long.MaxValue, default);
@@ -151,8 +151,8 @@ public sealed class Replica : ISimulationHost
             ConfirmInputs(_inputs[next], from, tick, []);
         for (var at = ConfirmedTick + 1; at <= tick; at++)
         {
-            NotesOf(at).Record = null;
-            if (at <= Tick && NotesOf(at).HasOwnCalls)
+            InfoOf(at).Record = null;
+            if (at <= Tick && InfoOf(at).HasOwnCalls)
                 Invalidate(at);
         }
 
@@ -162,7 +162,7 @@ public sealed class Replica : ISimulationHost
             var record = reader.Raw(reader.UInt32());
             if (at <= ConfirmedTick || at > tick)
                 continue;
-            NotesOf(at).Record = record.ToArray();
+            InfoOf(at).Record = record.ToArray();
             Invalidate(at);
         }
 
@@ -252,7 +252,7 @@ public sealed class Replica : ISimulationHost
 
         if (_expected.Tick == 0 || _expected.Tick > Tick)
             return;
-        if (NotesOf(_expected.Tick).Checksum != _expected.Value && State == ReplicaState.Synchronized)
+        if (InfoOf(_expected.Tick).Checksum != _expected.Value && State == ReplicaState.Synchronized)
             State = ReplicaState.Desynchronized;
         _expected = default;
     }
@@ -266,15 +266,15 @@ public sealed class Replica : ISimulationHost
     /// <param name="isOnTime">Whether a player's inputs come in time without the server.</param>
     public int WriteDigest(Span<byte> to, long newestTick, Func<PeerId, bool> isOnTime)
     {
-        var heard = MemoryMarshal.Cast<byte, HeardInputs>(to[InputDigest.HeadBytes..InputDigest.SizeMax]);
+        var received = MemoryMarshal.Cast<byte, HeardInputs>(to[InputDigest.HeadBytes..InputDigest.SizeMax]);
         var (count, hash) = (0, 0u);
         foreach (var avatar in _simulation.Avatars.All)
         {
             var (slot, isSpared) = (avatar.Slot!.Value, isOnTime(avatar.Id));
             var ticks = (int)Math.Max(0, Math.Min(_inputs[slot].KnownTick, newestTick) - ConfirmedTick);
-            if ((ticks == 0 && !isSpared) || count == heard.Length)
+            if ((ticks == 0 && !isSpared) || count == received.Length)
                 continue;
-            heard[count++] = new HeardInputs((byte)slot, (byte)ticks, isSpared ? (byte)1 : (byte)0);
+            received[count++] = new HeardInputs((byte)slot, (byte)ticks, isSpared ? (byte)1 : (byte)0);
             hash = _inputs.Hash(hash, slot, ConfirmedTick, ticks);
         }
 
@@ -290,7 +290,7 @@ public sealed class Replica : ISimulationHost
 
     void ISimulationHost.RunHook(ReducerCall call, PeerId player) => Run(call.Reducer, call.Arguments.Span, player);
 
-    private ref TickNotes NotesOf(long tick) => ref _ticks[tick & InputHistory.TicksMax];
+    private ref TickInfo InfoOf(long tick) => ref _ticks[tick & InputHistory.TicksMax];
 
     private InputHistory.Slot? SlotOf(PeerId player) => (InputHistory.Slot?)_simulation.Avatars.Get(player)?.Inputs;
 
@@ -326,13 +326,13 @@ public sealed class Replica : ISimulationHost
     private void Step(long tick)
     {
         _inputs.Predict(tick);
-        NotesOf(tick).HasOwnCalls = false;
-        if (tick <= ConfirmedTick && ReplacesStep(NotesOf(tick).Record))
+        InfoOf(tick).HasOwnCalls = false;
+        if (tick <= ConfirmedTick && ReplacesStep(InfoOf(tick).Record))
             _simulation.Skip(tick, _runCalls);
         else
             _simulation.Step(tick, this, _runCalls);
         if (tick % _rateHz == 0)
-            NotesOf(tick).Checksum = _state.Checksum();
+            InfoOf(tick).Checksum = _state.Checksum();
         ReportAvatars();
     }
 
@@ -370,7 +370,7 @@ public sealed class Replica : ISimulationHost
     {
         if (tick <= ConfirmedTick)
         {
-            for (var reader = new PartReader(NotesOf(tick).Record); !reader.IsEnd; )
+            for (var reader = new PartReader(InfoOf(tick).Record); !reader.IsEnd; )
                 RunEntry((TickEntry)reader.Byte(), reader.Raw(reader.UInt32()));
             return;
         }
@@ -380,7 +380,7 @@ public sealed class Replica : ISimulationHost
             // A call that has missed its tick runs in the server's next one.
             if (Math.Max(call.Tick, ConfirmedTick + 1) != tick)
                 continue;
-            NotesOf(tick).HasOwnCalls = true;
+            InfoOf(tick).HasOwnCalls = true;
             Run(call.Reducer, call.Arguments, _self);
         }
     }
@@ -449,7 +449,7 @@ public sealed class Replica : ISimulationHost
 
     private sealed record OwnCall(uint Request, long Tick, ReducerDefinition Reducer, object Arguments);
 
-    private struct TickNotes
+    private struct TickInfo
     {
         /// <summary>The entries of a confirmed tick, or null.</summary>
         public byte[]? Record;

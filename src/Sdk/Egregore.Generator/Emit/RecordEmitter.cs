@@ -43,7 +43,7 @@ internal static class RecordEmitter
         var property = $"{value}.{field.Property}";
         return field.Type.Kind switch
         {
-            _ when field.IsAlwaysThere || field.HasDefaultString => "true",
+            _ when field.IsAlwaysPresent || field.HasDefaultString => "true",
             TypeKind.Scalar or TypeKind.Enum when field.IsOptional => $"{property} is not null",
             TypeKind.Scalar when field.Type.Scalar!.IsReal =>
                 $"!{Wire}FlatWriter.IsSame({property}, {field.DefaultCSharp})",

@@ -70,7 +70,7 @@ internal static class WriteEmitter
         code.Open($"if (has{name})");
         if (field.Type.Kind == TypeKind.Struct)
         {
-            var value = field.IsAlwaysThere ? $"value.{name}" : $"value.{name}.GetValueOrDefault()";
+            var value = field.IsAlwaysPresent ? $"value.{name}" : $"value.{name}.GetValueOrDefault()";
             var room = $"writer.Slot(table, slots, {field.Id}, {field.Type.InlineSize})";
             DeclaredStruct.EmitWrite(code, (StructDeclaration)field.Type.Declaration!, value, room);
         }

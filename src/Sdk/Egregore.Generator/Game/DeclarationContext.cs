@@ -32,8 +32,8 @@ internal sealed class DeclarationContext
     public string FinishSchema()
     {
         var schema = new GameSchemaText();
-        schema.Line($"// The rows of {Game.Name}, and the arguments of its reducers and queries.", Place.Of(Game));
-        schema.Line("", Place.Of(Game));
+        schema.Line($"// The rows of {Game.Name}, and the arguments of its reducers and queries.", SourceLocation.Of(Game));
+        schema.Line("", SourceLocation.Of(Game));
         schema.Add(_types.Schema);
         schema.Add(_tables);
         if (schema.Check() is not { } error)
@@ -79,7 +79,7 @@ internal sealed class DeclarationContext
     }
 
     /// <summary>Reserves the name of a table, reducer or event. Returns false after an error.</summary>
-    public bool TryReserve(string member, ISymbol symbol, string what)
+    public bool TryReserve(string member, ISymbol symbol, string kind)
     {
         var name = GameNames.Snake(member);
         if (GameNames.Refusal(member) is { } refusal)
@@ -87,11 +87,11 @@ internal sealed class DeclarationContext
             Fail(GameErrorKind.Name, symbol, refusal);
             return false;
         }
-        if (_names.Add(what + name) && !GameNames.Reserved.Contains(name))
+        if (_names.Add(kind + name) && !GameNames.Reserved.Contains(name))
         {
             return true;
         }
-        Fail(GameErrorKind.Taken, symbol, $"another {what} is named {name}: choose another name");
+        Fail(GameErrorKind.DuplicateName, symbol, $"another {kind} is named {name}: choose another name");
         return false;
     }
 
@@ -105,17 +105,17 @@ internal sealed class DeclarationContext
     {
         var text = new GameSchemaText();
         members = [];
-        var isGood = _types.TryTake(table, owner, Place.Of(owner));
-        var gone = new Queue<int>(GoneFrom(owner));
+        var isGood = _types.TryReserve(table, owner, SourceLocation.Of(owner));
+        var retired = new Queue<int>(RetiredNumbersOf(owner));
         var id = 0;
-        text.Line($"table {table} {{", Place.Of(owner));
+        text.Line($"table {table} {{", SourceLocation.Of(owner));
         foreach (var parameter in parameters)
         {
-            SkipGone();
+            SkipRetired();
             id++;
             var field = _types.Field(parameter, out var member);
             isGood &= field is not null;
-            text.Line("  " + field, Place.Of(parameter));
+            text.Line("  " + field, SourceLocation.Of(parameter));
             members.Add(
                 member with
                 {
@@ -124,40 +124,40 @@ internal sealed class DeclarationContext
                 }
             );
         }
-        SkipGone();
-        text.Line("}", Place.Of(owner));
-        text.Line("", Place.Of(owner));
-        if (gone.Count > 0)
+        SkipRetired();
+        text.Line("}", SourceLocation.Of(owner));
+        text.Line("", SourceLocation.Of(owner));
+        if (retired.Count > 0)
         {
-            Fail(GameErrorKind.Schema, owner, $"[Gone({gone.Peek()})]: {table} never had a field with this number");
+            Fail(GameErrorKind.Schema, owner, $"[Gone({retired.Peek()})]: {table} never had a field with this number");
         }
-        return isGood && gone.Count == 0 ? text : null;
+        return isGood && retired.Count == 0 ? text : null;
 
-        void SkipGone()
+        void SkipRetired()
         {
-            for (; gone.Count > 0 && gone.Peek() == id; id++)
+            for (; retired.Count > 0 && retired.Peek() == id; id++)
             {
-                text.Line($"  gone_{gone.Dequeue()}: ubyte (deprecated);", Place.Of(owner));
+                text.Line($"  gone_{retired.Dequeue()}: ubyte (deprecated);", SourceLocation.Of(owner));
             }
         }
     }
 
     /// <summary>The numbers of removed fields, in ascending order.</summary>
-    private static IEnumerable<int> GoneFrom(ISymbol owner) =>
-        Find(owner, "Gone") is { } gone
-            ? gone.ConstructorArguments[0].Values.Select(number => (int)number.Value!).OrderBy(number => number)
+    private static IEnumerable<int> RetiredNumbersOf(ISymbol owner) =>
+        Find(owner, "Gone") is { } retired
+            ? retired.ConstructorArguments[0].Values.Select(number => (int)number.Value!).OrderBy(number => number)
             : [];
 
     public void Fail(GameErrorKind kind, ISymbol symbol, string message) =>
-        Errors.Add(new GameError(kind, Place.Of(symbol), message));
+        Errors.Add(new GameError(kind, SourceLocation.Of(symbol), message));
 
     /// <summary>Reports the members that hold data but are not parameters of the record.</summary>
     public void CheckMembers(INamedTypeSymbol record, ImmutableArray<IParameterSymbol> fields, string verb)
     {
         foreach (var member in record.GetMembers().Where(member => !member.IsStatic && !member.IsImplicitlyDeclared))
         {
-            var isKept = member is IPropertySymbol && fields.Any(field => field.Name == member.Name);
-            if (!isKept && (member is IFieldSymbol || (member is IPropertySymbol other && IsAutomatic(other))))
+            var isStored = member is IPropertySymbol && fields.Any(field => field.Name == member.Name);
+            if (!isStored && (member is IFieldSymbol || (member is IPropertySymbol other && IsAutomatic(other))))
             {
                 Fail(
                     GameErrorKind.NoRecord,
@@ -172,16 +172,16 @@ internal sealed class DeclarationContext
     private bool TryAddResult(IMethodSymbol method, GameSchemaText schema, ITypeSymbol type)
     {
         if (
-            !_types.TryTake(method.Name + Result, method, Place.Of(method))
-            || _types.Answer(method, type, out var answer) is not { } field
+            !_types.TryReserve(method.Name + Result, method, SourceLocation.Of(method))
+            || _types.ResultField(method, type, out var answer) is not { } field
         )
         {
             return false;
         }
-        schema.Line($"table {method.Name}{Result} {{", Place.Of(method));
-        schema.Line("  " + field, Place.Of(method));
-        schema.Line("}", Place.Of(method));
-        schema.Line("", Place.Of(method));
+        schema.Line($"table {method.Name}{Result} {{", SourceLocation.Of(method));
+        schema.Line("  " + field, SourceLocation.Of(method));
+        schema.Line("}", SourceLocation.Of(method));
+        schema.Line("", SourceLocation.Of(method));
         AddCallType(method.Name + Result, [answer]);
         return true;
     }

@@ -17,7 +17,7 @@ internal sealed class GameErrorKind(string id, string title)
     public static readonly GameErrorKind Default = new("EGGAME006", "A default that cannot be stored or sent");
     public static readonly GameErrorKind Reducer = new("EGGAME007", "A method that cannot be a reducer");
     public static readonly GameErrorKind Context = new("EGGAME008", "A reducer without its context");
-    public static readonly GameErrorKind Taken = new("EGGAME009", "A name that is already in use");
+    public static readonly GameErrorKind DuplicateName = new("EGGAME009", "A name that is already in use");
     public static readonly GameErrorKind Name = new("EGGAME010", "A name that cannot be stored or sent");
     public static readonly GameErrorKind Constructor = new("EGGAME011", "A game that the server cannot instantiate");
     public static readonly GameErrorKind Schema = new("EGGAME012", "A declaration that FlatBuffers refuses");
@@ -42,14 +42,14 @@ internal sealed class GameErrorKind(string id, string title)
 }
 
 /// <summary>An error with its location; equal by value.</summary>
-internal sealed record GameError(GameErrorKind Kind, Place Place, string Message);
+internal sealed record GameError(GameErrorKind Kind, SourceLocation Place, string Message);
 
 /// <summary>A location in a C# file. Unlike the compiler's, it is equal by value.</summary>
-internal sealed record Place(string Path, TextSpan Span, LinePositionSpan Lines)
+internal sealed record SourceLocation(string Path, TextSpan Span, LinePositionSpan Lines)
 {
-    public static Place Of(ISymbol symbol) => Of(symbol.Locations[0]);
+    public static SourceLocation Of(ISymbol symbol) => Of(symbol.Locations[0]);
 
-    public static Place Of(Location location) =>
+    public static SourceLocation Of(Location location) =>
         new(location.GetLineSpan().Path, location.SourceSpan, location.GetLineSpan().Span);
 
     public Location ToLocation() => Location.Create(Path, Span, Lines);

@@ -77,7 +77,7 @@ internal static class GameReader
             if (TableReader.GeneratedMembers.Contains(member.Name))
             {
                 context.Fail(
-                    GameErrorKind.Taken,
+                    GameErrorKind.DuplicateName,
                     member,
                     $"the build adds {member.Name} to the class: choose another name"
                 );

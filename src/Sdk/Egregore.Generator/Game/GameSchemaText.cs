@@ -7,18 +7,18 @@ namespace Egregore.Generator.Game;
 internal sealed class GameSchemaText
 {
     private readonly StringBuilder _text = new();
-    private readonly List<Place> _places = [];
+    private readonly List<SourceLocation> _locations = [];
 
-    public void Line(string line, Place place)
+    public void Line(string line, SourceLocation location)
     {
         _text.Append(line).Append('\n');
-        _places.Add(place);
+        _locations.Add(location);
     }
 
     public void Add(GameSchemaText other)
     {
         _text.Append(other._text);
-        _places.AddRange(other._places);
+        _locations.AddRange(other._locations);
     }
 
     /// <summary>Returns the first error in the schema, or null.</summary>
@@ -31,8 +31,8 @@ internal sealed class GameSchemaText
         }
         catch (SchemaException error)
         {
-            var line = Math.Min(error.Position.Line, _places.Count - 1);
-            return new GameError(GameErrorKind.Schema, _places[line], error.Message);
+            var line = Math.Min(error.Position.Line, _locations.Count - 1);
+            return new GameError(GameErrorKind.Schema, _locations[line], error.Message);
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed class GameTypes(List<GameError> errors)
     public const string Position = "global::Egregore.Position";
 
     private readonly Dictionary<ISymbol, string?> _names = new(SymbolEqualityComparer.Default);
-    private readonly Dictionary<string, ISymbol> _taken = [];
+    private readonly Dictionary<string, ISymbol> _reserved = [];
 
     /// <summary>The enums and structs, each after those that it uses.</summary>
     public GameSchemaText Schema { get; } = new();
@@ -28,17 +28,17 @@ internal sealed class GameTypes(List<GameError> errors)
     public static string CSharp(ITypeSymbol type) => type.ToDisplayString(SymbolDisplayFormat.FullyQualifiedFormat);
 
     /// <summary>Reserves a name in the schema. Returns false after reporting a duplicate.</summary>
-    public bool TryTake(string name, ISymbol symbol, Place place)
+    public bool TryReserve(string name, ISymbol symbol, SourceLocation location)
     {
-        if (!_taken.TryGetValue(name, out var other))
+        if (!_reserved.TryGetValue(name, out var other))
         {
-            _taken.Add(name, symbol);
+            _reserved.Add(name, symbol);
             return true;
         }
         errors.Add(
             new GameError(
-                GameErrorKind.Taken,
-                place,
+                GameErrorKind.DuplicateName,
+                location,
                 $"row and argument types need unique names: {symbol.ToDisplayString()} and {other.ToDisplayString()} "
                     + $"are both {name}"
             )
@@ -49,7 +49,7 @@ internal sealed class GameTypes(List<GameError> errors)
     /// <summary>Returns the schema's line for a field or parameter; null after an error.</summary>
     public string? Field(IParameterSymbol parameter, out MemberModel member)
     {
-        var place = Place.Of(parameter);
+        var location = SourceLocation.Of(parameter);
         (var type, var isNullable) = Unwrap(parameter.Type);
         member = new MemberModel(parameter.Name, isNullable)
         {
@@ -59,10 +59,10 @@ internal sealed class GameTypes(List<GameError> errors)
         };
         if (GameNames.Refusal(parameter.Name) is { } refusal)
         {
-            errors.Add(new GameError(GameErrorKind.Name, place, refusal));
+            errors.Add(new GameError(GameErrorKind.Name, location, refusal));
             return null;
         }
-        if (NameOf(parameter.Type, type, isNullable, place) is not { } name)
+        if (NameOf(parameter.Type, type, isNullable, location) is not { } name)
         {
             return null;
         }
@@ -71,7 +71,7 @@ internal sealed class GameTypes(List<GameError> errors)
             errors.Add(
                 new GameError(
                     GameErrorKind.Default,
-                    place,
+                    location,
                     $"{parameter.Name} cannot have this default. "
                         + (
                             isNullable
@@ -86,11 +86,11 @@ internal sealed class GameTypes(List<GameError> errors)
     }
 
     /// <summary>Returns the schema's line for a return value; null after an error.</summary>
-    public string? Answer(IMethodSymbol query, ITypeSymbol written, out MemberModel member)
+    public string? ResultField(IMethodSymbol query, ITypeSymbol written, out MemberModel member)
     {
         (var type, var isNullable) = Unwrap(written);
         member = new MemberModel("Value", isNullable);
-        return NameOf(written, type, isNullable, Place.Of(query)) is { } name
+        return NameOf(written, type, isNullable, SourceLocation.Of(query)) is { } name
             ? $"value: {name}{(isNullable && IsNumber(type) ? " = null" : "")};"
             : null;
     }
@@ -98,16 +98,16 @@ internal sealed class GameTypes(List<GameError> errors)
     private static bool IsNumber(ITypeSymbol type) => ScalarOf(type) is not null || type.TypeKind == TypeKind.Enum;
 
     /// <summary>Returns a type's name in the schema; null after an error.</summary>
-    private string? NameOf(ITypeSymbol written, ITypeSymbol type, bool isNullable, Place place)
+    private string? NameOf(ITypeSymbol written, ITypeSymbol type, bool isNullable, SourceLocation location)
     {
-        if (NameOf(type, place) is { } name && !(isNullable && (name == "string" || name[0] == '[')))
+        if (NameOf(type, location) is { } name && !(isNullable && (name == "string" || name[0] == '[')))
         {
             return name;
         }
         if (!_names.ContainsKey(type))
         {
             var message = $"{written.ToDisplayString()} cannot be stored or sent: use {Allowed}";
-            errors.Add(new GameError(GameErrorKind.Type, place, message));
+            errors.Add(new GameError(GameErrorKind.Type, location, message));
         }
         return null;
     }
@@ -118,7 +118,7 @@ internal sealed class GameTypes(List<GameError> errors)
             ? (nullable.TypeArguments[0], true)
             : (type, type.IsReferenceType && type.NullableAnnotation == NullableAnnotation.Annotated);
 
-    private string? NameOf(ITypeSymbol type, Place place)
+    private string? NameOf(ITypeSymbol type, SourceLocation location)
     {
         if (ScalarOf(type) is { } scalar)
         {
@@ -142,7 +142,7 @@ internal sealed class GameTypes(List<GameError> errors)
                 "System.Collections.Immutable.ImmutableArray<T>"
                     when !isBytes
                         && element is not INamedTypeSymbol { Arity: > 0 }
-                        && NameOf(element, place) is { } name => $"[{name}]",
+                        && NameOf(element, location) is { } name => $"[{name}]",
                 _ => null,
             };
         }
@@ -150,7 +150,7 @@ internal sealed class GameTypes(List<GameError> errors)
         {
             return known;
         }
-        return named.TypeKind == TypeKind.Enum ? DeclareEnum(named, place) : DeclareStruct(named, place);
+        return named.TypeKind == TypeKind.Enum ? DeclareEnum(named, location) : DeclareStruct(named, location);
     }
 
     private static Scalar? ScalarOf(ITypeSymbol type) =>
@@ -158,10 +158,10 @@ internal sealed class GameTypes(List<GameError> errors)
             ? null
             : Array.Find(Scalar.All, scalar => scalar.CSharp == type.ToDisplayString());
 
-    private string? DeclareEnum(INamedTypeSymbol type, Place place)
+    private string? DeclareEnum(INamedTypeSymbol type, SourceLocation location)
     {
         _names[type] = null;
-        if (!TryTake(type.Name, type, place))
+        if (!TryReserve(type.Name, type, location))
         {
             return null;
         }
@@ -171,13 +171,13 @@ internal sealed class GameTypes(List<GameError> errors)
             .Where(value => value.HasConstantValue)
             .GroupBy(value => Convert.ToDecimal(value.ConstantValue, CultureInfo.InvariantCulture))
             .OrderBy(same => same.Key);
-        Schema.Line($"enum {type.Name} : {ScalarOf(type.EnumUnderlyingType!)!.Name} {{", place);
+        Schema.Line($"enum {type.Name} : {ScalarOf(type.EnumUnderlyingType!)!.Name} {{", location);
         foreach (var value in values)
         {
-            Schema.Line($"  {value.First().Name} = {value.Key.ToString(CultureInfo.InvariantCulture)},", place);
+            Schema.Line($"  {value.First().Name} = {value.Key.ToString(CultureInfo.InvariantCulture)},", location);
         }
-        Schema.Line("}", place);
-        Schema.Line("", place);
+        Schema.Line("}", location);
+        Schema.Line("", location);
         // A stored value is identified by the first name with its number. Changing that name counts as a rename, even
         // if the old name remains as a later alias.
         var members = values.Select(same => new MemberModel(same.First().Name, false)
@@ -193,7 +193,7 @@ internal sealed class GameTypes(List<GameError> errors)
         return _names[type] = type.Name;
     }
 
-    private string? DeclareStruct(INamedTypeSymbol type, Place place)
+    private string? DeclareStruct(INamedTypeSymbol type, SourceLocation location)
     {
         var isPosition = CSharp(type) == Position;
         var fields = isPosition
@@ -203,23 +203,23 @@ internal sealed class GameTypes(List<GameError> errors)
         {
             return null;
         }
-        var names = fields.Select(field => ScalarOf(field.Type)?.Name ?? StructPart(field.Type, place)).ToArray();
+        var names = fields.Select(field => ScalarOf(field.Type)?.Name ?? NestedStructName(field.Type, location)).ToArray();
         if (names.Contains(null))
         {
             return null;
         }
         _names[type] = null;
-        if (!TryTake(type.Name, type, place))
+        if (!TryReserve(type.Name, type, location))
         {
             return null;
         }
-        Schema.Line($"struct {type.Name} {{", place);
+        Schema.Line($"struct {type.Name} {{", location);
         for (var i = 0; i < names.Length; i++)
         {
-            Schema.Line($"  {GameNames.Snake(fields[i].Name)}: {names[i]};", place);
+            Schema.Line($"  {GameNames.Snake(fields[i].Name)}: {names[i]};", location);
         }
-        Schema.Line("}", place);
-        Schema.Line("", place);
+        Schema.Line("}", location);
+        Schema.Line("", location);
         var members = fields.Select(field => new MemberModel(
             isPosition ? "Raw" + field.Name.ToUpperInvariant() : field.Name,
             false
@@ -231,8 +231,8 @@ internal sealed class GameTypes(List<GameError> errors)
         return _names[type] = type.Name;
     }
 
-    private string? StructPart(ITypeSymbol type, Place place) =>
-        type is INamedTypeSymbol { IsValueType: true, Arity: 0 } ? NameOf(type, place) : null;
+    private string? NestedStructName(ITypeSymbol type, SourceLocation location) =>
+        type is INamedTypeSymbol { IsValueType: true, Arity: 0 } ? NameOf(type, location) : null;
 
     /// <summary>Returns the positional parameters of a readonly record struct; empty for any other type.</summary>
     public static ImmutableArray<IParameterSymbol> FieldsOf(INamedTypeSymbol type)
@@ -254,10 +254,10 @@ internal sealed class GameTypes(List<GameError> errors)
             .OrderByDescending(constructor => constructor.Parameters.Length)
             .First()
             .Parameters;
-        var isWhole =
+        var coversAllFields =
             type.DeclaringSyntaxReferences.IsEmpty
             || type.GetMembers().OfType<IFieldSymbol>().Count(field => !field.IsStatic) == fields.Length;
-        return isWhole ? fields : [];
+        return coversAllFields ? fields : [];
     }
 
     /// <summary>A parameter's default as the schema writes it, from the equals sign on.</summary>

@@ -47,7 +47,7 @@ internal static class HostDifferences
             IsUndefinedConversion(member) ? Convert
             : ComparesByCulture(member) ? Ordinal
             : SortsByCulture(operation, member) ? "pass StringComparer.Ordinal"
-            : member is IMethodSymbol { Name: "ToUpper" or "ToLower" } method && !Takes(method, "CultureInfo")
+            : member is IMethodSymbol { Name: "ToUpper" or "ToLower" } method && !HasParameter(method, "CultureInfo")
                 ? $"use {member.Name}Invariant"
             : null;
         return advice is null ? null : (Nondeterminism.NameOf(member), advice);
@@ -162,7 +162,7 @@ internal static class HostDifferences
             IMethodSymbol
             {
                 Name: "Compare" or "CompareTo" or "StartsWith" or "EndsWith" or "IndexOf" or "LastIndexOf"
-            } method => HasText(method.ContainingType) && !Takes(method, "StringComparison") && !Takes(method, "Char"),
+            } method => HasText(method.ContainingType) && !HasParameter(method, "StringComparison") && !HasParameter(method, "Char"),
             _ => false,
         };
 
@@ -203,7 +203,7 @@ internal static class HostDifferences
                 or IForEachLoopOperation
                 or IConversionOperation { Type.Name: "IEnumerable" or "IReadOnlyCollection" or "ICollection" };
 
-    private static bool Takes(IMethodSymbol method, string type) =>
+    private static bool HasParameter(IMethodSymbol method, string type) =>
         method.Parameters.Any(parameter => parameter.Type.Name == type);
 
     private static bool HasText(ITypeSymbol? type) =>

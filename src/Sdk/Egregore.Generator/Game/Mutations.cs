@@ -136,11 +136,11 @@ internal sealed class Mutations(Compilation compilation)
         IOperation? initializer = null;
         foreach (var operation in body.Descendants())
         {
-            if (operation is IVariableDeclaratorOperation declarator && IsIt(declarator.Symbol))
+            if (operation is IVariableDeclaratorOperation declarator && IsSameLocal(declarator.Symbol))
             {
                 initializer = declarator.Initializer?.Value ?? (declarator.Parent as IForEachLoopOperation)?.Collection;
             }
-            else if (operation is ILocalReferenceOperation other && IsIt(other.Local) && !other.Local.IsRef)
+            else if (operation is ILocalReferenceOperation other && IsSameLocal(other.Local) && !other.Local.IsRef)
             {
                 if (Nondeterminism.IsWritten(other))
                 {
@@ -151,7 +151,7 @@ internal sealed class Mutations(Compilation compilation)
         // Code with errors can define a variable in terms of itself.
         return initializer?.Syntax.Span.End <= variable.Syntax.SpanStart ? initializer : null;
 
-        bool IsIt(ILocalSymbol local) => SymbolEqualityComparer.Default.Equals(local, variable.Local);
+        bool IsSameLocal(ILocalSymbol local) => SymbolEqualityComparer.Default.Equals(local, variable.Local);
     }
 
     private static bool IsMutator(IMethodSymbol method)

@@ -78,13 +78,13 @@ internal static class SharedTableReader
             var problem =
                 scope.Length == 0
                     ? $"only shared tables are ranked: write [Table(Scope = Scope.Account)] on {record.Name}"
-                : !IsWhole(TypeOf(member))
+                : !IsInteger(TypeOf(member))
                 && TypeOf(member).SpecialType is not (SpecialType.System_Single or SpecialType.System_Double)
                     ? $"{member.Name} cannot be ranked: use an integer, float or double"
                 : Find(member, "Index") is not null ? $"{member.Name} has [Index] and [Ranked]: remove one"
                 : per is not null && group is null ? $"{record.Name} has no field {per}: name one in Per"
                 : group is { TypeKind: not TypeKind.Enum, SpecialType: not SpecialType.System_String }
-                && !IsWhole(group)
+                && !IsInteger(group)
                     ? $"{per} cannot group a ranking: use an integer, an enum or a string"
                 : null;
             if (problem is not null)
@@ -104,7 +104,7 @@ internal static class SharedTableReader
         }
         return rankings.ToImmutable();
 
-        static bool IsWhole(ITypeSymbol type) =>
+        static bool IsInteger(ITypeSymbol type) =>
             type.SpecialType is >= SpecialType.System_SByte and <= SpecialType.System_UInt64;
     }
 }

@@ -169,11 +169,11 @@ internal sealed class TableReader(DeclarationContext context)
     private IndexModel? IndexOf(ISymbol field)
     {
         var type = TypeOf(field);
-        var kept = type is INamedTypeSymbol { EnumUnderlyingType: { } underlying } ? underlying : type;
-        var cast = kept.SpecialType switch
+        var stored = type is INamedTypeSymbol { EnumUnderlyingType: { } underlying } ? underlying : type;
+        var cast = stored.SpecialType switch
         {
             SpecialType.System_SByte or SpecialType.System_Int16 or SpecialType.System_UInt16 => "int",
-            _ => kept.ToDisplayString(),
+            _ => stored.ToDisplayString(),
         };
         if (!KeyTypes.Contains(cast))
         {
@@ -193,7 +193,7 @@ internal sealed class TableReader(DeclarationContext context)
     }
 
     /// <summary>Reserves the name of a generated member. Returns false after an error.</summary>
-    private bool TryReserveMember(string name, ISymbol place)
+    private bool TryReserveMember(string name, ISymbol symbol)
     {
         for (var type = context.Game; type is not null; type = type.BaseType)
         {
@@ -207,8 +207,8 @@ internal sealed class TableReader(DeclarationContext context)
             return true;
         }
         context.Fail(
-            GameErrorKind.Taken,
-            place,
+            GameErrorKind.DuplicateName,
+            symbol,
             $"{context.Game.Name} already has a member {name}: name the table's property with [Table(Name = \"...\")]"
         );
         return false;

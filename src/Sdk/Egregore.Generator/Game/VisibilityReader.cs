@@ -18,7 +18,7 @@ internal static class VisibilityReader
             ? null
             : new GameError(
                 GameErrorKind.Owner,
-                Place.Of(parameter),
+                SourceLocation.Of(parameter),
                 $"[Owner] hides nothing on {parameter.Name}: put it on a field of a [Table] record. To send an event "
                     + "to one player, write ctx.Emit(value, to: player)"
             );

@@ -7,7 +7,7 @@ namespace Egregore.Generator.Schema;
 /// Gives everything in a schema its name in C#. FlatBuffers reserves almost no names, but C# and the generated code
 /// reserve many. A name that one of them needs gets <c>Value</c> appended, and a C# keyword an <c>@</c> before it.
 /// </summary>
-internal sealed class CSharpNames(OwnNames own)
+internal sealed class CSharpNames(ReservedNames own)
 {
     private const string Suffix = "Value";
 
@@ -57,7 +57,7 @@ internal sealed class CSharpNames(OwnNames own)
     /// <summary>Names the types, including their views and tag enums.</summary>
     public void NameTypes(SchemaFile file)
     {
-        var taken = new HashSet<string>(own.Outside);
+        var taken = new HashSet<string>(own.External);
         foreach (var declaration in file.Declarations)
         {
             for (var space = declaration.Namespace; space.Length != 0; space = ParentOf(space))
@@ -181,7 +181,7 @@ internal sealed class CSharpNames(OwnNames own)
     /// <summary>The names of all properties that are generated for a field.</summary>
     private static IEnumerable<string> PropertiesOf(Declaration owner, Field field) =>
         owner is TableDeclaration
-            ? [field.Property, .. OwnNames.MembersOf($"struct View {{ {ViewEmitter.EmitProperty(field)} }}")]
+            ? [field.Property, .. ReservedNames.MembersOf($"struct View {{ {ViewEmitter.EmitProperty(field)} }}")]
             : [field.Property];
 
     /// <summary><c>last_transaction</c> becomes <c>LastTransaction</c>.</summary>

@@ -38,7 +38,7 @@ internal sealed class SchemaLexer(string text)
         while (true)
         {
             SkipBlank();
-            var position = Here();
+            var position = CurrentPosition();
             if (_index >= text.Length)
             {
                 tokens.Add(new Token(TokenKind.End, "end of file", position));
@@ -87,7 +87,7 @@ internal sealed class SchemaLexer(string text)
 
     private char At(int ahead) => _index + ahead < text.Length ? text[_index + ahead] : '\0';
 
-    private SchemaPosition Here() => new(_line, _index - _lineStart);
+    private SchemaPosition CurrentPosition() => new(_line, _index - _lineStart);
 
     private void SkipBlank()
     {

@@ -293,7 +293,7 @@ internal sealed class Field
     public bool IsValue { get; set; }
 
     /// <summary>Whether every buffer that is written has it.</summary>
-    public bool IsAlwaysThere => IsRequired || IsValue;
+    public bool IsAlwaysPresent => IsRequired || IsValue;
 
     /// <summary>
     /// A string with a default is always written, so only the rows that are older than the field lack it.

@@ -54,7 +54,7 @@ internal sealed class SchemaParser
                     break;
                 case "attribute":
                     _next++;
-                    _userAttributes.Add(Take(TokenKind.Text, TokenKind.Identifier).Text);
+                    _userAttributes.Add(Consume(TokenKind.Text, TokenKind.Identifier).Text);
                     Expect(";");
                     break;
                 case "root_type":
@@ -93,7 +93,7 @@ internal sealed class SchemaParser
             );
         }
         Expect(":");
-        var underlying = Take(TokenKind.Identifier);
+        var underlying = Consume(TokenKind.Identifier);
         declaration.UnderlyingName = underlying.Text;
         var scalar = Scalar.Find(underlying.Text);
         if (scalar is null || scalar.IsReal || scalar.IsBool)
@@ -114,7 +114,7 @@ internal sealed class SchemaParser
             {
                 break;
             }
-            var name = Take(TokenKind.Identifier);
+            var name = Consume(TokenKind.Identifier);
             var value = new EnumValue
             {
                 Name = name.Text,
@@ -124,7 +124,7 @@ internal sealed class SchemaParser
             if (Current.Is("="))
             {
                 _next++;
-                value.Text = Take(TokenKind.Number, TokenKind.Identifier).Text;
+                value.Text = Consume(TokenKind.Number, TokenKind.Identifier).Text;
             }
             declaration.Values.Add(value);
             if (!Current.Is(","))
@@ -166,7 +166,7 @@ internal sealed class SchemaParser
             if (Current.Is("="))
             {
                 _next++;
-                member.TagText = Take(TokenKind.Number).Text;
+                member.TagText = Consume(TokenKind.Number).Text;
             }
             declaration.Members.Add(member);
             if (!Current.Is(","))
@@ -203,7 +203,7 @@ internal sealed class SchemaParser
             {
                 break;
             }
-            var name = Take(TokenKind.Identifier);
+            var name = Consume(TokenKind.Identifier);
             var field = new Field
             {
                 Name = name.Text,
@@ -223,7 +223,7 @@ internal sealed class SchemaParser
                 field.DefaultText =
                     Current.Kind == TokenKind.Identifier
                         ? ReadDottedName()
-                        : Take(TokenKind.Number, TokenKind.Text).Text;
+                        : Consume(TokenKind.Number, TokenKind.Text).Text;
             }
             field.Attributes = ReadAttributes(attributes);
             Expect(";");
@@ -268,12 +268,12 @@ internal sealed class SchemaParser
         _next++;
         while (!Current.Is(")"))
         {
-            var name = Take(TokenKind.Identifier, TokenKind.Text);
+            var name = Consume(TokenKind.Identifier, TokenKind.Text);
             string? value = null;
             if (Current.Is(":"))
             {
                 _next++;
-                value = Take(TokenKind.Number, TokenKind.Text, TokenKind.Identifier).Text;
+                value = Consume(TokenKind.Number, TokenKind.Text, TokenKind.Identifier).Text;
             }
             if (!known.Contains(name.Text) && !_userAttributes.Contains(name.Text))
             {
@@ -294,7 +294,7 @@ internal sealed class SchemaParser
         where T : Declaration, new()
     {
         _next++;
-        var name = Take(TokenKind.Identifier);
+        var name = Consume(TokenKind.Identifier);
         var declaration = new T
         {
             Name = name.Text,
@@ -319,16 +319,16 @@ internal sealed class SchemaParser
 
     private string ReadDottedName()
     {
-        var name = Take(TokenKind.Identifier).Text;
+        var name = Consume(TokenKind.Identifier).Text;
         while (Current.Is("."))
         {
             _next++;
-            name += "." + Take(TokenKind.Identifier).Text;
+            name += "." + Consume(TokenKind.Identifier).Text;
         }
         return name;
     }
 
-    private Token Take(params TokenKind[] kinds)
+    private Token Consume(params TokenKind[] kinds)
     {
         var token = Current;
         if (!kinds.Contains(token.Kind))
@@ -352,6 +352,6 @@ internal sealed class SchemaParser
         _next++;
     }
 
-    private static SchemaException Unsupported(Token token, string what) =>
-        new(SchemaErrorKind.Unsupported, token.Position, "not supported: " + what);
+    private static SchemaException Unsupported(Token token, string feature) =>
+        new(SchemaErrorKind.Unsupported, token.Position, "not supported: " + feature);
 }

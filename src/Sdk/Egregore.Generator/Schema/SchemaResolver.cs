@@ -19,7 +19,7 @@ internal sealed class SchemaResolver
 
     /// <param name="file">The parsed schema, which is resolved in place.</param>
     /// <param name="own">Names that generated code needs for itself.</param>
-    public static SchemaFile Resolve(SchemaFile file, OwnNames own)
+    public static SchemaFile Resolve(SchemaFile file, ReservedNames own)
     {
         new SchemaResolver(file, new CSharpNames(own)).Run();
         return file;

@@ -18,7 +18,7 @@ internal sealed partial class EffectHost
     /// </summary>
     public const int FailedMax = 1_000;
 
-    private const int FailedKeepDays = 7;
+    private const int FailedRetentionDays = 7;
 
     // The number of attempts for an effect that specifies none.
     private const int AttemptsDefault = 12;
@@ -102,7 +102,7 @@ internal sealed partial class EffectHost
         _attempts.RemoveAll(static attempt => attempt.CancelIfObsolete());
         foreach (var attempt in _attempts)
         {
-            attempt.Update ??= Judge(attempt, nowMs);
+            attempt.Update ??= OutcomeOf(attempt, nowMs);
             if (attempt.Update is not { } update)
                 continue;
             var entry = attempt.Entry;
@@ -155,12 +155,12 @@ internal sealed partial class EffectHost
     {
         if ((after ?? before)!.Reducer != EffectCalls.Reducer)
             return;
-        if (before is not null && EffectCalls.Read(before) is { } old && _entries.Remove(old.Key, out var gone))
+        if (before is not null && EffectCalls.Read(before) is { } old && _entries.Remove(old.Key, out var removed))
         {
-            _failed.Remove(gone.Id!.Value);
-            gone.Id = null;
+            _failed.Remove(removed.Id!.Value);
+            removed.Id = null;
             // Most changes are a deletion and an insertion of the same effect.
-            _lastRemoved = gone;
+            _lastRemoved = removed;
         }
 
         if (after is not null && EffectCalls.Read(after) is { } effect)
@@ -210,7 +210,7 @@ internal sealed partial class EffectHost
     }
 
     /// <summary>An attempt's outcome; null while it runs.</summary>
-    private EffectUpdate? Judge(Attempt attempt, long nowMs)
+    private EffectUpdate? OutcomeOf(Attempt attempt, long nowMs)
     {
         if (!attempt.Task.IsCompleted && nowMs < attempt.StartedMs + (attempt.TimeoutSeconds * 1_000L))
             return null;
@@ -256,13 +256,13 @@ internal sealed partial class EffectHost
         var next =
             step == EffectStep.Fail
                 ? "The game's OnFailure method runs"
-                : $"It is kept for {FailedKeepDays} days. To try again: egregore call retry_effects{room}";
+                : $"It is kept for {FailedRetentionDays} days. To try again: egregore call retry_effects{room}";
         Count("failed");
         LogFailed(_log, effect.Effect, effect.Key, attempt.Context.Attempt, error, next, exception);
         return new EffectUpdate
         {
             Step = (byte)step,
-            Delay = FailedKeepDays * DayMs,
+            Delay = FailedRetentionDays * DayMs,
             Error = error,
         };
     }

@@ -55,13 +55,13 @@ internal sealed partial class GameLogWriter(string world, ILogger log, TimeProvi
         };
         if (!log.IsEnabled(logLevel) || !TryTakeLine())
             return;
-        var who =
+        var caller =
             player.IsNone ? "none"
             : string.IsNullOrEmpty(name) ? player.ToString()
             : $"{player} ({name})";
         source = HookOf(source) ?? source;
         text = Clean(text, LengthMax);
-        LogLine(log, logLevel, world, who, source, text);
+        LogLine(log, logLevel, world, caller, source, text);
     }
 
     /// <summary>Whether the rate limit allows another line.</summary>

@@ -73,22 +73,22 @@ internal sealed class AccountSync(WorldAuthority world, AccountDirectory? accoun
             return;
         foreach (var session in world.Sessions.All)
         {
-            if (session.Login is not { } login || session.IsLookedUp)
+            if (session.Login is not { } login || session.IsReloadingLogin)
                 continue;
             Restore(session, nowMs);
             if (!accounts.IsCurrent(login))
-                LookUp(session, login);
+                ReloadLogin(session, login);
         }
     }
 
-    private void LookUp(Session session, Login old)
+    private void ReloadLogin(Session session, Login old)
     {
-        session.IsLookedUp = true;
-        accounts!.Find(old.Device, login => world.Requests.Post(() => Apply(login), _ => session.IsLookedUp = false));
+        session.IsReloadingLogin = true;
+        accounts!.Find(old.Device, login => world.Requests.Post(() => Apply(login), _ => session.IsReloadingLogin = false));
 
         void Apply(Login? login)
         {
-            session.IsLookedUp = false;
+            session.IsReloadingLogin = false;
             // While the store does not answer, the player keeps playing, and the next sweep retries.
             if (login is null || !session.IsOpen || !ReferenceEquals(session.Login, old))
                 return;

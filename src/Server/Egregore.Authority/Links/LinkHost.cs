@@ -12,7 +12,7 @@ namespace Egregore.Authority.Links;
 internal sealed class LinkHost(LinkPolicy policy, SessionTable sessions, RandomSource random)
 {
     /// <summary>Twice the long links that a client wants, since some players have no room for another link.</summary>
-    private const int DrawnMax = 8;
+    private const int RandomPeersMax = 8;
 
     /// <summary>A client has room for links to this many players, so a smaller world needs no long links.</summary>
     private const int SmallWorld = 12;
@@ -43,7 +43,7 @@ internal sealed class LinkHost(LinkPolicy policy, SessionTable sessions, RandomS
 
         connection.Allowance.IntroductionsDueMs = nowMs + ProtocolLimits.IntroductionsIntervalMs;
         var drawn = new List<Session>();
-        for (var i = 0; i < DrawnMax; i++)
+        for (var i = 0; i < RandomPeersMax; i++)
         {
             var other = all[random.Next(all.Length)];
             if (

@@ -21,7 +21,7 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
     public void RunQueued(long nowMs)
     {
         var totalMs = 0.0;
-        while (queue.TryTake(out var command, takesAll: world.Loop.IsFinishing))
+        while (queue.TryTake(out var command, isDraining: world.Loop.IsFinishing))
         {
             var started = time.GetTimestamp();
             try
@@ -145,9 +145,9 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
 
     private void RunCall(Session session, ReadOnlySpan<byte> payload, bool isExcess, long nowMs)
     {
-        if (!isExcess && world.Zone?.Leaves(session) == true)
+        if (!isExcess && world.Zone?.IsLeaving(session) == true)
             return;
-        world.Statistics?.Actions += isExcess ? 0 : 1;
+        world.Statistics?.Calls += isExcess ? 0 : 1;
         if (CallRefusal(session, payload, isExcess) is not var (code, text))
             _transactor.Calls.Submit(session.Id, payload, nowMs);
         else if (!session.IsMoving && CallRequestView.TryRead(payload, out var call) == VerifyError.None)

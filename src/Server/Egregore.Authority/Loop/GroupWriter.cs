@@ -4,7 +4,7 @@ namespace Egregore.Authority.Loop;
 
 /// <summary>
 /// Stores one group at a time on the journal's thread, and parts of a snapshot between groups. The world's thread hands
-/// a group over with <see cref="Write(JournalGroup)"/>, and gets it back from <see cref="TryTakeDone"/>.
+/// a group over with <see cref="Write(JournalGroup)"/>, and gets it back from <see cref="TryTakeOutcome"/>.
 /// </summary>
 internal sealed class GroupWriter : IDisposable
 {
@@ -16,7 +16,7 @@ internal sealed class GroupWriter : IDisposable
     private JournalStatistics _statistics;
 
     // Both are exchanged atomically. With a separate flag and field, the same group could be written twice.
-    private JournalGroup? _handed;
+    private JournalGroup? _submitted;
     private Outcome? _outcome;
     private bool _inFlight;
     private long _writingSinceMs;
@@ -65,7 +65,7 @@ internal sealed class GroupWriter : IDisposable
     public void Write(JournalGroup group)
     {
         _inFlight = true;
-        Volatile.Write(ref _handed, group);
+        Volatile.Write(ref _submitted, group);
         _loop.Wake();
     }
 
@@ -77,7 +77,7 @@ internal sealed class GroupWriter : IDisposable
     }
 
     /// <summary>Returns the finished group, once. For the world's thread.</summary>
-    public bool TryTakeDone(out Outcome outcome)
+    public bool TryTakeOutcome(out Outcome outcome)
     {
         outcome = Interlocked.Exchange(ref _outcome, null)!;
         if (outcome is null)
@@ -94,7 +94,7 @@ internal sealed class GroupWriter : IDisposable
     private void Iterate()
     {
         Volatile.Write(ref _writingSinceMs, _time.NowMs());
-        if (Interlocked.Exchange(ref _handed, null) is { } group)
+        if (Interlocked.Exchange(ref _submitted, null) is { } group)
         {
             Persist(group);
         }
@@ -135,7 +135,7 @@ internal sealed class GroupWriter : IDisposable
         var startedAt = _time.GetUtcNow();
         var started = _time.GetTimestamp();
         string? failure = null;
-        JournalStoreException? taken = null;
+        JournalStoreException? takeover = null;
         try
         {
             _store.Append(group.Number, group.Bytes.Span);
@@ -143,7 +143,7 @@ internal sealed class GroupWriter : IDisposable
         catch (JournalStoreException exception)
         {
             failure = exception.Message;
-            taken = exception.IsTaken ? exception : null;
+            takeover = exception.IsTaken ? exception : null;
         }
         var elapsed = _time.GetElapsedTime(started);
         lock (_statisticsLock)
@@ -159,7 +159,7 @@ internal sealed class GroupWriter : IDisposable
                 LastError = failure,
             };
         }
-        Volatile.Write(ref _outcome, new Outcome(group, new GroupCommit(startedAt, elapsed, failure), taken));
+        Volatile.Write(ref _outcome, new Outcome(group, new GroupCommit(startedAt, elapsed, failure), takeover));
         _done();
     }
 }

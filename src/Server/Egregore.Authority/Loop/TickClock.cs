@@ -19,7 +19,7 @@ internal sealed class TickClock(int rateHz, TimeProvider time, bool followsMotio
     public long Tick { get; private set; }
 
     /// <summary>How many of the next ticks may be left out, unless the loop is woken.</summary>
-    public int Rest { get; set; }
+    public int SkippableTicks { get; set; }
 
     /// <summary>The number of ticks skipped since startup, excluding idle ticks.</summary>
     public long Skipped { get; private set; }
@@ -37,7 +37,7 @@ internal sealed class TickClock(int rateHz, TimeProvider time, bool followsMotio
     {
         get
         {
-            var left = _due + (Rest * _period) - time.GetTimestamp();
+            var left = _due + (SkippableTicks * _period) - time.GetTimestamp();
             return (int)Math.Max(0, ((left * 1000) + time.TimestampFrequency - 1) / time.TimestampFrequency);
         }
     }
@@ -45,10 +45,10 @@ internal sealed class TickClock(int rateHz, TimeProvider time, bool followsMotio
     /// <summary>Begins the tick that is due.</summary>
     public long Next()
     {
-        LateMs = Math.Max(0, time.GetElapsedTime(_due + (Rest * _period)).TotalMilliseconds);
+        LateMs = Math.Max(0, time.GetElapsedTime(_due + (SkippableTicks * _period)).TotalMilliseconds);
         var late = (time.GetTimestamp() - _due) / _period;
-        Skipped += Math.Max(0, late - Rest);
-        Rest = 0;
+        Skipped += Math.Max(0, late - SkippableTicks);
+        SkippableTicks = 0;
         Tick += 1 + late;
         _due = followsMotion ? NextMotionTick() : _due + ((1 + late) * _period);
         return Tick;

@@ -21,7 +21,7 @@ internal sealed class WorldLoop : IDisposable
     private readonly WorldLoopOptions _options;
     private readonly TimeProvider _time;
     private readonly GroupWriter _writer;
-    private readonly IDisposable? _own;
+    private readonly IDisposable? _ownedScheduler;
     private readonly IScheduledLoop _loop;
     private long _snapshotDueBytes;
     private long _iterationSinceMs;
@@ -54,7 +54,7 @@ internal sealed class WorldLoop : IDisposable
         _time = time;
         _snapshotDueBytes = _options.SnapshotEveryBytes;
         Clock = new TickClock(_options.TickRateHz, time, _options.FollowsMotion);
-        _own = schedulers.Owned;
+        _ownedScheduler = schedulers.Owned;
         _loop = schedulers.World.Add(Iterate, () => IsFinishing ? Timeout.Infinite : Clock.WaitMs);
         _writer = new GroupWriter(schedulers.Journal, store, _time, Wake);
     }
@@ -107,7 +107,7 @@ internal sealed class WorldLoop : IDisposable
     {
         Stop();
         _writer.Dispose();
-        _own?.Dispose();
+        _ownedScheduler?.Dispose();
     }
 
     private void Iterate()
@@ -127,12 +127,12 @@ internal sealed class WorldLoop : IDisposable
                 _work.Tick(Clock.Next(), _time.NowMs());
                 // What the tick has written is stored now, so that the next tick can publish it.
                 AdvanceJournal();
-                Clock.Rest = _work.RestTicks;
+                Clock.SkippableTicks = _work.RestTicks;
             }
             else
             {
                 // Something happened: the next tick publishes it.
-                Clock.Rest = 0;
+                Clock.SkippableTicks = 0;
             }
             _work.EndTurn();
         }
@@ -176,7 +176,7 @@ internal sealed class WorldLoop : IDisposable
     /// </summary>
     private void AdvanceJournal()
     {
-        if (_writer.TryTakeDone(out var outcome))
+        if (_writer.TryTakeOutcome(out var outcome))
         {
             if (outcome.Taken is not null)
             {

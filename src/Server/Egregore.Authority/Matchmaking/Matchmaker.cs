@@ -26,7 +26,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
     private const int JoinMs = 20_000;
 
     /// <summary>How long a client has to ask again, to continue its search or to fetch its result.</summary>
-    private const int KeepMs = 10_000;
+    private const int PollTimeoutMs = 10_000;
 
     /// <summary>How long a room's own answer overrides the host's list, which may lag.</summary>
     private const int AnswerMs = 3_000;
@@ -131,7 +131,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
     {
         List<Proposal> proposals = [];
         List<(Proposal Proposal, MatchSearch[] Searches, RoomOrder Order)> orders = [];
-        bool goesOn;
+        bool continues;
         lock (_gate)
         {
             var nowMs = NowMs;
@@ -147,16 +147,16 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
                 orders.Add((proposal, [.. proposal.Parties.SelectMany(one => one.Party.Members)], OrderOf(proposal)));
             }
 
-            goesOn = _isRunning = _searches.Count > 0;
+            continues = _isRunning = _searches.Count > 0;
         }
 
         foreach (var (proposal, searches, order) in orders)
         {
             string[] addresses = [.. searches.Select(search => search.Request.Address).Distinct()];
-            host.Place(proposal.Room, addresses, order, (room, answer) => Placed(proposal, searches, room, answer));
+            host.Place(proposal.Room, addresses, order, (room, answer) => OnPlaced(proposal, searches, room, answer));
         }
 
-        if (goesOn)
+        if (continues)
             host.After(RoundMs, BeginRound);
     }
 
@@ -208,7 +208,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
     {
         var earlier = _searches.GetValueOrDefault(request.Player);
         var refusal =
-            earlier?.Request.Address != request.Address && _byAddress.Look(request.Address) != SlotResult.Taken
+            earlier?.Request.Address != request.Address && _byAddress.Check(request.Address) != SlotResult.Taken
                 ? MatchResult.Failed("rate-limited", "Too many players at this address are searching.")
             : earlier is null && _searches.Count >= SearchesMax
                 ? MatchResult.Failed("server-full", "Too many players are searching. Try again in a moment.")
@@ -229,8 +229,8 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         if (_parties.TryGetValue(wanted.Code, out var known) && !Fits(known))
         {
             // Members who have cancelled must not keep the others from changing their plan.
-            foreach (var gone in known.Members.FindAll(member => member.Wait.EndedMs != 0))
-                Remove(gone, MatchResult.Cancelled);
+            foreach (var cancelled in known.Members.FindAll(member => member.Wait.EndedMs != 0))
+                Remove(cancelled, MatchResult.Cancelled);
         }
 
         if (!_parties.TryGetValue(wanted.Code, out known))
@@ -265,7 +265,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         foreach (var search in _searches.Values)
         {
             var (party, endedMs) = (search.Party, search.Wait.EndedMs);
-            if (endedMs != 0 && nowMs - endedMs > KeepMs)
+            if (endedMs != 0 && nowMs - endedMs > PollTimeoutMs)
                 Remove(search, MatchResult.Cancelled);
             else if (search.Result is null && !party.IsBeingPlaced && nowMs - search.SinceMs >= party.Terms.TimeoutMs)
                 Finish(search, TimedOut(party));
@@ -367,7 +367,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         return new RoomOrder { Placement = placement.ToArray() };
     }
 
-    private void Placed(Proposal proposal, MatchSearch[] searches, string room, RoomAnswer answer)
+    private void OnPlaced(Proposal proposal, MatchSearch[] searches, string room, RoomAnswer answer)
     {
         lock (_gate)
         {

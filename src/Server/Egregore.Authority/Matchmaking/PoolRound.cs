@@ -51,14 +51,14 @@ internal sealed class PoolRound
             _lineup.Reset(vacancy.Free.AsSpan());
             Gather(vacancy.Skill, widest, anchor: null, vacancy.Room, Preference.Nearest);
             if (_lineup.Parties.Count > 0)
-                proposals.Add(Take(vacancy.Room));
+                proposals.Add(Propose(vacancy.Room));
         }
 
         foreach (var anchor in _byAge)
         {
             var playersMin = nowMs - anchor.SinceMs >= _terms.FillMs ? _terms.PlayersMin : _terms.PlayersMax;
             if (!anchor.IsTaken && TryForm(anchor, playersMin))
-                proposals.Add(Take(room: null));
+                proposals.Add(Propose(room: null));
         }
     }
 
@@ -139,7 +139,7 @@ internal sealed class PoolRound
         return best;
     }
 
-    private Proposal Take(string? room)
+    private Proposal Propose(string? room)
     {
         foreach (var party in _lineup.Parties)
         {

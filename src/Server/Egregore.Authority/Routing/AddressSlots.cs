@@ -44,7 +44,7 @@ internal sealed class AddressSlots(int max, int perAddressMax)
     /// <summary>Whether <see cref="TryTake"/> would succeed.</summary>
     /// <param name="address">The address that asks.</param>
     /// <param name="reclaimable">Taken slots that count as free, because the caller can free them.</param>
-    public SlotResult Look(string address, int reclaimable = 0)
+    public SlotResult Check(string address, int reclaimable = 0)
     {
         lock (_lock)
         {
@@ -74,7 +74,7 @@ internal sealed class AddressSlots(int max, int perAddressMax)
     {
         lock (_lock)
         {
-            var result = Look(address);
+            var result = Check(address);
             if (result == SlotResult.Taken)
                 Take(address);
             return result;

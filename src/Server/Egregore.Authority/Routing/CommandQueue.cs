@@ -10,7 +10,7 @@ internal sealed class CommandQueue(int capacity, AddressBudgets budgets)
     private readonly Lock _lock = new();
     private readonly Queue<Command> _queue = new();
     private readonly Dictionary<string, Queue<Command>> _postponed = new(StringComparer.Ordinal);
-    private readonly AddressSlots _places = new(capacity, perAddressMax: 0);
+    private readonly AddressSlots _slots = new(capacity, perAddressMax: 0);
 
     /// <summary>Wakes the loop; set by it before the first command.</summary>
     public Action? Woken { get; set; }
@@ -57,7 +57,7 @@ internal sealed class CommandQueue(int capacity, AddressBudgets budgets)
     {
         lock (_lock)
         {
-            if (command.Type != CommandType.Closed && _places.TryTake(command.Connection.Address) != SlotResult.Taken)
+            if (command.Type != CommandType.Closed && _slots.TryTake(command.Connection.Address) != SlotResult.Taken)
             {
                 return false;
             }
@@ -73,24 +73,24 @@ internal sealed class CommandQueue(int capacity, AddressBudgets budgets)
     }
 
     /// <param name="command">The next command that may run.</param>
-    /// <param name="takesAll">If true, nothing is postponed, because the world is stopping.</param>
-    public bool TryTake(out Command command, bool takesAll = false)
+    /// <param name="isDraining">If true, nothing is postponed, because the world is stopping.</param>
+    public bool TryTake(out Command command, bool isDraining = false)
     {
         lock (_lock)
         {
-            if (!TryTakePostponed(out command, takesAll) && !TryTakeNew(out command, takesAll))
+            if (!TryTakePostponed(out command, isDraining) && !TryTakeNew(out command, isDraining))
                 return false;
             if (command.Type != CommandType.Closed)
-                _places.Return(command.Connection.Address);
+                _slots.Return(command.Connection.Address);
             return true;
         }
     }
 
-    private bool TryTakePostponed(out Command command, bool takesAll)
+    private bool TryTakePostponed(out Command command, bool isDraining)
     {
         foreach (var (address, commands) in _postponed)
         {
-            if (!takesAll && budgets.HasUsedLoopTime(address))
+            if (!isDraining && budgets.HasUsedLoopTime(address))
                 continue;
             command = commands.Dequeue();
             if (commands.Count == 0)
@@ -102,14 +102,14 @@ internal sealed class CommandQueue(int capacity, AddressBudgets budgets)
         return false;
     }
 
-    private bool TryTakeNew(out Command command, bool takesAll)
+    private bool TryTakeNew(out Command command, bool isDraining)
     {
         while (_queue.TryDequeue(out command))
         {
             var address = command.Connection.Address;
             if (_postponed.TryGetValue(address, out var earlier))
                 earlier.Enqueue(command);
-            else if (!takesAll && budgets.HasUsedLoopTime(address))
+            else if (!isDraining && budgets.HasUsedLoopTime(address))
                 _postponed[address] = new([command]);
             else
                 return true;

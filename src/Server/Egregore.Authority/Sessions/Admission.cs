@@ -47,7 +47,7 @@ internal sealed class Admission(
             return;
         }
 
-        if (world.Zone is not null && !IsHere(connection, greeting))
+        if (world.Zone is not null && !BelongsInZone(connection, greeting))
             return;
         if (_sessions.FindAllowance(greeting.Peer)?.Joins.TryTake(1, now) == false)
         {
@@ -107,7 +107,7 @@ internal sealed class Admission(
         {
             if (nowMs < session.TurnRenewedMs)
                 continue;
-            var turn = LogInToTurn(session);
+            var turn = CreateTurnLogin(session);
             var servers = new IceServers
             {
                 Urls = [.. options.IceServers],
@@ -137,7 +137,7 @@ internal sealed class Admission(
             name = "Guest";
         // A player who arrives from another zone has its name stored only there.
         if (!hello.IsSpectator && (hello.Session == 0 || (world.Zone is not null && old is null)))
-            StoredNames.Keep(_transactor, peer, name, now);
+            StoredNames.Store(_transactor, peer, name, now);
         if ((hello.IsSpectator ? 0 : PrepareMotion(peer, old)) is not { } storedMs)
         {
             connection.Refuse(RefusalCode.Internal, "the game failed to spawn the player");
@@ -240,7 +240,7 @@ internal sealed class Admission(
     }
 
     /// <summary>Whether a player belongs in this zone. If not, its client is redirected after the handoff.</summary>
-    private bool IsHere(Connection connection, VerifiedHello greeting)
+    private bool BelongsInZone(Connection connection, VerifiedHello greeting)
     {
         if (!world.Zone!.TryFind(greeting.Peer, out var path))
         {
@@ -312,9 +312,9 @@ internal sealed class Admission(
 
         seats.Update(nowMs);
         var refusal = seats.Refusal(player, address, out var displaced);
-        const string why = "You were idle, and another player needed the seat.";
+        const string idleReason = "You were idle, and another player needed the seat.";
         if (refusal is null && displaced is { } idle)
-            world.Departures.End(idle, RefusalCode.Removed, why, nowMs);
+            world.Departures.End(idle, RefusalCode.Removed, idleReason, nowMs);
         return refusal;
     }
 
@@ -324,7 +324,7 @@ internal sealed class Admission(
     /// </summary>
     private (RefusalCode, string)? SlotRefusal(string address, long nowMs)
     {
-        var slot = _sessions.Look(address);
+        var slot = _sessions.CheckSlot(address);
         if (slot == SlotResult.Taken)
             return null;
         var lost = _sessions
@@ -344,7 +344,7 @@ internal sealed class Admission(
 
     private void Welcome(Session session, bool resumed)
     {
-        var turn = session.IsSpectator ? new TurnLogin("", "") : LogInToTurn(session);
+        var turn = session.IsSpectator ? new TurnLogin("", "") : CreateTurnLogin(session);
         var callsPerSecond = Math.Min(options.CallsPerSecond, options.MessagesPerSecond / 4);
         var welcome = new Welcome
         {
@@ -376,7 +376,7 @@ internal sealed class Admission(
         session.Send(Kind.Welcome, welcome.ToArray());
     }
 
-    private TurnLogin LogInToTurn(Session session)
+    private TurnLogin CreateTurnLogin(Session session)
     {
         if (options.TurnSecret.Length == 0)
             return new TurnLogin(options.TurnUsername, options.TurnPassword);

@@ -50,7 +50,7 @@ internal sealed class ChatHost(
         }
     }
 
-    public void Say(Session sender, ReadOnlySpan<byte> text, ZoneGhosts? ghosts, long nowMs)
+    public void OnChat(Session sender, ReadOnlySpan<byte> text, ZoneGhosts? ghosts, long nowMs)
     {
         if (Sanctions.FindMute(transactor, sender.Peer) is { } mute)
         {
@@ -92,8 +92,8 @@ internal sealed class ChatHost(
     /// <summary>Returns the text that the game lets through; empty if there is none.</summary>
     private ReadOnlySpan<byte> Filter(Session sender, ReadOnlySpan<byte> text, long nowMs)
     {
-        var said = new ChatText { Text = Encoding.UTF8.GetString(text) };
-        var outcome = transactor.Calls.RunFor(sender.Id, new ReducerCall(Game.ChatName, said.ToArray()), nowMs);
+        var chat = new ChatText { Text = Encoding.UTF8.GetString(text) };
+        var outcome = transactor.Calls.RunFor(sender.Id, new ReducerCall(Game.ChatName, chat.ToArray()), nowMs);
         if (outcome.Code != RefusalCode.None)
             Refuse(sender, outcome.Code == RefusalCode.Rejected ? outcome.Text : "Your message could not be sent.");
         return outcome.Value.Span;

@@ -162,14 +162,14 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
             if (session is not { IsSpectator: false })
                 continue;
             // The other players close their links to it.
-            var news = new Refusal
+            var notice = new Refusal
             {
                 Code = RefusalCode.Removed,
                 Text = $"{session.Name} was removed",
                 Target = player,
             }.ToArray();
             foreach (var other in _sessions.All)
-                other.Send(Kind.Refusal, news);
+                other.Send(Kind.Refusal, notice);
         }
     }
 
@@ -222,7 +222,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         foreach (var state in _transactor.Sessions.All)
         {
             var session = _sessions.Find(state.Id);
-            var isInTransit = session is null ? _transactor.WorldTimeMs - state.CameMs < HandoffMs : session.IsMoving;
+            var isInTransit = session is null ? _transactor.WorldTimeMs - state.ArrivedMs < HandoffMs : session.IsMoving;
             if (!state.HasEnded && !isInTransit)
                 ReportPresence(state.Peer, isDropped: session?.Connection is null, nowMs);
         }

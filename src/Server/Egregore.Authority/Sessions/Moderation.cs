@@ -26,8 +26,8 @@ internal sealed class Moderation(
     private const int ReactionMsMin = 150;
     private const int CreditMs = 60_000;
     private const int FutureInputQuietMs = 300;
-    private const int HasteForgivenMs = 10_000;
-    private const int HastesMax = 4;
+    private const int FutureInputForgivenMs = 10_000;
+    private const int FutureInputsMax = 4;
 
     private readonly Queue<(PeerId Player, string Reason)> _kicked = [];
     private long _checkedMs;
@@ -148,13 +148,13 @@ internal sealed class Moderation(
     /// </summary>
     public void OnInputFromFuture(Session session, long nowMs)
     {
-        var (count, countedMs, lastMs) = session.Haste;
+        var (count, countedMs, lastMs) = session.FutureInputs;
         // A continuous run of them is counted only occasionally, since the network may keep an honest client from
         // noticing.
         if (nowMs - lastMs >= FutureInputQuietMs || nowMs - countedMs >= IntervalMs)
-            (count, countedMs) = (Math.Max(0, count - ((double)(nowMs - countedMs) / HasteForgivenMs)) + 1, nowMs);
-        session.Haste = (count > HastesMax ? 0 : count, countedMs, nowMs);
-        if (count <= HastesMax)
+            (count, countedMs) = (Math.Max(0, count - ((double)(nowMs - countedMs) / FutureInputForgivenMs)) + 1, nowMs);
+        session.FutureInputs = (count > FutureInputsMax ? 0 : count, countedMs, nowMs);
+        if (count <= FutureInputsMax)
             return;
         reputation.Convict(session, Offence.Pace, nowMs);
         Enforce(session, nowMs);
@@ -163,7 +163,7 @@ internal sealed class Moderation(
     /// <summary>
     /// Records a reducer's observation of how quickly a player hit, or whether it could know what it acted on.
     /// </summary>
-    public void Noted(Session session, int? hitAfterMs, bool? couldKnow, long nowMs)
+    public void RecordObservation(Session session, int? hitAfterMs, bool? couldKnow, long nowMs)
     {
         if (hitAfterMs is { } visibleMs && session.Suspicions.Aim.Add(visibleMs < ReactionMsMin, nowMs))
             reputation.Suspect(session, Offence.Aim, nowMs);

@@ -12,7 +12,7 @@ internal static class OrderHandler
     /// <param name="world">The room.</param>
     /// <param name="order">From this server or from another node.</param>
     /// <param name="done">Called once, when the command is refused or durable.</param>
-    public static void Obey(this WorldAuthority world, RoomOrder order, Action<RoomAnswer> done)
+    public static void Execute(this WorldAuthority world, RoomOrder order, Action<RoomAnswer> done)
     {
         if (!order.Load.IsEmpty)
             world.Accounts.CallAs(new(order.DeviceHigh, order.DeviceLow), new(Saves.LoadName, order.Load), Answer);
@@ -52,7 +52,7 @@ internal static class OrderHandler
             return new CallOutcome(RefusalCode.Malformed, "this node does not support that command", 0);
         transactor.Tick(nowMs);
         seats.Update(nowMs);
-        var taken = seats.Taken();
+        var taken = seats.SeatHolders();
         // A player who searches again may be given the match in which it still has a seat.
         MatchMember[] members = [.. placement!.Members.Where(member => !taken.Contains(Matches.IdOf(member)))];
         var fits = placement.Terms is not null

@@ -14,7 +14,7 @@ namespace Egregore.Authority.Sessions;
 internal sealed class RoomPace(int? idleSeconds, AuthorityOptions options, SessionTable sessions, AddressSlots sockets)
 {
     /// <summary>A room without connections is idle this long after its last activity.</summary>
-    private const int UnwatchedMs = 5_000;
+    private const int UnconnectedIdleMs = 5_000;
 
     private const int SaturatedPercent = 90;
     private const int ManyConnections = 32;
@@ -36,7 +36,7 @@ internal sealed class RoomPace(int? idleSeconds, AuthorityOptions options, Sessi
         if (loadPercent >= SaturatedPercent && options.ConnectionsPerAddressMax == 0 && StarvesOtherAddresses())
             _shedUntilMs = nowMs + ShedMs;
         var isWatched = Array.Exists(sessions.All, static session => session.Connection is not null);
-        var isIdle = idleSeconds is { } seconds && nowMs - _activeMs >= (isWatched ? seconds * 1_000L : UnwatchedMs);
+        var isIdle = idleSeconds is { } seconds && nowMs - _activeMs >= (isWatched ? seconds * 1_000L : UnconnectedIdleMs);
         IsSlow = isIdle || nowMs < _shedUntilMs;
     }
 

@@ -40,7 +40,7 @@ internal sealed class RoomSeats(
     private const int ListingIntervalMs = 250;
 
     /// <summary>Dropped players of one address who keep their seats in any case, so that a reload is safe.</summary>
-    private const int DroppedKept = 1;
+    private const int DroppedSeatsMin = 1;
 
     private readonly bool _isPublic = room is { IsMatch: false, IsPrivate: false };
     private string? _host;
@@ -61,7 +61,7 @@ internal sealed class RoomSeats(
     private int Capacity => Math.Min(options.SessionsMax, Matches.TermsOf(transactor.Db)?.PlayersMax ?? int.MaxValue);
 
     /// <summary>The players who have a seat or a reservation.</summary>
-    public HashSet<PeerId> Taken() => [.. _occupancy.Players, .. Reserved()];
+    public HashSet<PeerId> SeatHolders() => [.. _occupancy.Players, .. Reserved()];
 
     /// <summary>A player has dropped or returned: the next update publishes a snapshot.</summary>
     public void Invalidate() => _published = null;
@@ -84,7 +84,7 @@ internal sealed class RoomSeats(
         if (_occupancy.IsClosedTo(player))
             return (RefusalCode.RoomLocked, "This match has started and does not accept new players.");
         var (own, isVisitor) = (_occupancy.SeatsOf(address), IsVisitor(address));
-        if (isVisitor && own == 0 && options.ConnectionsPerAddressMax == 0 && visits.Look(address) != SlotResult.Taken)
+        if (isVisitor && own == 0 && options.ConnectionsPerAddressMax == 0 && visits.Check(address) != SlotResult.Taken)
             return (RefusalCode.Overloaded, "this address is in too many other players' rooms; create a room");
         // Only invited players know the code of a private room.
         return room.IsPrivate || displaced is not null || Occupancy.IsWithinShare(own, free, isVisitor, options)
@@ -153,17 +153,17 @@ internal sealed class RoomSeats(
     {
         return
         [
-            .. Beyond(DroppedKept, player => player.Connection is null),
-            .. Beyond(AddressSlots.AlwaysGranted, player => IsIdle(player, nowMs)),
+            .. ExcessSeats(DroppedSeatsMin, player => player.Connection is null),
+            .. ExcessSeats(AddressSlots.AlwaysGranted, player => IsIdle(player, nowMs)),
         ];
 
-        IEnumerable<int> Beyond(int kept, Func<Session, bool> isAbsent) =>
+        IEnumerable<int> ExcessSeats(int allowed, Func<Session, bool> isAbsent) =>
             Enumerable
                 .Range(0, players.Length)
                 .Where(seat => isAbsent(players[seat]))
                 .OrderBy(seat => players[seat].ActiveMs)
                 .GroupBy(seat => AddressPrefix.SiteOf(players[seat].Address))
-                .SelectMany(seats => seats.SkipLast(kept));
+                .SelectMany(seats => seats.SkipLast(allowed));
     }
 
     private void CountVisitors(Session[] players)
@@ -200,9 +200,9 @@ internal sealed class RoomSeats(
         // A match that all its players have left is over, and its rows are not for strangers.
         var isOver = room.IsMatch && seats.Length == 0 && names.Rows.Count(StoredNames.IsOfPlayer) > 1;
         var terms = Matches.TermsOf(transactor.Db);
-        PeerId[] taken = [.. seated, .. Reserved()];
+        PeerId[] holders = [.. seated, .. Reserved()];
         var members =
-            _state.IsClosed || (_state.Lock == RoomLock.Locked && (room.IsMatch || seats.Length > 0)) ? taken
+            _state.IsClosed || (_state.Lock == RoomLock.Locked && (room.IsMatch || seats.Length > 0)) ? holders
             : terms is { AllowInvites: false } ? [.. Matches.Members(transactor.Db).Rows.Select(Matches.IdOf)]
             : _state.Lock == RoomLock.Filled || isOver
                 ? [.. names.Rows.Select(name => PeerId.TryParse(name.Player, out var id) ? id : default), .. Reserved()]
@@ -214,19 +214,19 @@ internal sealed class RoomSeats(
         {
             Spare = _isPublic ? SpareSeats(players, nowMs) : [],
             Reserved = _state.Reserved,
-            Vacancy = isOpen && terms is { Backfill: true } ? VacancyOf(terms, taken) : null,
+            Vacancy = isOpen && terms is { Backfill: true } ? VacancyOf(terms, holders) : null,
             Spectators = _state.Spectators,
             Listing = _occupancy.Listing,
         };
         room.SeatsChanged(_occupancy);
     }
 
-    private MatchVacancy? VacancyOf(MatchTerms terms, PeerId[] taken)
+    private MatchVacancy? VacancyOf(MatchTerms terms, PeerId[] holders)
     {
-        if (taken.Length >= Capacity)
+        if (holders.Length >= Capacity)
             return null;
         // An invited player is not a member, and there is only one team then.
-        MatchMember?[] members = [.. taken.Select(Matches.Members(transactor.Db).Find)];
+        MatchMember?[] members = [.. holders.Select(Matches.Members(transactor.Db).Find)];
         var free = new int[terms.Teams];
         Array.Fill(free, Capacity / terms.Teams);
         foreach (var member in members)

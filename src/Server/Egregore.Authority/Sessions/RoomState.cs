@@ -34,7 +34,7 @@ internal sealed class RoomState
     /// <summary>The game's reason; null while the room is not closed.</summary>
     public string? ClosedBecause => _rows.Find(0) is { IsClosed: true } room ? room.Reason : null;
 
-    public bool IsKept => _rows.Find(0) is { IsKept: true };
+    public bool IsPersistent => _rows.Find(0) is { IsKept: true };
 
     public RoomLock Lock => Rooms.LockOf(_transactor.Db);
 

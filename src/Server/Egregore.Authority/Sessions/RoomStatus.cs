@@ -13,7 +13,7 @@ internal sealed class RoomStatus(Simulation simulation, RoomState room, SessionT
     private volatile bool _isBlank;
     private volatile bool _wasRefused;
     private volatile bool _isUnplayed;
-    private volatile bool _isKept;
+    private volatile bool _isPersistent;
     private long _wakeAtMs = long.MaxValue;
     private long _visitedMs;
 
@@ -30,7 +30,7 @@ internal sealed class RoomStatus(Simulation simulation, RoomState room, SessionT
     public bool IsUnplayed => _isUnplayed;
 
     /// <summary>Whether the game has marked this room as persistent.</summary>
-    public bool IsKept => _isKept;
+    public bool IsPersistent => _isPersistent;
 
     /// <summary>When the next scheduled call of a room or zone is due, or null.</summary>
     public long? WakeAtMs => Volatile.Read(ref _wakeAtMs) is not long.MaxValue and var atMs ? atMs : null;
@@ -50,7 +50,7 @@ internal sealed class RoomStatus(Simulation simulation, RoomState room, SessionT
         Volatile.Write(ref _wakeAtMs, simulation.Timers.NextCallMs + simulation.LagMs ?? long.MaxValue);
         if (sessions.Count > 0)
             Volatile.Write(ref _visitedMs, nowMs);
-        _isKept = room.IsKept;
+        _isPersistent = room.IsPersistent;
     }
 
     /// <summary>Records that a session was opened or resumed.</summary>

@@ -54,7 +54,7 @@ internal sealed class SaveImage
         var (db, scheduled) = (_transactor.Db, _transactor.Definition.Scheduled);
         var images = Array.FindAll(db.DurableImages(), image => image.Definition != scheduled);
         SnapshotJob
-            .OfRows(db.Definition, images, _transactor.Journal.Kept, _transactor.Transaction, nowMs)
+            .OfRows(db.Definition, images, _transactor.Journal.Retained, _transactor.Transaction, nowMs)
             .WriteAll(journal);
         var calls = db.Table(scheduled)
             .Rows.Select(call => new SavedCall

@@ -56,7 +56,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     public Login? Login { get; set; }
 
     /// <summary>Whether <see cref="Login"/> is being looked up again.</summary>
-    public bool IsLookedUp { get; set; }
+    public bool IsReloadingLogin { get; set; }
 
     /// <summary>The rate limits of its key; null for a player of another zone.</summary>
     public Allowance? Allowance { get; set; }
@@ -145,7 +145,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     public (Suspicion Aim, Suspicion Knowledge) Suspicions;
 
     /// <summary>How often it has recently sent inputs from the future, and when it last did.</summary>
-    public (double Count, long CountedMs, long LastMs) Haste { get; set; }
+    public (double Count, long CountedMs, long LastMs) FutureInputs { get; set; }
 
     /// <summary>The end of the last sanction that the game has been notified of.</summary>
     public long SanctionedUntilMs { get; set; }

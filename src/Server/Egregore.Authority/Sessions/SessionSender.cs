@@ -39,7 +39,7 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
         if (
             kind is not (Kind.Delta or Kind.Event or Kind.Part)
             || session.Connection is not { IsClosing: false } connection
-            || (session.Backlog is null && HasRoom(connection))
+            || (session.Backlog is null && HasQueueSpace(connection))
         )
         {
             Send(session, kind, payload);
@@ -53,7 +53,7 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
         backlog.Bytes += payload.Length;
         _backlogBytes += payload.Length;
         if (_backlogBytes > BacklogBytesMax)
-            CutOff(_backlogged.MaxBy(other => other.Backlog!.Bytes)!, "the world's send backlog is full");
+            Disconnect(_backlogged.MaxBy(other => other.Backlog!.Bytes)!, "the world's send backlog is full");
     }
 
     public void FlushLater(Session session) => _unflushed.Add(session);
@@ -79,7 +79,7 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
             while (
                 budget > 0
                 && session.Connection is { } connection
-                && HasRoom(connection)
+                && HasQueueSpace(connection)
                 && backlog.Messages.TryDequeue(out var message)
             )
             {
@@ -92,11 +92,11 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
 
             // A send completes as a whole, which takes long on a slow link, so small backlogs get more time.
             var waiting = backlog.Bytes + (session.Connection?.BytesWaiting ?? 0);
-            var patienceMs = waiting > options.SendQueueBytesMax ? StalledMs : options.IdleSeconds * 1000L;
+            var timeoutMs = waiting > options.SendQueueBytesMax ? StalledMs : options.IdleSeconds * 1000L;
             if (backlog.Messages.Count == 0)
                 DropBacklog(session);
-            else if (nowMs - backlog.ProgressMs > patienceMs)
-                CutOff(session, "the client is not reading");
+            else if (nowMs - backlog.ProgressMs > timeoutMs)
+                Disconnect(session, "the client is not reading");
         }
     }
 
@@ -109,11 +109,11 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
         session.Backlog = null;
     }
 
-    private bool HasRoom(Connection connection) => connection.BytesWaiting < options.SendQueueBytesMax / 2;
+    private bool HasQueueSpace(Connection connection) => connection.BytesWaiting < options.SendQueueBytesMax / 2;
 
-    private void CutOff(Session session, string why)
+    private void Disconnect(Session session, string reason)
     {
-        log.LogCutOff(session.Peer, session.Backlog!.Bytes, why);
+        log.LogCutOff(session.Peer, session.Backlog!.Bytes, reason);
         DropBacklog(session);
         session.Connection?.CloseSlow();
     }

@@ -19,7 +19,7 @@ internal sealed class SessionTable(AuthorityOptions options)
     private readonly Dictionary<PeerId, Session> _bots = [];
     private long _lastConnection;
     private volatile Session[] _all = [];
-    private readonly AddressSlots _places = new(options.SessionsMax, options.ConnectionsPerAddressMax);
+    private readonly AddressSlots _slots = new(options.SessionsMax, options.ConnectionsPerAddressMax);
 
     public int Count => _byId.Count;
 
@@ -49,7 +49,7 @@ internal sealed class SessionTable(AuthorityOptions options)
     public void RemoveBot(Session session) => _bots.Remove(session.Peer);
 
     /// <summary>Whether an address may have another session.</summary>
-    public SlotResult Look(string address) => _places.Look(address);
+    public SlotResult CheckSlot(string address) => _slots.Check(address);
 
     /// <summary>The allowance of a key's session, or of its last one; null if none is remembered.</summary>
     public Allowance? FindAllowance(PeerId peer) => Find(peer)?.Allowance ?? _departed.GetValueOrDefault(peer);
@@ -58,7 +58,7 @@ internal sealed class SessionTable(AuthorityOptions options)
     {
         WasUsed = true;
         if (!session.IsSpectator)
-            _places.Take(session.Address);
+            _slots.Take(session.Address);
         _byId[session.Id] = session;
         _byPeer[session.Peer] = session;
         _all = [.. _all, session];
@@ -77,7 +77,7 @@ internal sealed class SessionTable(AuthorityOptions options)
         if (_byId.TryRemove(session.Id, out _))
         {
             if (!session.IsSpectator)
-                _places.Return(session.Address);
+                _slots.Return(session.Address);
             _all = [.. _all.Where(other => other != session)];
             _departed.Remove(session.Peer);
             if (session.Allowance is { } allowance)

@@ -15,7 +15,7 @@ internal sealed partial class SharedData
     // Releases the lock for the worlds between two parts of a snapshot.
     private const int SnapshotPauseMs = 5;
 
-    private RetainedTables _kept = new();
+    private RetainedTables _retained = new();
     private long _bytesSinceSnapshot;
     private long _iterationEnded;
     private volatile SnapshotJob? _snapshot;
@@ -104,7 +104,7 @@ internal sealed partial class SharedData
         _snapshot = new SnapshotJob(
             Db.Definition,
             Db.DurableImages(),
-            _kept,
+            _retained,
             _nextGroup,
             _transaction,
             _timeMs,

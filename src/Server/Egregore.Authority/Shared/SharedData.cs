@@ -117,11 +117,11 @@ internal sealed partial class SharedData : IDisposable
             foreach (var step in world.Schema.Preview())
                 LogSchema(_log, step);
             var transactor = world.Transactor;
-            (_nextGroup, _transaction, _timeMs, _kept) = (
+            (_nextGroup, _transaction, _timeMs, _retained) = (
                 transactor.Journal.NextGroup,
                 transactor.Transaction,
                 transactor.WorldTimeMs,
-                transactor.Journal.Kept
+                transactor.Journal.Retained
             );
             transactor.Journal.Head.CopyTo(_head);
             _bytesSinceSnapshot = world.Transactions * GroupBytesEstimate;

@@ -76,7 +76,7 @@ internal sealed class SharedLink : ISharedTables
         if (!_isOpen || _shared.Db.Changes.Count == 0)
             return false;
         var db = _shared.Db;
-        db.RecallSharedChanges(_scratch);
+        db.RecordOrCheckSharedChanges(_scratch);
         db.Reads = null;
         if (Rooms.IsCopy(_transactor.Db))
             CheckCopy(db.Changes);
@@ -87,7 +87,7 @@ internal sealed class SharedLink : ISharedTables
             {
                 Check(table, change);
                 if (table.Definition.Rankings.Count > 0 && table.PlayerOf(row) is { } player)
-                    KeepName(player);
+                    StoreName(player);
             }
         }
 
@@ -255,7 +255,7 @@ internal sealed class SharedLink : ISharedTables
     }
 
     /// <summary>Leaderboards show players who are in no room, so their names are shared too.</summary>
-    private void KeepName(PeerId player)
+    private void StoreName(PeerId player)
     {
         var name = _transactor.Db.Table<KeptName, string>().Find(player.ToString())?.Name;
         if (name is not null && name != _shared.Names.Find(player)?.Name)

@@ -16,17 +16,17 @@ internal sealed class WorldHealth(string name, WorldLoop loop, ReducerContext co
     /// <summary>Describes the problem without the world's name; null if the world is healthy.</summary>
     public string? Check()
     {
-        var (nowMs, turnMs, writeMs) = (time.NowMs(), loop.IterationSinceMs, loop.WritingSinceMs);
-        if (turnMs != 0 && nowMs - turnMs > StuckMs)
+        var (nowMs, iterationMs, writeMs) = (time.NowMs(), loop.IterationSinceMs, loop.WritingSinceMs);
+        if (iterationMs != 0 && nowMs - iterationMs > StuckMs)
         {
-            var where = context.Running?.Name switch
+            var activity = context.Running?.Name switch
             {
                 null => "outside any reducer",
                 Simulation.TickName => "in OnTick",
                 var reducer => $"in {GameLogWriter.HookOf(reducer) ?? $"reducer {reducer}"}",
             };
-            if (Interlocked.Exchange(ref _loggedIterationMs, turnMs) != turnMs)
-                log.LogStuck(name, where, nowMs - turnMs);
+            if (Interlocked.Exchange(ref _loggedIterationMs, iterationMs) != iterationMs)
+                log.LogStuck(name, activity, nowMs - iterationMs);
             return "the world's loop is stalled";
         }
 

@@ -22,8 +22,8 @@ internal sealed class WorldStatistics
     private readonly ReputationService _reputation;
     private readonly Dictionary<Connection, Totals> _before = [];
     private volatile WorldReport? _latest;
-    private volatile bool _isWhole;
-    private int _looks = 1;
+    private volatile bool _isLatestFull;
+    private int _fullReportsLeft = 1;
     private TaskCompletionSource<WorldReport> _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Totals _total;
     private Totals _totalBefore;
@@ -34,7 +34,7 @@ internal sealed class WorldStatistics
     private double _tickMsSum;
     private double _tickMsMax;
     private double _tickLateMsMax;
-    private long _actionsBefore;
+    private long _callsBefore;
 
     public WorldStatistics(
         WorldAuthority authority,
@@ -58,10 +58,10 @@ internal sealed class WorldStatistics
     }
 
     /// <summary>Reducer calls since the start.</summary>
-    public long Actions { get; set; }
+    public long Calls { get; set; }
 
     /// <summary>
-    /// The last report. Its sessions, links and modules may be old: <see cref="LookAsync"/> has new ones.
+    /// The last report. Its sessions, links and modules may be old: <see cref="FullReportAsync"/> has new ones.
     /// </summary>
     public WorldReport Latest => _latest ?? throw new InvalidOperationException("the loop has not begun");
 
@@ -71,16 +71,16 @@ internal sealed class WorldStatistics
     /// The last report if it is complete, or else the next one. Sessions, links and modules are gathered only on
     /// request.
     /// </summary>
-    public Task<WorldReport> LookAsync(CancellationToken cancel = default)
+    public Task<WorldReport> FullReportAsync(CancellationToken cancel = default)
     {
         var next = NextAsync(cancel);
-        return _isWhole ? Task.FromResult(Latest) : next;
+        return _isLatestFull ? Task.FromResult(Latest) : next;
     }
 
     /// <summary>Waits for the next report.</summary>
     public Task<WorldReport> NextAsync(CancellationToken cancel = default)
     {
-        Volatile.Write(ref _looks, FullReportsPerRequest);
+        Volatile.Write(ref _fullReportsLeft, FullReportsPerRequest);
         return Volatile.Read(ref _next).Task.WaitAsync(cancel);
     }
 
@@ -115,7 +115,7 @@ internal sealed class WorldStatistics
             (_total.MessagesOut - _totalBefore.MessagesOut) / seconds,
             (_total.BytesIn - _totalBefore.BytesIn) / seconds,
             (_total.BytesOut - _totalBefore.BytesOut) / seconds,
-            (Actions - _actionsBefore) / seconds,
+            (Calls - _callsBefore) / seconds,
             _authority.Transactor.Simulation.Steps,
             motion?.Ticks.Corrections ?? 0,
             commands,
@@ -130,10 +130,10 @@ internal sealed class WorldStatistics
             ServerMeter.RefusalsByCode,
             relayedPercent
         );
-        var isLookedAt = Volatile.Read(ref _looks) > 0;
-        if (isLookedAt)
-            Interlocked.Decrement(ref _looks);
-        var infos = isLookedAt
+        var isFull = Volatile.Read(ref _fullReportsLeft) > 0;
+        if (isFull)
+            Interlocked.Decrement(ref _fullReportsLeft);
+        var infos = isFull
             ? sessions
                 .All.Take(SessionsShownMax)
                 .Select(session => Describe(session, motion is { HidesPlayers: true } ? null : motion))
@@ -144,13 +144,13 @@ internal sealed class WorldStatistics
             _world,
             stats,
             infos,
-            isLookedAt ? MeshGraph.Of(sessions.All.Take(SessionsShownMax), infos) : _latest!.Mesh,
-            isLookedAt ? _modules(nowMs) : _latest!.Modules,
+            isFull ? MeshGraph.Of(sessions.All.Take(SessionsShownMax), infos) : _latest!.Mesh,
+            isFull ? _modules(nowMs) : _latest!.Modules,
             _reputation.Incidents,
             _authority.Zone?.Load.Zones ?? []
         );
         _totalBefore = _total;
-        _actionsBefore = Actions;
+        _callsBefore = Calls;
         _lastMs = nowMs;
         _lastTick = loop.Clock.Tick;
         _ticks = 0;
@@ -158,8 +158,8 @@ internal sealed class WorldStatistics
         _tickMsMax = 0;
         _tickLateMsMax = 0;
         _latest = report;
-        _isWhole = isLookedAt;
-        if (isLookedAt)
+        _isLatestFull = isFull;
+        if (isFull)
             Interlocked.Exchange(ref _next, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult(report);
     }
 
@@ -177,8 +177,8 @@ internal sealed class WorldStatistics
             _before[connection] = now;
         }
 
-        foreach (var gone in _before.Keys.Where(connection => !seen.Contains(connection)).ToArray())
-            _before.Remove(gone);
+        foreach (var closed in _before.Keys.Where(connection => !seen.Contains(connection)).ToArray())
+            _before.Remove(closed);
     }
 
     public static SessionInfo Describe(Session session, MotionHost? motion)
@@ -186,16 +186,16 @@ internal sealed class WorldStatistics
         int x = 0,
             y = 0,
             z = 0;
-        var placed = !session.IsSpectator && motion?.TryPosition(session, out x, out y, out z) == true;
+        var hasPosition = !session.IsSpectator && motion?.TryPosition(session, out x, out y, out z) == true;
         var totals = session.Connection is { } connection ? Totals.Of(connection) : default;
         return new SessionInfo(
             session.Peer.ToString(),
             session.Name,
             session.Connection is not null,
             session.OpenedMs,
-            placed ? x / 256.0 : null,
-            placed ? y / 256.0 : null,
-            placed ? z / 256.0 : null,
+            hasPosition ? x / 256.0 : null,
+            hasPosition ? y / 256.0 : null,
+            hasPosition ? z / 256.0 : null,
             session.RttMs > 0 ? session.RttMs : null,
             totals.MessagesIn,
             totals.MessagesOut,

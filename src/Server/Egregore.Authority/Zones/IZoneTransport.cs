@@ -26,7 +26,7 @@ internal sealed class PendingReply(ZoneCallback done)
 
     public void Send(ZoneReply reply) => Interlocked.Exchange(ref _done, null)?.Invoke(reply.ToArray(), null);
 
-    public void Fail(string why) => Interlocked.Exchange(ref _done, null)?.Invoke(null, why);
+    public void Fail(string reason) => Interlocked.Exchange(ref _done, null)?.Invoke(null, reason);
 
     public void Cancel() => Fail("the zone has stopped");
 }

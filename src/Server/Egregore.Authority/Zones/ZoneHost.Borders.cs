@@ -8,7 +8,7 @@ namespace Egregore.Authority.Zones;
 // Neighbouring zones replicate the rows and players near their border to each other.
 internal sealed partial class ZoneHost
 {
-    private void TellNeighbours(long nowMs)
+    private void UpdateNeighbours(long nowMs)
     {
         var relays = Ghosts.TakeRelays();
         foreach (var (next, neighbour) in _neighbours)
@@ -20,11 +20,11 @@ internal sealed partial class ZoneHost
             }
 
             neighbour.Relays.AddRange(relays[next]);
-            Tell(next, neighbour, nowMs);
+            SendUpdate(next, neighbour, nowMs);
         }
     }
 
-    private void HearNeighbour(ZoneId from, ZoneMessage message, long nowMs)
+    private void OnNeighbourMessage(ZoneId from, ZoneMessage message, long nowMs)
     {
         if (message.Watches)
         {
@@ -32,13 +32,13 @@ internal sealed partial class ZoneHost
             neighbour.WatchedMs = nowMs;
             if (message.Begins)
                 neighbour.Watch?.Restart();
-            neighbour.Watch ??= _partition.Borders.Watch(from, _sight);
+            neighbour.Watch ??= _partition.Borders.Watch(from, _borderCells);
         }
 
         if (message.Approaches || message.Handoff is not null || message.Land is not null)
-            Ask(from, nowMs);
-        if (message.News is { } news)
-            _partition.Borders.Apply(Read(news), from, nowMs);
+            RequestWatch(from, nowMs);
+        if (message.News is { } update)
+            _partition.Borders.Apply(Read(update), from, nowMs);
         foreach (var body in message.Ghosts?.Bodies ?? [])
         {
             // A player who has just arrived may still be on its old zone's list.
@@ -69,51 +69,51 @@ internal sealed partial class ZoneHost
     }
 
     /// <summary>Subscribes to the neighbouring zones that players here can see.</summary>
-    private void Look(long nowMs)
+    private void WatchNeighbours(long nowMs)
     {
         if (_transactor.Journal.Undone != _undone || _map.Version != _mapVersion)
         {
             // Neighbours' rows may have been undone with a failed write, or left out because of an old map.
             (_undone, _mapVersion) = (_transactor.Journal.Undone, _map.Version);
             foreach (var neighbour in _neighbours.Values)
-                neighbour.AskedMs = NeverMs;
+                neighbour.RequestedMs = NeverMs;
             Resume();
         }
 
         var cells = _sessions.All.Select(CellOf).OfType<Cell>().Distinct();
-        foreach (var next in cells.SelectMany(cell => _map.Near(cell, _sight)).Distinct())
-            Ask(next, nowMs);
+        foreach (var next in cells.SelectMany(cell => _map.Near(cell, _borderCells)).Distinct())
+            RequestWatch(next, nowMs);
     }
 
-    private void Ask(ZoneId next, long nowMs)
+    private void RequestWatch(ZoneId next, long nowMs)
     {
         var neighbour = Find(next);
-        if (nowMs - neighbour.AskedMs < WatchEveryMs)
+        if (nowMs - neighbour.RequestedMs < WatchEveryMs)
             return;
-        var begins = nowMs - neighbour.AskedMs > WatchedForMs;
-        neighbour.AskedMs = nowMs;
-        _mail.Post(
+        var begins = nowMs - neighbour.RequestedMs > WatchedForMs;
+        neighbour.RequestedMs = nowMs;
+        _messenger.Post(
             next,
             new ZoneMessage { Watches = true, Begins = begins },
             (_, _) => { },
-            (_, _) => neighbour.AskedMs = NeverMs
+            (_, _) => neighbour.RequestedMs = NeverMs
         );
     }
 
     /// <summary>One message at a time to each neighbour, so that they arrive in order.</summary>
-    private void Tell(ZoneId next, Neighbour neighbour, long nowMs)
+    private void SendUpdate(ZoneId next, Neighbour neighbour, long nowMs)
     {
-        if (neighbour.IsTelling)
+        if (neighbour.IsSending)
             return;
-        ZoneNews? news = null;
+        ZoneNews? update = null;
         ZoneGhostList? ghosts = null;
         if (neighbour.Watch is { } watch)
         {
             var seen = _sessions.All.Where(session =>
-                !session.IsMoving && CellOf(session) is { } cell && _map.Outside(next, cell) <= _sight
+                !session.IsMoving && CellOf(session) is { } cell && _map.Outside(next, cell) <= _borderCells
             );
             var bodies = seen.ToArray();
-            news = watch.Take([.. bodies.Select(session => session.Peer)]) is { } some ? Write(some) : null;
+            update = watch.Take([.. bodies.Select(session => session.Peer)]) is { } some ? Write(some) : null;
             var latest = bodies.Select(session => session.MovedMs).Append(bodies.Length).Max();
             if (latest != neighbour.GhostsSentMs || nowMs - neighbour.SentMs >= GhostIntervalMs)
             {
@@ -122,30 +122,30 @@ internal sealed partial class ZoneHost
             }
         }
 
-        if (news is null && ghosts is null && neighbour.Relays.Count == 0)
+        if (update is null && ghosts is null && neighbour.Relays.Count == 0)
             return;
         var message = new ZoneMessage
         {
-            News = news,
+            News = update,
             Ghosts = ghosts,
-            Gone = [.. (news?.Players ?? []).Where(IsGone).Select(player => player.Peer)],
+            Gone = [.. (update?.Players ?? []).Where(HasLeft).Select(player => player.Peer)],
             Relays = [.. neighbour.Relays.Select(envelope => new ZoneRelay { Envelope = envelope })],
         };
         neighbour.Relays.Clear();
-        neighbour.IsTelling = true;
-        _mail.Post(
+        neighbour.IsSending = true;
+        _messenger.Post(
             next,
             message,
-            (_, _) => neighbour.IsTelling = false,
+            (_, _) => neighbour.IsSending = false,
             (_, _) =>
             {
-                neighbour.IsTelling = false;
+                neighbour.IsSending = false;
                 neighbour.Watch?.Restart();
             }
         );
     }
 
-    private bool IsGone(ZonePlayer player) =>
+    private bool HasLeft(ZonePlayer player) =>
         !player.IsThere
         && (_partition.Players.WhereIs(Read(player.Peer))?.Number ?? 0) == player.Number
         && _sessions.Find(Read(player.Peer)) is not { IsMoving: true };
@@ -170,14 +170,14 @@ internal sealed partial class ZoneHost
 
     private static ZonePeer Write(PeerId peer) => new(peer.High, peer.Low);
 
-    private static ZoneNews Write(BorderNews news) =>
+    private static ZoneNews Write(BorderNews update) =>
         new()
         {
-            Cells = [.. news.Cells.Select(cell => new ZoneCell(cell.X, cell.Z))],
-            Rows = news.Rows,
+            Cells = [.. update.Cells.Select(cell => new ZoneCell(cell.X, cell.Z))],
+            Rows = update.Rows,
             Players =
             [
-                .. news.Players.Select(player => new ZonePlayer
+                .. update.Players.Select(player => new ZonePlayer
                 {
                     Peer = Write(player.Peer),
                     Number = player.Number,
@@ -187,12 +187,12 @@ internal sealed partial class ZoneHost
             ],
         };
 
-    private static BorderNews Read(ZoneNews news) =>
+    private static BorderNews Read(ZoneNews update) =>
         new(
-            [.. news.Cells.Select(cell => new Cell(cell.X, cell.Z))],
-            news.Rows,
+            [.. update.Cells.Select(cell => new Cell(cell.X, cell.Z))],
+            update.Rows,
             [
-                .. news.Players.Select(player => new BorderPlayer(
+                .. update.Players.Select(player => new BorderPlayer(
                     new PeerId(player.Peer.High, player.Peer.Low),
                     player.Number,
                     player.IsThere,
@@ -208,9 +208,9 @@ internal sealed partial class ZoneHost
 
         public long WatchedMs { get; set; }
 
-        public long AskedMs { get; set; } = NeverMs;
+        public long RequestedMs { get; set; } = NeverMs;
 
-        public bool IsTelling { get; set; }
+        public bool IsSending { get; set; }
 
         public long SentMs { get; set; }
 

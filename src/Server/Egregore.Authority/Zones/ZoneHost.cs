@@ -15,7 +15,7 @@ namespace Egregore.Authority.Zones;
 internal sealed partial class ZoneHost
 {
     // A player has to be a whole cell beyond the border, or it would change zones with each step along it.
-    private const int OverCells = 1;
+    private const int HysteresisCells = 1;
     private const int WatchEveryMs = 2_000;
     private const int WatchedForMs = 3 * WatchEveryMs;
     private const int GhostIntervalMs = 1_000;
@@ -30,12 +30,12 @@ internal sealed partial class ZoneHost
     private const int StayMs = 60_000;
 
     /// <summary>A player who was brought here for a call has this long to send it, or is sent back.</summary>
-    private const int AwaitActionMs = 2_000;
+    private const int AwaitCallMs = 2_000;
 
     // A game that writes in two zones when a player joins would redirect the player back and forth forever.
     private const int JoinRedirectsMax = 4;
     private const int JoinsCountedMs = 10_000;
-    private const int SideCellsLeast = 4;
+    private const int SideCellsLowerBound = 4;
     private const int MessageBytesMax = ZoneRegions.BytesMax + 1024;
 
     private readonly Transactor _transactor;
@@ -44,16 +44,16 @@ internal sealed partial class ZoneHost
     private readonly MotionHost _motion;
     private readonly SessionTable _sessions;
     private readonly AuthorityServices _services;
-    private readonly ZoneMessenger _mail;
-    private readonly ZoneRegions _land;
+    private readonly ZoneMessenger _messenger;
+    private readonly ZoneRegions _regions;
     private readonly Action<Session, Handoff> _moved;
     private readonly Action _wake;
-    private readonly int _sight;
+    private readonly int _borderCells;
     private readonly int _sessionsMax;
     private readonly bool _announces;
     private readonly long _startedMs;
     private readonly ILogger _log;
-    private readonly ConcurrentQueue<(ZoneMessage Message, PendingReply Done)> _told = new();
+    private readonly ConcurrentQueue<(ZoneMessage Message, PendingReply Done)> _inbox = new();
     private readonly List<Arrival> _arrivals = [];
     private readonly Dictionary<PeerId, Departure> _departures = [];
     private readonly Dictionary<PeerId, long> _stays = [];
@@ -83,7 +83,7 @@ internal sealed partial class ZoneHost
         _motion = world.Motion!;
         _sessions = world.Sessions;
         _services = services;
-        _sight = options.BorderCells;
+        _borderCells = options.BorderCells;
         _sessionsMax = options.SessionsMax;
         _startedMs = nowMs;
         _announces = options.HelloTimeoutMs >= HelloTimeoutMsMin;
@@ -91,11 +91,11 @@ internal sealed partial class ZoneHost
         _moved = world.Departures.HandOff;
         _log = log;
         Ghosts = new ZoneGhosts(_motion, world.Definition.Motion!.StateSizeBytes) { Woken = _wake };
-        _mail = new ZoneMessenger(world.Definition, _partition, services.Zones, _wake);
-        _land = new ZoneRegions(_transactor, _partition, _mail, _sessions, options, sideCellsMin, log);
-        Load = new ZoneLoad(new LoadShedder(options.ZoneLoad, _land), _map, _mail, log);
+        _messenger = new ZoneMessenger(world.Definition, _partition, services.Zones, _wake);
+        _regions = new ZoneRegions(_transactor, _partition, _messenger, _sessions, options, sideCellsMin, log);
+        Load = new ZoneLoad(new LoadShedder(options.ZoneLoad, _regions), _map, _messenger, log);
         _partition.Redirect = (session, other) =>
-            _sessions.Find(session) is { } found && !Stays(found.Peer) && Begin(found, other);
+            _sessions.Find(session) is { } found && !MustStay(found.Peer) && Begin(found, other);
         Resume();
     }
 
@@ -115,18 +115,18 @@ internal sealed partial class ZoneHost
     /// </summary>
     public bool TryFind(PeerId peer, out string? path)
     {
-        var place = _partition.Players.WhereIs(peer);
-        path = place switch
+        var whereabouts = _partition.Players.WhereIs(peer);
+        path = whereabouts switch
         {
             // Everybody begins in the main world, and is known there.
             null => _map.Here == default ? null : "/ws",
             { Zone: "" } => null,
             { Zone: var zone } => PathOf(zone),
         };
-        if (place is { Handoff.Length: > 0 } || _sessions.Find(peer) is { IsMoving: true })
+        if (whereabouts is { Handoff.Length: > 0 } || _sessions.Find(peer) is { IsMoving: true })
             return false;
         // A player who was away when this zone was merged follows it now.
-        return path is not null || _map.IsZone(_map.Here) || Stays(peer) || !Depart(peer, _map.Here.Parent, _nowMs);
+        return path is not null || _map.IsZone(_map.Here) || MustStay(peer) || !Depart(peer, _map.Here.Parent, _nowMs);
     }
 
     /// <summary>Hands a joining player to the zone whose rows its join writes. False if it stays.</summary>
@@ -137,13 +137,13 @@ internal sealed partial class ZoneHost
     /// Whether a player is being handed off. Starts the handoff if it stands in another zone. Its calls wait meanwhile,
     /// since this zone lacks the rows around it.
     /// </summary>
-    public bool Leaves(Session session) =>
+    public bool IsLeaving(Session session) =>
         session.IsMoving
         || (
             _partition.CellOf(session.LastState) is { } cell
-            && _map.Outside(_map.Here, cell) > OverCells
-            && !Stays(session.Peer)
-            && !(_partition.Players.AwaitsCall(session.Id) && _nowMs - session.OpenedMs < AwaitActionMs)
+            && _map.Outside(_map.Here, cell) > HysteresisCells
+            && !MustStay(session.Peer)
+            && !(_partition.Players.AwaitsCall(session.Id) && _nowMs - session.OpenedMs < AwaitCallMs)
             && Begin(session, _map.Of(cell))
         );
 
@@ -158,7 +158,7 @@ internal sealed partial class ZoneHost
             return;
         }
 
-        _told.Enqueue((message!, new PendingReply(done)));
+        _inbox.Enqueue((message!, new PendingReply(done)));
         _wake();
         // The loop may have ended in between.
         if (_isStopped)
@@ -169,26 +169,26 @@ internal sealed partial class ZoneHost
     private static string PathOf(string zone) => zone == default(ZoneId).ToString() ? "/ws" : $"/ws/{zone}";
 
     /// <summary>Handles other zones' messages and replies.</summary>
-    public void Take(long nowMs)
+    public void Process(long nowMs)
     {
         _nowMs = nowMs;
-        _mail.Run(nowMs);
-        while (_told.TryDequeue(out var told))
-            Take(told.Message, told.Done, nowMs);
+        _messenger.Run(nowMs);
+        while (_inbox.TryDequeue(out var incoming))
+            Process(incoming.Message, incoming.Done, nowMs);
     }
 
     /// <summary>Continues the handoffs whose transactions have become durable.</summary>
     public void Settle(long nowMs)
     {
-        _land.Settle(nowMs);
+        _regions.Settle(nowMs);
         for (var i = _arrivals.Count - 1; i >= 0; i--)
         {
             var arrival = _arrivals[i];
-            var isNoted = _partition.Players.WhereIs(arrival.Peer) is { } place && place.Number >= arrival.Number;
-            if (isNoted && _transactor.DurableTransaction < arrival.Transaction)
+            var isRecorded = _partition.Players.WhereIs(arrival.Peer) is { } whereabouts && whereabouts.Number >= arrival.Number;
+            if (isRecorded && _transactor.DurableTransaction < arrival.Transaction)
                 continue;
             _arrivals.RemoveAt(i);
-            if (!isNoted)
+            if (!isRecorded)
                 arrival.Done.Fail("the journal could not store it");
             else if (arrival.Refusal is { } refusal)
                 arrival.Done.Send(new ZoneReply { Refusal = refusal });
@@ -201,12 +201,12 @@ internal sealed partial class ZoneHost
             var isDurable = departure.Transaction <= _transactor.DurableTransaction;
             if (departure.Sending || nowMs < departure.RetryAtMs || !isDurable)
                 continue;
-            if (_partition.Players.WhereIs(peer) is { Handoff.Length: > 0 } place && place.Number == departure.Number)
+            if (_partition.Players.WhereIs(peer) is { Handoff.Length: > 0 } whereabouts && whereabouts.Number == departure.Number)
             {
                 // Players who arrived before their region would be sent back.
                 var regions = _partition.Regions;
-                if (!regions.IsInTransit || !regions.Receivers.Any(zone => zone.ToString() == place.Zone))
-                    Send(peer, departure, place);
+                if (!regions.IsInTransit || !regions.Receivers.Any(zone => zone.ToString() == whereabouts.Zone))
+                    Send(peer, departure, whereabouts);
                 continue;
             }
 
@@ -224,12 +224,12 @@ internal sealed partial class ZoneHost
         (_transactor.Simulation.LagMs, _tickedMs) = (Load.Shedder.LagMs, nowMs);
         foreach (var session in _sessions.All)
         {
-            if (!Leaves(session))
+            if (!IsLeaving(session))
                 Announce(session, nowMs);
         }
 
         Settle(nowMs);
-        TellNeighbours(nowMs);
+        UpdateNeighbours(nowMs);
         if (nowMs - _sweptMs < GhostIntervalMs / 2 && _map.Version == _mapVersion)
             return;
         if (nowMs / JoinsCountedMs != _sweptMs / JoinsCountedMs)
@@ -238,8 +238,8 @@ internal sealed partial class ZoneHost
         foreach (var (peer, _) in _stays.Where(stay => stay.Value <= nowMs))
             _stays.Remove(peer);
         Ghosts.Sweep(nowMs);
-        _land.Tidy(nowMs);
-        Look(nowMs);
+        _regions.DeleteCopies(nowMs);
+        WatchNeighbours(nowMs);
     }
 
     /// <summary>Once a second, with the load of the zone's thread in percent.</summary>
@@ -258,19 +258,19 @@ internal sealed partial class ZoneHost
     {
         _isStopped = true;
         Cancel();
-        _land.Stop();
+        _regions.Stop();
         foreach (var arrival in _arrivals)
             arrival.Done.Cancel();
     }
 
     private void Cancel()
     {
-        while (_told.TryDequeue(out var told))
-            told.Done.Cancel();
+        while (_inbox.TryDequeue(out var incoming))
+            incoming.Done.Cancel();
     }
 
     private static string? SplitProblem(Database db, int sideCellsMin) =>
-        sideCellsMin < SideCellsLeast ? $"ZoneCellsMin is {sideCellsMin}; it must be 0, or at least {SideCellsLeast}"
+        sideCellsMin < SideCellsLowerBound ? $"ZoneCellsMin is {sideCellsMin}; it must be 0, or at least {SideCellsLowerBound}"
         : db.Definition.Tables.FirstOrDefault(table => StaysBehind(db, table)) is { } table
             ? $"the rows of {table.Name} have neither a cell nor a player, so a merge would leave them behind"
         : null;
@@ -285,7 +285,7 @@ internal sealed partial class ZoneHost
     /// <summary>A player's cell; null if it is not in the world.</summary>
     private Cell? CellOf(Session session) => session.Handle == 0 ? null : _partition.CellOf(session.LastState);
 
-    private bool Stays(PeerId peer) => _stays.ContainsKey(peer);
+    private bool MustStay(PeerId peer) => _stays.ContainsKey(peer);
 
     /// <summary>
     /// For a player who walks just beyond the border, the next zone wakes up and begins to watch this one, and the
@@ -311,9 +311,9 @@ internal sealed partial class ZoneHost
 
     private void Announce(Session session, ZoneId next)
     {
-        _mail.Post(next, new ZoneMessage { Approaches = true }, Tell, (_, _) => { });
+        _messenger.Post(next, new ZoneMessage { Approaches = true }, OnReply, (_, _) => { });
 
-        void Tell(ZoneReply reply, long nowMs)
+        void OnReply(ZoneReply reply, long nowMs)
         {
             if (!_announces)
                 return;
@@ -332,7 +332,7 @@ internal sealed partial class ZoneHost
     private bool Begin(Session session, ZoneId next)
     {
         session.IsMoving = true;
-        _mail.Later(now =>
+        _messenger.Later(now =>
         {
             if (session.IsOpen && !Depart(session.Peer, next, now))
                 CancelHandoff(session);
@@ -374,29 +374,29 @@ internal sealed partial class ZoneHost
             _departures.Add(peer, new Departure(null, _partition.Players.WhereIs(peer)!.Value.Number, 0));
     }
 
-    private void Send(PeerId peer, Departure departure, Whereabouts place)
+    private void Send(PeerId peer, Departure departure, Whereabouts whereabouts)
     {
-        var next = ZoneId.TryParse(place.Zone, out var zone) ? zone : default;
+        var next = ZoneId.TryParse(whereabouts.Zone, out var zone) ? zone : default;
         departure.Sending = true;
         var handoff = new ZoneHandoff
         {
             Peer = Write(peer),
-            Number = place.Number,
-            Bytes = place.Handoff,
+            Number = whereabouts.Number,
+            Bytes = whereabouts.Handoff,
             Device = departure.Session?.Login is { } login ? Write(login.Device) : null,
             Name = departure.Session is { Handle: not 0 } session ? session.Name : "",
         };
-        _mail.Post(
+        _messenger.Post(
             next,
             new ZoneMessage { Handoff = handoff },
             (reply, now) => Arrived(peer, departure, next, reply, now),
-            (why, now) => SendLater(peer, departure, next, why, now)
+            (reason, now) => SendLater(peer, departure, next, reason, now)
         );
     }
 
-    private void SendLater(PeerId peer, Departure departure, ZoneId next, string why, long nowMs)
+    private void SendLater(PeerId peer, Departure departure, ZoneId next, string reason, long nowMs)
     {
-        LogWaits(_log, peer, next, why);
+        LogWaits(_log, peer, next, reason);
         departure.Sending = false;
         departure.RetryAtMs = nowMs + ZoneMessenger.RetryMs;
     }
@@ -436,43 +436,43 @@ internal sealed partial class ZoneHost
         _moved(session, reply.Ticket.Length == 0 ? handoff : handoff with { Ticket = reply.Ticket, Node = reply.Node });
     }
 
-    private void Take(ZoneMessage message, PendingReply done, long nowMs)
+    private void Process(ZoneMessage message, PendingReply done, long nowMs)
     {
         var from = new ZoneId(message.FromX, message.FromZ, message.FromDepth);
         if (message.Status is { } status)
         {
             // The main world hears from all zones, and needs the borders of its neighbours only.
-            Load.Note(from, status, nowMs);
+            Load.Record(from, status, nowMs);
             done.Send(new ZoneReply());
             return;
         }
 
         _partition.Regions.ApplyOwnerships(message.Ownerships.Select(ZoneMessenger.Read), nowMs);
         // During a rolling upgrade, one of the two zones may have migrated its rows.
-        var fits = _mail.Fits(message);
-        HearNeighbour(from, fits ? message : message with { News = null }, nowMs);
-        if (message.Land is { } land)
-            _land.Take(land, fits, done, nowMs);
+        var fits = _messenger.Fits(message);
+        OnNeighbourMessage(from, fits ? message : message with { News = null }, nowMs);
+        if (message.Land is { } region)
+            _regions.Accept(region, fits, done, nowMs);
         else if (message.Handoff is { } handoff)
-            Take(handoff, fits, from, done, nowMs);
+            Process(handoff, fits, from, done, nowMs);
         else
-            done.Send(Reply() with { Merges = Merges(message.RoomPercent) });
+            done.Send(Reply() with { Merges = CanMerge(message.RoomPercent) });
     }
 
     private string TicketFor(PeerId? device) => device is { } id ? _services.Tickets.IssueFor(id) : "";
 
-    private ZoneReply Reply() => new() { Node = _services.Zones.Node, Ownerships = _mail.Ownerships };
+    private ZoneReply Reply() => new() { Node = _services.Zones.Node, Ownerships = _messenger.Ownerships };
 
     /// <summary>A zone without players may have woken up for this question, and knows no calm period yet.</summary>
-    private bool Merges(int roomPercent) =>
-        roomPercent > 0
+    private bool CanMerge(int headroomPercent) =>
+        headroomPercent > 0
         && (
-            Load.Shedder.FitsInto(roomPercent)
-            || (_transactor.Sessions.Count == 0 && Load.Shedder.LoadPercent < roomPercent)
+            Load.Shedder.FitsInto(headroomPercent)
+            || (_transactor.Sessions.Count == 0 && Load.Shedder.LoadPercent < headroomPercent)
         )
-        && _land.TryReturn();
+        && _regions.TryReturn();
 
-    private void Take(ZoneHandoff handoff, bool fits, ZoneId from, PendingReply done, long nowMs)
+    private void Process(ZoneHandoff handoff, bool fits, ZoneId from, PendingReply done, long nowMs)
     {
         var peer = new PeerId(handoff.Peer.High, handoff.Peer.Low);
         // A handoff that was already accepted is never refused: its player would be in both zones.
@@ -482,17 +482,17 @@ internal sealed partial class ZoneHost
                 ? _partition.Players.Arrive(handoff.Bytes, handoff.Number, nowMs)
             : fits ? new CallOutcome(RefusalCode.Overloaded, "that part of the world is full", 0)
             : new CallOutcome(RefusalCode.Rejected, "another version of the game runs there", 0);
-        var isTaken = outcome.Code == RefusalCode.None;
-        var transaction = isTaken ? outcome.Transaction : _partition.Players.Reject(peer, handoff.Number, from, nowMs);
+        var isAccepted = outcome.Code == RefusalCode.None;
+        var transaction = isAccepted ? outcome.Transaction : _partition.Players.Reject(peer, handoff.Number, from, nowMs);
         // A client must not keep its player out of reach by connecting late.
-        if (isTaken && !isRepeated && handoff.Name.Length > 0 && _sessions.Find(peer) is null)
+        if (isAccepted && !isRepeated && handoff.Name.Length > 0 && _sessions.Find(peer) is null)
             Ghosts.Show(peer, handoff.Name, _map.Here, _motion.Restore(peer), teleports: null, nowMs);
         // A ticket names a device. Without one, the client logs in as it does on joining.
         PeerId? device =
             _services.Accounts is null ? peer
             : handoff.Device is { } key ? new PeerId(key.High, key.Low)
             : null;
-        _arrivals.Add(new Arrival(peer, device, handoff.Number, transaction, isTaken ? null : outcome.Text, done));
+        _arrivals.Add(new Arrival(peer, device, handoff.Number, transaction, isAccepted ? null : outcome.Text, done));
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "player {Peer} stays in its zone: {Why}")]

@@ -10,13 +10,13 @@ namespace Egregore.Authority.Zones;
 /// <remarks>Belongs to the world's loop.</remarks>
 internal sealed partial class ZoneLoad(LoadShedder shedder, ZoneMap map, ZoneMessenger mail, ILogger log)
 {
-    private const int TellEveryMs = 5_000;
-    private const int ForgottenMs = 3 * TellEveryMs;
+    private const int ReportEveryMs = 5_000;
+    private const int ForgottenMs = 3 * ReportEveryMs;
     private const int ZonesShownMax = 200;
 
     private readonly Dictionary<ZoneId, (ZoneStatus Status, long AtMs)> _zones = [];
-    private (LoadStep Step, long MapVersion, int Players) _told;
-    private long _toldMs;
+    private (LoadStep Step, long MapVersion, int Players) _reported;
+    private long _reportedMs;
 
     public LoadShedder Shedder => shedder;
 
@@ -53,17 +53,17 @@ internal sealed partial class ZoneLoad(LoadShedder shedder, ZoneMap map, ZoneMes
         {
             foreach (var (asleep, _) in _zones.Where(zone => nowMs - zone.Value.AtMs > ForgottenMs))
                 _zones.Remove(asleep);
-            Note(map.Here, status, nowMs);
+            Record(map.Here, status, nowMs);
         }
-        else if (_told != (shedder.Step, map.Version, players) || nowMs - _toldMs >= TellEveryMs)
+        else if (_reported != (shedder.Step, map.Version, players) || nowMs - _reportedMs >= ReportEveryMs)
         {
-            (_told, _toldMs) = ((shedder.Step, map.Version, players), nowMs);
+            (_reported, _reportedMs) = ((shedder.Step, map.Version, players), nowMs);
             mail.Post(default, new ZoneMessage { Status = status }, (_, _) => { }, (_, _) => { });
         }
     }
 
     /// <summary>Records a zone's status.</summary>
-    public void Note(ZoneId zone, ZoneStatus status, long nowMs)
+    public void Record(ZoneId zone, ZoneStatus status, long nowMs)
     {
         _zones[zone] = (status, nowMs);
         if (status.IsMerged)

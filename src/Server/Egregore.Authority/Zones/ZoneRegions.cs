@@ -38,7 +38,7 @@ internal sealed partial class ZoneRegions(
     private long _nowMs;
 
     public bool TrySplit() =>
-        sideCellsMin > 0 && !zone.Regions.IsInTransit && _map.QuadrantsToSplit(Players, sideCellsMin).Any(TryGive);
+        sideCellsMin > 0 && !zone.Regions.IsInTransit && _map.QuadrantsToSplit(Players, sideCellsMin).Any(TryHandOff);
 
     public void Merge(int roomPercent)
     {
@@ -47,10 +47,10 @@ internal sealed partial class ZoneRegions(
     }
 
     /// <summary>Returns this zone's region to its parent, unless one of its quadrants is still split off.</summary>
-    public bool TryReturn() => _map.IsZone(_map.Here) && !_map.SplitOff.Any() && TryGive(_map.Here);
+    public bool TryReturn() => _map.IsZone(_map.Here) && !_map.SplitOff.Any() && TryHandOff(_map.Here);
 
     /// <summary>Accepts a region. The reply waits until it is durable.</summary>
-    public void Take(ZoneRegionHandoff handoff, bool fits, PendingReply done, long nowMs)
+    public void Accept(ZoneRegionHandoff handoff, bool fits, PendingReply done, long nowMs)
     {
         var (ownership, version) = (ZoneMessenger.Read(handoff.Ownership), _map.Version);
         if (!fits || !zone.Regions.Accept(new RegionHandoff(ownership, handoff.Rows), nowMs))
@@ -89,7 +89,7 @@ internal sealed partial class ZoneRegions(
     }
 
     /// <summary>Deletes the copies of a region that was handed off, once its players have followed it.</summary>
-    public void Tidy(long nowMs)
+    public void DeleteCopies(long nowMs)
     {
         if (!_hasFarRows || zone.Regions.IsInTransit || Players.Any(cell => _map.Outside(_map.Here, cell) > 2))
             return;
@@ -102,11 +102,11 @@ internal sealed partial class ZoneRegions(
     private IEnumerable<Cell> Players =>
         sessions.All.Where(one => one.Connection is not null).Select(one => zone.CellOf(one.LastState)).OfType<Cell>();
 
-    private bool Stays(ZoneId quadrant) => _nowMs < _staysUntilMs.GetValueOrDefault(quadrant);
+    private bool MustStay(ZoneId quadrant) => _nowMs < _staysUntilMs.GetValueOrDefault(quadrant);
 
-    private bool TryGive(ZoneId quadrant)
+    private bool TryHandOff(ZoneId quadrant)
     {
-        if (Stays(quadrant))
+        if (MustStay(quadrant))
             return false;
         if (!zone.Regions.Give(quadrant, options.BorderCells, BytesMax, _nowMs))
         {
@@ -125,15 +125,15 @@ internal sealed partial class ZoneRegions(
     private void Send(RegionHandoff handoff)
     {
         _isSending = true;
-        var land = new ZoneRegionHandoff { Ownership = ZoneMessenger.Write(handoff.Ownership), Rows = handoff.Rows };
+        var region = new ZoneRegionHandoff { Ownership = ZoneMessenger.Write(handoff.Ownership), Rows = handoff.Rows };
         mail.Post(
             handoff.Ownership.Holder,
-            new ZoneMessage { Land = land },
-            (reply, now) => Sent(reply.Refusal, now),
-            Sent
+            new ZoneMessage { Land = region },
+            (reply, now) => OnSent(reply.Refusal, now),
+            OnSent
         );
 
-        void Sent(string trouble, long nowMs)
+        void OnSent(string trouble, long nowMs)
         {
             (_isSending, _retryAtMs) = (false, nowMs + ZoneMessenger.RetryMs);
             if (trouble.Length > 0)
@@ -144,22 +144,22 @@ internal sealed partial class ZoneRegions(
     /// <summary>
     /// Asks the quadrants to merge one at a time, until one does, since there may be no capacity for two.
     /// </summary>
-    private void Recall(Queue<ZoneId> quadrants, int roomPercent)
+    private void Recall(Queue<ZoneId> quadrants, int headroomPercent)
     {
         _isRecalling = quadrants.TryDequeue(out var quadrant);
         if (!_isRecalling)
             return;
-        if (Stays(quadrant))
+        if (MustStay(quadrant))
         {
-            Recall(quadrants, roomPercent);
+            Recall(quadrants, headroomPercent);
             return;
         }
 
         mail.Post(
             quadrant,
-            new ZoneMessage { RoomPercent = roomPercent },
-            (reply, _) => Recall(reply.Merges ? [] : quadrants, roomPercent),
-            (_, _) => Recall(quadrants, roomPercent)
+            new ZoneMessage { RoomPercent = headroomPercent },
+            (reply, _) => Recall(reply.Merges ? [] : quadrants, headroomPercent),
+            (_, _) => Recall(quadrants, headroomPercent)
         );
     }
 

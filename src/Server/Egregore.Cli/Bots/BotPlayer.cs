@@ -11,18 +11,18 @@ namespace Egregore.Cli.Bots;
 internal sealed class BotPlayer : IAsyncDisposable
 {
     private readonly IMotion _motion;
-    private readonly IClientBot _mind;
-    private readonly bool _asks;
+    private readonly IClientBot _bot;
+    private readonly bool _sendsCalls;
     private readonly Func<long, long>? _motionClock;
     private readonly EcdsaP256 _key;
-    private readonly OwnMotion _own;
+    private readonly OwnMotion _player;
     private readonly RelevantRows _rows;
     private readonly byte[] _input;
     private readonly IEnumerable<(PeerId, Position, bool)> _others;
 
     /// <param name="world">The game's definition; all bots may share it.</param>
-    /// <param name="newMind">Creates the bot's controller from its cache and its id.</param>
-    /// <param name="asks">Whether it calls reducers.</param>
+    /// <param name="newBot">Creates the bot's controller from its cache and its id.</param>
+    /// <param name="sendsCalls">Whether it calls reducers.</param>
     /// <param name="motionClock">Maps the host's time to that of its motion; null: they are the same.</param>
     /// <param name="name">Its name.</param>
     /// <param name="seed">The random seed for its mesh node.</param>
@@ -31,8 +31,8 @@ internal sealed class BotPlayer : IAsyncDisposable
     /// <param name="nowMs">The host's clock.</param>
     public BotPlayer(
         WorldDefinition world,
-        Func<Database, PeerId, IClientBot> newMind,
-        bool asks,
+        Func<Database, PeerId, IClientBot> newBot,
+        bool sendsCalls,
         Func<long, long>? motionClock,
         string name,
         ulong seed,
@@ -41,7 +41,7 @@ internal sealed class BotPlayer : IAsyncDisposable
         long nowMs
     )
     {
-        (_asks, _motionClock, _key, Host) = (asks, motionClock, key, host);
+        (_sendsCalls, _motionClock, _key, Host) = (sendsCalls, motionClock, key, host);
         _motion = (IMotion)world.Motion!;
         _input = new byte[_motion.InputSizeBytes];
         ClientCore = new ClientCore(
@@ -54,8 +54,8 @@ internal sealed class BotPlayer : IAsyncDisposable
             nowMs
         );
         host.ClientCore = ClientCore;
-        _own = ClientCore.Player;
-        _mind = newMind(ClientCore.Cache.Db, ClientCore.Self);
+        _player = ClientCore.Player;
+        _bot = newBot(ClientCore.Cache.Db, ClientCore.Self);
         _others = ClientCore
             .Neighbours.Where(other => !other.Track.IsEmpty)
             .Select(other => (other.Peer, _motion.Position(other.Track.Newest), other.IsBot));
@@ -72,12 +72,12 @@ internal sealed class BotPlayer : IAsyncDisposable
     {
         Host.Pump(nowMs);
         ClientCore.Tick(nowMs);
-        if (_own.HasBegun)
+        if (_player.HasBegun)
         {
-            _rows.Follow(_own.Position);
+            _rows.Follow(_player.Position);
             if (_rows.IsComplete)
                 Play(nowMs);
-            _own.Advance(_motionClock?.Invoke(nowMs) ?? nowMs, _input);
+            _player.Advance(_motionClock?.Invoke(nowMs) ?? nowMs, _input);
         }
 
         Host.Flush();
@@ -85,13 +85,13 @@ internal sealed class BotPlayer : IAsyncDisposable
 
     private void Play(long nowMs)
     {
-        foreach (var call in _mind.Think(_own.Now, _others, nowMs))
+        foreach (var call in _bot.Think(_player.Now, _others, nowMs))
         {
-            if (_asks)
+            if (_sendsCalls)
                 ClientCore.Call(call, nowMs);
         }
 
-        _mind.Steer(_own.Now, _input, nowMs);
+        _bot.Steer(_player.Now, _input, nowMs);
     }
 
     public async ValueTask DisposeAsync()

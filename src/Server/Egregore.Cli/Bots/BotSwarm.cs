@@ -97,7 +97,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
         var joining = new List<Task>();
         for (var i = 0; i < _options.Count; i++)
         {
-            var bot = await MakeAsync(kind, definition, i, random.NextUInt64(), cancel);
+            var bot = await CreateBotAsync(kind, definition, i, random.NextUInt64(), cancel);
             _bots.Add(bot);
             joining.Add(bot.Host.ConnectAsync(NowMs, cancel));
             if (joining.Count == JoinAtOnce || i == _options.Count - 1)
@@ -123,7 +123,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
 
     private static long NowMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
-    private async Task<BotPlayer> MakeAsync(
+    private async Task<BotPlayer> CreateBotAsync(
         IClientBotFactory kind,
         WorldDefinition definition,
         int number,
@@ -181,7 +181,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
                 bot.Step(now);
             if (clock.Elapsed.TotalMilliseconds - reported >= 1000)
             {
-                report(Figures((clock.Elapsed.TotalMilliseconds - reported) / 1000));
+                report(Measure((clock.Elapsed.TotalMilliseconds - reported) / 1000));
                 reported = clock.Elapsed.TotalMilliseconds;
             }
 
@@ -194,7 +194,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
         }
     }
 
-    private SwarmMetrics Figures(double seconds)
+    private SwarmMetrics Measure(double seconds)
     {
         long bytesIn = 0,
             bytesOut = 0,

@@ -90,7 +90,7 @@ internal sealed class BotsCommand : Command
         try
         {
             var json = result.GetValue(_json);
-            await using var swarm = Make(
+            await using var swarm = CreateSwarm(
                 url,
                 GameLibrary.Find(result.GetValue(_game)),
                 new SwarmOptions(
@@ -104,7 +104,7 @@ internal sealed class BotsCommand : Command
                     MotionClock?.Invoke(result)
                 )
             );
-            await swarm.RunAsync(figures => Report(figures, json), limit.Token);
+            await swarm.RunAsync(metrics => Report(metrics, json), limit.Token);
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancel.IsCancellationRequested)
         {
@@ -122,7 +122,7 @@ internal sealed class BotsCommand : Command
         return ExitCodes.Success;
     }
 
-    private static BotSwarm Make(Uri url, string game, SwarmOptions options)
+    private static BotSwarm CreateSwarm(Uri url, string game, SwarmOptions options)
     {
         try
         {
@@ -135,13 +135,13 @@ internal sealed class BotsCommand : Command
         }
     }
 
-    private static void Report(SwarmMetrics figures, bool json)
+    private static void Report(SwarmMetrics metrics, bool json)
     {
         if (json)
-            Console.WriteLine(System.Text.Json.JsonSerializer.Serialize(figures, CliJson.Default.SwarmMetrics));
+            Console.WriteLine(System.Text.Json.JsonSerializer.Serialize(metrics, CliJson.Default.SwarmMetrics));
         else if (Console.IsOutputRedirected)
-            Console.WriteLine(figures);
+            Console.WriteLine(metrics);
         else
-            Console.Write($"\r{figures}   ");
+            Console.Write($"\r{metrics}   ");
     }
 }

@@ -162,7 +162,7 @@ internal sealed class DoctorCommand : Command
         string argument,
         string use,
         bool required,
-        string getIt,
+        string installHint,
         Func<string, bool> accept,
         CancellationToken cancel
     )
@@ -176,29 +176,29 @@ internal sealed class DoctorCommand : Command
             limit.CancelAfter(TimeSpan.FromSeconds(20));
             var text = (await process.StandardOutput.ReadToEndAsync(limit.Token)).Trim();
             await process.WaitForExitAsync(limit.Token);
-            return new Check(name, process.ExitCode == 0 && accept(text), text.Split('\n')[0], use, required, getIt);
+            return new Check(name, process.ExitCode == 0 && accept(text), text.Split('\n')[0], use, required, installHint);
         }
         catch (Exception e)
             when (e is System.ComponentModel.Win32Exception
                 || (e is OperationCanceledException && !cancel.IsCancellationRequested)
             )
         {
-            return new Check(name, false, "", use, required, getIt);
+            return new Check(name, false, "", use, required, installHint);
         }
     }
 
-    private static Check Library(string name, string[] files, string use, string getIt)
+    private static Check Library(string name, string[] files, string use, string installHint)
     {
         foreach (var file in files)
         {
             if (NativeLibrary.TryLoad(file, out var handle))
             {
                 NativeLibrary.Free(handle);
-                return new Check(name, true, file, use, false, getIt);
+                return new Check(name, true, file, use, false, installHint);
             }
         }
 
-        return new Check(name, false, "", use, false, getIt);
+        return new Check(name, false, "", use, false, installHint);
     }
 
     private static Check Pages()

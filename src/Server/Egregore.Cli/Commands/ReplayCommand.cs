@@ -50,7 +50,7 @@ internal sealed class ReplayCommand : Command
     private int Run(ParseResult result)
     {
         if (result.GetValue(_incident) is { } evidence)
-            return Judge(evidence, GameLibrary.Load(GameLibrary.Find(result.GetValue(_game))));
+            return CheckEvidence(evidence, GameLibrary.Load(GameLibrary.Find(result.GetValue(_game))));
         var journals = Find(result.GetValue(_journal) ?? new CommandSettings(result.GetValue(_game)).DataFolder);
         var (failed, transactions) = (0, 0L);
         foreach (var path in journals)
@@ -104,7 +104,7 @@ internal sealed class ReplayCommand : Command
     }
 
     /// <summary>The server's own check of the evidence, including the player's signature.</summary>
-    private static int Judge(string path, Game game)
+    private static int CheckEvidence(string path, Game game)
     {
         if (WorldDefinition.Of(game).Motion is not { } rules)
             throw new EgregoreEnvironmentException($"{game.Name} has no movement to verify");
@@ -118,7 +118,7 @@ internal sealed class ReplayCommand : Command
             throw new EgregoreEnvironmentException($"{path}: {e.Message}", e);
         }
 
-        if (InputProof.Read(evidence) is not { } signed || InputProof.SignerOf(signed, NoteDevice) is not { } signer)
+        if (InputProof.Read(evidence) is not { } signed || InputProof.SignerOf(signed, RecordDevice) is not { } signer)
         {
             Console.WriteLine($"{path} has no inputs with a valid signature.");
             return ExitCodes.Failed;
@@ -135,7 +135,7 @@ internal sealed class ReplayCommand : Command
 
         return ExitCodes.Success;
 
-        static bool NoteDevice(PeerId device, PeerId player)
+        static bool RecordDevice(PeerId device, PeerId player)
         {
             if (device != player)
                 Console.WriteLine($"This holds if {device} is a device of {player}: see `accounts show {player}`.");

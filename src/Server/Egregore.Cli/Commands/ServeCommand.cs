@@ -47,15 +47,15 @@ internal sealed class ServeCommand : Command
     /// <exception cref="EgregoreEnvironmentException">A key is unknown, or a value is invalid.</exception>
     public ServerOptions ReadOptions(ParseResult result, string library)
     {
-        var given = _flags
+        var passedFlags = _flags
             .Keys.Select(flag => (Flag: flag, Arguments: ArgumentsOf(flag)))
             .Where(one => one.Arguments is not [])
             .ToList();
-        var configuration = ServeConfiguration.Build(library, given, result.GetValue(_set) ?? []);
+        var configuration = ServeConfiguration.Build(library, passedFlags, result.GetValue(_set) ?? []);
         var options = ServerOptions.Read(configuration, _modules, GameLibrary.FindPages(library));
         return
             options.LanPort == 0
-            && given.Exists(one => one.Flag == ServeFlags.Lan)
+            && passedFlags.Exists(one => one.Flag == ServeFlags.Lan)
             && new Uri(options.Url).Port is > 0 and var port
             ? options with
             {
@@ -80,12 +80,12 @@ internal sealed class ServeCommand : Command
         var options = ReadOptions(result, library);
         ulong? seed = options.Configuration![nameof(options.Seed)] is null ? null : options.Seed;
         // A server with operator-supplied keys prints no secret into its log.
-        var ownKey = options is { ApiKeys.Count: 0, ApiKeysFile: "" } ? OperatorKey.Load(options.DataFolder) : null;
-        if (ownKey is not null)
-            options = options with { ApiKeys = [ownKey] };
+        var operatorKey = options is { ApiKeys.Count: 0, ApiKeysFile: "" } ? OperatorKey.Load(options.DataFolder) : null;
+        if (operatorKey is not null)
+            options = options with { ApiKeys = [operatorKey] };
         await using var server = await StartAsync(game, options, seed, cancel);
         var hasPasskeys = game.AccountRules is not null;
-        Announce(server, options, hasPasskeys, inside: ownKey is null ? "inspect" : $"inspect#key={ownKey.Secret}");
+        Announce(server, options, hasPasskeys, inside: operatorKey is null ? "inspect" : $"inspect#key={operatorKey.Secret}");
         await server.WaitForShutdownAsync(cancel);
         return ExitCodes.Success;
     }
@@ -98,7 +98,7 @@ internal sealed class ServeCommand : Command
                 return starting;
         }
 
-        options = options with { Seed = WorldSeed.Keep(options.DataFolder, seed) };
+        options = options with { Seed = WorldSeed.LoadOrCreate(options.DataFolder, seed) };
         return EgregoreServer.StartAsync(game, options, cancellationToken: cancel);
     }
 

@@ -108,10 +108,10 @@ internal sealed partial class StaticSite(string pages, Uri server)
         var site = new Uri("https://site.invalid/");
         if (!Uri.TryCreate(new Uri(site, file), address, out var uri) || uri.Host != site.Host)
             return address;
-        var (path, whole) = (Uri.UnescapeDataString(uri.AbsolutePath[1..]), uri.PathAndQuery[1..] + uri.Fragment);
+        var (path, relativeUrl) = (Uri.UnescapeDataString(uri.AbsolutePath[1..]), uri.PathAndQuery[1..] + uri.Fragment);
         if (path is not ("" or [.., '/'] or AppManifest.FileName) && !_files.Contains(path))
-            return server.AbsoluteUri + whole;
-        return address.StartsWith('/') ? root + whole : address;
+            return server.AbsoluteUri + relativeUrl;
+        return address.StartsWith('/') ? root + relativeUrl : address;
     }
 
     private static bool IsEngineScript(string file) =>

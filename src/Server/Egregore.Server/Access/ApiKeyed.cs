@@ -29,7 +29,7 @@ public static class ApiKeyed
             // First, so that a cost which the route states takes precedence.
             endpoint.Metadata.Insert(0, new RouteCost(Cost));
             var handle = endpoint.RequestDelegate!;
-            var what = endpoint.DisplayName ?? "";
+            var endpointName = endpoint.DisplayName ?? "";
             endpoint.RequestDelegate = context =>
             {
                 var services = context.RequestServices;
@@ -37,11 +37,11 @@ public static class ApiKeyed
                 var isAllowed = key is not null && key.Roles.HasFlag(role);
                 services
                     .GetRequiredService<AuditLog>()
-                    .Note(
+                    .Record(
                         key?.Name,
                         context.Connection.RemoteIpAddress?.ToString() ?? "",
                         // The path of an unauthorized request is untrusted, so it is not logged.
-                        isAllowed ? $"{context.Request.Method} {context.Request.Path}" : what,
+                        isAllowed ? $"{context.Request.Method} {context.Request.Path}" : endpointName,
                         isAllowed
                     );
                 context.Features.Set(key);
@@ -64,14 +64,14 @@ public static class ApiKeyed
             .ExecuteAsync(context);
     }
 
-    private static string? KeyOf(HttpRequest request, ApiRoles role, bool takesCookie)
+    private static string? KeyOf(HttpRequest request, ApiRoles role, bool acceptsCookie)
     {
         // Many services can be given only a URL to call.
         if (role == ApiRoles.Webhook && request.Query["key"] is [{ } inUrl])
             return inUrl;
         var header = request.Headers.Authorization.ToString();
         return header.StartsWith("Bearer ", StringComparison.OrdinalIgnoreCase) ? header[7..].Trim()
-            : takesCookie && HttpMethods.IsGet(request.Method) ? request.Cookies["egregore-key"]
+            : acceptsCookie && HttpMethods.IsGet(request.Method) ? request.Cookies["egregore-key"]
             : null;
     }
 }

@@ -24,21 +24,21 @@ internal sealed class ApiKeyring
     {
         if (string.IsNullOrEmpty(text) || text.Length > 256)
             return null;
-        Span<byte> given = stackalloc byte[32];
+        Span<byte> hash = stackalloc byte[32];
         Span<byte> known = stackalloc byte[32];
-        SHA256.HashData(Encoding.UTF8.GetBytes(text), given);
+        SHA256.HashData(Encoding.UTF8.GetBytes(text), hash);
         ApiKey? found = null;
         foreach (var key in _fixed.Concat(_file?.Current() ?? []))
         {
             SHA256.HashData(Encoding.UTF8.GetBytes(key.Secret), known);
-            if (CryptographicOperations.FixedTimeEquals(given, known))
+            if (CryptographicOperations.FixedTimeEquals(hash, known))
                 found = key;
         }
 
         return found;
     }
 
-    private static ApiKey Parse(string text, string place)
+    private static ApiKey Parse(string text, string source)
     {
         try
         {
@@ -46,7 +46,7 @@ internal sealed class ApiKeyring
         }
         catch (EgregoreEnvironmentException e)
         {
-            throw new EgregoreEnvironmentException($"{place}: {e.Message}", e);
+            throw new EgregoreEnvironmentException($"{source}: {e.Message}", e);
         }
     }
 

@@ -33,16 +33,16 @@ internal sealed partial class AuditLog(ServerOptions options, TimeProvider time,
     private readonly Lock _lock = new();
     private readonly HashSet<AuditEntry> _thisMinute = [];
     private long _minute;
-    private int _strangers;
+    private int _anonymousCount;
 
     private string FilePath => Path.Combine(options.DataFolder, "audit.jsonl");
 
     private string FilePathBefore => Path.Combine(options.DataFolder, "audit.1.jsonl");
 
     /// <summary>Writes an entry, unless an identical one was written recently.</summary>
-    public void Note(string? who, string from, string what, bool isAllowed)
+    public void Record(string? caller, string from, string action, bool isAllowed)
     {
-        var entry = new AuditEntry(default, who, from, what, isAllowed);
+        var entry = new AuditEntry(default, caller, from, action, isAllowed);
         lock (_lock)
         {
             var now = time.GetUtcNow();
@@ -50,11 +50,11 @@ internal sealed partial class AuditLog(ServerOptions options, TimeProvider time,
             if (minute != _minute || _thisMinute.Count == KnownMax)
             {
                 _thisMinute.Clear();
-                _strangers = minute == _minute ? _strangers : 0;
+                _anonymousCount = minute == _minute ? _anonymousCount : 0;
                 _minute = minute;
             }
 
-            if (!_thisMinute.Add(entry) || (who is null && ++_strangers > AnonymousPerMinuteMax))
+            if (!_thisMinute.Add(entry) || (caller is null && ++_anonymousCount > AnonymousPerMinuteMax))
                 return;
             try
             {

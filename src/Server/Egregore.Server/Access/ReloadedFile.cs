@@ -17,7 +17,7 @@ internal sealed partial class ReloadedFile<T>(string path, Func<string, T> load,
     {
         lock (_lock)
         {
-            var now = Look();
+            var now = Stat();
             if (_current is not null && now == _read)
                 return _current;
             _read = now;
@@ -35,7 +35,7 @@ internal sealed partial class ReloadedFile<T>(string path, Func<string, T> load,
         }
     }
 
-    private (string Target, DateTime WrittenUtc) Look()
+    private (string Target, DateTime WrittenUtc) Stat()
     {
         try
         {

@@ -16,7 +16,7 @@ internal static class AppealApi
     {
         var group = api.MapGroup("").WithTags("appeals");
         group
-            .MapPost("/penalty", AskAsync)
+            .MapPost("/penalty", PostPenaltyAsync)
             .WithCost(10)
             .WithSummary("Returns the player's penalty, or appeals against it if a text is given")
             .Produces<PenaltyInfo>()
@@ -37,7 +37,7 @@ internal static class AppealApi
             .RequireApiKey(ApiRoles.Host);
     }
 
-    private static async Task<IResult> AskAsync(
+    private static async Task<IResult> PostPenaltyAsync(
         PenaltyRequest request,
         PlayerLogins logins,
         ReputationService reputation,

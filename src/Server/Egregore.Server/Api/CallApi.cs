@@ -41,8 +41,8 @@ internal sealed class CallApi(WorldDefinition game, WorldCalls calls, ServerOpti
         if (Array.Find(offered, one => JsonReducer.IsSameName(one.Name, name)) is not { } reducer)
         {
             var known = offered is [] ? "none" : string.Join(", ", offered.Select(one => one.Name));
-            var what = isWebhook ? "[Reducer(Webhook = true)]" : "reducer";
-            return Problem(404, "unknown-reducer", $"The game has no {what} of this name. It has: {known}.");
+            var kind = isWebhook ? "[Reducer(Webhook = true)]" : "reducer";
+            return Problem(404, "unknown-reducer", $"The game has no {kind} of this name. It has: {known}.");
         }
 
         if (await ReadAsync(request) is not { } body)
@@ -133,10 +133,10 @@ internal sealed class CallApi(WorldDefinition game, WorldCalls calls, ServerOpti
         return isWebhook ? [] : throw new FormatException($"The body must be a JSON object of the arguments.{problem}");
     }
 
-    private static ProblemHttpResult Unavailable(HttpRequest request, string why)
+    private static ProblemHttpResult Unavailable(HttpRequest request, string reason)
     {
         request.HttpContext.Response.Headers.RetryAfter = "1";
-        return Problem(503, "unavailable", $"{why.TrimEnd('.')}. Repeat the call with the same Idempotency-Key.");
+        return Problem(503, "unavailable", $"{reason.TrimEnd('.')}. Repeat the call with the same Idempotency-Key.");
     }
 
     private static ProblemHttpResult Problem(int status, string code, string detail) =>

@@ -57,7 +57,7 @@ internal static class InspectApi
         inspect.RequireApiKey(ApiRoles.Auditor);
         inspect
             .MapGet("", (string? room, string? @as, MainWorld main, GameRooms rooms) =>
-                LookAsync(Find(room, main, rooms), tables, @as)
+                InspectAsync(Find(room, main, rooms), tables, @as)
             )
             .WithSummary("Tables and players of the server's world, or of a room")
             .Produces<InspectedWorld>()
@@ -91,7 +91,7 @@ internal static class InspectApi
     private static WorldAuthority? Find(string? room, MainWorld main, GameRooms rooms) =>
         string.IsNullOrEmpty(room) ? main.World : rooms.FindWorld(GameRooms.Normalize(room));
 
-    private static async Task<IResult> LookAsync(
+    private static async Task<IResult> InspectAsync(
         WorldAuthority? world,
         Dictionary<string, Columns> tables,
         string? viewer

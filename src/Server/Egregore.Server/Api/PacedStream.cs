@@ -29,7 +29,7 @@ internal sealed class PacedStream(Stream inner, Func<int, CancellationToken, Tas
     public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
-    /// <summary>Must not block a thread, so the address's next request waits instead.</summary>
+    /// <summary>Charges the write without blocking the thread; the client's next request is delayed instead.</summary>
     public override void Write(byte[] buffer, int offset, int count)
     {
         _ = pay(count, new CancellationToken(canceled: true));

@@ -24,12 +24,12 @@ internal static class WorldApi
         world.RequireApiKey(ApiRoles.Auditor);
         world
             .MapGet("/sessions", async (WorldStatistics statistics, CancellationToken cancel) =>
-                TypedResults.Ok((await statistics.LookAsync(cancel)).Sessions)
+                TypedResults.Ok((await statistics.FullReportAsync(cancel)).Sessions)
             )
             .WithSummary("Sessions, at most 1,000");
         world
             .MapGet("/mesh", async (WorldStatistics statistics, CancellationToken cancel) =>
-                TypedResults.Ok((await statistics.LookAsync(cancel)).Mesh)
+                TypedResults.Ok((await statistics.FullReportAsync(cancel)).Mesh)
             )
             .WithSummary("The mesh as its peers report it");
         world
@@ -40,12 +40,12 @@ internal static class WorldApi
             .WithSummary("Zones that are awake, with their load and load shedding level; at most 200");
         world
             .MapGet("/modules", async (WorldStatistics statistics, CancellationToken cancel) =>
-                TypedResults.Ok((await statistics.LookAsync(cancel)).Modules)
+                TypedResults.Ok((await statistics.FullReportAsync(cancel)).Modules)
             )
             .WithSummary("The report of each module that has one");
         world
             .MapGet("/panels", async (WorldStatistics statistics, PageFiles pages, CancellationToken cancel) =>
-                TypedResults.Ok((await statistics.LookAsync(cancel)).Modules.Keys.Where(pages.HasPanel))
+                TypedResults.Ok((await statistics.FullReportAsync(cancel)).Modules.Keys.Where(pages.HasPanel))
             )
             .WithSummary("The modules whose report has a dashboard panel, /modules/NAME/panel.js");
         world
@@ -83,7 +83,7 @@ internal static class WorldApi
             context.Response.Headers.CacheControl = "no-store";
             // nginx would hold back reports until a buffer is full.
             context.Response.Headers["X-Accel-Buffering"] = "no";
-            var report = await statistics.LookAsync(ended.Token);
+            var report = await statistics.FullReportAsync(ended.Token);
             while (true)
             {
                 await context.Response.WriteAsync("event: report\ndata: ", ended.Token);

@@ -10,7 +10,7 @@ internal sealed class LoopThread : IScheduler, IDisposable
 {
     private readonly object _gate = new();
     private readonly Thread _thread;
-    private volatile Seat[] _seats = [];
+    private volatile HostedLoop[] _loops = [];
     private bool _woken;
     private bool _stop;
     private TimeSpan _worked;
@@ -23,9 +23,9 @@ internal sealed class LoopThread : IScheduler, IDisposable
     }
 
     /// <summary>The number of loops on this thread.</summary>
-    public int Count => _seats.Length;
+    public int Count => _loops.Length;
 
-    public IScheduledLoop Add(Action iteration, Func<int> waitMs) => new Seat(this, iteration, waitMs);
+    public IScheduledLoop Add(Action iteration, Func<int> waitMs) => new HostedLoop(this, iteration, waitMs);
 
     /// <summary>Ends the thread after the current iteration.</summary>
     public void Dispose()
@@ -43,9 +43,9 @@ internal sealed class LoopThread : IScheduler, IDisposable
         while (true)
         {
             var waitMs = Timeout.Infinite;
-            foreach (var seat in _seats)
+            foreach (var loop in _loops)
             {
-                if (seat.WaitMs() is >= 0 and var due && (waitMs < 0 || due < waitMs))
+                if (loop.WaitMs() is >= 0 and var due && (waitMs < 0 || due < waitMs))
                     waitMs = due;
             }
             lock (_gate)
@@ -56,8 +56,8 @@ internal sealed class LoopThread : IScheduler, IDisposable
                 if (_stop)
                     return;
             }
-            foreach (var seat in _seats)
-                seat.TakeTurn();
+            foreach (var loop in _loops)
+                loop.Iterate();
         }
     }
 
@@ -70,25 +70,25 @@ internal sealed class LoopThread : IScheduler, IDisposable
         }
     }
 
-    private void Add(Seat seat)
+    private void Add(HostedLoop seat)
     {
         lock (_gate)
-            _seats = [.. _seats, seat];
+            _loops = [.. _loops, seat];
     }
 
-    private void Remove(Seat seat)
+    private void Remove(HostedLoop loop)
     {
         lock (_gate)
-            _seats = [.. _seats.Where(other => other != seat)];
+            _loops = [.. _loops.Where(other => other != loop)];
     }
 
     /// <summary>One loop on the thread.</summary>
     /// <param name="thread">The thread.</param>
-    /// <param name="turn">One iteration. It must not throw; while it runs, the others wait.</param>
+    /// <param name="iterate">One iteration. It must not throw; while it runs, the others wait.</param>
     /// <param name="waitMs">Milliseconds until the next scheduled iteration; 0 for now, -1 for none.</param>
-    private sealed class Seat(LoopThread thread, Action turn, Func<int> waitMs) : IScheduledLoop
+    private sealed class HostedLoop(LoopThread thread, Action iterate, Func<int> waitMs) : IScheduledLoop
     {
-        private readonly Lock _turn = new();
+        private readonly Lock _iterationLock = new();
         private readonly TaskCompletionSource _hasLeft = new();
         private volatile bool _woken;
         private bool _left;
@@ -113,7 +113,7 @@ internal sealed class LoopThread : IScheduler, IDisposable
         /// <summary>Ends the loop: no iteration begins afterwards. Any thread, also within an iteration.</summary>
         public void Leave()
         {
-            lock (_turn)
+            lock (_iterationLock)
                 _left = true;
             thread.Remove(this);
             _hasLeft.TrySetResult();
@@ -139,17 +139,17 @@ internal sealed class LoopThread : IScheduler, IDisposable
 
         internal int WaitMs() => _woken ? 0 : waitMs();
 
-        internal void TakeTurn()
+        internal void Iterate()
         {
             if (WaitMs() != 0)
                 return;
             // Cleared before the iteration, so that work queued from now on triggers another one.
             _woken = false;
             var started = Stopwatch.GetTimestamp();
-            lock (_turn)
+            lock (_iterationLock)
             {
                 if (!_left)
-                    turn();
+                    iterate();
             }
             var worked = Stopwatch.GetElapsedTime(started);
             _worked += worked;

@@ -7,7 +7,7 @@ namespace Egregore.Server.Hosting;
 /// </summary>
 internal sealed class ReputationPersistence : IHostedService, IDisposable
 {
-    private readonly ReputationStore _keeper;
+    private readonly ReputationStore _store;
     private readonly ReputationService _reputation;
 
     public ReputationPersistence(
@@ -17,7 +17,7 @@ internal sealed class ReputationPersistence : IHostedService, IDisposable
     )
     {
         _reputation = reputation;
-        _keeper = new ReputationStore(
+        _store = new ReputationStore(
             options.DataFolder,
             "players.db",
             "players' trust and penalties",
@@ -28,18 +28,18 @@ internal sealed class ReputationPersistence : IHostedService, IDisposable
         );
         try
         {
-            _keeper.Load(reputation.Import);
+            _store.Load(reputation.Import);
         }
         catch (EgregoreEnvironmentException)
         {
-            _keeper.Dispose();
+            _store.Dispose();
             throw;
         }
     }
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        _keeper.Start();
+        _store.Start();
         return Task.CompletedTask;
     }
 
@@ -48,6 +48,6 @@ internal sealed class ReputationPersistence : IHostedService, IDisposable
     public void Dispose()
     {
         _reputation.MarkGrowthUnsaved();
-        _keeper.Dispose();
+        _store.Dispose();
     }
 }

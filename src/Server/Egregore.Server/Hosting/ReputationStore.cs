@@ -15,7 +15,7 @@ public sealed partial class ReputationStore : IDisposable
         PauseMsMax = 60_000;
 
     private readonly string _path;
-    private readonly string _what;
+    private readonly string _description;
     private readonly int _everyMs;
     private readonly Func<ulong> _version;
     private readonly Func<byte[]> _export;
@@ -23,7 +23,7 @@ public sealed partial class ReputationStore : IDisposable
     private readonly SqliteValueStore _store;
     private readonly ManualResetEventSlim _stop = new(false, spinCount: 0);
     private readonly Thread _thread;
-    private ulong _kept;
+    private ulong _storedVersion;
     private bool _failed;
 
     /// <param name="folder">The journal's folder, whose lock keeps other processes out.</param>
@@ -44,7 +44,7 @@ public sealed partial class ReputationStore : IDisposable
         ILogger log
     )
     {
-        (_path, _what, _everyMs, _version, _export, _log) = (
+        (_path, _description, _everyMs, _version, _export, _log) = (
             Path.Combine(folder, file),
             what,
             everySeconds * 1_000,
@@ -79,7 +79,7 @@ public sealed partial class ReputationStore : IDisposable
             throw Refused(e.Damaged ? "it is damaged" : e.Message, e);
         }
 
-        _kept = _version();
+        _storedVersion = _version();
     }
 
     /// <summary>Starts the periodic writes.</summary>
@@ -91,7 +91,7 @@ public sealed partial class ReputationStore : IDisposable
         if (_thread.IsAlive)
             _thread.Join();
         else
-            Keep();
+            Persist();
         _store.Dispose();
         _stop.Dispose();
     }
@@ -102,39 +102,39 @@ public sealed partial class ReputationStore : IDisposable
         while (!_stop.Wait(pauseMs))
         {
             var started = Stopwatch.GetTimestamp();
-            Keep();
+            Persist();
             pauseMs = Math.Max(
                 _everyMs,
                 Math.Min(PauseMsMax, (int)Stopwatch.GetElapsedTime(started).TotalMilliseconds * PauseShare)
             );
         }
 
-        Keep();
+        Persist();
     }
 
-    private void Keep()
+    private void Persist()
     {
         var version = _version();
-        if (version == _kept)
+        if (version == _storedVersion)
             return;
         try
         {
             _store.Write(_export());
-            _kept = version;
+            _storedVersion = version;
             _failed = false;
         }
         catch (JournalStoreException e)
         {
             // A full disk: the game continues, and the next write retries.
             if (!_failed)
-                LogFailed(_log, _what, _path, e.Message);
+                LogFailed(_log, _description, _path, e.Message);
             _failed = true;
         }
     }
 
-    private EgregoreEnvironmentException Refused(string why, Exception? inner)
+    private EgregoreEnvironmentException Refused(string reason, Exception? inner)
     {
-        var text = $"{_what} cannot be read from {_path}: {why}; move the file elsewhere to start without them";
+        var text = $"{_description} cannot be read from {_path}: {reason}; move the file elsewhere to start without them";
         return inner is null ? new EgregoreEnvironmentException(text) : new EgregoreEnvironmentException(text, inner);
     }
 

@@ -14,7 +14,7 @@ internal sealed class WorldCalls(
     INodes? nodes = null
 )
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
 
     public GameRooms Rooms => rooms;
 
@@ -66,7 +66,7 @@ internal sealed class WorldCalls(
     {
         var done = new TaskCompletionSource<CallOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
         start(done.SetResult);
-        return done.Task.WaitAsync(Patience);
+        return done.Task.WaitAsync(CallTimeout);
     }
 
     /// <summary>A world that runs on this node. A room that sleeps is woken.</summary>

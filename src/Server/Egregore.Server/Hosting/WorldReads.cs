@@ -12,7 +12,7 @@ internal static class WorldReads
     public static Task<T> ReadAsync<T>(this WorldAuthority world, Func<Transactor, T> read)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        world.Requests.Post(Read, why => done.SetException(new TimeoutException(why)));
+        world.Requests.Post(Read, reason => done.SetException(new TimeoutException(reason)));
         return done.Task.WaitAsync(TimeSpan.FromMilliseconds(WorldHealth.StuckMs));
 
         void Read()

@@ -55,7 +55,7 @@ public sealed class HostedWorlds
         var done = new TaskCompletionSource<byte[]>(TaskCreationOptions.RunContinuationsAsynchronously);
         if (running.Zone is not { } zone)
         {
-            running.Obey(
+            running.Execute(
                 RoomOrder.TryRead(message, out var order) == VerifyError.None ? order! : new RoomOrder(),
                 answer => done.SetResult(answer.ToArray())
             );

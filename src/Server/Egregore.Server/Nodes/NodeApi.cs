@@ -12,7 +12,7 @@ namespace Egregore.Server.Nodes;
 /// <summary>Where a world runs.</summary>
 /// <param name="Node">Address of its node; null on a single server.</param>
 /// <param name="Nodes">All nodes that are up; any of them can be asked.</param>
-internal sealed record WorldPlace(Uri? Node, IReadOnlyList<Uri> Nodes);
+internal sealed record WorldLocation(Uri? Node, IReadOnlyList<Uri> Nodes);
 
 /// <summary>A rotation of the cluster's login key.</summary>
 /// <param name="StartsMs">The Unix time from which the nodes use the new key, in milliseconds.</param>
@@ -64,8 +64,8 @@ internal static class NodeApi
                     var node = await nodes.FindAsync(HostedWorlds.Main, context.RequestAborted);
                     if (main.World is null)
                     {
-                        var there = new Uri(node, context.Request.GetEncodedPathAndQuery());
-                        context.Response.Redirect(there.ToString(), permanent: false, preserveMethod: true);
+                        var target = new Uri(node, context.Request.GetEncodedPathAndQuery());
+                        context.Response.Redirect(target.ToString(), permanent: false, preserveMethod: true);
                         return;
                     }
                 }
@@ -91,7 +91,7 @@ internal static class NodeApi
     private static async Task<IResult> FindAsync(string? room, HttpContext context, CancellationToken cancel)
     {
         if (context.RequestServices.GetService<INodes>() is not { } nodes)
-            return TypedResults.Ok(new WorldPlace(null, []));
+            return TypedResults.Ok(new WorldLocation(null, []));
         var rooms = context.RequestServices.GetRequiredService<SharedRooms>();
         var address = RateLimits.AddressOf(context);
         if (room is not null)
@@ -110,7 +110,7 @@ internal static class NodeApi
         }
 
         var node = await nodes.FindAsync(room ?? HostedWorlds.Main, cancel);
-        return TypedResults.Ok(new WorldPlace(node, nodes.All));
+        return TypedResults.Ok(new WorldLocation(node, nodes.All));
     }
 
     /// <summary>
@@ -128,7 +128,7 @@ internal static class NodeApi
         catch (Exception e) when (e is EgregoreEnvironmentException or DbException)
         {
             var context = invocation.HttpContext;
-            LogNotFound(context.RequestServices.GetRequiredService<ILogger<WorldPlace>>(), e.Message, null);
+            LogNotFound(context.RequestServices.GetRequiredService<ILogger<WorldLocation>>(), e.Message, null);
             return TypedResults.Problem(
                 "no node can run this world at the moment",
                 statusCode: StatusCodes.Status503ServiceUnavailable,

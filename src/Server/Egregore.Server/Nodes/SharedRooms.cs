@@ -8,7 +8,7 @@ internal sealed class SharedRooms(INodes nodes, GameRooms here)
 {
     /// <summary>Creates a room whose name the server has generated.</summary>
     public async Task<RoomRefusal> CreateAsync(string room, string address, CancellationToken cancel) =>
-        here.PlayersMax == 0 ? RoomRefusal.NotOffered : await MakeAsync(room, address, cancel);
+        here.PlayersMax == 0 ? RoomRefusal.NotOffered : await CreateInClusterAsync(room, address, cancel);
 
     /// <summary>False if a match is known to have no seat for a player.</summary>
     public Task<bool> AdmitsAsync(string room, PeerId player, CancellationToken cancel) =>
@@ -26,10 +26,10 @@ internal sealed class SharedRooms(INodes nodes, GameRooms here)
     ) =>
         here.PlayersMax == 0 ? RoomRefusal.NotOffered
         : !GameRooms.IsName(room) ? RoomRefusal.BadName
-        : creates && !GameRooms.IsMadeByServer(room) ? await MakeAsync(room, address, cancel)
+        : creates && !GameRooms.IsReservedName(room) ? await CreateInClusterAsync(room, address, cancel)
         : await nodes.HasJournalAsync(room, cancel) ? RoomRefusal.None
         : RoomRefusal.Unknown;
 
-    private async Task<RoomRefusal> MakeAsync(string room, string address, CancellationToken cancel) =>
+    private async Task<RoomRefusal> CreateInClusterAsync(string room, string address, CancellationToken cancel) =>
         await nodes.TryMakeRoomAsync(room, address, cancel) ? RoomRefusal.None : RoomRefusal.TooMany;
 }

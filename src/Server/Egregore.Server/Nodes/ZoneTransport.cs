@@ -15,7 +15,7 @@ internal sealed class ZoneTransport(IServiceProvider services, INodes? nodes = n
     {
         try
         {
-            done(await (nodes?.TellAsync(world, message) ?? SendHereAsync(world, message)), null);
+            done(await (nodes?.TellAsync(world, message) ?? SendLocalAsync(world, message)), null);
         }
         // The zone may be moving, or its node may be gone. The sender decides what to do then.
 #pragma warning disable CA1031
@@ -26,7 +26,7 @@ internal sealed class ZoneTransport(IServiceProvider services, INodes? nodes = n
         }
     }
 
-    private async Task<byte[]> SendHereAsync(string world, byte[] message)
+    private async Task<byte[]> SendLocalAsync(string world, byte[] message)
     {
         // Resolved late, because the worlds depend on this class.
         var worlds = services.GetRequiredService<HostedWorlds>();

@@ -191,20 +191,20 @@ internal sealed class OptionsReader(IConfigurationRoot? root)
     /// The Levenshtein distance, ignoring case. A name that contains the other, as <c>SessionsMax</c> contains
     /// <c>Sessions</c>, is at most 2 away.
     /// </summary>
-    private static int Distance(string known, string given)
+    private static int Distance(string known, string actual)
     {
-        var row = Enumerable.Range(0, given.Length + 1).ToArray();
+        var row = Enumerable.Range(0, actual.Length + 1).ToArray();
         foreach (var letter in known)
         {
             var diagonal = row[0]++;
             for (var i = 1; i < row.Length; i++)
             {
-                var change = diagonal + (char.ToUpperInvariant(letter) == char.ToUpperInvariant(given[i - 1]) ? 0 : 1);
+                var change = diagonal + (char.ToUpperInvariant(letter) == char.ToUpperInvariant(actual[i - 1]) ? 0 : 1);
                 diagonal = row[i];
                 row[i] = Math.Min(change, Math.Min(row[i], row[i - 1]) + 1);
             }
         }
 
-        return known.Contains(given, StringComparison.OrdinalIgnoreCase) ? Math.Min(row[^1], 2) : row[^1];
+        return known.Contains(actual, StringComparison.OrdinalIgnoreCase) ? Math.Min(row[^1], 2) : row[^1];
     }
 }

@@ -6,7 +6,7 @@ internal static class Encodings
     public const string Brotli = "br",
         Gzip = "gzip";
 
-    public static bool Takes(HttpRequest request, string encoding)
+    public static bool Accepts(HttpRequest request, string encoding)
     {
         foreach (var value in request.GetTypedHeaders().AcceptEncoding)
         {

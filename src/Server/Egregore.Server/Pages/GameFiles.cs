@@ -43,7 +43,7 @@ internal sealed class GameFiles
         ];
         var published = Path.Combine(options.GamePagesFolder, "_egregore");
         if (IsIn(published, assembly, originals, options.BrowserFolder))
-            TabFolder = published;
+            RuntimeFolder = published;
         var description = GameDescription.Of(
             game,
             world,
@@ -64,7 +64,7 @@ internal sealed class GameFiles
             return JsonSerializer.SerializeToUtf8Bytes(
                 description with
                 {
-                    Files = TabFolder is null ? [.. atStart.Select(file => file.Name)] : [],
+                    Files = RuntimeFolder is null ? [.. atStart.Select(file => file.Name)] : [],
                     OnDemand = [.. all.Except(atStart).Select(file => file.Name)],
                 },
                 Json
@@ -75,7 +75,7 @@ internal sealed class GameFiles
     /// <summary>
     /// The folder of the .NET runtime that was trimmed for this game; null if browsers get the general one.
     /// </summary>
-    public string? TabFolder { get; }
+    public string? RuntimeFolder { get; }
 
     /// <summary>The description.</summary>
     public byte[] DescriptionJson => _description.Value;

@@ -45,7 +45,7 @@ internal sealed partial class PageFiles : IDisposable
         _game = game;
         _gamePages = Provider(options.GamePagesFolder);
         _pages = Provider(options.PagesFolder);
-        _browser = Provider(game.TabFolder ?? options.BrowserFolder);
+        _browser = Provider(game.RuntimeFolder ?? options.BrowserFolder);
     }
 
     public async Task<bool> TryServeAsync(HttpContext context)
@@ -146,7 +146,7 @@ internal sealed partial class PageFiles : IDisposable
         foreach (var (suffix, token) in Forms)
         {
             if (
-                !Encodings.Takes(context.Request, token)
+                !Encodings.Accepts(context.Request, token)
                 || provider.GetFileInfo(name + suffix) is not { Exists: true } compressed
             )
             {

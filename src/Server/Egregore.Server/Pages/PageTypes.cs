@@ -62,7 +62,7 @@ public static class PageTypes
                 [
                     .. GameDescription
                         .PropertiesOf(options.Schema, options.Type)
-                        .Select(field => $"{CamelCase(field.Name)}?: {types.Given(field.Property.PropertyType)};"),
+                        .Select(field => $"{CamelCase(field.Name)}?: {types.OfInput(field.Property.PropertyType)};"),
                 ]
         );
         if (game.ListingRecord is { } listing)
@@ -126,7 +126,7 @@ public static class PageTypes
         var keyType = fields.First(field => field.Name == key).Property.PropertyType;
         types.Declare(row, fields, key);
         var name = types.NameOf(row);
-        return $"readonly {CamelCase(table.Name)}: Table<Game.{name}, {types.Given(keyType, isKey: true)}>;";
+        return $"readonly {CamelCase(table.Name)}: Table<Game.{name}, {types.OfInput(keyType, isKey: true)}>;";
     }
 
     private static string DeclareCall(ReducerDefinition reducer, GameTypes types)
@@ -160,7 +160,7 @@ public static class PageTypes
             ", ",
             GameDescription
                 .PropertiesOf(schema, arguments)
-                .Select(argument => $"{CamelCase(argument.Name)}: {types.Given(argument.Property.PropertyType)}")
+                .Select(argument => $"{CamelCase(argument.Name)}: {types.OfInput(argument.Property.PropertyType)}")
         );
 
     private static Type RowOf(TableDefinition table) => table.GetType().GenericTypeArguments[0];
@@ -211,23 +211,23 @@ public static class PageTypes
             );
 
         /// <summary>A value in a row.</summary>
-        public string Read(Type type, bool isKey = false) => Of(type, isKey, isGiven: false);
+        public string Read(Type type, bool isKey = false) => Of(type, isKey, isInput: false);
 
         /// <summary>A value that a page passes in.</summary>
-        public string Given(Type type, bool isKey = false) => Of(type, isKey, isGiven: true);
+        public string OfInput(Type type, bool isKey = false) => Of(type, isKey, isInput: true);
 
         public override string ToString() => string.Concat(_types.Values);
 
-        private string Of(Type type, bool isKey, bool isGiven)
+        private string Of(Type type, bool isKey, bool isInput)
         {
             if (Nullable.GetUnderlyingType(type) is { } inner)
-                return Of(inner, isKey, isGiven) + " | null";
+                return Of(inner, isKey, isInput) + " | null";
             if (GameDescription.IsPlayer(type))
                 return isKey ? "string" : "string | null";
             if (type == typeof(ReadOnlyMemory<byte>))
                 return "Uint8Array";
             if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ImmutableArray<>))
-                return $"readonly {InList(Of(type.GenericTypeArguments[0], isKey: false, isGiven))}[]";
+                return $"readonly {InList(Of(type.GenericTypeArguments[0], isKey: false, isInput))}[]";
             if (type.IsEnum)
             {
                 var values = type.GetEnumNames().Select(name => $"'{name}'");
@@ -245,7 +245,7 @@ public static class PageTypes
                 case TypeCode.String:
                     return "string";
                 case TypeCode.Int64 or TypeCode.UInt64:
-                    return isGiven ? "bigint | number" : "bigint";
+                    return isInput ? "bigint | number" : "bigint";
                 case TypeCode.Object:
                     Declare(NameOf(type), GameDescription.PartsOf(type).Select(part => (part.Name, Read(part.Type))));
                     return "Game." + NameOf(type);

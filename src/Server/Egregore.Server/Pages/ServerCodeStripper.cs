@@ -160,8 +160,8 @@ internal sealed class ServerCodeStripper
             ],
             FieldDefinition field => [field.DeclaringType, field.FieldType, .. Attributes(field)],
             GenericInstanceMethod generic => [generic.ElementMethod, .. generic.GenericArguments],
-            MethodReference method => [.. Signature(method), Own(method)],
-            FieldReference field => [field.DeclaringType, IsOwn(field.DeclaringType) ? field.Resolve() : null],
+            MethodReference method => [.. Signature(method), ResolveInModule(method)],
+            FieldReference field => [field.DeclaringType, IsInModule(field.DeclaringType) ? field.Resolve() : null],
             CallSite site => [site.ReturnType, .. site.Parameters.Select(parameter => parameter.ParameterType)],
             GenericInstanceType generic => [generic.ElementType, .. generic.GenericArguments],
             FunctionPointerType pointer => [pointer.ReturnType, .. pointer.Parameters.Select(one => one.ParameterType)],
@@ -174,7 +174,7 @@ internal sealed class ServerCodeStripper
             .Instructions.Select(instruction => instruction.Operand)
             .OfType<MethodReference>()
             .SelectMany(called =>
-                Own(called) is { } own && _rules.Contains(own)
+                ResolveInModule(called) is { } own && _rules.Contains(own)
                     ? _overrides[called.Name].Append(own)
                     : _overrides[called.Name]
             );
@@ -262,10 +262,10 @@ internal sealed class ServerCodeStripper
             attribute.AttributeType.FullName == typeof(ServerOnlyAttribute).FullName
         );
 
-    private static bool IsOwn(TypeReference type) => type is not ArrayType && type.GetElementType().IsDefinition;
+    private static bool IsInModule(TypeReference type) => type is not ArrayType && type.GetElementType().IsDefinition;
 
-    private static MethodDefinition? Own(MethodReference method) =>
-        IsOwn(method.DeclaringType) ? method.Resolve() : null;
+    private static MethodDefinition? ResolveInModule(MethodReference method) =>
+        IsInModule(method.DeclaringType) ? method.Resolve() : null;
 
     private static IEnumerable<object> Attributes(ICustomAttributeProvider owner) =>
         owner.CustomAttributes.Select(attribute => attribute.Constructor);

@@ -33,7 +33,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     private long _emptySinceMs = usedMs ?? nowMs;
     private long _reachableSinceMs = nowMs;
     private volatile bool _wasUsed = usedMs is not null;
-    private volatile bool _isGone;
+    private volatile bool _hasEnded;
     private volatile bool _isUnavailable;
     private long? _closedMs;
 
@@ -78,7 +78,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     /// alarm. One that was never used waits for its creator, and ends by itself.
     /// </summary>
     public bool IsEvictable =>
-        _awake is null && _wasUsed && !_isGone && _visitors == 0 && AlarmMs is null && Retention != Retention.Kept;
+        _awake is null && _wasUsed && !_hasEnded && _visitors == 0 && AlarmMs is null && Retention != Retention.Kept;
 
     /// <summary>The latest snapshot of its seats; null if it has not run here yet.</summary>
     public Occupancy? Seats => _seats;
@@ -149,7 +149,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     {
         lock (_gate)
         {
-            if (_isGone || (!IsAwake && !waker.IsAlone) || !TryWake(nowMs))
+            if (_hasEnded || (!IsAwake && !waker.IsAlone) || !TryWake(nowMs))
                 return null;
             _visitors++;
             return _awake!.World.Router;
@@ -172,7 +172,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
         if (!_gate.TryEnter())
             return false;
         var isEvicted = IsEvictable;
-        _isGone |= isEvicted;
+        _hasEnded |= isEvicted;
         _gate.Exit();
         return isEvicted;
     }
@@ -203,7 +203,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     {
         lock (_gate)
         {
-            if (_isGone && _awake is null)
+            if (_hasEnded && _awake is null)
                 return true;
             StopIfFaulted(nowMs);
             // In a cluster, the database has the alarms, since any node may run the room next.
@@ -228,7 +228,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
                     // In a cluster, its grain may wake it again at any moment, with a new journal.
                     waker.DeleteBlank(journal);
                     _wasUsed = !waker.IsAlone;
-                    return _isGone = waker.IsAlone;
+                    return _hasEnded = waker.IsAlone;
                 }
 
                 AlarmMs = waker.WakeTimeOf(world, nowMs);
@@ -245,8 +245,8 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
                 : retention.KeepMs(Retention);
             // In a cluster, the database decides that.
             var hasExpired = waker.IsAlone && emptyMs >= endAfterMs && AlarmMs is null;
-            _isGone = IsClosed || (!GameRooms.IsZone(Name) && (!_wasUsed || hasExpired));
-            return _isGone;
+            _hasEnded = IsClosed || (!GameRooms.IsZone(Name) && (!_wasUsed || hasExpired));
+            return _hasEnded;
         }
     }
 

@@ -63,7 +63,7 @@ internal sealed partial class GameRooms(
     private const string PublicPrefix = "r-";
     private const int CodeLength = 10;
     private static readonly TimeSpan SweepEvery = TimeSpan.FromSeconds(1),
-        SweepSeldom = TimeSpan.FromSeconds(5);
+        IdleSweepEvery = TimeSpan.FromSeconds(5);
 
     // Codes omit characters that look alike.
     private const string CodeDigits = "23456789";
@@ -73,7 +73,7 @@ internal sealed partial class GameRooms(
     private TaskCompletionSource _swept = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SortedDictionary<string, GameRoom> _rooms = new(StringComparer.Ordinal);
     private readonly Queue<GameRoom> _interrupted = [];
-    private readonly AddressSlots _places = new(options.RoomsMax, perAddressMax: 0);
+    private readonly AddressSlots _slots = new(options.RoomsMax, perAddressMax: 0);
 
     // Matches end by themselves, and have a quota of their own.
     private readonly AddressSlots _stored = new(int.MaxValue, options.RoomsPerAddressMax);
@@ -175,7 +175,7 @@ internal sealed partial class GameRooms(
                 return RoomRefusal.None;
             if (!waker.IsAlone)
                 return RoomRefusal.Elsewhere;
-            return IsMadeByServer(name) || !creates ? RoomRefusal.Unknown : Add(name, address, out room);
+            return IsReservedName(name) || !creates ? RoomRefusal.Unknown : Add(name, address, out room);
         }
     }
 
@@ -194,7 +194,7 @@ internal sealed partial class GameRooms(
         lock (_gate)
         {
             if (!_rooms.TryGetValue(name, out room))
-                room = Keep(name, "", NowMs);
+                room = AddRoom(name, "", NowMs);
         }
 
         room.Wake(NowMs);
@@ -239,7 +239,7 @@ internal sealed partial class GameRooms(
     }
 
     /// <summary>Whether only the server may create rooms with such a name.</summary>
-    public static bool IsMadeByServer(string name) =>
+    public static bool IsReservedName(string name) =>
         IsPrivate(name)
         || IsForMatch(name)
         || IsZone(name)
@@ -277,7 +277,7 @@ internal sealed partial class GameRooms(
     {
         // Before the server listens: a player who was told that a stored room does not exist would give up.
         if (PlayersMax > 0 && waker.IsAlone)
-            Recall();
+            LoadStored();
         return base.StartAsync(cancellationToken);
     }
 
@@ -305,7 +305,7 @@ internal sealed partial class GameRooms(
     }
 
     /// <summary>Whether a room's world runs, or a player who asked for it may still join.</summary>
-    internal bool IsAwakeOrAsked(string name)
+    internal bool IsAwakeOrRequested(string name)
     {
         lock (_gate)
             return _rooms.TryGetValue(name, out var room) && (room.IsAwake || !Directory.Exists(waker.FolderOf(name)));
@@ -326,7 +326,7 @@ internal sealed partial class GameRooms(
         using var timer = new PeriodicTimer(SweepEvery, time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            var period = Sweep() ? SweepEvery : SweepSeldom;
+            var period = Sweep() ? SweepEvery : IdleSweepEvery;
             if (timer.Period != period)
                 timer.Period = period;
             Interlocked.Exchange(ref _swept, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
@@ -341,9 +341,9 @@ internal sealed partial class GameRooms(
 
     private RoomRefusal Add(string name, string address, out GameRoom? room)
     {
-        var isWithinQuota = QuotaOf(name).Look(address) == SlotResult.Taken;
-        var hasSlot = (isWithinQuota && _places.Look(address) == SlotResult.Taken) || TryFreeSlot(name, address);
-        room = hasSlot ? Keep(name, address, usedMs: null) : null;
+        var isWithinQuota = QuotaOf(name).Check(address) == SlotResult.Taken;
+        var hasSlot = (isWithinQuota && _slots.Check(address) == SlotResult.Taken) || TryFreeSlot(name, address);
+        room = hasSlot ? AddRoom(name, address, usedMs: null) : null;
         return room is null ? RoomRefusal.TooMany : RoomRefusal.None;
     }
 
@@ -360,21 +360,21 @@ internal sealed partial class GameRooms(
         var evictable = _rooms.Values.Where(room => room.IsEvictable && !IsZone(room.Name)).ToList();
         var abandoned = evictable.Count(room => room.EmptySinceMs < abandonedBeforeMs);
         // Even a table without an abandoned room grants each address its first slots.
-        var reclaimable = Math.Max(abandoned, _places.Count - options.RoomsMax + 1);
-        var isWithinQuota = QuotaOf(name).Look(address) == SlotResult.Taken;
-        var isWithinShare = isWithinQuota && _places.Look(address, reclaimable) == SlotResult.Taken;
-        if (isWithinShare && _places.Count < options.RoomsMax)
+        var reclaimable = Math.Max(abandoned, _slots.Count - options.RoomsMax + 1);
+        var isWithinQuota = QuotaOf(name).Check(address) == SlotResult.Taken;
+        var isWithinShare = isWithinQuota && _slots.Check(address, reclaimable) == SlotResult.Taken;
+        if (isWithinShare && _slots.Count < options.RoomsMax)
             return true;
         var victim = isWithinShare
             ? evictable.MinBy(room =>
                 (
-                    room.EmptySinceMs < abandonedBeforeMs ? int.MinValue : -_places.CountOf(room.Address),
+                    room.EmptySinceMs < abandonedBeforeMs ? int.MinValue : -_slots.CountOf(room.Address),
                     room.EmptySinceMs
                 )
             )
             : evictable
                 .Where(room => room.Address == address && (isWithinQuota || QuotaOf(room.Name) == QuotaOf(name)))
-                .Where(room => IsMadeByServer(room.Name) || room.EmptySinceMs < abandonedBeforeMs)
+                .Where(room => IsReservedName(room.Name) || room.EmptySinceMs < abandonedBeforeMs)
                 .MinBy(room => room.EmptySinceMs);
         if (victim?.TryEvict() != true)
             return false;
@@ -393,11 +393,11 @@ internal sealed partial class GameRooms(
         }
     }
 
-    private GameRoom Keep(string name, string address, long? usedMs)
+    private GameRoom AddRoom(string name, string address, long? usedMs)
     {
         var room = new GameRoom(name, address, waker, usedMs, NowMs);
         _rooms.Add(name, room);
-        _places.Take(address);
+        _slots.Take(address);
         QuotaOf(name).Take(address);
         return room;
     }
@@ -406,13 +406,13 @@ internal sealed partial class GameRooms(
     {
         if (!_rooms.Remove(name, out var room))
             return null;
-        _places.Return(room.Address);
+        _slots.Return(room.Address);
         QuotaOf(name).Return(room.Address);
         return room;
     }
 
     /// <summary>Loads the rooms that an earlier run of the server stored.</summary>
-    private void Recall()
+    private void LoadStored()
     {
         if (!Directory.Exists(waker.RoomsFolder))
             return;
@@ -424,7 +424,7 @@ internal sealed partial class GameRooms(
             {
                 if (!IsName(name) || _rooms.ContainsKey(name))
                     continue;
-                var room = Keep(name, File.Exists(creator) ? File.ReadAllText(creator) : "", UsedMs(folder));
+                var room = AddRoom(name, File.Exists(creator) ? File.ReadAllText(creator) : "", UsedMs(folder));
                 (room.AlarmMs, room.Retention) = (waker.ReadAlarm(name), waker.ReadRetention(name));
                 if (room.AlarmMs == 0 || (IsForMatch(name) && room.AlarmMs is null))
                     _interrupted.Enqueue(room);
@@ -470,7 +470,7 @@ internal sealed partial class GameRooms(
         }
 
         if (waker.IsAlone)
-            retention.Report(_places.Count, options.RoomsMax);
+            retention.Report(_slots.Count, options.RoomsMax);
         return rooms.Length > 0;
     }
 

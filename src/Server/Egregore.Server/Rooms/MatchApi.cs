@@ -68,12 +68,12 @@ internal static class MatchApi
             lifetime.ApplicationStopping
         );
         // Waiting players must not use up the connections that others need to log in.
-        var place = context.Features.Get<HttpConnections.Place>();
-        place?.Leave();
+        var slot = context.Features.Get<HttpConnections.Slot>();
+        slot?.Leave();
         Task polled = done.Task.WaitAsync(PollFor, time, ended.Token);
         await polled.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         wait.End(time.GetUtcNow().ToUnixTimeMilliseconds());
-        place?.Enter(address);
+        slot?.Enter(address);
         if (!done.Task.IsCompleted)
             return TypedResults.Ok(new SearchReply(null, matchmaker.ReasonFor(player)));
         var result = await done.Task;

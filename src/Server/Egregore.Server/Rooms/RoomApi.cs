@@ -61,7 +61,7 @@ internal static class RoomApi
         var rooms = api.MapGroup("/rooms").WithTags("rooms").AddEndpointFilter(NodeApi.AnswerOutageAsync);
         rooms.MapGet("", ListAsync).WithSummary("Public rooms that have players");
         rooms
-            .MapPost("", AskAsync)
+            .MapPost("", FindOrCreateAsync)
             .WithSummary("Finds or creates a room to enter")
             .WithCost(20)
             .Produces<RoomInfo>()
@@ -111,7 +111,7 @@ internal static class RoomApi
         };
     }
 
-    private static async Task<IResult> AskAsync(
+    private static async Task<IResult> FindOrCreateAsync(
         RoomRequest request,
         GameRooms rooms,
         HttpContext context,

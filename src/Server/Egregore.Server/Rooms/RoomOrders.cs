@@ -19,7 +19,7 @@ internal sealed partial class RoomOrders(
     /// <summary>A round can form thousands of matches, and each opens a journal.</summary>
     private const int PlacementsAtOnceMax = 8;
 
-    private static readonly TimeSpan LobbyPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LobbyTimeout = TimeSpan.FromSeconds(2);
 
     private readonly SemaphoreSlim _placements = new(PlacementsAtOnceMax);
 
@@ -56,7 +56,7 @@ internal sealed partial class RoomOrders(
     void IMatchHost.Place(string? room, string[] addresses, RoomOrder order, Action<string, RoomAnswer> done) =>
         Watch(PlaceAsync(room, addresses, order, done));
 
-    private static RoomAnswer Failure(string why) => new() { Code = (int)RefusalCode.Overloaded, Text = why };
+    private static RoomAnswer Failure(string reason) => new() { Code = (int)RefusalCode.Overloaded, Text = reason };
 
     private void Watch(Task work) =>
         _ = work.ContinueWith(
@@ -80,7 +80,7 @@ internal sealed partial class RoomOrders(
         {
             vacancies = nodes is null
                 ? [.. rooms.Matches().Select(match => match.Seats.Vacancy).OfType<MatchVacancy>()]
-                : await nodes.VacanciesAsync().WaitAsync(LobbyPatience, time);
+                : await nodes.VacanciesAsync().WaitAsync(LobbyTimeout, time);
         }
         catch (Exception e) when (e is EgregoreEnvironmentException or TimeoutException)
         {

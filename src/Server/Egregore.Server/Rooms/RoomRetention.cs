@@ -32,7 +32,7 @@ public sealed partial class RoomRetention(
     private const int WarningPercent = 70;
     private static readonly TimeSpan WarnEvery = TimeSpan.FromHours(1);
 
-    private readonly long _gameKeepMs = game.RoomKeepMinutes * 60_000L ?? long.MaxValue;
+    private readonly long _gameRetentionMs = game.RoomKeepMinutes * 60_000L ?? long.MaxValue;
     private volatile string? _warning;
     private DateTimeOffset _warnedAt;
 
@@ -40,7 +40,7 @@ public sealed partial class RoomRetention(
     public string? Warning => _warning;
 
     internal static Retention Of(WorldAuthority room) =>
-        room.Status.IsKept ? Retention.Kept
+        room.Status.IsPersistent ? Retention.Kept
         : room.Status.IsUnplayed ? Retention.Unplayed
         : Retention.Played;
 
@@ -50,8 +50,8 @@ public sealed partial class RoomRetention(
             options.RoomKeepDays * DayMs,
             retention switch
             {
-                Retention.Unplayed => Math.Min(_gameKeepMs, DayMs),
-                Retention.Played => _gameKeepMs,
+                Retention.Unplayed => Math.Min(_gameRetentionMs, DayMs),
+                Retention.Played => _gameRetentionMs,
                 _ => long.MaxValue,
             }
         );

@@ -48,7 +48,7 @@ internal sealed partial class RoomSaves(
 
     /// <summary>Starts a private room from an operator's plain or sealed file.</summary>
     public Task<string> LoadAsync(ReadOnlySpan<byte> file, string address, CancellationToken cancel) =>
-        LoadAsync(format.Read(file, takesPlain: true), loader: default, address, cancel);
+        LoadAsync(format.Read(file, acceptsPlain: true), loader: default, address, cancel);
 
     /// <summary>Starts a private room from a save, and returns its code once that is durable.</summary>
     /// <param name="save">Authenticated, or from an operator.</param>

@@ -108,7 +108,7 @@ internal static class SaveApi
             return refusal ?? NoFiles();
         var save = slot is { } number
             ? SlotOf(player, number, shared)
-            : format.Read(await BodyAsync(context, game.SaveBytesMax + SaveFormat.OverheadBytes), takesPlain: false);
+            : format.Read(await BodyAsync(context, game.SaveBytesMax + SaveFormat.OverheadBytes), acceptsPlain: false);
         var room = await rooms.LoadAsync(save, device, RateLimits.AddressOf(context), context.RequestAborted);
         return TypedResults.Ok(new LoadedRoom(room));
     }

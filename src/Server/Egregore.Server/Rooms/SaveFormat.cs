@@ -44,15 +44,15 @@ internal sealed class SaveFormat(ServerOptions options)
     }
 
     /// <param name="file">Untrusted. A sealed file is authenticated before it is parsed.</param>
-    /// <param name="takesPlain">Whether it comes from an operator.</param>
+    /// <param name="acceptsPlain">Whether it comes from an operator.</param>
     /// <exception cref="InvalidDataException">It is not such a file. The message is for the player.</exception>
-    public SaveFile Read(ReadOnlySpan<byte> file, bool takesPlain)
+    public SaveFile Read(ReadOnlySpan<byte> file, bool acceptsPlain)
     {
         var save =
             file.StartsWith(SealedLine) && file.Length >= SealedLine.Length + NonceBytes + TagBytes
                 ? Unseal(file[SealedLine.Length..])
             : !file.StartsWith(PlainLine) ? throw new InvalidDataException("This file is not a saved room.")
-            : takesPlain ? file[PlainLine.Length..].ToArray()
+            : acceptsPlain ? file[PlainLine.Length..].ToArray()
             : throw new InvalidDataException("This save is not sealed, so only the server's operator can load it.");
         return SaveFile.TryRead(save, out var read) == VerifyError.None
             ? read!

@@ -6,7 +6,7 @@ namespace Egregore.Server.Security;
 internal static class Descriptors
 {
     /// <summary>Descriptors reserved for the journal, pages, libraries and other files.</summary>
-    private const int Own = 256;
+    private const int ReservedForFiles = 256;
 
     /// <summary>
     /// The number of connections left after reserving those for players and HTTP requests. On a system with a low
@@ -14,8 +14,8 @@ internal static class Descriptors
     /// </summary>
     public static int Left(ServerOptions options, int wanted)
     {
-        var kept = Own + options.HttpConnectionsMax + (5L * options.SessionsMax / 4);
-        return (int)Math.Clamp(Max() - kept, 0, wanted);
+        var reserved = ReservedForFiles + options.HttpConnectionsMax + (5L * options.SessionsMax / 4);
+        return (int)Math.Clamp(Max() - reserved, 0, wanted);
     }
 
     // "Max open files            1024                 524288               files"; .NET raises the soft limit to the

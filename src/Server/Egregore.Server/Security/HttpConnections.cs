@@ -20,20 +20,20 @@ internal sealed class HttpConnections(ServerOptions options, RateLimits limits)
     private readonly ForwardedHeadersOptions _proxies = EgregoreServices.Forwarded(options.Proxies);
     private readonly int _cost = options.CertificateFile.Length > 0 ? TlsCost : PlainCost;
     private readonly Lock _lock = new();
-    private readonly AddressSlots _places = new(options.HttpConnectionsMax, perAddressMax: 0);
-    private readonly Dictionary<string, LinkedList<Place>> _byAddress = new(StringComparer.Ordinal);
+    private readonly AddressSlots _slots = new(options.HttpConnectionsMax, perAddressMax: 0);
+    private readonly Dictionary<string, LinkedList<Slot>> _byAddress = new(StringComparer.Ordinal);
 
     /// <summary>Kestrel's connection middleware.</summary>
     public ConnectionDelegate Bound(ConnectionDelegate next) =>
         async connection =>
         {
-            var place = new Place(this, connection);
+            var slot = new Slot(this, connection);
             var from = (connection.RemoteEndPoint as IPEndPoint)?.Address ?? IPAddress.None;
             var address = RateLimits.AddressOf(from);
-            if (!place.Enter(address))
+            if (!slot.Enter(address))
                 return;
 
-            connection.Features.Set(place);
+            connection.Features.Set(slot);
             try
             {
                 if (IsProxy(from) || await limits.TryPayAsync(address, _cost, connection.ConnectionClosed))
@@ -41,7 +41,7 @@ internal sealed class HttpConnections(ServerOptions options, RateLimits limits)
             }
             finally
             {
-                place.Leave();
+                slot.Leave();
             }
         };
 
@@ -51,9 +51,9 @@ internal sealed class HttpConnections(ServerOptions options, RateLimits limits)
         || _proxies.KnownIPNetworks.Any(network => network.Contains(address));
 
     /// <summary>One connection's slot. It is a feature of the connection, so its requests can reach it.</summary>
-    internal sealed class Place(HttpConnections owner, ConnectionContext connection)
+    internal sealed class Slot(HttpConnections owner, ConnectionContext connection)
     {
-        private LinkedListNode<Place>? _node;
+        private LinkedListNode<Slot>? _node;
         private string _address = "";
 
         /// <summary>
@@ -62,14 +62,14 @@ internal sealed class HttpConnections(ServerOptions options, RateLimits limits)
         /// </summary>
         public bool Enter(string address)
         {
-            Place? oldest = null;
+            Slot? oldest = null;
             lock (owner._lock)
             {
                 if (_node?.List is not null && _address == address)
                     return true;
                 Leave();
                 var own = owner._byAddress.GetValueOrDefault(address);
-                if (owner._places.TryTake(address) != SlotResult.Taken)
+                if (owner._slots.TryTake(address) != SlotResult.Taken)
                 {
                     oldest = own?.First!.Value ?? this;
                     own?.RemoveFirst();
@@ -78,13 +78,13 @@ internal sealed class HttpConnections(ServerOptions options, RateLimits limits)
                 if (oldest != this)
                 {
                     if (own is null)
-                        owner._byAddress.Add(address, own = new LinkedList<Place>());
+                        owner._byAddress.Add(address, own = new LinkedList<Slot>());
                     _address = address;
                     _node = own.AddLast(this);
                 }
             }
 
-            oldest?.Cut(oldest == this ? RefusalCode.Overloaded : RefusalCode.RateLimited);
+            oldest?.Evict(oldest == this ? RefusalCode.Overloaded : RefusalCode.RateLimited);
             return oldest != this;
         }
 
@@ -100,13 +100,13 @@ internal sealed class HttpConnections(ServerOptions options, RateLimits limits)
                 if (_node?.List is not { } own)
                     return;
                 own.Remove(_node);
-                owner._places.Return(_address);
+                owner._slots.Return(_address);
                 if (own.Count == 0)
                     owner._byAddress.Remove(_address);
             }
         }
 
-        private void Cut(RefusalCode code)
+        private void Evict(RefusalCode code)
         {
             ServerMeter.Refused(code);
             connection.Abort();

@@ -68,21 +68,21 @@ internal sealed class LanCertificate(string folder, TimeProvider time) : IDispos
         {
             if (File.Exists(path))
             {
-                var kept = X509CertificateLoader.LoadPkcs12FromFile(path, null);
-                if (!IsOld(kept) && Names(kept).SetEquals(Addresses().Where(address => !IPAddress.IsLoopback(address))))
-                    return kept;
-                kept.Dispose();
+                var stored = X509CertificateLoader.LoadPkcs12FromFile(path, null);
+                if (!IsOld(stored) && Names(stored).SetEquals(Addresses().Where(address => !IPAddress.IsLoopback(address))))
+                    return stored;
+                stored.Dispose();
             }
 
-            var made = Make();
+            var created = Create();
             PrivateFolder.Create(folder);
             var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
             if (!OperatingSystem.IsWindows())
                 options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
             File.Delete(path);
             using (var file = new FileStream(path, options))
-                file.Write(made);
-            return X509CertificateLoader.LoadPkcs12(made, null);
+                file.Write(created);
+            return X509CertificateLoader.LoadPkcs12(created, null);
         }
         catch (CryptographicException e)
         {
@@ -102,7 +102,7 @@ internal sealed class LanCertificate(string folder, TimeProvider time) : IDispos
                 .Where(address => !IPAddress.IsLoopback(address)),
         ];
 
-    private byte[] Make()
+    private byte[] Create()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=Egregore", key, HashAlgorithmName.SHA256);

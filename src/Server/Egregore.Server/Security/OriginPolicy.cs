@@ -48,13 +48,13 @@ internal sealed partial class OriginPolicy(
             return null;
         if (origin.Count > 1 || origin[0] is not { Length: > 0 and <= 256 } text || !IsOrigin(text))
             return "This server does not accept players from pages without an address.";
-        if (IsAllowed(text) || IsOwn(text, request.Host))
+        if (IsAllowed(text) || IsSameOrigin(text, request.Host))
             return null;
         var page = Normalize(text);
         if (IsNew(page))
             LogRefused(log, page, request.Host.ToUriComponent());
-        var what = page == Opaque ? "sandboxed frames or local files" : page;
-        return $"This server does not accept players from {what}. Its operator can allow them with --origin {page}.";
+        var source = page == Opaque ? "sandboxed frames or local files" : page;
+        return $"This server does not accept players from {source}. Its operator can allow them with --origin {page}.";
     }
 
     /// <summary>
@@ -86,7 +86,7 @@ internal sealed partial class OriginPolicy(
         _allowed.Contains(Normalize(origin)) || (nodes?.HasServed(Normalize(origin)) ?? false);
 
     /// <summary>Whether an origin is the one that a request came to.</summary>
-    public static bool IsOwn(string origin, HostString host) =>
+    public static bool IsSameOrigin(string origin, HostString host) =>
         Uri.TryCreate(origin, UriKind.Absolute, out var uri)
         && uri.Scheme is "http" or "https"
         && string.Equals(

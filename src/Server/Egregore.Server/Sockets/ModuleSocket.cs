@@ -89,7 +89,7 @@ public sealed class ModuleSocket
     {
         var key = _services.GetRequiredService<ApiKeyring>().Find(apiKey);
         var isAllowed = key?.Roles.HasFlag(role) == true;
-        _services.GetRequiredService<AuditLog>().Note(key?.Name, Address, purpose, isAllowed);
+        _services.GetRequiredService<AuditLog>().Record(key?.Name, Address, purpose, isAllowed);
         return isAllowed;
     }
 }

@@ -54,8 +54,8 @@ internal sealed class SocketEndpoint(
         // Refusals come before the check for an upgrade. A page cannot see why its handshake failed, so it asks again
         // with a plain GET.
         var address = RateLimits.AddressOf(context);
-        var place = application.ApplicationStopping.IsCancellationRequested ? SlotResult.Full : slots.TryTake(address);
-        if (place == SlotResult.Full)
+        var slot = application.ApplicationStopping.IsCancellationRequested ? SlotResult.Full : slots.TryTake(address);
+        if (slot == SlotResult.Full)
         {
             await RefuseAsync(
                 context,
@@ -66,7 +66,7 @@ internal sealed class SocketEndpoint(
             return;
         }
 
-        if (place == SlotResult.AddressFull)
+        if (slot == SlotResult.AddressFull)
         {
             await RefuseAsync(
                 context,
@@ -111,7 +111,7 @@ internal sealed class SocketEndpoint(
         response.SecWebSocketAccept = Accept(context.Request.Headers.SecWebSocketKey.ToString());
         await using var stream = await upgrade.UpgradeAsync();
         await stream.FlushAsync();
-        context.Features.Get<HttpConnections.Place>()?.Leave();
+        context.Features.Get<HttpConnections.Slot>()?.Leave();
         var transport = context.Features.GetRequiredFeature<IConnectionTransportFeature>().Transport;
         var lifetime = context.Features.GetRequiredFeature<IConnectionLifetimeFeature>();
         // The server cannot send before the 101 response is out, because the client sends its hello first.

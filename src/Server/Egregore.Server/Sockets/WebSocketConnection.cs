@@ -358,15 +358,15 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
         _fragmentBytes += payload.Length;
         if (!final)
             return;
-        var whole = _fragments!;
+        var assembled = _fragments!;
         _fragments = null;
         if (_fragmentOpcode == WebSocketFrame.Binary)
         {
             MessagesReceived++;
-            _host.Receive(this, whole.AsSpan(0, _fragmentBytes), _fragmentBytes);
+            _host.Receive(this, assembled.AsSpan(0, _fragmentBytes), _fragmentBytes);
         }
 
-        ArrayPool<byte>.Shared.Return(whole);
+        ArrayPool<byte>.Shared.Return(assembled);
     }
 
     [LoggerMessage(Level = LogLevel.Error, Message = "an exception occurred while handling a message")]

@@ -122,7 +122,7 @@ public sealed class SqliteJournalStore : IJournalStore
         }
         if (_lastGroup > 0 && LastStoredGroup is var last && last < _lastGroup)
         {
-            Connection().KeepLog();
+            Connection().DisableCheckpointOnClose();
             throw new JournalStoreException(
                 $"{_path} ends at group {last}, but had {_lastGroup}. Its write-ahead log is damaged or missing, or "
                     + "the file was replaced by an older one",
@@ -173,14 +173,14 @@ public sealed class SqliteJournalStore : IJournalStore
         {
             number++;
         }
-        var aside = $"{_path}.damaged-{number}";
+        var damagedPath = $"{_path}.damaged-{number}";
         // The log moves first, because after a crash a log without its database would be useless.
-        Move(_path + "-wal", aside + "-wal");
-        Move(_path, aside);
+        Move(_path + "-wal", damagedPath + "-wal");
+        Move(_path, damagedPath);
         File.Delete(_path + "-shm");
         _lock?.SetLength(0);
         _lastGroup = 0;
-        return aside;
+        return damagedPath;
     }
 
     /// <inheritdoc/>
@@ -339,7 +339,7 @@ public sealed class SqliteJournalStore : IJournalStore
         }
         if (version == 0 && _lastGroup > 0 && connection.Path == _path)
         {
-            connection.KeepLog();
+            connection.DisableCheckpointOnClose();
             throw Emptied();
         }
         if (version == 0)

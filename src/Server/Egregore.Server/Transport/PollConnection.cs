@@ -28,7 +28,7 @@ internal sealed class PollConnection : DefaultConnectionContext, IPollHandler
     private long _countedBytes;
 
     private readonly PollLoop _loop;
-    private readonly PollLoop _patient;
+    private readonly PollLoop _batching;
 
     /// <param name="socket">The accepted socket.</param>
     /// <param name="loop">The loop that reads it.</param>
@@ -38,7 +38,7 @@ internal sealed class PollConnection : DefaultConnectionContext, IPollHandler
         : base(id)
     {
         _loop = loop;
-        _patient = patient;
+        _batching = patient;
         Socket = new PollSocket(socket, loop, this);
         LocalEndPoint = socket.LocalEndPoint;
         RemoteEndPoint = socket.RemoteEndPoint;
@@ -63,7 +63,7 @@ internal sealed class PollConnection : DefaultConnectionContext, IPollHandler
     /// </summary>
     /// <param name="handler">The new handler.</param>
     /// <param name="prompt">Whether each message is read at once, instead of in a batch with other sockets.</param>
-    public void TakeOver(IPollHandler handler, bool prompt) => Socket.HandOver(handler, prompt ? _loop : _patient, () =>
+    public void TakeOver(IPollHandler handler, bool prompt) => Socket.HandOver(handler, prompt ? _loop : _batching, () =>
         {
             while (_input.Reader.TryRead(out var result) && !result.Buffer.IsEmpty)
             {

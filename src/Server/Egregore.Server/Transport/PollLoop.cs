@@ -28,18 +28,18 @@ internal sealed partial class PollLoop : IDisposable
     private readonly Lock _lock = new();
     private readonly List<PollSocket?> _slots = [];
     private readonly Stack<int> _free = new();
-    private readonly int _patienceMs;
+    private readonly int _batchDelayMs;
     private readonly ILogger _log;
     private readonly Thread _thread;
     private volatile bool _stop;
 
     /// <param name="name">Names its thread.</param>
-    /// <param name="patienceMs">How long messages may wait to be batched; 0 turns batching off.</param>
+    /// <param name="batchDelayMs">How long messages may wait to be batched; 0 turns batching off.</param>
     /// <param name="log">Logs exceptions from handlers.</param>
     /// <exception cref="Win32Exception">The epoll instance cannot be created.</exception>
-    public PollLoop(string name, int patienceMs, ILogger log)
+    public PollLoop(string name, int batchDelayMs, ILogger log)
     {
-        _patienceMs = patienceMs;
+        _batchDelayMs = batchDelayMs;
         _log = log;
         _epoll = Native.CreateEpoll();
         _wake = _epoll < 0 ? -1 : Native.CreateEvent();
@@ -134,8 +134,8 @@ internal sealed partial class PollLoop : IDisposable
         var roundAt = 0L;
         while (!_stop)
         {
-            if (Stopwatch.GetElapsedTime(roundAt).TotalMilliseconds < _patienceMs)
-                Thread.Sleep(_patienceMs);
+            if (Stopwatch.GetElapsedTime(roundAt).TotalMilliseconds < _batchDelayMs)
+                Thread.Sleep(_batchDelayMs);
             roundAt = Stopwatch.GetTimestamp();
             var ready = Native.EpollWait(_epoll, events, EventsMax, -1);
             for (var i = 0; i < ready; i++)

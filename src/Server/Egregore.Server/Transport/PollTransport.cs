@@ -35,7 +35,7 @@ internal sealed class PollTransport : IConnectionListenerFactory, IDisposable
                 .Range(0, Math.Clamp(Environment.ProcessorCount / 8, 1, 8))
                 .Select(i => new PollLoop($"poll {i}", BatchDelayMs, log)),
         ];
-        _prompt = new PollLoop("poll prompt", patienceMs: 0, log);
+        _prompt = new PollLoop("poll prompt", batchDelayMs: 0, log);
     }
 
     public static bool IsSupported => OperatingSystem.IsLinux();

@@ -18,7 +18,7 @@ public sealed class ClientCache
 {
     private readonly ClientCacheOptions _options;
     private readonly PeerId _self;
-    private readonly Avatars _statesThen;
+    private readonly Avatars _statesAtCall;
     private readonly List<PendingCall> _pending = [];
     private readonly List<byte[]> _batch = [];
     private readonly List<TableWatch> _watches = [];
@@ -39,7 +39,7 @@ public sealed class ClientCache
         _self = self;
         Simulation = new Simulation(new Database(definition)) { IsPrediction = true };
         Subscriptions = new ClientSubscriptions(Db);
-        _statesThen = new Avatars(definition.Motion);
+        _statesAtCall = new Avatars(definition.Motion);
         foreach (var table in Db.Tables)
         {
             table.Known = [];
@@ -373,7 +373,7 @@ public sealed class ClientCache
     private void ForgetPending()
     {
         var lost = _pending.FindAll(static action => action.WasSent && action.Transaction == 0);
-        TakeBack();
+        UndoPending();
         _pending.RemoveAll(lost.Contains);
         RunPending();
         RaiseChanges();
@@ -424,7 +424,7 @@ public sealed class ClientCache
 
     private void Settle(int at, CallResult result)
     {
-        TakeBack();
+        UndoPending();
         _pending.RemoveAt(at);
         RunPending();
         RaiseChanges();
@@ -456,7 +456,7 @@ public sealed class ClientCache
 
     private RefusalCode ApplyBatch(ulong transaction, long smoothTimeMs = 0)
     {
-        TakeBack();
+        UndoPending();
         List<PendingCall>? done = null;
         var applier = new BatchApplier(Db, _options.RowsMax, skipsSimulated: _replica is { Tick: > 0 });
         var code = applier.Apply(_batch, _resync);
@@ -491,7 +491,7 @@ public sealed class ClientCache
         // The player may have moved since the call: each replay of the prediction sees the original motion states.
         if (action.States is { } then)
         {
-            _statesThen.Load(then);
+            _statesAtCall.Load(then);
         }
         try
         {
@@ -499,7 +499,7 @@ public sealed class ClientCache
                 new Invocation(action.Reducer, action.Arguments, _self)
                 {
                     Seed = action.Request.Request,
-                    Avatars = action.States is null ? null : _statesThen,
+                    Avatars = action.States is null ? null : _statesAtCall,
                 }
             );
             Simulation.Commit();
@@ -535,7 +535,7 @@ public sealed class ClientCache
         PredictionFailed?.Invoke(name, exception);
     }
 
-    private void TakeBack()
+    private void UndoPending()
     {
         for (var i = _pending.Count - 1; i >= 0; i--)
         {

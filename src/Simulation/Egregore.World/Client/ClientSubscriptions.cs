@@ -15,7 +15,7 @@ public sealed class ClientSubscriptions
     private readonly HashSet<uint> _answered = [];
     private readonly Dictionary<uint, Subscribe> _known = [];
     private readonly HashSet<string> _unread = new(StringComparer.Ordinal);
-    private readonly List<Subscribe> _again = [];
+    private readonly List<Subscribe> _toResend = [];
 
     internal ClientSubscriptions(Database db) => _db = db;
 
@@ -79,12 +79,12 @@ public sealed class ClientSubscriptions
     /// </summary>
     public IReadOnlyList<Subscribe> TakeAgain()
     {
-        if (_again.Count == 0)
+        if (_toResend.Count == 0)
         {
             return [];
         }
-        Subscribe[] again = [.. _again];
-        _again.Clear();
+        Subscribe[] again = [.. _toResend];
+        _toResend.Clear();
         return again;
     }
 
@@ -100,7 +100,7 @@ public sealed class ClientSubscriptions
     /// <param name="isResync">Whether the cache waits for the first rows of all of them.</param>
     internal List<(Kind, byte[])> Reconnect(bool resumed, bool isResync)
     {
-        _again.Clear();
+        _toResend.Clear();
         _awaited.Clear();
         _answered.Clear();
         if (!resumed)
@@ -149,7 +149,7 @@ public sealed class ClientSubscriptions
             if (_subscriptions[i].TableName == table)
             {
                 _subscriptions[i] = _subscriptions[i] with { RowSchema = 0 };
-                _again.Add(_subscriptions[i]);
+                _toResend.Add(_subscriptions[i]);
             }
         }
     }

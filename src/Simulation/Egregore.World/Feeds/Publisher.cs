@@ -109,7 +109,7 @@ internal sealed class Publisher
     public void Flush(ulong transaction, IReadOnlyList<RowChange> inFlight, long nowMs)
     {
         var context = new FlushContext(_arena, inFlight);
-        JudgeDependents();
+        InvalidateDependents();
         foreach (var feed in _feeds)
         {
             if (feed.HasSubscribers)
@@ -156,7 +156,7 @@ internal sealed class Publisher
         _arena.Clear();
     }
 
-    private void JudgeDependents()
+    private void InvalidateDependents()
     {
         foreach (var changed in _feeds)
         {
@@ -238,10 +238,10 @@ internal sealed class Publisher
             {
                 continue;
             }
-            var (cells, kept) = (wanted.Intersect(view), had.Intersect(view));
-            if (cells != kept && session.Budget?.TryAdmit(old.Feed, had.IsStepTo(cells), nowMs) == false)
+            var (cells, previous) = (wanted.Intersect(view), had.Intersect(view));
+            if (cells != previous && session.Budget?.TryAdmit(old.Feed, had.IsStepTo(cells), nowMs) == false)
             {
-                (cells, session.IsViewPending) = (kept, true);
+                (cells, session.IsViewPending) = (previous, true);
             }
             if (cells != had)
             {

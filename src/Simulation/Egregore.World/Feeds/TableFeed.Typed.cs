@@ -176,7 +176,7 @@ internal sealed partial class TableFeed<TRow, TKey> : TableFeed
     {
         _batch.Clear();
         _rows.Clear();
-        _judgeAgain = false;
+        _isRuleStale = false;
     }
 
     public override void Difference(FlushContext context, SessionFeed session, object? before, object? after)
@@ -514,7 +514,7 @@ internal sealed partial class TableFeed<TRow, TKey> : TableFeed
                 return default;
             }
             var before = EncodeRow(batch[entry].Before!);
-            Room(row.Length);
+            GetSpan(row.Length);
             var runs = _bytes.AsSpan(_length, row.Length);
             var length = RowPatch.Write(
                 _bytes.AsSpan(before.Offset, before.Length),
@@ -529,17 +529,17 @@ internal sealed partial class TableFeed<TRow, TKey> : TableFeed
 
         private (int Offset, int Length) EncodeRow(TRow row)
         {
-            var length = row.Write(Room(row.SizeMax));
-            return Take(length);
+            var length = row.Write(GetSpan(row.SizeMax));
+            return Advance(length);
         }
 
         private (int Offset, int Length) EncodeKey(TKey key)
         {
-            var length = definition.Codec.Write(key, Room(definition.Codec.SizeBytes(key)));
-            return Take(length);
+            var length = definition.Codec.Write(key, GetSpan(definition.Codec.SizeBytes(key)));
+            return Advance(length);
         }
 
-        private Span<byte> Room(int size)
+        private Span<byte> GetSpan(int size)
         {
             if (_length + size > _bytes.Length)
             {
@@ -548,7 +548,7 @@ internal sealed partial class TableFeed<TRow, TKey> : TableFeed
             return _bytes.AsSpan(_length, size);
         }
 
-        private (int Offset, int Length) Take(int length)
+        private (int Offset, int Length) Advance(int length)
         {
             (int, int) slice = (_length, length);
             _length += length;

@@ -22,11 +22,11 @@ internal sealed partial class TableFeed<TRow, TKey>
     /// <summary>By ordinal: the tables that the rule has ever read. Empty without a rule.</summary>
     private readonly bool[] _ruleReads;
     private readonly StepThrottle _ruleThrottle = new();
-    private bool _judgeAgain;
+    private bool _isRuleStale;
 
     private bool HasRule => _table.Typed.Visible is not null;
 
-    public override void OnTableChanged(TableDefinition table) => _judgeAgain |= HasRule && _ruleReads[table.Ordinal];
+    public override void OnTableChanged(TableDefinition table) => _isRuleStale |= HasRule && _ruleReads[table.Ordinal];
 
     public override void Forget(SessionFeed session)
     {
@@ -53,7 +53,7 @@ internal sealed partial class TableFeed<TRow, TKey>
             ? []
             : _table.Rows.Where(row =>
                 Array.Exists(filters, filter => filter.Matches(row))
-                && (!Definition.IsPrivate || Sees(session.Viewer, row))
+                && (!Definition.IsPrivate || IsVisibleTo(session.Viewer, row))
             );
     }
 
@@ -74,7 +74,7 @@ internal sealed partial class TableFeed<TRow, TKey>
 
     private void PublishPrivate(FlushContext context)
     {
-        if (Definition.IsHidden || (_batch.Count == 0 && !_judgeAgain))
+        if (Definition.IsHidden || (_batch.Count == 0 && !_isRuleStale))
         {
             return;
         }
@@ -138,7 +138,7 @@ internal sealed partial class TableFeed<TRow, TKey>
             {
                 continue;
             }
-            if (_judgeAgain)
+            if (_isRuleStale)
             {
                 SendDifference(context, view, RowsByRule(context, view), reset: false);
                 continue;
@@ -159,7 +159,7 @@ internal sealed partial class TableFeed<TRow, TKey>
         foreach (var entry in view.Entries)
         {
             (var key, _, var after) = _batch[entry];
-            var row = after is not null && view.Wants(after) && Sees(view.Session.Viewer, after) ? after : null;
+            var row = after is not null && view.Wants(after) && IsVisibleTo(view.Session.Viewer, after) ? after : null;
             if (ReferenceEquals(view.Sent.Set(key, row), row))
             {
                 continue;
@@ -207,7 +207,7 @@ internal sealed partial class TableFeed<TRow, TKey>
         }
         else
         {
-            SendDifference(context, view, OwnRows(context, view), reset);
+            SendDifference(context, view, RowsByOwner(context, view), reset);
         }
         if (view.Filters.Count == 0)
         {
@@ -215,7 +215,7 @@ internal sealed partial class TableFeed<TRow, TKey>
         }
     }
 
-    private OrderedMap<TKey, TRow> OwnRows(FlushContext context, PrivateView view)
+    private OrderedMap<TKey, TRow> RowsByOwner(FlushContext context, PrivateView view)
     {
         var rows = new OrderedMap<TKey, TRow>();
         var own = new OwnerFilter<TRow, TKey>(_table, view.Session.Viewer);
@@ -237,7 +237,7 @@ internal sealed partial class TableFeed<TRow, TKey>
             context.Reads += _table.Count;
             foreach (var row in filter.Rows())
             {
-                if (Sees(view.Session.Viewer, row))
+                if (IsVisibleTo(view.Session.Viewer, row))
                 {
                     rows.Set(_table.Typed.Key(row), row);
                 }
@@ -274,7 +274,7 @@ internal sealed partial class TableFeed<TRow, TKey>
         view.Sent = target;
     }
 
-    private bool Sees(PeerId viewer, TRow row)
+    private bool IsVisibleTo(PeerId viewer, TRow row)
     {
         var db = _table.Database;
         db.RuleReads = _ruleReads;

@@ -240,7 +240,7 @@ internal readonly ref struct RecordView
         {
             count++;
         }
-        return changes.IsWhole && count == record.ChangeCount;
+        return changes.IsAtEnd && count == record.ChangeCount;
     }
 
     public ChangeReader ReadChanges() => new(Changes);
@@ -264,7 +264,7 @@ internal ref struct ChangeReader(ReadOnlySpan<byte> bytes)
 
     public bool IsDelete { get; private set; }
 
-    public readonly bool IsWhole => _rest.IsEmpty;
+    public readonly bool IsAtEnd => _rest.IsEmpty;
 
     public bool MoveNext()
     {

@@ -81,12 +81,12 @@ public sealed class JournalGroup
         var readsAt = JournalFormat.BodyHeaderBytes + record.Reducer.Length + record.Arguments.Length;
         var keyAt = readsAt + record.Reads.Length;
         var fixedBytes = keyAt + record.RandomKey.Length + record.States.Length;
-        Room(position + fixedBytes - start);
+        EnsureCapacity(position + fixedBytes - start);
         var body = _bytes.AsSpan(position);
         body[0] = (byte)((byte)record.Kind | (record.RandomKey.IsEmpty ? 0 : JournalFormat.HasRandomKey));
         body[0] |= record.Reads.IsEmpty ? default : JournalFormat.HasReads;
         body[1] = (byte)record.Reducer.Length;
-        BinaryPrimitives.WriteUInt16LittleEndian(body[2..], checked((ushort)record.StatesAsked));
+        BinaryPrimitives.WriteUInt16LittleEndian(body[2..], checked((ushort)record.StatesRead));
         BinaryPrimitives.WriteUInt64LittleEndian(body[8..], record.Transaction);
         BinaryPrimitives.WriteInt64LittleEndian(body[16..], record.WorldTimeMs);
         // Earlier versions had a seed here.
@@ -109,7 +109,7 @@ public sealed class JournalGroup
         {
             if (change.Table.Definition.IsDurable)
             {
-                Room(position - start + ChangeWriter.SizeMax(change));
+                EnsureCapacity(position - start + ChangeWriter.SizeMax(change));
                 position += ChangeWriter.Write(change, _bytes.AsSpan(position));
                 count++;
             }
@@ -135,7 +135,7 @@ public sealed class JournalGroup
             var number = BinaryPrimitives.ReadUInt64LittleEndian(record[(JournalFormat.RecordHeaderBytes + 8)..]);
             if (number > transaction)
             {
-                Room(record.Length);
+                EnsureCapacity(record.Length);
                 record.CopyTo(_bytes.AsSpan(_length));
                 EndRecord(number, JournalFormat.VersionWithReads, _length + record.Length);
             }
@@ -172,7 +172,7 @@ public sealed class JournalGroup
     internal void Complete(ulong number, ReadOnlySpan<byte> previousHead)
     {
         Number = number;
-        Room(JournalFormat.HashBytes);
+        EnsureCapacity(JournalFormat.HashBytes);
         Span<byte> header = _bytes;
         BinaryPrimitives.WriteUInt32LittleEndian(header, JournalFormat.GroupMagic);
         BinaryPrimitives.WriteUInt16LittleEndian(header[4..], _version);
@@ -186,7 +186,7 @@ public sealed class JournalGroup
         _length += JournalFormat.HashBytes;
     }
 
-    private void Room(int more)
+    private void EnsureCapacity(int more)
     {
         if (_length + more + JournalFormat.HashBytes > _bytes.Length)
         {
@@ -216,7 +216,7 @@ internal readonly ref struct TransactionRecord
     public ushort Version =>
         MayFollowGap || !Reads.IsEmpty ? JournalFormat.VersionWithReads
         : !RandomKey.IsEmpty ? JournalFormat.VersionWithRandomKeys
-        : StatesAsked != 0 ? JournalFormat.VersionWithStates
+        : StatesRead != 0 ? JournalFormat.VersionWithStates
         : JournalFormat.Version;
 
     /// <summary>
@@ -240,7 +240,7 @@ internal readonly ref struct TransactionRecord
     public required ReadOnlySpan<byte> Arguments { get; init; }
 
     /// <summary>0 if the reducer read no motion state; otherwise one more than the number that it read.</summary>
-    public int StatesAsked { get; init; }
+    public int StatesRead { get; init; }
 
     /// <summary>The motion states that the reducer read, as encoded by <see cref="Avatars"/>.</summary>
     public ReadOnlySpan<byte> States { get; init; }

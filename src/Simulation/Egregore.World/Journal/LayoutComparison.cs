@@ -371,9 +371,9 @@ internal sealed class LayoutComparison
             "true" => "1",
             "nan" => "nan",
             "infinity" => sign + "inf",
-            ['0', 'x' or 'X', .. var hex] when ulong.TryParse(hex, NumberStyles.HexNumber, culture, out var whole) =>
-                sign + whole.ToString(culture),
-            _ when ulong.TryParse(digits, culture, out var whole) => sign + whole.ToString(culture),
+            ['0', 'x' or 'X', .. var hex] when ulong.TryParse(hex, NumberStyles.HexNumber, culture, out var integer) =>
+                sign + integer.ToString(culture),
+            _ when ulong.TryParse(digits, culture, out var integer) => sign + integer.ToString(culture),
             _ when double.TryParse(text, culture, out var real) => real.ToString(culture),
             _ => text,
         };

@@ -14,26 +14,26 @@ internal sealed class PartWriter
 
     public void Clear() => Length = 0;
 
-    public void Byte(int value) => Take(1)[0] = checked((byte)value);
+    public void Byte(int value) => Append(1)[0] = checked((byte)value);
 
-    public void UInt16(int value) => BinaryPrimitives.WriteUInt16LittleEndian(Take(2), checked((ushort)value));
+    public void UInt16(int value) => BinaryPrimitives.WriteUInt16LittleEndian(Append(2), checked((ushort)value));
 
-    public void UInt32(uint value) => BinaryPrimitives.WriteUInt32LittleEndian(Take(4), value);
+    public void UInt32(uint value) => BinaryPrimitives.WriteUInt32LittleEndian(Append(4), value);
 
-    public void UInt64(ulong value) => BinaryPrimitives.WriteUInt64LittleEndian(Take(8), value);
+    public void UInt64(ulong value) => BinaryPrimitives.WriteUInt64LittleEndian(Append(8), value);
 
-    public void Int64(long value) => BinaryPrimitives.WriteInt64LittleEndian(Take(8), value);
+    public void Int64(long value) => BinaryPrimitives.WriteInt64LittleEndian(Append(8), value);
 
     public void Text(string value)
     {
         UInt16(Encoding.UTF8.GetByteCount(value));
-        Encoding.UTF8.GetBytes(value, Take(Encoding.UTF8.GetByteCount(value)));
+        Encoding.UTF8.GetBytes(value, Append(Encoding.UTF8.GetByteCount(value)));
     }
 
-    public void Raw(ReadOnlySpan<byte> bytes) => bytes.CopyTo(Take(bytes.Length));
+    public void Raw(ReadOnlySpan<byte> bytes) => bytes.CopyTo(Append(bytes.Length));
 
     /// <summary>Returns a span of this size to write to. Then call <see cref="Advance"/> with the bytes used.</summary>
-    public Span<byte> Room(int size)
+    public Span<byte> GetSpan(int size)
     {
         if (Length + size > _bytes.Length)
         {
@@ -44,9 +44,9 @@ internal sealed class PartWriter
 
     public void Advance(int size) => Length += size;
 
-    private Span<byte> Take(int size)
+    private Span<byte> Append(int size)
     {
-        var room = Room(size);
+        var room = GetSpan(size);
         Length += size;
         return room;
     }

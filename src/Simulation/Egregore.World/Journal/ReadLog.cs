@@ -50,9 +50,9 @@ internal sealed class ReadLog
         return (TableReads<TRow, TKey>)reads;
     }
 
-    public void NoteIsLocal(bool answer) => _answers.Add(answer ? (byte)1 : (byte)0);
+    public void RecordIsLocal(bool answer) => _answers.Add(answer ? (byte)1 : (byte)0);
 
-    public void NoteNumber(int number)
+    public void RecordNumber(int number)
     {
         for (var shift = 0; shift < 32; shift += 8)
         {
@@ -60,7 +60,7 @@ internal sealed class ReadLog
         }
     }
 
-    public void NoteSeen(Table table, object row) => _seen.Add((table, row));
+    public void RecordSeen(Table table, object row) => _seen.Add((table, row));
 
     /// <summary>The encoded reads, valid until the next call; empty if there are none.</summary>
     public ReadOnlySpan<byte> Write()
@@ -81,7 +81,7 @@ internal sealed class ReadLog
         {
             _bytes.UInt32(table.Definition.Id);
             _bytes.UInt32(SeenMark);
-            var room = _bytes.Room(sizeof(uint) + table.RowSizeMax(row));
+            var room = _bytes.GetSpan(sizeof(uint) + table.RowSizeMax(row));
             var length = table.WriteRow(row, room[sizeof(uint)..]);
             BinaryPrimitives.WriteInt32LittleEndian(room, length);
             _bytes.Advance(sizeof(uint) + length);
@@ -145,12 +145,12 @@ internal sealed class TableReads<TRow, TKey>(TableDefinition<TRow, TKey> table, 
     private readonly Dictionary<TKey, TRow?> _seen = [];
     private bool _isAllRead;
 
-    public void Note(TKey key, TRow? row) => _seen.TryAdd(key, row);
+    public void Record(TKey key, TRow? row) => _seen.TryAdd(key, row);
 
-    public void NoteAll() => _isAllRead = true;
+    public void RecordAll() => _isAllRead = true;
 
     /// <summary>Records the rows of an index value or a cell.</summary>
-    public void Note(OrderedMap<TKey, TRow> some)
+    public void Record(OrderedMap<TKey, TRow> some)
     {
         if (_isAllRead)
         {
@@ -158,7 +158,7 @@ internal sealed class TableReads<TRow, TKey>(TableDefinition<TRow, TKey> table, 
         }
         foreach (var row in some)
         {
-            Note(table.Key(row), row);
+            Record(table.Key(row), row);
         }
     }
 
@@ -175,7 +175,7 @@ internal sealed class TableReads<TRow, TKey>(TableDefinition<TRow, TKey> table, 
         {
             foreach (var row in rows)
             {
-                Note(table.Key(row), row);
+                Record(table.Key(row), row);
             }
         }
         part.UInt32(table.Id);
@@ -184,7 +184,7 @@ internal sealed class TableReads<TRow, TKey>(TableDefinition<TRow, TKey> table, 
         {
             if (row is not null)
             {
-                var room = part.Room(sizeof(uint) + row.SizeMax);
+                var room = part.GetSpan(sizeof(uint) + row.SizeMax);
                 var length = row.Write(room[sizeof(uint)..]);
                 BinaryPrimitives.WriteInt32LittleEndian(room, length);
                 part.Advance(sizeof(uint) + length);

@@ -223,7 +223,7 @@ internal sealed class SchemaComparison(
     private int Rows(uint table)
     {
         NeedsRows = true;
-        return loaded?.Db.FindDurable(table)?.Count ?? loaded?.Kept.Find(table)?.Rows.Count ?? 0;
+        return loaded?.Db.FindDurable(table)?.Count ?? loaded?.Retained.Find(table)?.Rows.Count ?? 0;
     }
 
     private IEnumerable<ScheduledCall> Calls()

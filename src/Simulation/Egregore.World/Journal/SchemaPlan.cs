@@ -147,9 +147,9 @@ internal sealed class RetainedTables
 
     public void Add(StoredTable table)
     {
-        var kept = new RetainedTable(table with { IsKept = true });
-        _byId.Add(table.Id, kept);
-        _tables.Add(kept);
+        var retained = new RetainedTable(table with { IsKept = true });
+        _byId.Add(table.Id, retained);
+        _tables.Add(retained);
     }
 }
 

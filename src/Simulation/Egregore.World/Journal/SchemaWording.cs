@@ -53,9 +53,9 @@ internal readonly record struct SchemaWording(bool IsCSharp, bool IsCall = false
     /// <summary>The declaration of a reducer that accepts the stored calls.</summary>
     public string Reducer(string name, TypeLayout arguments)
     {
-        var gone = string.Join(", ", arguments.Members.Where(field => field.IsGone).Select(field => field.Number));
+        var retired = string.Join(", ", arguments.Members.Where(field => field.IsGone).Select(field => field.Number));
         var parameters = Parameters(arguments);
-        return $"[Reducer(Internal = true){(gone.Length > 0 ? $", Gone({gone})" : "")}] private void {Pascal(name)}("
+        return $"[Reducer(Internal = true){(retired.Length > 0 ? $", Gone({retired})" : "")}] private void {Pascal(name)}("
             + $"ReducerContext ctx{(parameters.Length > 0 ? ", " : "")}{parameters}) {{ }}";
     }
 

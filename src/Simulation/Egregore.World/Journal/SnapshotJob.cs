@@ -20,7 +20,7 @@ public sealed class SnapshotJob
 
     private readonly ulong _transaction;
     private readonly TableImage[] _images;
-    private readonly RetainedTable[] _kept;
+    private readonly RetainedTable[] _retained;
     private readonly PartWriter _part = new();
     private readonly byte[] _chain = new byte[JournalFormat.HashBytes];
     private readonly byte[] _header;
@@ -33,7 +33,7 @@ public sealed class SnapshotJob
     internal SnapshotJob(
         WorldDefinition definition,
         TableImage[] images,
-        RetainedTables kept,
+        RetainedTables retained,
         ulong number,
         ulong transaction,
         long worldTimeMs,
@@ -44,8 +44,8 @@ public sealed class SnapshotJob
         Number = number;
         _transaction = transaction;
         _images = images;
-        _kept = [.. kept.Tables];
-        _header = SnapshotHeader.Write(definition, kept, number, transaction, worldTimeMs, head);
+        _retained = [.. retained.Tables];
+        _header = SnapshotHeader.Write(definition, retained, number, transaction, worldTimeMs, head);
         _sessions = WriteSessions(sessions);
     }
 
@@ -70,7 +70,7 @@ public sealed class SnapshotJob
     public bool Next(out ReadOnlyMemory<byte> part)
     {
         _part.Clear();
-        _part.Advance(_part.Room(PartHeaderBytes).Length);
+        _part.Advance(_part.GetSpan(PartHeaderBytes).Length);
         ushort kind;
         switch (_step)
         {
@@ -153,10 +153,10 @@ public sealed class SnapshotJob
     internal static SnapshotJob OfRows(
         WorldDefinition definition,
         TableImage[] images,
-        RetainedTables kept,
+        RetainedTables retained,
         ulong transaction,
         long worldTimeMs
-    ) => new(definition, images, kept, number: 1, transaction, worldTimeMs, new byte[JournalFormat.HashBytes], []);
+    ) => new(definition, images, retained, number: 1, transaction, worldTimeMs, new byte[JournalFormat.HashBytes], []);
 
     /// <summary>Splits a buffer of concatenated parts. Damaged bytes give a damaged part.</summary>
     internal static IEnumerable<ReadOnlyMemory<byte>> Split(ReadOnlyMemory<byte> parts)
@@ -204,12 +204,12 @@ public sealed class SnapshotJob
             {
                 var keyAt = _part.Length;
                 _part.UInt16(0);
-                var keyLength = image.WriteKey(_row, _part.Room(image.KeySizeMax(_row)));
+                var keyLength = image.WriteKey(_row, _part.GetSpan(image.KeySizeMax(_row)));
                 _part.Advance(keyLength);
                 BinaryPrimitives.WriteUInt16LittleEndian(_part.Written.Span[keyAt..], checked((ushort)keyLength));
                 var rowAt = _part.Length;
                 _part.UInt32(0);
-                var rowLength = image.Write(_row, _part.Room(image.SizeMax(_row)));
+                var rowLength = image.Write(_row, _part.GetSpan(image.SizeMax(_row)));
                 _part.Advance(rowLength);
                 BinaryPrimitives.WriteUInt32LittleEndian(_part.Written.Span[rowAt..], (uint)rowLength);
                 _row++;
@@ -219,9 +219,9 @@ public sealed class SnapshotJob
         }
         else
         {
-            var kept = _kept[_table - _images.Length];
-            BeginRows(kept.Table.Id, out var countAt);
-            foreach ((var key, var row) in kept.Rows)
+            var retained = _retained[_table - _images.Length];
+            BeginRows(retained.Table.Id, out var countAt);
+            foreach ((var key, var row) in retained.Rows)
             {
                 var keyBytes = Convert.FromHexString(key);
                 _part.UInt16(keyBytes.Length);
@@ -229,7 +229,7 @@ public sealed class SnapshotJob
                 _part.UInt32((uint)row.Length);
                 _part.Raw(row);
             }
-            EndRows(countAt, (uint)kept.Rows.Count, true);
+            EndRows(countAt, (uint)retained.Rows.Count, true);
         }
     }
 
@@ -248,7 +248,7 @@ public sealed class SnapshotJob
         {
             _table++;
             _row = 0;
-            _step = _table < _images.Length + _kept.Length ? 1 : 2;
+            _step = _table < _images.Length + _retained.Length ? 1 : 2;
         }
     }
 }

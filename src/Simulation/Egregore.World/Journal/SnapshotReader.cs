@@ -26,16 +26,16 @@ internal sealed record SnapshotHeader(
     public ReadOnlyMemory<byte> Schemas { get; init; }
 
     /// <summary>Whether a new snapshot would record the same schemas.</summary>
-    public bool Describes(WorldDefinition definition, RetainedTables kept)
+    public bool Describes(WorldDefinition definition, RetainedTables retained)
     {
         var part = new PartWriter();
-        WriteSchemas(part, definition, kept);
+        WriteSchemas(part, definition, retained);
         return part.Written.Span.SequenceEqual(Schemas.Span);
     }
 
     public static byte[] Write(
         WorldDefinition definition,
-        RetainedTables kept,
+        RetainedTables retained,
         ulong number,
         ulong transaction,
         long worldTimeMs,
@@ -49,16 +49,16 @@ internal sealed record SnapshotHeader(
         part.UInt64(transaction);
         part.Int64(worldTimeMs);
         part.Raw(head);
-        WriteSchemas(part, definition, kept);
+        WriteSchemas(part, definition, retained);
         return part.Written.ToArray();
     }
 
-    private static void WriteSchemas(PartWriter part, WorldDefinition definition, RetainedTables kept)
+    private static void WriteSchemas(PartWriter part, WorldDefinition definition, RetainedTables retained)
     {
         StoredTable[] tables =
         [
             .. definition.DurableTables.Select(StoredTable.Of),
-            .. kept.Tables.Select(table => table.Table),
+            .. retained.Tables.Select(table => table.Table),
         ];
         part.UInt16(tables.Length);
         foreach (var table in tables)
@@ -123,7 +123,7 @@ internal static class SnapshotReader
     public static bool TryReadHeader(ReadOnlySpan<byte> part, out SnapshotHeader? header)
     {
         header = null;
-        if (!TryPart(part, out var kind, out var payload) || kind != 1)
+        if (!TryReadPart(part, out var kind, out var payload) || kind != 1)
         {
             return false;
         }
@@ -144,8 +144,8 @@ internal static class SnapshotReader
             var key = reader.Text();
             var schema = reader.Text();
             var hash = reader.UInt64();
-            var kept = reader.UInt16() != 0;
-            tables.Add(new StoredTable(name, id, key, new TableSchema(schema, ReadFields(ref reader), hash), kept, 0));
+            var retained = reader.UInt16() != 0;
+            tables.Add(new StoredTable(name, id, key, new TableSchema(schema, ReadFields(ref reader), hash), retained, 0));
         }
         header = new SnapshotHeader(game, version, number, transaction, time, head, tables) { Schemas = schemas };
         if (!reader.IsEnd)
@@ -229,7 +229,7 @@ internal static class SnapshotReader
                     ? throw JournalFormat.Newer()
                     : $"part {number} has the wrong version";
             }
-            if (ended || !TryPart(part.Span, out var kind, out var payload))
+            if (ended || !TryReadPart(part.Span, out var kind, out var payload))
             {
                 return $"part {number} is corrupt";
             }
@@ -302,7 +302,7 @@ internal static class SnapshotReader
         return !reader.Failed && reader.IsEnd;
     }
 
-    private static bool TryPart(ReadOnlySpan<byte> part, out int kind, out ReadOnlySpan<byte> payload)
+    private static bool TryReadPart(ReadOnlySpan<byte> part, out int kind, out ReadOnlySpan<byte> payload)
     {
         kind = 0;
         payload = default;

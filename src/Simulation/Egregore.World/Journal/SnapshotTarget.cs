@@ -32,14 +32,14 @@ internal sealed class SnapshotTarget
             }
             else
             {
-                Kept.Add(table);
+                Retained.Add(table);
             }
         }
     }
 
     public Database Db { get; }
 
-    public RetainedTables Kept { get; } = new();
+    public RetainedTables Retained { get; } = new();
 
     /// <summary>Rows that wait for a migration, which converts only their last state.</summary>
     public RetainedTables Held { get; } = new();
@@ -48,7 +48,7 @@ internal sealed class SnapshotTarget
     /// Why changes could not be applied, once for each table. Their checksums were right, so these are mismatches
     /// between the journal and the game, and never damage.
     /// </summary>
-    public List<SchemaStep> Misfits { get; } = [];
+    public List<SchemaStep> Mismatches { get; } = [];
 
     public IEnumerable<SessionState> Sessions => _sessions.Values.OrderBy(session => session.Id);
 
@@ -64,7 +64,7 @@ internal sealed class SnapshotTarget
         return session;
     }
 
-    /// <summary>Applies one change, or adds to <see cref="Misfits"/>.</summary>
+    /// <summary>Applies one change, or adds to <see cref="Mismatches"/>.</summary>
     public void Apply(uint tableId, ReadOnlySpan<byte> key, ReadOnlySpan<byte> row, bool delete)
     {
         if (Held.Find(tableId) is { } held)
@@ -85,9 +85,9 @@ internal sealed class SnapshotTarget
                 );
             }
         }
-        else if (Kept.Find(tableId) is { } kept)
+        else if (Retained.Find(tableId) is { } retained)
         {
-            kept.Apply(key, row, delete);
+            retained.Apply(key, row, delete);
         }
         else if (!_dropped.Contains(tableId))
         {
@@ -97,9 +97,9 @@ internal sealed class SnapshotTarget
 
     public void Refuse(string table, string text)
     {
-        if (!Misfits.Exists(misfit => misfit.Table == table))
+        if (!Mismatches.Exists(misfit => misfit.Table == table))
         {
-            Misfits.Add(new SchemaStep(SchemaStepKind.Refuse, table, text));
+            Mismatches.Add(new SchemaStep(SchemaStepKind.Refuse, table, text));
         }
     }
 

@@ -41,7 +41,7 @@ public readonly ref struct StepContext
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey>
     {
-        var table = _world?.OwnTable<TRow, TKey>();
+        var table = _world?.LocalTable<TRow, TKey>();
         table?.IsReadBySteps = true;
         if (table is { Definition: { IsPrivate: false, IsSimulated: false } } && _world!.Definition.IsRollback)
         {

@@ -196,7 +196,7 @@ internal sealed class RankIndex<TRow, TKey>(
         bytes.Text(GroupOf(row));
         // Adding 0 turns -0 into 0, which it equals.
         bytes.Int64(BitConverter.DoubleToInt64Bits(OrderOf(row) + 0.0));
-        bytes.Advance(table.Codec.Write(key, bytes.Room(table.Codec.SizeBytes(key))));
+        bytes.Advance(table.Codec.Write(key, bytes.GetSpan(table.Codec.SizeBytes(key))));
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
         SHA256.HashData(bytes.Written.Span, hash);
         return BinaryPrimitives.ReadUInt64LittleEndian(hash);

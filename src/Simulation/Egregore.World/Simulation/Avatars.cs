@@ -95,10 +95,10 @@ public sealed class Avatars
     internal void Add(Avatar avatar) => All.Add(_byId[avatar.Id] = avatar);
 
     /// <summary>Replaces the states with those that a transaction read, as encoded by <see cref="Write"/>.</summary>
-    internal void Load(ReadOnlySpan<byte> asked)
+    internal void Load(ReadOnlySpan<byte> states)
     {
         Clear();
-        for (var entry = asked; TryRead(ref asked, out var peer, out var state); entry = asked)
+        for (var entry = states; TryRead(ref states, out var peer, out var state); entry = states)
         {
             if ((BinaryPrimitives.ReadUInt16LittleEndian(entry[16..]) & SeenFlag) != 0)
             {

@@ -224,7 +224,7 @@ public sealed class Simulation
     /// <summary>Starts an undo log, so that the newest ticks can be rolled back.</summary>
     /// <param name="ticks">The number of ticks to keep.</param>
     /// <param name="tables">The tables to restore, in the order that <see cref="Table.Restore"/> needs.</param>
-    internal void KeepUndoLog(int ticks, Table[] tables) => _undo = new UndoLog(this, tables, ticks);
+    internal void StartUndoLog(int ticks, Table[] tables) => _undo = new UndoLog(this, tables, ticks);
 
     /// <summary>Rolls back a tick and all later ticks.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The tick is not in the undo log.</exception>

@@ -36,8 +36,8 @@ public sealed class ClientCalls
         var error = CallRequestView.TryRead(actionRequest, out var view);
         if (error != VerifyError.None || view.Request == 0)
         {
-            var why = error == VerifyError.None ? "request numbers start at 1" : $"malformed call: {error}";
-            Refuse(session, 0, RefusalCode.Malformed, why);
+            var reason = error == VerifyError.None ? "request numbers start at 1" : $"malformed call: {error}";
+            Refuse(session, 0, RefusalCode.Malformed, reason);
             return;
         }
         if (TryRepeat(state, view.Request))

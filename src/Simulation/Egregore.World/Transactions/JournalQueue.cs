@@ -29,10 +29,10 @@ public sealed class JournalQueue
     private bool _isSnapshotRequested;
     private SnapshotJob? _snapshot;
 
-    internal JournalQueue(Transactor transactor, JournalPosition at, RetainedTables kept)
+    internal JournalQueue(Transactor transactor, JournalPosition at, RetainedTables retained)
     {
         (_transactor, _db, _head) = (transactor, transactor.Db, [.. at.Head]);
-        (DurableTransaction, NextGroup, Kept) = (at.Transaction, at.NextGroup, kept);
+        (DurableTransaction, NextGroup, Retained) = (at.Transaction, at.NextGroup, retained);
     }
 
     internal ulong DurableTransaction { get; private set; }
@@ -44,7 +44,7 @@ public sealed class JournalQueue
     internal ReadOnlySpan<byte> Head => _head;
 
     /// <summary>Rows of tables that this version of the game no longer has.</summary>
-    internal RetainedTables Kept { get; }
+    internal RetainedTables Retained { get; }
 
     /// <summary>How many transactions were undone because their group could not be stored.</summary>
     internal long Undone { get; private set; }
@@ -68,7 +68,7 @@ public sealed class JournalQueue
         (_writing, _open) = (_open, _spare);
         _writing.Complete(NextGroup, _head);
         if (_isSnapshotRequested)
-            TakeImage(NextGroup + 1, _writing.Head);
+            BeginSnapshot(NextGroup + 1, _writing.Head);
         return _writing;
     }
 
@@ -78,7 +78,7 @@ public sealed class JournalQueue
     /// <exception cref="InvalidOperationException">This is not the group that is being written.</exception>
     public void Persisted(JournalGroup group)
     {
-        TakeBack(group);
+        Recycle(group);
         group.Head.CopyTo(_head);
         NextGroup = group.Number + 1;
         Publish(group.LastTransaction, group.Changes, group.Events, group.SmoothTimeMs);
@@ -100,7 +100,7 @@ public sealed class JournalQueue
     public void Failed(JournalGroup group, string reason)
     {
         _db.Shared?.Undo();
-        TakeBack(group);
+        Recycle(group);
         Database.Undo(_open.Changes);
         Database.Undo(group.Changes);
         Undone += (long)(_transactor.Transaction - DurableTransaction);
@@ -134,7 +134,7 @@ public sealed class JournalQueue
     public SnapshotJob? TakeSnapshot()
     {
         if (_isSnapshotRequested && NewestGroup is null)
-            TakeImage(NextGroup, _head);
+            BeginSnapshot(NextGroup, _head);
         if (_snapshot is not { } job || (_writing is not null && job.Number > NextGroup))
             return null;
         _snapshot = null;
@@ -165,7 +165,7 @@ public sealed class JournalQueue
             if (change.Table.Definition.IsDurable)
                 needsRecord = true;
             else
-                heldBytes += ChangeWriter.Write(change, _scratch.Room(ChangeWriter.SizeMax(change)));
+                heldBytes += ChangeWriter.Write(change, _scratch.GetSpan(ChangeWriter.SizeMax(change)));
         }
         var changesSharedRows = _db.Shared?.Prepare() == true;
         if (!changesSharedRows && !needsRecord)
@@ -187,7 +187,7 @@ public sealed class JournalQueue
             ScheduledAtMs = call.Scheduled.AtMs,
             Reducer = call.Reducer is null ? default : call.Reducer.NameUtf8,
             Arguments = call.ArgumentBytes,
-            StatesAsked = context.AskedForStates ? context.AskedCount + 1 : 0,
+            StatesRead = context.HasReadStates ? context.StatesReadCount + 1 : 0,
             States = context.AskedStates,
         };
         _open.Add(record, _db.Changes);
@@ -239,20 +239,20 @@ public sealed class JournalQueue
         _transactor.Zone?.Borders.Record(changes);
     }
 
-    private void TakeBack(JournalGroup group)
+    private void Recycle(JournalGroup group)
     {
         if (group != _writing)
             throw new InvalidOperationException("This group is not the one being written.");
         (_writing, _spare) = (null, group);
     }
 
-    private void TakeImage(ulong number, ReadOnlySpan<byte> head)
+    private void BeginSnapshot(ulong number, ReadOnlySpan<byte> head)
     {
         _isSnapshotRequested = false;
         _snapshot = new SnapshotJob(
             _db.Definition,
             _db.DurableImages(),
-            Kept,
+            Retained,
             number,
             _transactor.Transaction,
             _transactor.WorldTimeMs,

@@ -80,7 +80,7 @@ public sealed class SessionRegistry
             }
         );
         if (outcome.Code != RefusalCode.None)
-            return new(outcome.Code, outcome.Text) { Beyond = _transactor.Zone?.Beyond };
+            return new(outcome.Code, outcome.Text) { Beyond = _transactor.Zone?.TargetZone };
         var state = new SessionState(id, peer) { HasFeed = true };
         (state.Feed.OpenedAt, state.Feed.SentTransaction) = (outcome.Transaction, _transactor.DurableTransaction);
         _sessions.Add(id, state);
@@ -203,7 +203,7 @@ public sealed class SessionRegistry
         state.HasFeed = true;
         return new(RefusalCode.None, "", state.Id, SameSession: true, Resumed: hadFeed)
         {
-            CameMs = state.CameMs + _transactor.Simulation.LagMs,
+            CameMs = state.ArrivedMs + _transactor.Simulation.LagMs,
         };
     }
 

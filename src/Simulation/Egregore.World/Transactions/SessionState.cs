@@ -37,7 +37,7 @@ internal sealed class SessionState(ulong id, PeerId peer)
     public bool HasEnded { get; set; }
 
     /// <summary>The world time at which its player arrived from another zone; null if it joined here.</summary>
-    public long? CameMs { get; set; }
+    public long? ArrivedMs { get; set; }
 
     /// <summary>Limits the steps of its calls to one budget per second.</summary>
     public StepThrottle Throttle { get; } = new();
@@ -47,9 +47,9 @@ internal sealed class SessionState(ulong id, PeerId peer)
     /// <summary>
     /// Records that its player has arrived from another zone, so this transaction has the rows of all answered calls.
     /// </summary>
-    public void Came(ulong transaction, long nowMs)
+    public void MarkArrived(ulong transaction, long nowMs)
     {
-        CameMs = DisconnectedMs = nowMs;
+        ArrivedMs = DisconnectedMs = nowMs;
         for (var i = _first; i < _answers.Count; i++)
         {
             _answers[i] = _answers[i] with { Transaction = _answers[i].Transaction == 0 ? 0 : transaction };

@@ -47,7 +47,7 @@ public sealed class Transactor
         };
         (Context.Events, Context.EventBytesMax, Context.DrawnAtMs) = ([], EventBytesMax, DrawnAtMs);
         var publisher = new Publisher(Db, options, _output, at.Transaction);
-        Journal = new JournalQueue(this, at, loaded.Kept);
+        Journal = new JournalQueue(this, at, loaded.Retained);
         Sessions = new SessionRegistry(this, _output, publisher, _random, [.. loaded.Sessions]);
         Calls = new ClientCalls(this, _output);
         Scheduler = new CallScheduler(this, _output);
@@ -159,10 +159,10 @@ public sealed class Transactor
         Advance(nowMs);
         var reducer = Definition.FindReducer(call.Reducer)!;
         var arguments = reducer.ReadArguments(call.Arguments.Span);
-        var why = arguments is null ? "Its stored arguments do not fit this version." : reducer.Validate(arguments);
-        if (why is not null)
+        var problem = arguments is null ? "Its stored arguments do not fit this version." : reducer.Validate(arguments);
+        if (problem is not null)
         {
-            _output.ReducerRejected(hook, $"{why} It could not rebuild its non-durable rows.");
+            _output.ReducerRejected(hook, $"{problem} It could not rebuild its non-durable rows.");
             return;
         }
 
@@ -194,7 +194,7 @@ public sealed class Transactor
     /// <summary>Runs one transaction. If anything throws, it is rolled back completely.</summary>
     internal CallOutcome Execute(in TransactionCall call)
     {
-        Zone?.Beyond = null;
+        Zone?.TargetZone = null;
         PenaltyMs = 0;
         int heldBytes;
         ReadOnlyMemory<byte> value;
@@ -254,7 +254,7 @@ public sealed class Transactor
         var outcome = new CallOutcome(RefusalCode.None, "", Transaction) { Value = value };
         Journal.Commit(call.DueMs ?? WorldTimeMs, heldBytes);
         if (call.Kind != RecordKind.Border)
-            Zone?.Regions.PlaceCalls(call.Sender, call.Scheduled);
+            Zone?.Regions.RecordCallCells(call.Sender, call.Scheduled);
         return outcome;
     }
 

@@ -34,7 +34,7 @@ public sealed class BorderMirror
         _transactor.Write(() =>
         {
             Replace(news.Rows, from, table => news.Cells.SelectMany(table.RowsIn));
-            foreach (var player in news.Players.Where(IsNews))
+            foreach (var player in news.Players.Where(IsNewer))
             {
                 Replace(player.Rows, from, table => table.RowsOf(player.Peer));
                 UpdateGhost(player, from);
@@ -83,7 +83,7 @@ public sealed class BorderMirror
     }
 
     /// <summary>Whether a neighbour's record of a player's zone supersedes this zone's record.</summary>
-    private bool IsNews(BorderPlayer player) =>
+    private bool IsNewer(BorderPlayer player) =>
         _players.Moved.Find(player.Peer) is { } known
             ? player.Number > known.Number || (player.Number == known.Number && known.Zone.Length > 0)
             // A player who never crossed a border belongs to the main world.

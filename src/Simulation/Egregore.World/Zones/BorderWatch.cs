@@ -12,7 +12,7 @@ namespace Egregore.World.Zones;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BorderWatch
 {
-    private const int NewsBytesMax = 256 * 1024;
+    private const int UpdateBytesMax = 256 * 1024;
     private const int CellsAtOnceMax = 256;
 
     private readonly Database _db;
@@ -20,8 +20,8 @@ public sealed class BorderWatch
     private readonly ZoneMap _map;
     private readonly ZoneId _neighbour;
     private readonly int _cells;
-    private readonly Queue<Cell> _untold = [];
-    private readonly Dictionary<PeerId, uint> _told = [];
+    private readonly Queue<Cell> _unsent = [];
+    private readonly Dictionary<PeerId, uint> _sent = [];
     private readonly HashSet<PeerId> _changed = [];
     private readonly PartWriter _changes = new();
     private long _mapVersion;
@@ -37,11 +37,11 @@ public sealed class BorderWatch
     {
         _mapVersion = _map.Version;
         _changes.Clear();
-        _changed.UnionWith(_told.Keys);
-        _untold.Clear();
+        _changed.UnionWith(_sent.Keys);
+        _unsent.Clear();
         foreach (var cell in _map.Strip(_neighbour, _cells))
         {
-            _untold.Enqueue(cell);
+            _unsent.Enqueue(cell);
         }
     }
 
@@ -60,7 +60,7 @@ public sealed class BorderWatch
         rows.Raw(_changes.Written.Span);
         _changes.Clear();
         var cells = new List<Cell>();
-        while (cells.Count < CellsAtOnceMax && rows.Length < NewsBytesMax && _untold.TryDequeue(out var cell))
+        while (cells.Count < CellsAtOnceMax && rows.Length < UpdateBytesMax && _unsent.TryDequeue(out var cell))
         {
             cells.Add(cell);
             foreach (var table in _db.Tables)
@@ -68,21 +68,21 @@ public sealed class BorderWatch
                 Write(rows, table.RowsIn(cell).Select(row => (table, row)));
             }
         }
-        var news = new List<BorderPlayer>();
-        foreach ((var gone, var number) in _told.Where(known => !players.Contains(known.Key)).ToArray())
+        var updates = new List<BorderPlayer>();
+        foreach ((var departed, var number) in _sent.Where(known => !players.Contains(known.Key)).ToArray())
         {
-            _told.Remove(gone);
-            news.Add(new BorderPlayer(gone, number, false, default));
+            _sent.Remove(departed);
+            updates.Add(new BorderPlayer(departed, number, false, default));
         }
-        foreach (var player in players.Where(player => !_told.ContainsKey(player) || _changed.Contains(player)))
+        foreach (var player in players.Where(player => !_sent.ContainsKey(player) || _changed.Contains(player)))
         {
             var own = new PartWriter();
             Write(own, _players.RowsOf(player));
-            _told[player] = _players.WhereIs(player)?.Number ?? 0;
-            news.Add(new BorderPlayer(player, _told[player], true, own.Written));
+            _sent[player] = _players.WhereIs(player)?.Number ?? 0;
+            updates.Add(new BorderPlayer(player, _sent[player], true, own.Written));
         }
         _changed.Clear();
-        return rows.Length + cells.Count + news.Count == 0 ? null : new BorderNews(cells, rows.Written, news);
+        return rows.Length + cells.Count + updates.Count == 0 ? null : new BorderNews(cells, rows.Written, updates);
     }
 
     internal static void Write(PartWriter part, IEnumerable<(Table Table, object Row)> rows)
@@ -104,14 +104,14 @@ public sealed class BorderWatch
             {
                 return;
             }
-            if (_changes.Length > NewsBytesMax)
+            if (_changes.Length > UpdateBytesMax)
             {
                 Restart();
             }
             // A row that has moved out of range is deleted in the neighbour.
             Write(_changes, isNear ? change : change with { Before = change.Before ?? row, After = null });
         }
-        else if (change.Table.OwnerOf(row) is { } owner && _told.ContainsKey(owner))
+        else if (change.Table.OwnerOf(row) is { } owner && _sent.ContainsKey(owner))
         {
             _changed.Add(owner);
         }
@@ -124,5 +124,5 @@ public sealed class BorderWatch
         && _map.Outside(_neighbour, cell) <= _cells;
 
     private static void Write(PartWriter part, in RowChange change) =>
-        part.Advance(ChangeWriter.Write(change, part.Room(ChangeWriter.SizeMax(change))));
+        part.Advance(ChangeWriter.Write(change, part.GetSpan(ChangeWriter.SizeMax(change))));
 }

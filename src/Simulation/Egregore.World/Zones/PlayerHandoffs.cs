@@ -87,7 +87,7 @@ public sealed class PlayerHandoffs
     {
         _transactor.Advance(nowMs);
         var reader = new PartReader(handoff.Span);
-        var broughtBy = reader.UInt32();
+        var redirectedBy = reader.UInt32();
         var state = SessionState.Read(ref reader);
         if (reader.Failed)
             return new(RefusalCode.Malformed, "no parcel", 0);
@@ -101,8 +101,8 @@ public sealed class PlayerHandoffs
             return new(RefusalCode.Overloaded, "that part of the world is full", 0);
         var rows = handoff[^reader.Left..];
         _transactor.Sessions.TryEndAll(state.Peer);
-        state.Came(_transactor.Transaction + 1, _transactor.WorldTimeMs);
-        state.RedirectedBy = broughtBy;
+        state.MarkArrived(_transactor.Transaction + 1, _transactor.WorldTimeMs);
+        state.RedirectedBy = redirectedBy;
         var session = new PartWriter();
         state.Write(session);
         var outcome = _transactor.Execute(
@@ -167,7 +167,7 @@ public sealed class PlayerHandoffs
         var changes = new ChangeReader(rows);
         while (changes.MoveNext())
         {
-            var (table, row) = ZonePartition.ReadWhole(_transactor.Db, changes.Table, changes.Row);
+            var (table, row) = ZonePartition.ReadLossless(_transactor.Db, changes.Table, changes.Row);
             if (table.FindBytes(changes.Key) is not null)
             {
                 throw new ReducerRejectedException(

@@ -29,25 +29,25 @@ public sealed class RegionTransfers
     }
 
     /// <summary>The ownership records of this zone and its quadrants; none while one is not durable.</summary>
-    public IReadOnlyList<Ownership> Ownerships => _transactor.DurableTransaction < _ownershipTransaction ? [] : Own;
+    public IReadOnlyList<Ownership> Ownerships => _transactor.DurableTransaction < _ownershipTransaction ? [] : LatestOwnerships;
 
     /// <summary>Whether a region was handed off that the other zone may not have received yet.</summary>
     public bool IsInTransit => Pieces.Count > 0;
 
     /// <summary>The durable handoffs, which have to be sent until the receiver's ownership record arrives.</summary>
     public IEnumerable<RegionHandoff> Handoffs =>
-        Ownerships.Where(IsOnTheWay).Select(ownership => new RegionHandoff(ownership, Join(ownership.Quadrant)));
+        Ownerships.Where(IsBeingSent).Select(ownership => new RegionHandoff(ownership, Join(ownership.Quadrant)));
 
     /// <summary>The zones to which regions are in transit.</summary>
-    internal IEnumerable<ZoneId> Receivers => Own.Where(IsOnTheWay).Select(ownership => ownership.Holder);
+    internal IEnumerable<ZoneId> Receivers => LatestOwnerships.Where(IsBeingSent).Select(ownership => ownership.Holder);
 
     private Table<LandDeed, string> OwnershipRows => _db.Table<LandDeed, string>();
 
     private Table<LandPiece, long> Pieces => _db.Table<LandPiece, long>();
 
-    private Table<CallPlace, ScheduledId> CallPlaces => _db.Table<CallPlace, ScheduledId>();
+    private Table<CallPlace, ScheduledId> CallCells => _db.Table<CallPlace, ScheduledId>();
 
-    private Ownership[] Own => [.. OwnershipRows.Rows.Select(OwnershipOf)];
+    private Ownership[] LatestOwnerships => [.. OwnershipRows.Rows.Select(OwnershipOf)];
 
     /// <summary>
     /// Hands off a region: one of this zone's quadrants becomes a zone (a split), or this zone goes back to its parent
@@ -62,7 +62,7 @@ public sealed class RegionTransfers
     {
         _transactor.Advance(nowMs);
         var isMerge = quadrant == _map.Here;
-        if (!_map.IsOwn(quadrant) || !_map.IsZone(_map.Here) || (isMerge ? _map.SplitOff.Any() : _map.IsZone(quadrant)))
+        if (!_map.IsLocal(quadrant) || !_map.IsZone(_map.Here) || (isMerge ? _map.SplitOff.Any() : _map.IsZone(quadrant)))
             return false;
         var calls = CallsWhere(cell => isMerge || (cell is { } at && _map.OutsideSquare(quadrant, at) == 0)).ToArray();
         var handoff = new PartWriter();
@@ -90,7 +90,7 @@ public sealed class RegionTransfers
     {
         _transactor.Advance(nowMs);
         var (quadrant, number) = handoff.Ownership;
-        if (handoff.Ownership.Holder != _map.Here || !_map.IsOwn(quadrant))
+        if (handoff.Ownership.Holder != _map.Here || !_map.IsLocal(quadrant))
             return false;
         if (number != _map.NumberOf(quadrant) + 1)
             return number <= _map.NumberOf(quadrant);
@@ -109,8 +109,8 @@ public sealed class RegionTransfers
         _transactor.Advance(nowMs);
         foreach (var ownership in ownerships)
         {
-            if (!_map.IsOwn(ownership.Quadrant))
-                _map.Hear(ownership);
+            if (!_map.IsLocal(ownership.Quadrant))
+                _map.ApplyRemote(ownership);
             else if (IsInTransit && ownership.Number >= _map.NumberOf(ownership.Quadrant))
                 _transactor.Write(() => DropPieces(ownership.Quadrant));
         }
@@ -127,17 +127,17 @@ public sealed class RegionTransfers
     internal void ReadOwnerships()
     {
         _ownershipTransaction = _transactor.Transaction;
-        _map.Own(Own);
+        _map.LoadLocal(LatestOwnerships);
     }
 
     /// <summary>
     /// Records the cells of the calls that the last transaction scheduled, and deletes those of the calls that it
     /// ended. This is a transaction of its own in the same group, so a replay compares only what the reducer wrote.
     /// </summary>
-    internal void PlaceCalls(PeerId sender, ScheduledId running)
+    internal void RecordCallCells(PeerId sender, ScheduledId running)
     {
         if (_splits && _db.Changes.Exists(IsCall))
-            PlaceCalls(_db.Changes.FindAll(IsCall), PlaceOfTransaction(sender, running));
+            RecordCallCells(_db.Changes.FindAll(IsCall), CellOfTransaction(sender, running));
 
         static bool IsCall(RowChange change) => (change.After ?? change.Before) is ScheduledCall;
     }
@@ -186,7 +186,7 @@ public sealed class RegionTransfers
         var changes = new ChangeReader(handoff.Rows.Span);
         while (changes.MoveNext())
         {
-            var (table, row) = ZonePartition.ReadWhole(_db, changes.Table, changes.Row);
+            var (table, row) = ZonePartition.ReadLossless(_db, changes.Table, changes.Row);
             var known = table.FindBytes(changes.Key);
             if (table.CellOf(row) is { } cell && _map.OutsideSquare(quadrant, cell) > 0)
             {
@@ -212,7 +212,7 @@ public sealed class RegionTransfers
     private LandPiece[] PiecesOf(ZoneId quadrant) =>
         [.. Pieces.Rows.Where(piece => piece.Quarter == quadrant.ToString())];
 
-    private bool IsOnTheWay(Ownership ownership) => PiecesOf(ownership.Quadrant).Length > 0;
+    private bool IsBeingSent(Ownership ownership) => PiecesOf(ownership.Quadrant).Length > 0;
 
     private void DropPieces(ZoneId quadrant) => Array.ForEach(PiecesOf(quadrant), Pieces.Drop);
 
@@ -228,23 +228,23 @@ public sealed class RegionTransfers
         var calls = _db.Table(_db.Definition.Scheduled);
         foreach (var call in calls.Rows)
         {
-            var place = CallPlaces.Find(new ScheduledId(call.At, call.Id));
-            if (!isWanted(place is null ? null : new Cell(place.X, place.Z)))
+            var callCell = CallCells.Find(new ScheduledId(call.At, call.Id));
+            if (!isWanted(callCell is null ? null : new Cell(callCell.X, callCell.Z)))
                 continue;
             yield return (calls, call);
-            if (place is not null)
-                yield return (CallPlaces, place);
+            if (callCell is not null)
+                yield return (CallCells, callCell);
         }
     }
 
-    private void PlaceCalls(List<RowChange> calls, Cell? cell)
+    private void RecordCallCells(List<RowChange> calls, Cell? cell)
     {
-        _transactor.Write(() => calls.ForEach(Place));
+        _transactor.Write(() => calls.ForEach(RecordCell));
 
-        void Place(RowChange change)
+        void RecordCell(RowChange change)
         {
             var call = (ScheduledCall)(change.After ?? change.Before)!;
-            var place =
+            var callCell =
                 change.After is not null && cell is { } at
                     ? new CallPlace
                     {
@@ -254,22 +254,22 @@ public sealed class RegionTransfers
                         Z = at.Z,
                     }
                     : null;
-            CallPlaces.ApplyRow(new ScheduledId(call.At, call.Id), place);
+            CallCells.ApplyRow(new ScheduledId(call.At, call.Id), callCell);
         }
     }
 
     /// <summary>
     /// The first cell that the transaction wrote, or else the cell of the scheduled call or of the player.
     /// </summary>
-    private Cell? PlaceOfTransaction(PeerId sender, ScheduledId running)
+    private Cell? CellOfTransaction(PeerId sender, ScheduledId running)
     {
         foreach (var change in _db.Changes)
         {
             if (change.Table.CellOf(change.After ?? change.Before!) is { } cell)
                 return cell;
         }
-        return CallPlaces.Find(running) is { } place
-            ? new Cell(place.X, place.Z)
+        return CallCells.Find(running) is { } callCell
+            ? new Cell(callCell.X, callCell.Z)
             : _transactor.Zone!.CellOf(_transactor.Simulation.Avatars.Find(sender));
     }
 }

@@ -28,7 +28,7 @@ public readonly record struct ZoneId(int X, int Z, int Depth = 0)
     /// <summary>
     /// The zone's world name: <c>z-1-n2</c> for (1, -2), and <c>z-2-n4-1</c> for one of its quadrants.
     /// </summary>
-    public override string ToString() => $"{Prefix}{Part(X)}-{Part(Z)}{(Depth == 0 ? "" : "-" + Part(Depth))}";
+    public override string ToString() => $"{Prefix}{FormatPart(X)}-{FormatPart(Z)}{(Depth == 0 ? "" : "-" + FormatPart(Depth))}";
 
     /// <summary>Parses a world name. Returns false if it is not a zone's name.</summary>
     public static bool TryParse(string name, out ZoneId zone)
@@ -38,9 +38,9 @@ public readonly record struct ZoneId(int X, int Z, int Depth = 0)
         var parts = name.StartsWith(Prefix, StringComparison.Ordinal) ? name[Prefix.Length..].Split('-') : [];
         if (
             parts.Length < 2
-            || !TryPart(parts[0], out var x)
-            || !TryPart(parts[1], out var z)
-            || (parts.Length > 2 && !TryPart(parts[2], out depth))
+            || !TryParsePart(parts[0], out var x)
+            || !TryParsePart(parts[1], out var z)
+            || (parts.Length > 2 && !TryParsePart(parts[2], out depth))
             || depth is < 0 or > DepthMax
         )
         {
@@ -51,12 +51,12 @@ public readonly record struct ZoneId(int X, int Z, int Depth = 0)
         return zone.ToString() == name;
     }
 
-    private static string Part(int number) =>
+    private static string FormatPart(int number) =>
         number < 0
             ? Minus + (-(long)number).ToString(CultureInfo.InvariantCulture)
             : number.ToString(CultureInfo.InvariantCulture);
 
-    private static bool TryPart(string text, out int number) =>
+    private static bool TryParsePart(string text, out int number) =>
         int.TryParse(text.Replace(Minus, '-'), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out number);
 }
 

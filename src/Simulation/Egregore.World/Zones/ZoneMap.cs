@@ -15,10 +15,10 @@ namespace Egregore.World.Zones;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ZoneMap(int sideCells, ZoneId here)
 {
-    private const int HeardMax = 4_096;
+    private const int RemoteMax = 4_096;
 
-    private readonly Dictionary<ZoneId, uint> _own = [];
-    private readonly Dictionary<ZoneId, uint> _heard = [];
+    private readonly Dictionary<ZoneId, uint> _local = [];
+    private readonly Dictionary<ZoneId, uint> _remote = [];
 
     /// <summary>The zone whose map this is.</summary>
     public ZoneId Here => here;
@@ -36,15 +36,15 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
         {
             return true;
         }
-        if (IsOwn(square))
+        if (IsLocal(square))
         {
             return NumberOf(square) % 2 == 1;
         }
-        var isHeard = _heard.TryGetValue(square, out var number);
+        var isKnown = _remote.TryGetValue(square, out var number);
         var up = here.Depth - square.Depth;
         // A zone is not merged while one of its quadrants is split off.
         var isAbove = up > 0 && here.X >> up == square.X && here.Z >> up == square.Z;
-        return number % 2 == 1 || (isAbove && (!isHeard || IsZone(here)));
+        return number % 2 == 1 || (isAbove && (!isKnown || IsZone(here)));
     }
 
     /// <summary>The zone of a cell.</summary>
@@ -84,7 +84,7 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
 
     /// <summary>The cells of this zone that lie within the given number of cells of another zone.</summary>
     public IEnumerable<Cell> Strip(ZoneId other, int cells) =>
-        LandOf(here).SelectMany(own => LandOf(other).SelectMany(next => Strip(own, next, cells))).Distinct();
+        RegionsOf(here).SelectMany(own => RegionsOf(other).SelectMany(next => Strip(own, next, cells))).Distinct();
 
     /// <summary>
     /// The other zones whose regions are within a distance of a cell. The distance is at most a square's side.
@@ -135,42 +135,42 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
     /// <summary>
     /// Whether this zone's journal has the ownership record of a square: its own, and those of its quadrants.
     /// </summary>
-    internal bool IsOwn(ZoneId square) =>
+    internal bool IsLocal(ZoneId square) =>
         square.Depth > 0 && HasQuadrants(square.Parent) && (square == here || square.Parent == here);
 
-    internal uint NumberOf(ZoneId square) => _own.GetValueOrDefault(square);
+    internal uint NumberOf(ZoneId square) => _local.GetValueOrDefault(square);
 
     /// <summary>Loads the ownership records from this zone's journal.</summary>
-    internal void Own(IReadOnlyCollection<Ownership> ownerships)
+    internal void LoadLocal(IReadOnlyCollection<Ownership> ownerships)
     {
         if (
-            ownerships.Count == _own.Count
+            ownerships.Count == _local.Count
             && ownerships.All(ownership => NumberOf(ownership.Quadrant) == ownership.Number)
         )
         {
             return;
         }
-        _own.Clear();
+        _local.Clear();
         foreach (var ownership in ownerships)
         {
-            _own.Add(ownership.Quadrant, ownership.Number);
+            _local.Add(ownership.Quadrant, ownership.Number);
         }
         Version++;
     }
 
     /// <summary>Applies an ownership record of another zone's region, if it is newer than the known one.</summary>
-    internal void Hear(Ownership ownership)
+    internal void ApplyRemote(Ownership ownership)
     {
-        if (ownership.Number <= _heard.GetValueOrDefault(ownership.Quadrant))
+        if (ownership.Number <= _remote.GetValueOrDefault(ownership.Quadrant))
         {
             return;
         }
-        if (_heard.Count >= HeardMax)
+        if (_remote.Count >= RemoteMax)
         {
             // Neighbours repeat their ownership records with each message.
-            _heard.Clear();
+            _remote.Clear();
         }
-        _heard[ownership.Quadrant] = ownership.Number;
+        _remote[ownership.Quadrant] = ownership.Number;
         Version++;
     }
 
@@ -187,7 +187,7 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
     private IEnumerable<ZoneId> QuadrantsOf(ZoneId square) =>
         HasQuadrants(square) ? Enumerable.Range(0, ZoneId.Quadrants).Select(square.Quadrant) : [];
 
-    private IEnumerable<ZoneId> LandOf(ZoneId zone) =>
+    private IEnumerable<ZoneId> RegionsOf(ZoneId zone) =>
         !IsZone(zone) ? []
         : QuadrantsOf(zone).Any(IsZone) ? QuadrantsOf(zone).Where(quadrant => !IsZone(quadrant))
         : [zone];

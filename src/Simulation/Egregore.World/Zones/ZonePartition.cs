@@ -20,7 +20,7 @@ public sealed class ZonePartition
 
     // The cell that a reducer could not write lies in this zone's square. A zone with an old map may have sent the
     // call here for it, so the call may be redirected once more.
-    private bool _isBeyondGivenAway;
+    private bool _isTargetHandedOff;
 
     internal ZonePartition(Transactor transactor, ZoneId zone, bool splits, long nowMs)
     {
@@ -39,7 +39,7 @@ public sealed class ZonePartition
         Borders = new BorderMirror(transactor, Map, Players);
         Regions = new RegionTransfers(transactor, Map, splits);
         (_db.Guard, _db.IsLocal) = (Guard, IsLocal);
-        _db.GuardPlayer = player => Guard(HomeOf(player), isGivenAway: false);
+        _db.GuardPlayer = player => Guard(HomeOf(player), isHandedOff: false);
         Borders.RemoveGhosts(nowMs);
     }
 
@@ -59,7 +59,7 @@ public sealed class ZonePartition
     public Func<ulong, ZoneId, bool>? Redirect { get; set; }
 
     /// <summary>The other zone in which the last transaction tried to write, if any.</summary>
-    internal ZoneId? Beyond { get; set; }
+    internal ZoneId? TargetZone { get; set; }
 
     /// <summary>The cell that contains a motion state's position; null if the state is empty.</summary>
     public Cell? CellOf(ReadOnlySpan<byte> state) =>
@@ -70,8 +70,8 @@ public sealed class ZonePartition
     /// </summary>
     internal bool TryRedirect(SessionState session, uint request)
     {
-        var mayMove = session.RedirectedBy != request || _isBeyondGivenAway;
-        if (Beyond is not { } zone || !mayMove || Redirect?.Invoke(session.Id, zone) != true)
+        var mayMove = session.RedirectedBy != request || _isTargetHandedOff;
+        if (TargetZone is not { } zone || !mayMove || Redirect?.Invoke(session.Id, zone) != true)
             return false;
         session.RedirectedBy = request;
         return true;
@@ -92,7 +92,7 @@ public sealed class ZonePartition
     /// <summary>
     /// Reads a row that moves to this zone permanently. Fields that this version cannot read would be lost.
     /// </summary>
-    internal static (Table Table, object Row) ReadWhole(Database db, uint tableId, ReadOnlySpan<byte> bytes) =>
+    internal static (Table Table, object Row) ReadLossless(Database db, uint tableId, ReadOnlySpan<byte> bytes) =>
         db.Find(tableId) is { } table
         && table.ReadRow(bytes) is { } row
         && !HasNewerField(bytes, table.Definition.Schema)
@@ -113,19 +113,19 @@ public sealed class ZonePartition
     private void Guard(Table table, object row) =>
         Guard(HomeOf(table, row), table.CellOf(row) is { } cell && Map.OutsideSquare(Map.Here, cell) == 0);
 
-    private void Guard(ZoneId home, bool isGivenAway)
+    private void Guard(ZoneId home, bool isHandedOff)
     {
-        _isBeyondGivenAway = isGivenAway;
+        _isTargetHandedOff = isHandedOff;
         if (home == Map.Here)
             return;
-        Beyond = home;
+        TargetZone = home;
         throw new ReducerRejectedException("That is across a zone border. Move a little closer.");
     }
 
     private bool IsLocal(Table table, object row)
     {
         var isLocal = HomeOf(table, row) == Map.Here;
-        _db.Reads?.NoteIsLocal(isLocal);
+        _db.Reads?.RecordIsLocal(isLocal);
         return isLocal;
     }
 
@@ -135,5 +135,5 @@ public sealed class ZonePartition
         : Map.Here;
 
     private ZoneId HomeOf(PeerId player) =>
-        ZoneId.TryParse(Players.WhereIs(player)?.Zone ?? "", out var there) ? there : Map.Here;
+        ZoneId.TryParse(Players.WhereIs(player)?.Zone ?? "", out var home) ? home : Map.Here;
 }

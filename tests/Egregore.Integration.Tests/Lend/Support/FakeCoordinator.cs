@@ -20,9 +20,9 @@ namespace Egregore.Lend.Tests;
 /// </summary>
 internal sealed class FakeCoordinator : IAsyncDisposable
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    public static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
     private readonly WebApplication _app;
-    private int _parked;
+    private int _freeSlots;
     private readonly Channel<(Kind Kind, byte[] Payload)> _received = Channel.CreateUnbounded<(Kind, byte[])>();
     private readonly Channel<WebSocket> _sockets = Channel.CreateUnbounded<WebSocket>();
     private readonly SemaphoreSlim _sending = new(1);
@@ -40,7 +40,7 @@ internal sealed class FakeCoordinator : IAsyncDisposable
     public WorkPark? LastPark { get; private set; }
 
     /// <summary>Answers logins with 503 while it is set.</summary>
-    public bool Away { get; set; }
+    public bool IsUnavailable { get; set; }
 
     public HelperWelcome Welcome { get; set; } =
         new()
@@ -66,7 +66,7 @@ internal sealed class FakeCoordinator : IAsyncDisposable
         var coordinator = new FakeCoordinator(app);
         app.UseWebSockets();
         app.MapPost("/api/session/challenge", (ChallengeBody body) =>
-            coordinator.Away
+            coordinator.IsUnavailable
                 ? Results.StatusCode(503)
                 : Results.Json(new { challenge = Base64Url.EncodeToString("egregore ticket 1\nnonce"u8) })
         );
@@ -80,7 +80,7 @@ internal sealed class FakeCoordinator : IAsyncDisposable
     /// <summary>Waits for a helper's hello and welcomes it.</summary>
     public async Task<HelperHello> WelcomeAsync()
     {
-        _socket = await _sockets.Reader.ReadAsync().AsTask().WaitAsync(Patience);
+        _socket = await _sockets.Reader.ReadAsync().AsTask().WaitAsync(WaitTimeout);
         Hello = await ExpectAsync<HelperHello>(Kind.HelperHello);
         await SendAsync(Kind.HelperWelcome, Welcome with { Peer = Helper, PublicKey = Key.PublicKey });
         return Hello;
@@ -89,7 +89,7 @@ internal sealed class FakeCoordinator : IAsyncDisposable
     /// <summary>Waits for a helper's hello and refuses it.</summary>
     public async Task RefuseAsync(RefusalCode code, string text)
     {
-        _socket = await _sockets.Reader.ReadAsync().AsTask().WaitAsync(Patience);
+        _socket = await _sockets.Reader.ReadAsync().AsTask().WaitAsync(WaitTimeout);
         Hello = await ExpectAsync<HelperHello>(Kind.HelperHello);
         await SendAsync(Kind.Refusal, new Refusal { Code = code, Text = text });
     }
@@ -98,7 +98,7 @@ internal sealed class FakeCoordinator : IAsyncDisposable
     public async Task<T> ExpectAsync<T>(Kind kind)
         where T : class, IFlatTable<T>
     {
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(WaitTimeout);
         while (true)
         {
             var (got, payload) = await _received.Reader.ReadAsync(limit.Token);
@@ -114,7 +114,7 @@ internal sealed class FakeCoordinator : IAsyncDisposable
     /// <summary>Waits for the helper's goodbye.</summary>
     public async Task ClosedAsync()
     {
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(WaitTimeout);
         while ((await _received.Reader.ReadAsync(limit.Token)).Kind != Kind.None)
         {
             // Skips the messages before the goodbye.
@@ -124,7 +124,7 @@ internal sealed class FakeCoordinator : IAsyncDisposable
     /// <summary>The next answer to a task: a result, or a failure with its code.</summary>
     public async Task<(Kind Kind, WorkFault Code)> NextAnswerAsync()
     {
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(WaitTimeout);
         while (true)
         {
             var (kind, payload) = await _received.Reader.ReadAsync(limit.Token);
@@ -137,10 +137,10 @@ internal sealed class FakeCoordinator : IAsyncDisposable
     }
 
     /// <summary>Waits until the helper has offered at least this many unused slots.</summary>
-    public async Task ParkedAsync(int slots)
+    public async Task WaitForFreeSlotsAsync(int slots)
     {
-        using var limit = new CancellationTokenSource(Patience);
-        while (_parked < slots)
+        using var limit = new CancellationTokenSource(WaitTimeout);
+        while (_freeSlots < slots)
         {
             var (kind, payload) = await _received.Reader.ReadAsync(limit.Token);
             Count(kind, payload);
@@ -155,18 +155,18 @@ internal sealed class FakeCoordinator : IAsyncDisposable
         switch (kind)
         {
             case Kind.HelperHello:
-                _parked = 0;
+                _freeSlots = 0;
                 break;
             case Kind.WorkPark when WorkPark.TryRead(payload, out var park) == VerifyError.None:
-                _parked = park!.Paused ? 0 : _parked + park.Slots;
+                _freeSlots = park!.Paused ? 0 : _freeSlots + park.Slots;
                 LastPark = park;
                 break;
             case Kind.WorkResult
                 when WorkResult.TryRead(payload, VerifyLimits.OfSize(8 << 20), out var result) == VerifyError.None:
-                _parked += result!.Park;
+                _freeSlots += result!.Park;
                 break;
             case Kind.WorkFailure when WorkFailure.TryRead(payload, out var failure) == VerifyError.None:
-                _parked += failure!.Park;
+                _freeSlots += failure!.Park;
                 break;
         }
     }
@@ -179,7 +179,7 @@ internal sealed class FakeCoordinator : IAsyncDisposable
         uint outputMax = 65_536
     )
     {
-        _parked = Math.Max(0, _parked - 1);
+        _freeSlots = Math.Max(0, _freeSlots - 1);
         return SendAsync(
             Kind.WorkAssign,
             new WorkAssign

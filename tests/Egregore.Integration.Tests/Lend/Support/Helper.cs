@@ -10,7 +10,7 @@ namespace Egregore.Lend.Tests;
 internal sealed class Helper : IAsyncDisposable
 {
     /// <summary>With a share below 1, the helper offers one slot for each free worker instead of two.</summary>
-    private const double Barely = 0.99;
+    private const double AlmostFullShare = 0.99;
 
     private readonly CancellationTokenSource _stop = new();
     private readonly HttpClient _http;
@@ -19,7 +19,7 @@ internal sealed class Helper : IAsyncDisposable
     public Helper(
         FakeCoordinator coordinator,
         int cores = 1,
-        double share = Barely,
+        double share = AlmostFullShare,
         IdleDetection? idle = null,
         Func<ProcessStartInfo>? worker = null
     )
@@ -28,7 +28,7 @@ internal sealed class Helper : IAsyncDisposable
     public Helper(
         Uri url,
         int cores = 1,
-        double share = Barely,
+        double share = AlmostFullShare,
         IdleDetection? idle = null,
         Func<ProcessStartInfo>? worker = null
     )
@@ -101,7 +101,7 @@ internal sealed class RecordingView : ILendView
     /// <summary>Waits for the next status that matches.</summary>
     public async Task<LendStatus> UntilAsync(Func<LendStatus, bool> wanted)
     {
-        using var limit = new CancellationTokenSource(FakeCoordinator.Patience);
+        using var limit = new CancellationTokenSource(FakeCoordinator.WaitTimeout);
         while (true)
         {
             var status = await _shown.Reader.ReadAsync(limit.Token);

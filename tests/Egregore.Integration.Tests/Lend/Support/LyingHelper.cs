@@ -38,7 +38,7 @@ internal sealed partial class LyingHelper : IAsyncDisposable
 
     public HelperWelcome Welcome { get; private set; } = new();
 
-    public WorkStanding Standing { get; private set; } = new();
+    public WorkStanding Reputation { get; private set; } = new();
 
     public List<WorkReceipt> Receipts { get; } = [];
 
@@ -107,7 +107,7 @@ internal sealed partial class LyingHelper : IAsyncDisposable
         if (!Sandbox.Holds(kernel))
             Sandbox.Load(kernel, await _http.GetByteArrayAsync($"kernels/{kernel}.wasm"));
         var shared = assign.Shared.IsEmpty ? default : _blocks[KernelHash.Read(assign.Shared.Span)];
-        return await BesideAsync(() =>
+        return await InBackgroundAsync(() =>
             Sandbox.Run(kernel, shared.Span, assign.Input.Span, assign.Fuel, (int)assign.OutputMax)
         );
     }
@@ -145,7 +145,7 @@ internal sealed partial class LyingHelper : IAsyncDisposable
     }
 
     /// <summary>Claims more fuel than the run used.</summary>
-    public async Task AnswerDearAsync(WorkAssign assign, byte park = 1)
+    public async Task AnswerOverchargedAsync(WorkAssign assign, byte park = 1)
     {
         var run = await ComputeAsync(assign);
         Answer(assign.Lease, run.Output, run.Fuel + 1, park);
@@ -205,11 +205,11 @@ internal sealed partial class LyingHelper : IAsyncDisposable
     }
 
     /// <summary>Waits until the helper's reputation meets a condition.</summary>
-    public async Task<WorkStanding> StandingAsync(Func<WorkStanding, bool> wanted)
+    public async Task<WorkStanding> WaitForReputationAsync(Func<WorkStanding, bool> wanted)
     {
-        while (!wanted(Standing))
+        while (!wanted(Reputation))
             _read.Enqueue(await ReadAsync());
-        return Standing;
+        return Reputation;
     }
 
     public void Send<T>(Kind kind, T message)
@@ -225,7 +225,7 @@ internal sealed partial class LyingHelper : IAsyncDisposable
         _http.Dispose();
     }
 
-    private static Task<KernelRun> BesideAsync(Func<KernelRun> run)
+    private static Task<KernelRun> InBackgroundAsync(Func<KernelRun> run)
     {
         var done = new TaskCompletionSource<KernelRun>(TaskCreationOptions.RunContinuationsAsynchronously);
         new Thread(() =>
@@ -253,7 +253,7 @@ internal sealed partial class LyingHelper : IAsyncDisposable
 
     private async Task<(Kind Kind, byte[] Payload)> NextAsync(Func<Kind, bool> wanted)
     {
-        for (var kept = _read.Count; kept > 0; kept--)
+        for (var remaining = _read.Count; remaining > 0; remaining--)
         {
             var message = _read.Dequeue();
             if (wanted(message.Kind))
@@ -279,7 +279,7 @@ internal sealed partial class LyingHelper : IAsyncDisposable
         if (message.Kind == Kind.WorkReceipt)
             Receipts.Add(LendSocket.Parse<WorkReceipt>(message.Payload));
         else if (message.Kind == Kind.WorkStanding)
-            Standing = LendSocket.Parse<WorkStanding>(message.Payload);
+            Reputation = LendSocket.Parse<WorkStanding>(message.Payload);
         return message;
     }
 }

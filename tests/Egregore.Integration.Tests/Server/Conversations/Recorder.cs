@@ -87,9 +87,9 @@ internal sealed class Recorder
         }
     }
 
-    private void Add(string what, byte[] bytes)
+    private void Add(string label, byte[] bytes)
     {
-        _isOpen = what == "open" || (_isOpen && what != "close");
-        _steps.Add(new(World.NowMs, what, bytes, []));
+        _isOpen = label == "open" || (_isOpen && label != "close");
+        _steps.Add(new(World.NowMs, label, bytes, []));
     }
 }

@@ -19,8 +19,8 @@ internal sealed class Replay : IClientCoreHost
         _rows = new RelevantRows(_core, tables);
         foreach (var table in tables)
         {
-            _core.Cache.Watch(table, (row, isThere) =>
-                _lines.Add($"{(isThere ? "put" : "delete")} {table.Name} {Text(row)}")
+            _core.Cache.Watch(table, (row, exists) =>
+                _lines.Add($"{(exists ? "put" : "delete")} {table.Name} {Text(row)}")
             );
         }
 

@@ -23,13 +23,13 @@ public sealed class PhotoTests
         await using var server = await StartAsync();
         await using var player = await TestClient.JoinAsync(server);
         await using var liar = await TestHelper.JoinAsync(server, name: "Liar");
-        liar.Lie = (_, output) => [.. output.Select((b, i) => i % 4 == 1 ? (byte)(b ^ 64) : b)];
+        liar.ForgeOutput = (_, output) => [.. output.Select((b, i) => i % 4 == 1 ? (byte)(b ^ 64) : b)];
         liar.Start();
         await using var honest = (await TestHelper.JoinAsync(server, name: "Ada")).Start();
         await server.WaitAsync(report => report.Work().Stats.Parked == 2);
 
         var request = Request(1, width: 100, height: 72);
-        var shown = await TakeAsync(player, request);
+        var shown = await TakePhotoAsync(player, request);
         Assert.Equal(PhotoEnd.Whole, shown.End.End);
         Assert.Equal(((ushort)12, (ushort)12, (ushort)2), (shown.End.Tiles, shown.End.Done, shown.End.Helpers));
         // The liar's tiles are corrected by the time that all tasks have ended.
@@ -103,8 +103,8 @@ public sealed class PhotoTests
         await using var server = await StartAsync();
         await using var player = await TestClient.JoinAsync(server);
         await SendAsync(player, Request(1));
-        var told = await StateAsync(player, _ => true);
-        Assert.Equal((PhotoEnd.None, (ushort)0, (ushort)0), (told.End, told.Done, told.Helpers));
+        var reported = await StateAsync(player, _ => true);
+        Assert.Equal((PhotoEnd.None, (ushort)0, (ushort)0), (reported.End, reported.Done, reported.Helpers));
         await using var helper = (await TestHelper.JoinAsync(server)).Start();
         await StateAsync(player, state => state.End == PhotoEnd.Whole);
     }
@@ -225,11 +225,11 @@ public sealed class PhotoTests
     {
         var pixel = new byte[4];
         PhotoPixels.Pack(new System.Numerics.Vector3(red, green, blue), pixel);
-        var most = Math.Max(0, Math.Max(float.IsNaN(red) ? 0 : red, Math.Max(green, blue)));
-        if (float.IsNaN(red) || most < 1e-30f)
+        var brightest = Math.Max(0, Math.Max(float.IsNaN(red) ? 0 : red, Math.Max(green, blue)));
+        if (float.IsNaN(red) || brightest < 1e-30f)
             return;
         foreach (var (part, light) in ((byte, float)[])[(pixel[0], red), (pixel[1], green), (pixel[2], blue)])
-            Assert.InRange(MathF.ScaleB(part, pixel[3] - 136), light - (most / 100), light);
+            Assert.InRange(MathF.ScaleB(part, pixel[3] - 136), light - (brightest / 100), light);
     }
 
     private static KernelHash Kernel => KernelModules.HashOf("ray-tile");
@@ -273,7 +273,7 @@ public sealed class PhotoTests
         return state.Text;
     }
 
-    private static async Task<(Dictionary<(int Left, int Top), PhotoTile> Tiles, PhotoState End)> TakeAsync(
+    private static async Task<(Dictionary<(int Left, int Top), PhotoTile> Tiles, PhotoState End)> TakePhotoAsync(
         TestClient client,
         PhotoRequest request
     )

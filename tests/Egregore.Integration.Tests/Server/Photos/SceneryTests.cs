@@ -31,7 +31,7 @@ public sealed class SceneryTests
     public void A_chunk_is_lit_and_meshed_by_helpers_as_the_arenas_page_does_it()
     {
         var device = new Device();
-        var answer = device.Ask(Chunk);
+        var answer = device.Fetch(Chunk);
 
         Assert.Equal(("", 64), (answer.Last.Problem, answer.Last.Height));
         Assert.True(device.Helper.Tasks >= 2, "light and mesh");
@@ -43,7 +43,7 @@ public sealed class SceneryTests
     [Fact]
     public void A_panorama_shows_a_distant_tower_where_it_stands_and_leaves_out_a_near_one()
     {
-        var (last, pixels) = new Device().Ask(Panorama);
+        var (last, pixels) = new Device().Fetch(Panorama);
 
         Assert.Equal(("", 0, 11.5, 0), (last.Problem, last.X, last.Y / 4096.0, last.Z));
         Assert.Equal(4 * 96 * last.Height * 4, pixels.Length);
@@ -73,10 +73,10 @@ public sealed class SceneryTests
         var reads = device.Game.Reads;
         Assert.InRange(reads, 201, 17 * 17);
 
-        Assert.Equal("", device.Ask(Panorama).Last.Problem);
+        Assert.Equal("", device.Fetch(Panorama).Last.Problem);
         Assert.Equal(reads, device.Game.Reads);
         device.World.Advance(seconds: 30);
-        device.Ask(Panorama);
+        device.Fetch(Panorama);
         Assert.Equal(2 * reads, device.Game.Reads);
     }
 
@@ -98,15 +98,15 @@ public sealed class SceneryTests
                 ]
         )
         {
-            Assert.Contains(reason, device.Ask(request).Last.Problem, StringComparison.Ordinal);
+            Assert.Contains(reason, device.Fetch(request).Last.Problem, StringComparison.Ordinal);
         }
 
         Assert.Equal(0, device.Game.Reads);
         for (var i = 0; i < 16; i++)
             device.Send(Chunk);
-        Assert.Equal("you can request at most 16 chunks at a time", device.Ask(Chunk).Last.Problem);
+        Assert.Equal("you can request at most 16 chunks at a time", device.Fetch(Chunk).Last.Problem);
         device.Send(Panorama with { Far = 32 });
-        Assert.Equal("only one panorama at a time", device.Ask(Panorama).Last.Problem);
+        Assert.Equal("only one panorama at a time", device.Fetch(Panorama).Last.Problem);
     }
 
     [Fact]
@@ -146,12 +146,12 @@ public sealed class SceneryTests
     {
         var device = new Device();
         device.Helper.Kind = TestHelperKind.Silent;
-        Assert.Contains("no helper answered", device.Ask(Panorama).Last.Problem, StringComparison.Ordinal);
+        Assert.Contains("no helper answered", device.Fetch(Panorama).Last.Problem, StringComparison.Ordinal);
         device.Helper.Leave();
-        Assert.Equal("there is no helper", device.Ask(Chunk).Last.Problem);
+        Assert.Equal("there is no helper", device.Fetch(Chunk).Last.Problem);
 
         var poor = new Device(work: new WorkOptions { PlayerCosmeticFuelPerSecond = 0 });
-        Assert.Contains("budget", poor.Ask(Panorama).Last.Problem, StringComparison.Ordinal);
+        Assert.Contains("budget", poor.Fetch(Panorama).Last.Problem, StringComparison.Ordinal);
     }
 
     private static string Golden([CallerFilePath] string here = "") =>
@@ -189,7 +189,7 @@ public sealed class SceneryTests
 
         public IEnumerable<string> Problems => _parts.Select(part => part.Problem);
 
-        public Land Game { get; } = new();
+        public TestTerrain Game { get; } = new();
 
         public TestWorld World { get; }
 
@@ -200,7 +200,7 @@ public sealed class SceneryTests
         public void Send(SceneryRequest request) =>
             Assert.True(Player.SendToModule("scenery", (request with { Request = ++_requests }).ToArray()));
 
-        public (SceneryPart Last, byte[] Data) Ask(SceneryRequest request)
+        public (SceneryPart Last, byte[] Data) Fetch(SceneryRequest request)
         {
             Send(request);
             var parts = _parts.Where(part => part.Request == _requests);
@@ -217,7 +217,7 @@ public sealed class SceneryTests
     /// Stone with two towers of bricks. Each chunk has a pond, a lamp under a roof, and glass and a post at its
     /// borders. The kinds are the arena's.
     /// </summary>
-    internal sealed class Land : IPhotoSource
+    internal sealed class TestTerrain : IPhotoSource
     {
         private const byte Stone = 2,
             Water = 6,
@@ -273,11 +273,11 @@ public sealed class SceneryTests
                 };
     }
 
-    private sealed class SceneryGame(Land land) : Game
+    private sealed class SceneryGame(TestTerrain terrain) : Game
     {
         public override string Name => "scenery";
 
-        public override IReadOnlyList<Module> Modules => [new SceneryModule(land)];
+        public override IReadOnlyList<Module> Modules => [new SceneryModule(terrain)];
 
         protected override IMotion Motion => new LineGame.Rules { Height = 10 << 8 };
 

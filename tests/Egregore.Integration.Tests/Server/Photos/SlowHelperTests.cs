@@ -19,14 +19,14 @@ public sealed class SlowHelperTests
     [InlineData(800)]
     public void A_photo_with_one_slow_helper_finishes(int slowdown)
     {
-        var (end, _) = Take(helper => helper.Slowdown = slowdown);
+        var (end, _) = TakePhoto(helper => helper.Slowdown = slowdown);
         Assert.Equal((PhotoEnd.Whole, 48), (end.End, end.Done));
     }
 
     [Fact]
     public void A_photo_whose_helper_never_answers_is_given_up()
     {
-        var (end, seconds) = Take(helper => helper.Kind = TestHelperKind.Silent);
+        var (end, seconds) = TakePhoto(helper => helper.Kind = TestHelperKind.Silent);
         Assert.Equal((PhotoEnd.Unfinished, "the helpers did not answer in time"), (end.End, end.Text));
         Assert.InRange(seconds, 6 + 12 + 24 + 48, 100);
     }
@@ -34,7 +34,7 @@ public sealed class SlowHelperTests
     [Fact]
     public void Without_a_helper_a_photo_is_given_up_and_the_server_traces_none_of_it()
     {
-        var (end, seconds) = Take(helper => helper.Leave());
+        var (end, seconds) = TakePhoto(helper => helper.Leave());
         Assert.Equal((PhotoEnd.Unfinished, "there is no helper", 0), (end.End, end.Text, end.Done));
         Assert.InRange(seconds, 4 * 6, 30);
     }
@@ -42,11 +42,11 @@ public sealed class SlowHelperTests
     [Fact]
     public void A_world_has_16_photos_in_progress_at_most()
     {
-        var (end, _) = Take(helper => helper.Leave(), earlier: 16);
+        var (end, _) = TakePhoto(helper => helper.Leave(), earlier: 16);
         Assert.Equal((PhotoEnd.Refused, "too many photos are in progress: try again"), (end.End, end.Text));
     }
 
-    private static (PhotoState End, int Seconds) Take(Action<Tasks.TestHelper> prepare, int earlier = 0)
+    private static (PhotoState End, int Seconds) TakePhoto(Action<Tasks.TestHelper> prepare, int earlier = 0)
     {
         var services = new ServiceCollection().AddSingleton<IPhotosService, Service>().BuildServiceProvider();
         var world = new TestWorld(() => new PhotoGame(), options: new() { Services = services });

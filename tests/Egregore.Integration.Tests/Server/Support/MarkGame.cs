@@ -2,7 +2,7 @@ using Egregore.World;
 
 namespace Egregore.Server.Tests.Support;
 
-/// <summary>A game of the SDK, registered by hand: marks, on a plane, for two players a room.</summary>
+/// <summary>A top-down test game for two players per room. It registers its tables and reducers manually.</summary>
 internal sealed class MarkGame : Game
 {
     public override int PlayersMax => 2;

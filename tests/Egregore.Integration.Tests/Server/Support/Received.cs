@@ -45,8 +45,8 @@ internal sealed record Received(Kind Kind, uint Sequence, byte[] Payload, PeerId
     {
         var bodies = new List<(ushort, int, int, byte[])>();
         ReadOnlySpan<byte> records = Payload.AsSpan(SnapshotHeader.SizeBytes);
-        for (ushort handle = 0; reader.TryRead(ref records, ref handle, out var position, out var look); )
-            bodies.Add((handle, position.RawX, position.RawZ, look.ToArray()));
+        for (ushort handle = 0; reader.TryRead(ref records, ref handle, out var position, out var packed); )
+            bodies.Add((handle, position.RawX, position.RawZ, packed.ToArray()));
         Assert.True(records.IsEmpty);
         return bodies;
     }

@@ -9,7 +9,7 @@ namespace Egregore.Server.Tests.Support;
 /// <summary>A player on a real socket. Every wait has a timeout, which only a failing test reaches.</summary>
 internal sealed class TestClient : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ClientWebSocket _socket = new();
     private byte[] _buffer = new byte[4_096]; // grows up to the longest message: tests measure memory
@@ -110,7 +110,7 @@ internal sealed class TestClient : IAsyncDisposable
             _socket.Options.SetRequestHeader("X-Forwarded-For", address);
         if (origin is not null)
             _socket.Options.SetRequestHeader("Origin", origin);
-        return _socket.ConnectAsync(new Uri(at ?? server.Socket, path), CancellationToken.None).WaitAsync(Patience);
+        return _socket.ConnectAsync(new Uri(at ?? server.Socket, path), CancellationToken.None).WaitAsync(WaitTimeout);
     }
 
     public Task SendAsync<T>(Kind kind, T value, PeerId target = default, PeerId sender = default, ulong time = 0)
@@ -142,9 +142,9 @@ internal sealed class TestClient : IAsyncDisposable
         ReadOnlyMemory<byte> message,
         WebSocketMessageType type = WebSocketMessageType.Binary,
         bool final = true
-    ) => _socket.SendAsync(message, type, final, CancellationToken.None).AsTask().WaitAsync(Patience);
+    ) => _socket.SendAsync(message, type, final, CancellationToken.None).AsTask().WaitAsync(WaitTimeout);
 
-    public Task ActAsync(uint request, string reducer, byte[] arguments) =>
+    public Task SendCallAsync(uint request, string reducer, byte[] arguments) =>
         SendAsync(
             Kind.Call,
             new CallRequest
@@ -158,7 +158,7 @@ internal sealed class TestClient : IAsyncDisposable
     /// <summary>Moves the player of a <see cref="LineGame"/>, with the session's first request.</summary>
     public async Task TeleportAsync(int x, int z = 0)
     {
-        await ActAsync(1, "teleport", new Teleport { X = x, Z = z }.ToArray());
+        await SendCallAsync(1, "teleport", new Teleport { X = x, Z = z }.ToArray());
         Assert.Equal(RefusalCode.None, (await ReceiveAsync(Kind.CallResult)).As<CallResult>().Code);
     }
 
@@ -178,7 +178,7 @@ internal sealed class TestClient : IAsyncDisposable
     /// <summary>Puts a mark into the world of a <see cref="MarkGame"/>.</summary>
     public async Task MarkAsync(uint id, string text)
     {
-        await ActAsync(id, "set_mark", new SetMark { Id = id, Text = text }.ToArray());
+        await SendCallAsync(id, "set_mark", new SetMark { Id = id, Text = text }.ToArray());
         Assert.Equal(RefusalCode.None, (await ReceiveAsync(Kind.CallResult)).As<CallResult>().Code);
     }
 
@@ -195,7 +195,7 @@ internal sealed class TestClient : IAsyncDisposable
     /// <summary>The next message, or null when the server closed.</summary>
     public async Task<Received?> ReceiveAsync()
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(WaitTimeout);
         var length = 0;
         while (true)
         {
@@ -204,7 +204,7 @@ internal sealed class TestClient : IAsyncDisposable
             ValueWebSocketReceiveResult result;
             try
             {
-                result = await _socket.ReceiveAsync(_buffer.AsMemory(length), patience.Token);
+                result = await _socket.ReceiveAsync(_buffer.AsMemory(length), timeout.Token);
             }
             catch (WebSocketException)
             {
@@ -265,7 +265,7 @@ internal sealed class TestClient : IAsyncDisposable
             {
                 await _socket
                     .CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, CancellationToken.None)
-                    .WaitAsync(Patience);
+                    .WaitAsync(WaitTimeout);
             }
             catch (WebSocketException)
             {

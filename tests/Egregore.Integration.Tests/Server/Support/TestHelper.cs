@@ -26,7 +26,7 @@ internal sealed class TestHelper : IAsyncDisposable
     public HelperWelcome Welcome { get; private set; } = new();
 
     /// <summary>Computes the wrong answer to send instead of the right one.</summary>
-    public Func<WorkAssign, byte[], byte[]>? Lie { get; set; }
+    public Func<WorkAssign, byte[], byte[]>? ForgeOutput { get; set; }
 
     /// <summary>Computes the fuel to claim from the fuel that was used.</summary>
     public Func<ulong, ulong>? Claim { get; set; }
@@ -34,7 +34,7 @@ internal sealed class TestHelper : IAsyncDisposable
     /// <summary>Whether it answers a task at all.</summary>
     public Func<WorkAssign, bool> Answers { get; set; } = _ => true;
 
-    public WorkStanding Standing { get; private set; } = new();
+    public WorkStanding Reputation { get; private set; } = new();
 
     public int Tasks { get; private set; }
 
@@ -128,14 +128,14 @@ internal sealed class TestHelper : IAsyncDisposable
                 switch (message.Kind)
                 {
                     case Kind.WorkAssign:
-                        await TakeAsync(message.As<WorkAssign>());
+                        await HandleAssignAsync(message.As<WorkAssign>());
                         break;
                     case Kind.WorkReceipt:
                         lock (_receipts)
                             _receipts.Add(message.As<WorkReceipt>());
                         break;
                     case Kind.WorkStanding:
-                        Standing = message.As<WorkStanding>();
+                        Reputation = message.As<WorkStanding>();
                         break;
                 }
             }
@@ -152,7 +152,7 @@ internal sealed class TestHelper : IAsyncDisposable
         }
     }
 
-    private async Task TakeAsync(WorkAssign assign)
+    private async Task HandleAssignAsync(WorkAssign assign)
     {
         Tasks++;
         if (!Answers(assign))
@@ -175,6 +175,6 @@ internal sealed class TestHelper : IAsyncDisposable
             assign.Fuel,
             (int)assign.OutputMax
         );
-        await AnswerAsync(assign, Lie?.Invoke(assign, run.Output) ?? run.Output, Claim?.Invoke(run.Fuel) ?? run.Fuel);
+        await AnswerAsync(assign, ForgeOutput?.Invoke(assign, run.Output) ?? run.Output, Claim?.Invoke(run.Fuel) ?? run.Fuel);
     }
 }

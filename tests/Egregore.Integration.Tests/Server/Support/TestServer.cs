@@ -107,10 +107,10 @@ internal sealed class TestServer : IAsyncDisposable
     public async Task<WorldReport> WaitAsync(Func<WorldReport, bool> that)
     {
         var statistics = Server.Services.GetRequiredService<WorldStatistics>();
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(20));
         while (true)
         {
-            var report = await statistics.NextAsync().WaitAsync(patience.Token);
+            var report = await statistics.NextAsync().WaitAsync(timeout.Token);
             if (that(report))
                 return report;
         }
@@ -134,10 +134,10 @@ internal sealed class TestServer : IAsyncDisposable
         );
         var answer = new StringBuilder();
         var buffer = new byte[4096];
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(20));
         while (headers.Length == 0 || !answer.ToString().Contains("\r\n\r\n", StringComparison.Ordinal))
         {
-            var received = await stream.ReadAsync(buffer, patience.Token);
+            var received = await stream.ReadAsync(buffer, timeout.Token);
             if (received == 0)
                 break;
             answer.Append(Encoding.Latin1.GetString(buffer, 0, received));

@@ -11,10 +11,10 @@ public sealed class PollLoopTests : IDisposable
 {
     private const int Bytes = 20_000;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly PollLoop _loop = new("test patient", patienceMs: 1, NullLogger.Instance);
-    private readonly PollLoop _prompt = new("test prompt", patienceMs: 0, NullLogger.Instance);
+    private readonly PollLoop _loop = new("test patient", batchDelayMs: 1, NullLogger.Instance);
+    private readonly PollLoop _prompt = new("test prompt", batchDelayMs: 0, NullLogger.Instance);
 
     public void Dispose()
     {
@@ -49,7 +49,7 @@ public sealed class PollLoopTests : IDisposable
         client.Send([1]);
         Assert.Equal((1, "test patient"), await handler.ReadAsync());
         client.Shutdown(SocketShutdown.Both);
-        await handler.WhenEnded.WaitAsync(Patience);
+        await handler.WhenEnded.WaitAsync(WaitTimeout);
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public sealed class PollLoopTests : IDisposable
         using var _ = client;
         await using var served = connection;
         connection.TakeOver(new Collector(connection.Socket, echo: true), prompt: true);
-        var least = TimeSpan.MaxValue;
+        var min = TimeSpan.MaxValue;
         var answer = new byte[1];
         for (var i = 0; i < 500; i++)
         {
@@ -95,11 +95,11 @@ public sealed class PollLoopTests : IDisposable
             client.Send([(byte)i]);
             client.Receive(answer);
             var took = Stopwatch.GetElapsedTime(started);
-            least = took < least ? took : least;
+            min = took < min ? took : min;
         }
 
         // A patient loop takes more than a millisecond for each of them.
-        Assert.InRange(least.TotalMilliseconds, 0, 0.9);
+        Assert.InRange(min.TotalMilliseconds, 0, 0.9);
     }
 
     [Fact]
@@ -111,7 +111,7 @@ public sealed class PollLoopTests : IDisposable
             using var _ = client;
             var closing = i % 2 == 0 ? connection.DisposeAsync().AsTask() : null;
             connection.TakeOver(new Collector(connection.Socket, echo: false), prompt: false);
-            await (closing ?? connection.DisposeAsync().AsTask()).WaitAsync(Patience);
+            await (closing ?? connection.DisposeAsync().AsTask()).WaitAsync(WaitTimeout);
             Assert.Equal(0, client.Receive(new byte[1]));
         }
     }
@@ -129,7 +129,7 @@ public sealed class PollLoopTests : IDisposable
         client.Send([2]);
         client.LingerState = new LingerOption(enable: true, seconds: 0);
         client.Dispose();
-        await handler.WhenEnded.WaitAsync(Patience);
+        await handler.WhenEnded.WaitAsync(WaitTimeout);
         Assert.Equal(0, handler.Unread);
     }
 
@@ -160,7 +160,7 @@ public sealed class PollLoopTests : IDisposable
         public Task WhenEnded => _ended.Task;
 
         public async Task<(int Value, string? Thread)> ReadAsync() =>
-            await _bytes.Reader.ReadAsync().AsTask().WaitAsync(Patience);
+            await _bytes.Reader.ReadAsync().AsTask().WaitAsync(WaitTimeout);
 
         public void Received(Span<byte> data)
         {

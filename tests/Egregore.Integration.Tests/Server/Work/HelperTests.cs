@@ -103,7 +103,7 @@ public sealed class HelperTests
         );
         var key = new TestKey();
         await using var liar = await TestHelper.JoinAsync(server, key, "Liar");
-        liar.Lie = (_, output) => [.. output.Select(b => (byte)(b ^ 1))];
+        liar.ForgeOutput = (_, output) => [.. output.Select(b => (byte)(b ^ 1))];
         liar.Start();
         await server.WaitAsync(report => report.Work().Stats.Parked == 1);
         for (var i = 0; i < 6; i++)
@@ -116,8 +116,8 @@ public sealed class HelperTests
         Assert.Contains(report.Work().Refused, refusal =>
             refusal.Verdict == "Wrong" && refusal.Name == "Liar" && refusal.Reason.Length > 0
         );
-        await UntilAsync(() => liar.Standing.BannedMs > 0);
-        Assert.StartsWith("wrong", liar.Standing.Reason, StringComparison.Ordinal);
+        await UntilAsync(() => liar.Reputation.BannedMs > 0);
+        Assert.StartsWith("wrong", liar.Reputation.Reason, StringComparison.Ordinal);
         Assert.All(liar.Receipts, receipt => Assert.True(receipt.Credits <= 0, "a liar is not paid"));
 
         // The helper cannot reconnect with the same key.

@@ -26,7 +26,7 @@ public sealed class StandingTests
         {
             var kernel = await UploadAsync(server);
             await using var liar = await TestHelper.JoinAsync(server, key, "Liar");
-            liar.Lie = (_, output) => [.. output.Select(b => (byte)(b ^ 1))];
+            liar.ForgeOutput = (_, output) => [.. output.Select(b => (byte)(b ^ 1))];
             liar.Start();
             await server.WaitAsync(report => report.Work().Stats.Parked == 1);
             for (byte i = 0; i < 6; i++)

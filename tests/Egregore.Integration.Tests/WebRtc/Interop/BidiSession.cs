@@ -8,7 +8,7 @@ namespace Egregore.WebRtc.Tests.Interop;
 /// <summary>A minimal WebDriver BiDi (W3C) client, which can open a page and call a function in it.</summary>
 internal sealed class BidiSession : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
     private readonly ClientWebSocket _socket = new();
     private readonly ConcurrentDictionary<int, TaskCompletionSource<JsonElement>> _waiting = new();
     private readonly SemaphoreSlim _sending = new(1);
@@ -70,7 +70,7 @@ internal sealed class BidiSession : IAsyncDisposable
             _sending.Release();
         }
 
-        return await answer.Task.WaitAsync(Patience);
+        return await answer.Task.WaitAsync(WaitTimeout);
     }
 
     private async Task ReadAsync()

@@ -44,7 +44,7 @@ public sealed class OtherPeersTests
             for (var open = 0; open < 2; )
             {
                 var line = JsonDocument.Parse(
-                    (await process.StandardOutput.ReadLineAsync().WaitAsync(Peers.Patience))!
+                    (await process.StandardOutput.ReadLineAsync().WaitAsync(Peers.WaitTimeout))!
                 );
                 if (line.RootElement.TryGetProperty("candidate", out var candidate))
                     ours.TryAddIceCandidate(new() { Candidate = candidate.GetString()! }, out _);

@@ -19,7 +19,7 @@ public sealed class SctpHostileTests
         for (var length = 0; length < abort.Length; length++)
             B.Receive(abort.AsSpan(0, length));
         B.Receive(Packet(TagOfB + 1, Chunk(ChunkType.Abort, 0)));
-        B.Receive(Packet(0, Data(0, DataFlags.Whole, 0, 0, 1)));
+        B.Receive(Packet(0, Data(0, DataFlags.Unfragmented, 0, 0, 1)));
         ToB(new byte[] { 0, 3, 0, 3 });
         ToB(new byte[] { 0, 3, 255, 255 });
         ToB(Chunk(0x3F, 0, 1), Chunk(0x40, 3, new byte[20]), Chunk(0xFF, 0), Chunk(ChunkType.ReConfig, 0));
@@ -65,7 +65,7 @@ public sealed class SctpHostileTests
         ToB(
             defect switch
             {
-                "no payload" => [Data(0, DataFlags.Whole, 0, 0)],
+                "no payload" => [Data(0, DataFlags.Unfragmented, 0, 0)],
                 "two streams" => [Data(0, DataFlags.Begin, 0, 0, 1), Data(1, DataFlags.End, 1, 0, 2)],
                 "no beginning" => [Data(0, DataFlags.End, 0, 0, 1)],
                 _ => (byte[][])[Data(0, DataFlags.Begin, 0, 0, 1), Data(1, DataFlags.Begin, 0, 1, 2)],
@@ -96,7 +96,7 @@ public sealed class SctpHostileTests
         var before = LiveHeap.Bytes();
 
         for (var i = 60_000u; i > step; i -= step)
-            B.Association.Receive(Packet(TagOfB, Data(i, DataFlags.Whole, 0, 5, new byte[size])), _network.Now);
+            B.Association.Receive(Packet(TagOfB, Data(i, DataFlags.Unfragmented, 0, 5, new byte[size])), _network.Now);
         B.Association.Flush(_network.Now);
 
         Assert.InRange(LiveHeap.Bytes() - before, long.MinValue, 3_000_000);
@@ -110,9 +110,9 @@ public sealed class SctpHostileTests
         for (var i = 0; i < 100; i++)
         {
             ToB(
-                Data(0, DataFlags.Whole, 1, 0, 1),
-                Data(5, DataFlags.Whole, 1, 0, 2),
-                Data(1, DataFlags.Whole, 5_000, 0, 3)
+                Data(0, DataFlags.Unfragmented, 1, 0, 1),
+                Data(5, DataFlags.Unfragmented, 1, 0, 2),
+                Data(1, DataFlags.Unfragmented, 5_000, 0, 3)
             );
         }
 
@@ -125,7 +125,7 @@ public sealed class SctpHostileTests
         ToB(Chunk(ChunkType.ForwardTsn, 0, Words(unchecked(TsnOfA + 1_000_000_000))));
         ToB(Chunk(ChunkType.ForwardTsn, 0, Words(TsnOfA)));
         ToB(Chunk(ChunkType.ForwardTsn, 0, [1, 2]));
-        ToB(Data(1_000_000_001, DataFlags.Whole, 0, 6, 77));
+        ToB(Data(1_000_000_001, DataFlags.Unfragmented, 0, 6, 77));
 
         Assert.Equal([77], Assert.Single(B.Reliable));
     }

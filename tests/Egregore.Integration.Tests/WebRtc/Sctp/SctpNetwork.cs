@@ -76,7 +76,7 @@ internal sealed class SctpNetwork
 
     public void RunFor(long microseconds) => Run(() => false, microseconds);
 
-    private void Carry(End from, byte[] packet)
+    private void Transmit(End from, byte[] packet)
     {
         from.Packets.Add(packet);
         if (Filter?.Invoke(from, packet) == false || _random.NextDouble() < Conditions.Loss)
@@ -108,7 +108,7 @@ internal sealed class SctpNetwork
             Association = new SctpAssociation(
                 tag,
                 initialTsn,
-                packet => network.Carry(this, packet.ToArray()),
+                packet => network.Transmit(this, packet.ToArray()),
                 (stream, message) => (stream == SctpStream.Reliable ? Reliable : Unreliable).Add(message.ToArray())
             );
         }

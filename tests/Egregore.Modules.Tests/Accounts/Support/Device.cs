@@ -57,11 +57,11 @@ public sealed class Device : IDisposable
 
     /// <summary>Logs in, and returns the id of the device's player.</summary>
     public async Task<string> LogInAsync(string? token = null) =>
-        (string)(await AskAsync("login", new() { ["token"] = token }))["account"]!["id"]!;
+        (string)(await RequestAsync("login", new() { ["token"] = token }))["account"]!["id"]!;
 
     /// <summary>Posts to <c>/api/account</c>, as a page does.</summary>
     /// <exception cref="HttpRequestException">It was refused; the message is <c>CODE: TEXT</c>.</exception>
-    public async Task<JsonNode> AskAsync(string path, JsonObject? body = null, string origin = Origin)
+    public async Task<JsonNode> RequestAsync(string path, JsonObject? body = null, string origin = Origin)
     {
         using var http = new HttpClient { BaseAddress = Server };
         body ??= [];

@@ -16,7 +16,7 @@ internal sealed class SoftPasskey : IDisposable
 
     public async Task AddAsync(Device device)
     {
-        var begun = await device.AskAsync("passkey/add/begin");
+        var begun = await device.RequestAsync("passkey/add/begin");
         User = (string)begun["options"]!["user"]!["id"]!;
         var point = Key.ExportParameters(includePrivateParameters: false).Q;
         // CBOR: a COSE key of type EC2 with ES256, inside an attestation object of the format "none".
@@ -39,13 +39,13 @@ internal sealed class SoftPasskey : IDisposable
             .. data,
         ];
         var response = new JsonObject { ["attestationObject"] = Base64Url.EncodeToString(attestation) };
-        await device.AskAsync("passkey/add", Body(begun, ClientData("create", begun, Device.Origin), response));
+        await device.RequestAsync("passkey/add", Body(begun, ClientData("create", begun, Device.Origin), response));
     }
 
     /// <summary>The body of a request to <c>passkey/use</c>.</summary>
     public async Task<JsonObject> SignAsync(Device device, string origin = Device.Origin)
     {
-        var begun = await device.AskAsync("passkey/use/begin");
+        var begun = await device.RequestAsync("passkey/use/begin");
         var (client, data) = (ClientData("get", begun, origin), Head(flags: 0x05));
         byte[] signed = [.. data, .. SHA256.HashData(client)];
         var signature = Key.SignData(signed, HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence);
@@ -58,7 +58,7 @@ internal sealed class SoftPasskey : IDisposable
         return Body(begun, client, response);
     }
 
-    public async Task UseAsync(Device device) => await device.AskAsync("passkey/use", await SignAsync(device));
+    public async Task UseAsync(Device device) => await device.RequestAsync("passkey/use", await SignAsync(device));
 
     public void Dispose() => Key.Dispose();
 

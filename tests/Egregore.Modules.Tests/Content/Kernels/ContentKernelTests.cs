@@ -31,9 +31,9 @@ public sealed class ContentKernelTests : IDisposable
                 Level = 1 + (int)(seed % 20),
             };
             var input = ContentKernel.InputOf(recipe);
-            Assert.Null(ContentKernel.ReadAsset(Catalog, input, Run(Spoon, input)!, out var made));
-            Assert.Equal(("sea", recipe.Level, recipe.Seed), (made!.Theme, made.Level, made.Seed));
-            names.Add(((Item)made.Data.Value).Name);
+            Assert.Null(ContentKernel.ReadAsset(Catalog, input, Run(Spoon, input)!, out var generated));
+            Assert.Equal(("sea", recipe.Level, recipe.Seed), (generated!.Theme, generated.Level, generated.Seed));
+            names.Add(((Item)generated.Data.Value).Name);
         }
 
         Assert.Equal(32, names.Count);
@@ -51,10 +51,10 @@ public sealed class ContentKernelTests : IDisposable
         {
             for (ulong seed = 0; seed < 300; seed++)
             {
-                var made = ContentGenerator.Make(
+                var generated = ContentGenerator.Make(
                     new Recipe(kind, seed) { Theme = ContentGenerator.Themes[(int)(seed % 6)] }
                 );
-                Assert.Null(ContentKernel.ReadVerdict(Run(ShortNames, made.ToArray())!));
+                Assert.Null(ContentKernel.ReadVerdict(Run(ShortNames, generated.ToArray())!));
             }
         }
 
@@ -70,10 +70,10 @@ public sealed class ContentKernelTests : IDisposable
         var input = ContentKernel.InputOf(new Recipe(AssetDataType.Item, 7) { Theme = "sea" });
         var item = ContentGenerator.Make(new Recipe(AssetDataType.Item, 7));
         var strong = (Item)item.Data.Value with { Kind = ItemKind.Bow, Stats = new ItemStats(999, 0, 0, 0) };
-        Assert.Contains("999", Take(item with { Data = AssetData.Item(strong) }), StringComparison.Ordinal);
+        Assert.Contains("999", ProblemOf(item with { Data = AssetData.Item(strong) }), StringComparison.Ordinal);
         Assert.Contains(
             "a different kind",
-            Take(ContentGenerator.Make(new Recipe(AssetDataType.Map, 7))),
+            ProblemOf(ContentGenerator.Make(new Recipe(AssetDataType.Map, 7))),
             StringComparison.Ordinal
         );
         Assert.NotNull(ContentKernel.ReadAsset(Catalog, input, new byte[ContentKernel.OutputBytesMax + 1], out _));
@@ -83,11 +83,11 @@ public sealed class ContentKernelTests : IDisposable
         {
             var broken = bytes.ToArray();
             broken[random.Next(broken.Length)] = (byte)random.Next(256);
-            if (ContentKernel.ReadAsset(Catalog, input, broken, out var made) is null)
-                Assert.Null(ContentValidator.Check(made!.ToArray(), out _));
+            if (ContentKernel.ReadAsset(Catalog, input, broken, out var generated) is null)
+                Assert.Null(ContentValidator.Check(generated!.ToArray(), out _));
         }
 
-        string Take(Asset asset) => ContentKernel.ReadAsset(Catalog, input, asset.ToArray(), out _)!;
+        string ProblemOf(Asset asset) => ContentKernel.ReadAsset(Catalog, input, asset.ToArray(), out _)!;
     }
 
     [Fact]
@@ -102,7 +102,7 @@ public sealed class ContentKernelTests : IDisposable
         mesh.Add("Max", options);
 
         var answer = peers[0]
-            .Ask(
+            .AskStudio(
                 Request.Generate(
                     new Generate
                     {
@@ -155,9 +155,9 @@ public sealed class ContentKernelTests : IDisposable
 
     private static Asset LongName()
     {
-        var made = ContentGenerator.Make(new Recipe(AssetDataType.Character, 7));
+        var generated = ContentGenerator.Make(new Recipe(AssetDataType.Character, 7));
         var name = string.Join(' ', Enumerable.Repeat("Ada", 11));
-        return made with { Data = AssetData.Character((Character)made.Data.Value with { Name = name }) };
+        return generated with { Data = AssetData.Character((Character)generated.Data.Value with { Name = name }) };
     }
 
     private static byte[] Example(string name)

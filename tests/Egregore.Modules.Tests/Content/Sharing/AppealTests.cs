@@ -6,7 +6,7 @@ namespace Egregore.Content.Tests.Sharing;
 /// <summary>Ada's bow is in the library, and Bob objects to it.</summary>
 public sealed class AppealTests
 {
-    private const string Why = "It is a copy of mine.";
+    private const string Reason = "It is a copy of mine.";
 
     private static readonly byte[] Bow = ContentGenerator.Make(new Recipe(AssetDataType.Item, 7)).ToArray();
     private static readonly ContentId Id = ContentId.Of(Bow);
@@ -28,11 +28,11 @@ public sealed class AppealTests
     [Fact]
     public void Players_vote_an_asset_out_also_for_late_joiners()
     {
-        Assert.Null(_bob.Appeal(Id, Why));
+        Assert.Null(_bob.Appeal(Id, Reason));
         _mesh.Run(200);
-        Assert.All(_others, other => Assert.Equal((Why, true), (Asked(other)!.Objection, Asked(other)!.MayVote)));
-        Assert.Null(Asked(_ada));
-        Assert.Null(Asked(_bob));
+        Assert.All(_others, other => Assert.Equal((Reason, true), (ListedAppeal(other)!.Objection, ListedAppeal(other)!.MayVote)));
+        Assert.Null(ListedAppeal(_ada));
+        Assert.Null(ListedAppeal(_bob));
         Assert.Equal("You are not an elector in this vote, or it has ended.", _ada.Decide(Id, false));
 
         // No client votes automatically.
@@ -43,15 +43,15 @@ public sealed class AppealTests
         Assert.Equal("Players have removed it from the library.", _bob.Client.Share(Bow));
         Assert.False(_bob.Rate(Id, 5));
 
-        _ada.IsAway = true;
+        _ada.IsOffline = true;
         var late = _mesh.Add("Late");
         _mesh.Run(4_000);
         Assert.Equal((0, _bob.Digest), (late.Client.Count, late.Digest));
     }
 
     [Theory]
-    [InlineData(Why, 1, true)]
-    [InlineData(Why, 3, false)]
+    [InlineData(Reason, 1, true)]
+    [InlineData(Reason, 3, false)]
     [InlineData("It is \u202Eenim.", 1, false)]
     [InlineData("It is\nmine.", 1, false)]
     public void A_modified_client_can_neither_invent_weight_nor_show_control_characters(
@@ -77,49 +77,49 @@ public sealed class AppealTests
         };
         _bob.Publish(MessageBody.Proposal(proposal).Pack());
         _mesh.Run(200);
-        Assert.Equal(isShown, Asked(_others[0]) is not null);
+        Assert.Equal(isShown, ListedAppeal(_others[0]) is not null);
     }
 
     [Fact]
     public void The_author_can_appeal_once()
     {
-        _bob.Appeal(Id, Why);
+        _bob.Appeal(Id, Reason);
         _mesh.Run(200);
         Decide(yes: true, _others);
-        Assert.Equal("Only its author can appeal.", _bob.Appeal(Id, Why));
-        Assert.Equal((AssetStatus.Removed, Why), (Asked(_ada)!.Status, Asked(_ada)!.Objection));
+        Assert.Equal("Only its author can appeal.", _bob.Appeal(Id, Reason));
+        Assert.Equal((AssetStatus.Removed, Reason), (ListedAppeal(_ada)!.Status, ListedAppeal(_ada)!.Objection));
 
         Assert.Null(_ada.Appeal(Id, "I made it first."));
         _mesh.Run(200);
         Decide(yes: true, [.. _others, _bob]);
         Assert.All(_mesh.Peers, peer => Assert.Equal(1, peer.Client.Count));
-        Assert.Equal("Players have voted on it twice. That is final.", _bob.Appeal(Id, Why));
+        Assert.Equal("Players have voted on it twice. That is final.", _bob.Appeal(Id, Reason));
         Assert.Equal(_ada.Digest, _bob.Digest);
     }
 
     [Fact]
     public void A_failed_objection_cannot_be_repeated_at_once()
     {
-        _bob.Appeal(Id, Why);
+        _bob.Appeal(Id, Reason);
         _mesh.Run(200);
         Decide(yes: false, _others);
         Assert.All(_mesh.Peers, peer => Assert.Equal(1, peer.Client.Count));
-        Assert.Equal("The same vote failed recently. Try again in an hour.", _bob.Appeal(Id, Why));
+        Assert.Equal("The same vote failed recently. Try again in an hour.", _bob.Appeal(Id, Reason));
         // A modified client cannot repeat it either.
-        _bob.Publish(Objection(_bob, 1, Why));
+        _bob.Publish(Objection(_bob, 1, Reason));
         _mesh.Run(200);
-        Assert.All(_others, other => Assert.Null(Asked(other)));
+        Assert.All(_others, other => Assert.Null(ListedAppeal(other)));
     }
 
     [Theory]
-    [InlineData(2, Why)]
-    [InlineData(3, Why)]
+    [InlineData(2, Reason)]
+    [InlineData(3, Reason)]
     [InlineData(1, "You fucking thief")]
     public void A_wrong_stage_or_an_offensive_reason_opens_no_vote(byte appeal, string why)
     {
         _bob.Publish(Objection(_bob, appeal, why));
         _mesh.Run(200);
-        Assert.All(_others, other => Assert.Null(Asked(other)));
+        Assert.All(_others, other => Assert.Null(ListedAppeal(other)));
         Assert.NotNull(_bob.Appeal(Id, "You fucking thief"));
     }
 
@@ -132,7 +132,7 @@ public sealed class AppealTests
         var friends = Enumerable.Range(0, 5).Select(i => gang.Add($"{i}")).ToArray();
         boss.Client.Share(Bow);
         gang.Run(500);
-        Assert.Null(friends[0].Appeal(Id, Why));
+        Assert.Null(friends[0].Appeal(Id, Reason));
         gang.Run(200);
         foreach (var friend in friends)
             friend.Decide(Id, yes: true);
@@ -155,15 +155,15 @@ public sealed class AppealTests
     [Fact]
     public void A_removal_reaches_late_joiners_after_its_voters_have_left()
     {
-        _bob.Appeal(Id, Why);
+        _bob.Appeal(Id, Reason);
         _mesh.Run(200);
         Decide(yes: true, _others);
         var witnesses = Enumerable.Range(0, 3).Select(i => _mesh.Add($"{i}")).ToArray();
         _mesh.Run(3_000);
         Assert.All(witnesses, witness => Assert.Equal((0, _bob.Digest), (witness.Client.Count, witness.Digest)));
 
-        foreach (var gone in _others.Append(_ada).Append(_bob))
-            gone.IsAway = true;
+        foreach (var absent in _others.Append(_ada).Append(_bob))
+            absent.IsOffline = true;
         var late = _mesh.Add("Late");
         _mesh.Run(15_000);
         Assert.Equal((0, witnesses[0].Digest), (late.Client.Count, late.Digest));
@@ -177,7 +177,7 @@ public sealed class AppealTests
         var members = Enumerable.Range(0, 5).Select(i => gang.Add($"{i}")).ToArray();
         members[0].Client.Share(Bow);
         gang.Run(500);
-        members[1].Appeal(Id, Why);
+        members[1].Appeal(Id, Reason);
         gang.Run(200);
         foreach (var member in members[2..])
             member.Decide(Id, yes: true);
@@ -207,7 +207,7 @@ public sealed class AppealTests
     [Fact]
     public void A_removal_survives_a_reload()
     {
-        _bob.Appeal(Id, Why);
+        _bob.Appeal(Id, Reason);
         _mesh.Run(200);
         Decide(yes: true, _others);
         _mesh.Run(6_000);
@@ -225,9 +225,9 @@ public sealed class AppealTests
     }
 
     /// <summary>The bow, if the player's page lists it among the appeals.</summary>
-    private static AssetInfo? Asked(TestPeer player) => player.Ask(Request.ListAppeals(new())).Assets.SingleOrDefault();
+    private static AssetInfo? ListedAppeal(TestPeer player) => player.AskStudio(Request.ListAppeals(new())).Assets.SingleOrDefault();
 
-    private byte[] Objection(TestPeer from, byte appeal, string why) =>
+    private byte[] Objection(TestPeer from, byte appeal, string reason) =>
         new ContentMessage
         {
             Body = MessageBody.Proposal(
@@ -241,7 +241,7 @@ public sealed class AppealTests
                         .. _others.Select(other => other.Self).Order().Select(other => new Elector((Member)other, 1)),
                     ],
                     Stage = appeal,
-                    Objection = why,
+                    Objection = reason,
                 }
             ),
         }.ToArray();

@@ -5,7 +5,7 @@ namespace Egregore.Content.Tests.Sharing;
 
 public sealed class ContentClientTests
 {
-    private static readonly byte[] Bow = Make(AssetDataType.Item, 7);
+    private static readonly byte[] Bow = GenerateAsset(AssetDataType.Item, 7);
 
     private readonly TestMesh _mesh = new();
 
@@ -28,11 +28,11 @@ public sealed class ContentClientTests
         _mesh.AddVoters(2);
         var (ada, bob) = (_mesh.Add("Ada"), _mesh.Add("Bob"));
         foreach (var kind in Enumerable.Range(1, 5))
-            Assert.Null(ada.Client.Share(Make((AssetDataType)kind, 3)));
+            Assert.Null(ada.Client.Share(GenerateAsset((AssetDataType)kind, 3)));
         _mesh.Run(1_000);
         Assert.Equal(5, bob.Client.Count);
 
-        ada.IsAway = true;
+        ada.IsOffline = true;
         var eve = _mesh.Add("Eve");
         _mesh.Run(3_000);
         Assert.Equal(bob.Digest, eve.Digest);
@@ -49,11 +49,11 @@ public sealed class ContentClientTests
         _mesh.Run(3_000);
         var right = late.Received.Select(body => body.Value).OfType<Certificate>().First();
         Assert.Equal(VerifyError.None, Proposal.TryRead(right.Proposal.Span, out var proposal));
-        Certificate[] lies =
+        Certificate[] forgeries =
         [
             right with
             {
-                Proposal = (proposal! with { Asset = Make(AssetDataType.Item, 8) }).ToArray(),
+                Proposal = (proposal! with { Asset = GenerateAsset(AssetDataType.Item, 8) }).ToArray(),
             },
             right with
             {
@@ -71,7 +71,7 @@ public sealed class ContentClientTests
         ];
         var victim = new TestMesh().Add("Victim");
         _mesh.Peers.ForEach(voter => victim.Mesh.Establish(voter.Self, 1));
-        foreach (var certificate in lies)
+        foreach (var certificate in forgeries)
             Assert.Equal(0, Show(victim, bob, certificate));
         Assert.Equal(1, Show(victim, bob, right));
     }
@@ -137,7 +137,7 @@ public sealed class ContentClientTests
 
         // By now, every client excludes the liars.
         _mesh.Run(2_000);
-        Assert.Null(honest[1].Client.Share(Make(AssetDataType.Item, 8)));
+        Assert.Null(honest[1].Client.Share(GenerateAsset(AssetDataType.Item, 8)));
         _mesh.Run((2 * TestMesh.LatencyMs) + 20);
         Assert.All(honest, peer => Assert.Equal(2, peer.Client.Count));
     }
@@ -153,7 +153,7 @@ public sealed class ContentClientTests
         Array.ForEach(voters, one => one.Vote = _ => voter == "lies" ? false : null);
         Assert.Null(ada.Client.Share(Bow));
         _mesh.Run(20);
-        Array.ForEach(voters, one => one.IsAway = voter == "leaves");
+        Array.ForEach(voters, one => one.IsOffline = voter == "leaves");
 
         // The first upload only claims the authorship.
         Assert.Equal(1, ada.Uploads);
@@ -204,7 +204,7 @@ public sealed class ContentClientTests
         Array.ForEach(_mesh.AddVoters(3), voter => voter.SlowMs = 3_000);
         for (ulong seed = 0; seed < 4; seed++)
         {
-            Assert.Null(ada.Client.Share(Make(AssetDataType.Item, seed)));
+            Assert.Null(ada.Client.Share(GenerateAsset(AssetDataType.Item, seed)));
             _mesh.Run(8_000);
         }
 
@@ -216,7 +216,7 @@ public sealed class ContentClientTests
     {
         var filter = new Egregore.Language.LanguageFilter(new Egregore.Language.WordList("Elvish", "grok"));
         var (ada, bob) = (_mesh.Add("Ada"), _mesh.AddVoters(3, new() { Language = filter })[0]);
-        var rude = ada.Ask(Request.Open(new Open { Asset = Named("Gr0k") })).Assets[0];
+        var rude = ada.AskStudio(Request.Open(new Open { Asset = Named("Gr0k") })).Assets[0];
         Assert.Null(ada.Client.Share(rude.Asset));
         _mesh.Run(200);
         Assert.Equal(0, bob.Client.Count);
@@ -246,7 +246,7 @@ public sealed class ContentClientTests
             File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Content/Sharing/stored-library.bin"))
         );
 
-        var assets = ada.Ask(Request.Browse(new Browse { Count = 100 })).Assets;
+        var assets = ada.AskStudio(Request.Browse(new Browse { Count = 100 })).Assets;
         Assert.Equal(
             ["Idert al-Nurira", "The Silent Bell", "Ice-Blue Mantle of the Glass Well"],
             assets.Select(asset => asset.Texts[0])
@@ -260,10 +260,10 @@ public sealed class ContentClientTests
     {
         _mesh.AddVoters(2);
         var (ada, _) = (_mesh.Add("Ada"), _mesh.Add("Bob"));
-        var make = new Generate { Kind = "item", Count = 12 };
+        var generate = new Generate { Kind = "item", Count = 12 };
         for (ulong i = 1; i <= 25; i++)
-            ada.Ask(Request.Generate(make with { Seed = 1_000 * i }));
-        Assert.Null(ada.Client.Share(ada.Ask(Request.Generate(make)).Assets[0].Asset));
+            ada.AskStudio(Request.Generate(generate with { Seed = 1_000 * i }));
+        Assert.Null(ada.Client.Share(ada.AskStudio(Request.Generate(generate)).Assets[0].Asset));
         _mesh.Run(200);
         Assert.Equal(1, MemoriesOf(ada));
     }
@@ -294,7 +294,7 @@ public sealed class ContentClientTests
         ada.Rate(ContentId.Of(Bow), 2);
         bob.Rate(ContentId.Of(Bow), 5);
         _mesh.Run(200);
-        ada.IsAway = bob.IsAway = true;
+        ada.IsOffline = bob.IsOffline = true;
         var late = _mesh.Add("Late");
         _mesh.Run(4_000);
         Assert.Equal((2u, 3.5f), (late.Events[^1].RatingCount, late.Events[^1].Stars));
@@ -373,40 +373,40 @@ public sealed class ContentClientTests
         var before = ShieldsFor(ada);
         for (ulong seed = 0; seed < 60; seed++)
         {
-            bob.Client.Share(Make(AssetDataType.Item, seed));
+            bob.Client.Share(GenerateAsset(AssetDataType.Item, seed));
             _mesh.Run(200);
             _mesh.Skip(2_800);
         }
 
-        var listed = ada.Ask(Request.Browse(new Browse { Count = 100 })).Assets;
+        var listed = ada.AskStudio(Request.Browse(new Browse { Count = 100 })).Assets;
         Assert.True(listed.Length > 50);
         foreach (var item in listed)
             ada.Rate(ContentId.Read(item.Id.Span), item.Tags.Contains("item:shield") ? 5 : 2);
-        Assert.Contains("item:shield", ada.Ask(Request.EditProfile(new EditProfile())).LikedTags);
+        Assert.Contains("item:shield", ada.AskStudio(Request.EditProfile(new EditProfile())).LikedTags);
         Assert.InRange(ShieldsFor(ada), (2 * before) + 5, 40);
 
         // Her preferences and her agents' memories move to another device, which stores them.
-        var draft = ada.Ask(Request.Generate(new Generate { Kind = "quest", Count = 1 })).Assets[0];
+        var draft = ada.AskStudio(Request.Generate(new Generate { Kind = "quest", Count = 1 })).Assets[0];
         Assert.Null(ada.Client.Share(draft.Asset));
         _mesh.Run(1_000);
-        var file = new EditProfile { Add = ada.Ask(Request.EditProfile(new EditProfile())).Profile };
+        var file = new EditProfile { Add = ada.AskStudio(Request.EditProfile(new EditProfile())).Profile };
         var (phone, later) = (_mesh.Add("Phone"), _mesh.Add("Later"));
-        Assert.Equal("", phone.Ask(Request.EditProfile(file)).Text + phone.Ask(Request.EditProfile(file)).Text);
+        Assert.Equal("", phone.AskStudio(Request.EditProfile(file)).Text + phone.AskStudio(Request.EditProfile(file)).Text);
         later.Client.Restore(phone.Saved);
-        Assert.Contains("item:shield", later.Ask(Request.EditProfile(new EditProfile())).LikedTags);
+        Assert.Contains("item:shield", later.AskStudio(Request.EditProfile(new EditProfile())).LikedTags);
         Assert.Equal(1, MemoriesOf(later));
 
         // An erased profile stays erased after a reload.
-        Assert.Empty(ada.Ask(Request.EditProfile(new EditProfile { Erase = true })).LikedTags);
+        Assert.Empty(ada.AskStudio(Request.EditProfile(new EditProfile { Erase = true })).LikedTags);
         ada.Client.Restore(ada.Saved);
-        Assert.Empty(ada.Ask(Request.EditProfile(new EditProfile())).LikedTags);
+        Assert.Empty(ada.AskStudio(Request.EditProfile(new EditProfile())).LikedTags);
         Assert.Equal(0, MemoriesOf(ada));
     }
 
     private static int MemoriesOf(TestPeer player)
     {
         Content.Preferences.Profile.TryRead(
-            player.Ask(Request.EditProfile(new EditProfile())).Profile.Span,
+            player.AskStudio(Request.EditProfile(new EditProfile())).Profile.Span,
             out var profile
         );
         var memories = new Content.Agents.Memories();
@@ -420,7 +420,7 @@ public sealed class ContentClientTests
             .Range(0, 40)
             .SelectMany(i =>
                 player
-                    .Ask(
+                    .AskStudio(
                         Request.Generate(
                             new Generate
                             {
@@ -462,7 +462,7 @@ public sealed class ContentClientTests
         }
     }
 
-    private static byte[] Make(AssetDataType kind, ulong seed) =>
+    private static byte[] GenerateAsset(AssetDataType kind, ulong seed) =>
         ContentGenerator.Make(new Recipe(kind, seed)).ToArray();
 
     private static byte[] Named(string name) =>

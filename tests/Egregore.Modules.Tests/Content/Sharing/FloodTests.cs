@@ -6,7 +6,7 @@ namespace Egregore.Content.Tests.Sharing;
 /// <summary>Libraries, queues and open votes are full. Ada's library holds two assets.</summary>
 public sealed class FloodTests : IDisposable
 {
-    private const string Why = "It is a copy of mine.";
+    private const string Reason = "It is a copy of mine.";
 
     private static readonly ContentOptions Small = new() { LibraryMax = 2 };
 
@@ -75,7 +75,7 @@ public sealed class FloodTests : IDisposable
                 "future" => (proposal with { Time = long.MaxValue }).ToArray(),
                 "another author" => (proposal with { Author = (Member)_bob.Self }).ToArray(),
                 "forged author" => (proposal with { Author = (Member)_bob.Self, PublicKey = _bob.PublicKey }).ToArray(),
-                "objection" => (proposal with { Objection = Why }).ToArray(),
+                "objection" => (proposal with { Objection = Reason }).ToArray(),
                 _ => [.. proposal.ToArray(), .. new byte[1_000]],
             };
     }
@@ -116,7 +116,7 @@ public sealed class FloodTests : IDisposable
         var dora = _mesh.Add("Dora");
         _mesh.Run(5_000);
         var digest = _ada.Digest;
-        Assert.Null(_eve.Appeal(Id(0), Why));
+        Assert.Null(_eve.Appeal(Id(0), Reason));
         _mesh.Run(100);
         Assert.Null(_cid.Decide(Id(0), yes: true));
         Assert.Null(dora.Decide(Id(0), yes: true));
@@ -160,8 +160,8 @@ public sealed class FloodTests : IDisposable
         var dora = _mesh.Add("Dora");
         Share([.. Enumerable.Range(0, 9)]);
         for (var i = 0; i < 8; i++)
-            Assert.Null(_eve.Appeal(Id(i), Why));
-        Assert.Equal("Too many votes are open. Try again later.", _eve.Appeal(Id(8), Why));
+            Assert.Null(_eve.Appeal(Id(i), Reason));
+        Assert.Equal("Too many votes are open. Try again later.", _eve.Appeal(Id(8), Reason));
         _mesh.Run(100);
         for (var i = 0; i < 8; i++)
         {
@@ -171,7 +171,7 @@ public sealed class FloodTests : IDisposable
         }
         Assert.Equal(64, _ada.Client.Node.Voting.Open.Count());
 
-        Assert.Null(_cid.Appeal(Id(8), Why));
+        Assert.Null(_cid.Appeal(Id(8), Reason));
         _mesh.Run(100);
         Assert.Null(_ada.Decide(Id(8), yes: true));
         Assert.Equal(64, _ada.Client.Node.Voting.Open.Count());
@@ -292,7 +292,7 @@ public sealed class FloodTests : IDisposable
         Propose(proposer, asset, [.. electors.Select(one => one.Self)]) with
         {
             Stage = 1,
-            Objection = Why,
+            Objection = Reason,
             PublicKey = default,
             Signature = default,
         };

@@ -79,10 +79,10 @@ public sealed class HashTableTests
         }
 
         _mesh.Run(1_000);
-        var asked = 0;
-        big.Lie = lookup =>
+        var lookups = 0;
+        big.ForgeLookup = lookup =>
         {
-            asked += lookup.AssetId.IsEmpty ? 0 : 1;
+            lookups += lookup.AssetId.IsEmpty ? 0 : 1;
             return new LookupResult { Number = lookup.Number };
         };
         foreach (var peer in _mesh.Peers.Where(peer => peer != big))
@@ -91,7 +91,7 @@ public sealed class HashTableTests
         var searchers = _mesh.Peers.Count(peer => peer != big && !peer.Client.Has(_id));
         _mesh.Run(250);
         Assert.InRange(searchers, 5, 30);
-        Assert.Equal(searchers, asked);
+        Assert.Equal(searchers, lookups);
         foreach (var id in _ids)
         {
             big.Client.Search(id);
@@ -115,7 +115,7 @@ public sealed class HashTableTests
             .First();
         foreach (var liar in _mesh.Peers.Where((peer, i) => i % 3 == 0 && peer != _late))
         {
-            liar.Lie = lookup => new LookupResult
+            liar.ForgeLookup = lookup => new LookupResult
             {
                 Number = lookup.Number,
                 Certificates = [forged],
@@ -159,5 +159,5 @@ public sealed class HashTableTests
         Assert.True(_late.Client.Has(_id));
     }
 
-    private ImmutableArray<AssetInfo> Browse() => _late.Ask(Request.Browse(new() { Text = _name, Count = 100 })).Assets;
+    private ImmutableArray<AssetInfo> Browse() => _late.AskStudio(Request.Browse(new() { Text = _name, Count = 100 })).Assets;
 }

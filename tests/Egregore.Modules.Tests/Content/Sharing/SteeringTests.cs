@@ -70,7 +70,7 @@ public sealed class SteeringTests(ITestOutputHelper output)
         foreach (var draft in Generate(ada, "map", 4, "sea").Concat(Generate(ada, "item", 4, "sea")))
             Assert.Equal("", Rate(ada, draft, 5));
         mesh.Run(1_000);
-        Assert.Empty(bob.Ask(Request.EditProfile(new EditProfile())).LikedTags);
+        Assert.Empty(bob.AskStudio(Request.EditProfile(new EditProfile())).LikedTags);
         Assert.NotEqual("", Rate(bob, Generate(ada, "map", 4)[0], 5));
         Assert.NotEqual("", Rate(ada, Generate(ada, "map", 4)[0], 6));
 
@@ -111,7 +111,7 @@ public sealed class SteeringTests(ITestOutputHelper output)
     /// <summary>Generates four drafts at a time, as the page does.</summary>
     private ImmutableArray<AssetInfo> Generate(TestPeer player, string kind, int count, string theme = "")
     {
-        var make = new Generate
+        var request = new Generate
         {
             Kind = kind,
             Theme = theme,
@@ -122,10 +122,10 @@ public sealed class SteeringTests(ITestOutputHelper output)
         [
             .. Enumerable
                 .Range(0, count / 4)
-                .SelectMany(_ => player.Ask(Request.Generate(make with { Seed = _seed += 4 })).Assets),
+                .SelectMany(_ => player.AskStudio(Request.Generate(request with { Seed = _seed += 4 })).Assets),
         ];
     }
 
     private static string Rate(TestPeer player, AssetInfo draft, int stars) =>
-        player.Ask(Request.AssetRating(new AssetRating { AssetId = draft.Id, Stars = (byte)stars })).Text;
+        player.AskStudio(Request.AssetRating(new AssetRating { AssetId = draft.Id, Stars = (byte)stars })).Text;
 }

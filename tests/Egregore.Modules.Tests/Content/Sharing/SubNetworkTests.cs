@@ -27,8 +27,8 @@ public sealed class SubNetworkTests
         Assert.All(ProposalsTo(lateForQuests), proposal => Assert.Equal(quest, ContentId.Of(proposal.Asset.Span)));
         foreach (var proposal in ProposalsTo(late))
         {
-            var isAsked = proposal.Electors.Any(elector => few.Any(one => one.Self == elector.Member));
-            Assert.Equal(ContentId.Of(proposal.Asset.Span) == quest, isAsked);
+            var isElector = proposal.Electors.Any(elector => few.Any(one => one.Self == elector.Member));
+            Assert.Equal(ContentId.Of(proposal.Asset.Span) == quest, isElector);
         }
 
         // A player's own assets stay in the library, whatever their kind.

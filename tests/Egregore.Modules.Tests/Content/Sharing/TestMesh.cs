@@ -115,7 +115,7 @@ internal sealed class TestPeer(TestMesh mesh, string name, ContentOptions? optio
     public EcdsaP256 Key => _key;
 
     /// <summary>If true, the peer neither sends nor receives.</summary>
-    public bool IsAway { get; set; }
+    public bool IsOffline { get; set; }
 
     /// <summary>If true, the peer is a member of the mesh, but does not run the module.</summary>
     public bool IsBot { get; set; }
@@ -138,7 +138,7 @@ internal sealed class TestPeer(TestMesh mesh, string name, ContentOptions? optio
     public Func<bool, bool?>? Vote { get; set; }
 
     /// <summary>Replaces its answers to lookups.</summary>
-    public Func<Lookup, LookupResult>? Lie { get; set; }
+    public Func<Lookup, LookupResult>? ForgeLookup { get; set; }
 
     /// <summary>Runs a kernel on an input; null if the peer runs no kernels.</summary>
     public Func<ReadOnlyMemory<byte>, byte[], byte[]?>? Kernels { get; set; }
@@ -154,19 +154,19 @@ internal sealed class TestPeer(TestMesh mesh, string name, ContentOptions? optio
 
     public long NowMs => mesh.NowMs;
 
-    public IReadOnlyList<PeerId> Players => IsAway ? [] : [.. Others.Select(other => other.Self)];
+    public IReadOnlyList<PeerId> Players => IsOffline ? [] : [.. Others.Select(other => other.Self)];
 
     public IReadOnlyList<PeerId> Linked => Players;
 
-    private IEnumerable<TestPeer> Others => mesh.Peers.Where(other => other != this && !other.IsAway);
+    private IEnumerable<TestPeer> Others => mesh.Peers.Where(other => other != this && !other.IsOffline);
 
     public ulong Digest => Client.Node.Library.DigestOf(SubNetworks.Read(0));
 
-    public StudioResponse Ask(Request request) =>
+    public StudioResponse AskStudio(Request request) =>
         ContentRules.Read<StudioResponse>(Client.HandleRequest(new StudioRequest { Request = request }.ToArray()));
 
     public bool Rate(ContentId id, int stars) =>
-        Ask(Request.AssetRating(new() { AssetId = id.ToArray(), Stars = (byte)stars })).Text is "";
+        AskStudio(Request.AssetRating(new() { AssetId = id.ToArray(), Stars = (byte)stars })).Text is "";
 
     public string? Appeal(ContentId id, string objection) =>
         ProblemOf(Request.Appeal(new() { AssetId = id.ToArray(), Objection = objection }));
@@ -174,7 +174,7 @@ internal sealed class TestPeer(TestMesh mesh, string name, ContentOptions? optio
     public string? Decide(ContentId id, bool yes) =>
         ProblemOf(Request.Decide(new() { AssetId = id.ToArray(), Yes = yes }));
 
-    private string? ProblemOf(Request request) => Ask(request).Text is [_, ..] problem ? problem : null;
+    private string? ProblemOf(Request request) => AskStudio(request).Text is [_, ..] problem ? problem : null;
 
     public int WeightOf(PeerId player) => Weights.GetValueOrDefault(player, 1);
 
@@ -184,14 +184,14 @@ internal sealed class TestPeer(TestMesh mesh, string name, ContentOptions? optio
     {
         if (message.Length > 16_000)
             return false;
-        if (Say(message.ToArray()) is not { } said)
+        if (RewriteBallot(message.ToArray()) is not { } outgoing)
             return true;
-        foreach (var other in IsAway ? [] : Others.ToArray())
-            Deliver(other, said, isDirect: false);
+        foreach (var other in IsOffline ? [] : Others.ToArray())
+            Deliver(other, outgoing, isDirect: false);
         return true;
     }
 
-    private byte[]? Say(byte[] message)
+    private byte[]? RewriteBallot(byte[] message)
     {
         if (
             Vote is null
@@ -231,12 +231,12 @@ internal sealed class TestPeer(TestMesh mesh, string name, ContentOptions? optio
         mesh.Later(4 * TestMesh.LatencyMs, () =>
         {
             if (
-                to.Lie is { } lie
+                to.ForgeLookup is { } forge
                 && ContentMessage.TryRead(copy, out var parsed) == VerifyError.None
                 && parsed!.Body.Value is Lookup lookup
             )
             {
-                to.Route(Self, MessageBody.LookupResult(lie(lookup)).Pack());
+                to.Route(Self, MessageBody.LookupResult(forge(lookup)).Pack());
             }
             else
             {

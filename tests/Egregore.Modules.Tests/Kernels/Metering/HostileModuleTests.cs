@@ -27,7 +27,7 @@ public sealed class HostileModuleTests
         {
             var random = new Random(seed);
             byte[] mutant = [.. sources[random.Next(sources.Length)]];
-            for (var turns = random.Next(1, 4); turns > 0; turns--)
+            for (var mutations = random.Next(1, 4); mutations > 0; mutations--)
                 mutant[random.Next(8, mutant.Length)] = (byte)random.Next(256);
             if (random.Next(20) == 0)
                 mutant = mutant[..random.Next(mutant.Length)];

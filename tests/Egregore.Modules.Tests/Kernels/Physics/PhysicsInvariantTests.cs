@@ -65,40 +65,40 @@ public sealed class PhysicsInvariantTests
         var x = right.Body(0).Position.X;
         Assert.True(pairCount > 5);
 
-        void Caught(string reason, Func<byte[], byte[]> lie)
+        void Caught(string reason, Func<byte[], byte[]> forge)
         {
-            var verdict = Invariant.Check(default, input, lie([.. output]));
+            var verdict = Invariant.Check(default, input, forge([.. output]));
             Assert.False(verdict.Holds, $"Not detected: {reason}.");
             Assert.Contains(reason, verdict.Reason, StringComparison.Ordinal);
         }
 
-        Caught("length", lie => lie[..^4]);
-        Caught("length", lie => [.. lie, 0, 0, 0, 0]);
-        Caught("header", lie => lie[..20]);
+        Caught("length", forge => forge[..^4]);
+        Caught("length", forge => [.. forge, 0, 0, 0, 0]);
+        Caught("header", forge => forge[..20]);
         Caught("header", _ => []);
-        Caught("count", lie => With(lie, 4, 0));
-        Caught("count", lie => With(lie, 8, 100_000));
-        Caught("more impacts", lie => With([.. lie, .. new byte[20]], 20, 1));
-        Caught("number of bodies", lie => PhysicsRun.Of(PhysicsScene.Pile(29).Task()).Output);
-        Caught("flag", lie => With(lie, 16, 2));
-        Caught("all-at-rest", lie => With(lie, 16, 1 - rest));
-        Caught("pairs are missing", lie => With(lie[..^4], 8, pairCount - 1));
-        Caught("bodies in order", lie => With(lie, pairs, 0x0001_0005));
-        Caught("bodies in order", lie => With(lie, pairs, 0x00FF_0001));
-        Caught("not in order", lie => With(lie, pairs + 4, BinaryPrimitives.ReadUInt32LittleEndian(lie.AsSpan(pairs))));
-        Caught("not finite", lie => With(lie, Header, float.NaN));
-        Caught("not finite", lie => With(lie, Header + Body + 28, float.PositiveInfinity));
-        Caught("length is not 1", lie => With(lie, Header + 24, 0.9f));
-        Caught("state", lie => With(lie, Header + 52, 9));
-        Caught("marked as slow", lie => With(lie, Header + 28, 0.5f));
-        Caught("fell asleep", lie => With(lie, Header + 52, (uint)PhysicsBodyState.Asleep));
-        Caught("while asleep", lie => With(lie, Header + (29 * Body), 10.5f));
-        Caught("faster than", lie => Awake(With(lie, Header + 28, 80f)));
-        Caught("deep in a voxel", lie => With(lie, Header + 4, -0.4f));
-        Caught("farther than", lie => With(lie, Header, x - 6));
+        Caught("count", forge => With(forge, 4, 0));
+        Caught("count", forge => With(forge, 8, 100_000));
+        Caught("more impacts", forge => With([.. forge, .. new byte[20]], 20, 1));
+        Caught("number of bodies", forge => PhysicsRun.Of(PhysicsScene.Pile(29).Task()).Output);
+        Caught("flag", forge => With(forge, 16, 2));
+        Caught("all-at-rest", forge => With(forge, 16, 1 - rest));
+        Caught("pairs are missing", forge => With(forge[..^4], 8, pairCount - 1));
+        Caught("bodies in order", forge => With(forge, pairs, 0x0001_0005));
+        Caught("bodies in order", forge => With(forge, pairs, 0x00FF_0001));
+        Caught("not in order", forge => With(forge, pairs + 4, BinaryPrimitives.ReadUInt32LittleEndian(forge.AsSpan(pairs))));
+        Caught("not finite", forge => With(forge, Header, float.NaN));
+        Caught("not finite", forge => With(forge, Header + Body + 28, float.PositiveInfinity));
+        Caught("length is not 1", forge => With(forge, Header + 24, 0.9f));
+        Caught("state", forge => With(forge, Header + 52, 9));
+        Caught("marked as slow", forge => With(forge, Header + 28, 0.5f));
+        Caught("fell asleep", forge => With(forge, Header + 52, (uint)PhysicsBodyState.Asleep));
+        Caught("while asleep", forge => With(forge, Header + (29 * Body), 10.5f));
+        Caught("faster than", forge => Awake(With(forge, Header + 28, 80f)));
+        Caught("deep in a voxel", forge => With(forge, Header + 4, -0.4f));
+        Caught("farther than", forge => With(forge, Header, x - 6));
         // Each body's gain is plausible on its own, but the total is not.
-        Caught("more energy", lie => All(Awake(lie), 30, 32, 1.5f));
-        Caught("more energy", lie => All(lie, 30, 4, 0.2f));
+        Caught("more energy", forge => All(Awake(forge), 30, 32, 1.5f));
+        Caught("more energy", forge => All(forge, 30, 4, 0.2f));
     }
 
     [Fact]
@@ -195,8 +195,8 @@ public sealed class PhysicsInvariantTests
     {
         for (var i = 0; i < count - 1; i++)
         {
-            var place = Header + (i * Body) + at;
-            With(bytes, place, BinaryPrimitives.ReadSingleLittleEndian(bytes.AsSpan(place)) + more);
+            var offset = Header + (i * Body) + at;
+            With(bytes, offset, BinaryPrimitives.ReadSingleLittleEndian(bytes.AsSpan(offset)) + more);
         }
         return bytes;
     }

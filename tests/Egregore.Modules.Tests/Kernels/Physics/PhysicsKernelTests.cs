@@ -27,14 +27,14 @@ public sealed class PhysicsKernelTests
             broken,
             .. Enumerable.Range(0, 24).Select(seed => PhysicsScene.Random(seed).Task()),
         ];
-        var theirs = await PhysicsRun.InV8Async(tasks);
-        Assert.Equal(tasks.Length, theirs.Length);
+        var v8Results = await PhysicsRun.InV8Async(tasks);
+        Assert.Equal(tasks.Length, v8Results.Length);
         for (var i = 0; i < tasks.Length; i++)
         {
             var ours = PhysicsRun.Of(tasks[i]);
-            Assert.Equal(theirs[i].Code, ours.Code);
-            Assert.Equal(theirs[i].Fuel, ours.Fuel);
-            Assert.True(ours.Output.AsSpan().SequenceEqual(theirs[i].Output), $"Task {i} gave different bytes in V8.");
+            Assert.Equal(v8Results[i].Code, ours.Code);
+            Assert.Equal(v8Results[i].Fuel, ours.Fuel);
+            Assert.True(ours.Output.AsSpan().SequenceEqual(v8Results[i].Output), $"Task {i} gave different bytes in V8.");
         }
     }
 
@@ -176,9 +176,9 @@ public sealed class PhysicsKernelTests
             few = PhysicsScene.Pile(200);
         for (var i = 0; i < 190; i++)
             few.Bodies[i] = few.Bodies[i] with { IsImmovable = true };
-        long most = PhysicsRun.Of(all.Task()).Fuel,
-            least = PhysicsRun.Of(few.Task()).Fuel;
-        Assert.True(least * 8 < most, $"{least} of {most} fuel");
+        long fuelMax = PhysicsRun.Of(all.Task()).Fuel,
+            fuelMin = PhysicsRun.Of(few.Task()).Fuel;
+        Assert.True(fuelMin * 8 < fuelMax, $"{fuelMin} of {fuelMax} fuel");
     }
 
     [Fact]
@@ -336,9 +336,9 @@ public sealed class PhysicsKernelTests
             for (var seed = 0; seed < 100; seed++)
             {
                 var task = PhysicsScene.Random(seed).Task();
-                var (ours, theirs) = (PhysicsRun.Of(task), PhysicsRun.Of(task, otherNaN));
-                Assert.Equal((ours.Code, ours.Fuel), (theirs.Code, theirs.Fuel));
-                Assert.True(ours.Output.AsSpan().SequenceEqual(theirs.Output), $"NaN bits leak: seed {seed}.");
+                var (ours, v8Results) = (PhysicsRun.Of(task), PhysicsRun.Of(task, otherNaN));
+                Assert.Equal((ours.Code, ours.Fuel), (v8Results.Code, v8Results.Fuel));
+                Assert.True(ours.Output.AsSpan().SequenceEqual(v8Results.Output), $"NaN bits leak: seed {seed}.");
             }
         }
         finally

@@ -41,8 +41,8 @@ internal sealed class PhysicsScene
     public static PhysicsScene Random(int seed)
     {
         var random = new Random(seed);
-        float Between(float least, float most) => least + (random.NextSingle() * (most - least));
-        Vector3 In(float most) => new(Between(-most, most), Between(-most, most), Between(-most, most));
+        float Between(float min, float max) => min + (random.NextSingle() * (max - min));
+        Vector3 In(float max) => new(Between(-max, max), Between(-max, max), Between(-max, max));
         var scene = new PhysicsScene
         {
             Settings = new PhysicsSettings { Steps = random.Next(3, 7) },
@@ -109,7 +109,7 @@ internal sealed class PhysicsScene
     /// <summary>Applies a task's output as the new state, and clears the events.</summary>
     /// <param name="output">The task's output.</param>
     /// <param name="sleep">Whether to put slow bodies to sleep.</param>
-    public void Take(byte[] output, bool sleep = false)
+    public void Apply(byte[] output, bool sleep = false)
     {
         Assert.Null(PhysicsOutput.Read(output, out var answer));
         for (var i = 0; i < Bodies.Count; i++)
@@ -137,7 +137,7 @@ internal sealed class PhysicsScene
     {
         var run = PhysicsRun.Of(Task());
         Assert.Equal(0, run.Code);
-        Take(run.Output, sleep);
+        Apply(run.Output, sleep);
         return run;
     }
 }

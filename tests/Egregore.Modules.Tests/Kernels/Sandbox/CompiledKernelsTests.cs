@@ -98,11 +98,11 @@ public sealed class CompiledKernelsTests : IDisposable
     /// </summary>
     private bool Compiles((KernelHash Hash, byte[] Module) kernel, string? folder = null)
     {
-        var kept = new Watched(new CompiledKernels(folder ?? Folder));
-        using var sandbox = new KernelSandbox(null, TimeProvider.System, kept);
+        var cache = new Watched(new CompiledKernels(folder ?? Folder));
+        using var sandbox = new KernelSandbox(null, TimeProvider.System, cache);
         sandbox.Load(kernel.Hash, kernel.Module);
         Assert.Equal(WorkFault.None, sandbox.Run(kernel.Hash, [], [1], 1_000, 1).Fault);
-        return kept.Written;
+        return cache.Written;
     }
 
     /// <summary>Records whether a kernel had to be compiled.</summary>

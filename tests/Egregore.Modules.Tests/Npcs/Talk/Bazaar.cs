@@ -142,7 +142,7 @@ internal static class BazaarSteps
 
     public static Conversation? Talk(this TestPlayer player) => player.Sees<Conversation>(player.Id);
 
-    public static string Said(this TestPlayer player) => string.Join('|', player.Talk()!.Lines);
+    public static string DialogText(this TestPlayer player) => string.Join('|', player.Talk()!.Lines);
 
     public static int Gold(this TestPlayer player) => player.Sees<Bazaar.Purse>(player.Id)!.Gold;
 

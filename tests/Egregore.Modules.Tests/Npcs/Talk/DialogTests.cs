@@ -25,11 +25,11 @@ public sealed class DialogTests
         );
         _ada.Choose("Fig");
         _ada.Choose("Bye");
-        Assert.Equal((ConversationState.Over, "Farewell.", 1), (_ada.Talk()!.State, _ada.Said(), _ada.Gold()));
+        Assert.Equal((ConversationState.Over, "Farewell.", 1), (_ada.Talk()!.State, _ada.DialogText(), _ada.Gold()));
 
         var bob = _world.Join("{gold}");
         bob.Call(Calls.StartDialog(_mira));
-        Assert.Equal("Hello, {gold}.|She has sold you 0.", bob.Said());
+        Assert.Equal("Hello, {gold}.|She has sold you 0.", bob.DialogText());
         Assert.Single(bob.Rows<Conversation>());
 
         _world.Restart();
@@ -37,7 +37,7 @@ public sealed class DialogTests
         _world.Advance(seconds: 1);
         _world.Call(Bazaar.Calls.Place(_ada.Id, 10));
         _ada.Call(Calls.StartDialog(_mira));
-        Assert.Equal("Hello, Ada.|She has sold you 1.", _ada.Said());
+        Assert.Equal("Hello, Ada.|She has sold you 1.", _ada.DialogText());
         _world.AssertReplays();
     }
 
@@ -66,7 +66,7 @@ public sealed class DialogTests
         Assert.Equal("Too poor.", _ada.Refusal(Calls.ChooseOption(_ada.Talk()!.Turn, 1)));
         _ada.Choose("Fig");
         _ada.Call(Calls.StartDialog(_mira));
-        Assert.EndsWith("sold you 1.", _ada.Said());
+        Assert.EndsWith("sold you 1.", _ada.DialogText());
     }
 
     [Fact]
@@ -122,7 +122,7 @@ public sealed class DialogTests
         var osk = _world.Add("Osk");
         _world.Call(Bazaar.Calls.SetScript(osk, "title: A\n---\n<<tip>>\n{\"sh\" + \"it\"}\n===\n"));
         _ada.Call(Calls.StartDialog(osk));
-        Assert.Equal("…", _ada.Said());
+        Assert.Equal("…", _ada.DialogText());
         Assert.Equal(1, _world.Rows<Bazaar.Purse>().Single(purse => purse.Player == _ada.Id).Gold);
     }
 
@@ -140,7 +140,7 @@ public sealed class DialogTests
     {
         var osk = _world.Add("Osk");
         Start("<<set $bought to 9>>\n{npc()} {$bought}\n-> A\n-> B");
-        Assert.Equal("Osk 9", _ada.Said());
+        Assert.Equal("Osk 9", _ada.DialogText());
         _world.Call(Bazaar.Calls.SetScript(osk, "title: A\n---\n===\n"));
         Assert.Equal("The conversation has moved on.", _ada.Refusal(Calls.ChooseOption(_ada.Talk()!.Turn, 0)));
 
@@ -152,7 +152,7 @@ public sealed class DialogTests
             );
         }
         _ada.Call(Calls.StartDialog(_mira));
-        Assert.EndsWith("sold you 0.", _ada.Said());
+        Assert.EndsWith("sold you 0.", _ada.DialogText());
 
         Assert.Contains(_world.Rows<DialogVariable>(), variable => variable.Npc == osk);
         _world.Call(Bazaar.Calls.Remove(osk));

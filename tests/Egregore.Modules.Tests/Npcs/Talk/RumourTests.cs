@@ -18,9 +18,9 @@ public sealed class RumourTests
         _world.Advance(seconds: 6);
         Assert.Equal([-40, -20, -10, -5, 0, 0], row.Append(far).Select(Opinion));
 
-        var told = _world.Rows<NpcMemory>();
+        var memories = _world.Rows<NpcMemory>();
         _world.Advance(seconds: 5);
-        Assert.Equal(told, _world.Rows<NpcMemory>());
+        Assert.Equal(memories, _world.Rows<NpcMemory>());
 
         _world.Call(Bazaar.Calls.Place(far, 9));
         _world.Advance(seconds: 2);
@@ -51,7 +51,7 @@ public sealed class RumourTests
             _world.Call(Bazaar.Calls.Place(player.Id, 10));
             player.Call(DialogsModule.Calls.StartDialog(npc));
             player.Choose("News");
-            return player.Said();
+            return player.DialogText();
         }
     }
 

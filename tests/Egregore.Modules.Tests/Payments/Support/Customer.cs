@@ -18,7 +18,7 @@ internal sealed class Customer(Uri server) : IDisposable
 
     /// <summary>Posts to a route under <c>/api/payments</c>.</summary>
     /// <exception cref="HttpRequestException">It was refused; the message is the response's body.</exception>
-    public async Task<JsonNode> AskAsync(string path, object? fields = null)
+    public async Task<JsonNode> RequestAsync(string path, object? fields = null)
     {
         using var http = new HttpClient { BaseAddress = Server };
         var body = JsonSerializer.SerializeToNode(fields ?? new { })!;
@@ -32,7 +32,7 @@ internal sealed class Customer(Uri server) : IDisposable
     }
 
     public async Task<decimal> BalanceAsync(string kind = "spendable") =>
-        (decimal)(await AskAsync("wallet"))["balances"]![kind]!;
+        (decimal)(await RequestAsync("wallet"))["balances"]![kind]!;
 
     /// <summary>Enters the main world as this player.</summary>
     public async Task<GameClient> JoinAsync(Game game, string keyFile)

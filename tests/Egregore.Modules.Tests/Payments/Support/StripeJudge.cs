@@ -25,7 +25,7 @@ internal static class StripeJudge
     public static string Sign(string payload, long timestamp) => Sign(payload, timestamp, MoneyRig.WebhookSecret);
 
     public static string Sign(string payload, long timestamp, string secret) =>
-        Ask(
+        Query(
             new
             {
                 sign = new
@@ -38,7 +38,7 @@ internal static class StripeJudge
         );
 
     /// <summary>Describes how a request violates the schema; empty if it is valid.</summary>
-    public static string ProblemOf(StripeRequest request) => Ask(new { request, schemaFile = SchemaFile });
+    public static string ProblemOf(StripeRequest request) => Query(new { request, schemaFile = SchemaFile });
 
     /// <summary>Without the schema, it checks nothing, and one skipped test says so.</summary>
     public static void AssertValid(FakeStripe stripe)
@@ -47,7 +47,7 @@ internal static class StripeJudge
             Assert.All(stripe.Requests, request => Assert.Equal("", ProblemOf(request)));
     }
 
-    private static string Ask(object question)
+    private static string Query(object question)
     {
         lock (Node)
         {

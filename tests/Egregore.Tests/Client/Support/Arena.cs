@@ -68,7 +68,7 @@ internal sealed class Arena
     }
 
     /// <summary>Blocks direct links between two players, and unblocks any earlier pair.</summary>
-    public void KeepApart(Puppet one, Puppet other) =>
+    public void BlockLink(Puppet one, Puppet other) =>
         World.Path = (from, to) =>
             (from, to) == (one.Client, other.Client) || (to, from) == (one.Client, other.Client) ? null : from.Network;
 

@@ -57,7 +57,7 @@ internal sealed class Puppet : IClientCoreHost
     public int HangUps { get; private set; }
 
     /// <summary>Its messages for the server itself.</summary>
-    public List<(Kind Kind, byte[] Payload)> Told { get; } = [];
+    public List<(Kind Kind, byte[] Payload)> SentToServer { get; } = [];
 
     /// <summary>Its messages that the server is to relay.</summary>
     public List<(Kind Kind, byte[] Payload)> Relayed { get; } = [];
@@ -78,7 +78,7 @@ internal sealed class Puppet : IClientCoreHost
     public void Ignore(params Kind[] kinds) => Client.Drops = message => kinds.Contains(KindOf(message)!.Value);
 
     /// <summary>Hands the core a message as if the server had sent it.</summary>
-    public void Tell(Kind kind, byte[] payload, uint sequence = 1) =>
+    public void Inject(Kind kind, byte[] payload, uint sequence = 1) =>
         ClientCore.ReceiveServer(Envelopes.Write(kind, sequence, payload), NowMs);
 
     /// <summary>The handle by which the server has introduced another player; 0 if it has not.</summary>
@@ -87,8 +87,8 @@ internal sealed class Puppet : IClientCoreHost
     public void SendServer(ReadOnlySpan<byte> message)
     {
         Assert.Equal(VerifyError.None, EnvelopeCodec.TryRead(message, out var view));
-        (view.HasTarget ? Relayed : Told).Add((view.Header.Kind, view.Payload.ToArray()));
-        NoteInputs(message);
+        (view.HasTarget ? Relayed : SentToServer).Add((view.Header.Kind, view.Payload.ToArray()));
+        RecordInputs(message);
         if (!view.HasTarget || !_arena.RelaysSignalsOnly || view.Header.Kind == Kind.Signal)
             Client.SendServer(message);
     }
@@ -97,7 +97,7 @@ internal sealed class Puppet : IClientCoreHost
     {
         var bytes = message.ToArray();
         if (peer.IsNone)
-            NoteInputs(message);
+            RecordInputs(message);
         else
             bytes = _arena.Tamper?.Invoke(Id, peer, bytes) ?? bytes;
         Client.SendLink(peer, channel, bytes);
@@ -132,17 +132,17 @@ internal sealed class Puppet : IClientCoreHost
 
     private IEnumerable<T> Sent<T>(Kind kind)
         where T : class, IFlatTable<T> =>
-        Told.Where(told => told.Kind == kind)
-            .Select(told =>
+        SentToServer.Where(entry => entry.Kind == kind)
+            .Select(entry =>
             {
                 Assert.Equal(
                     VerifyError.None,
-                    T.TryRead(told.Payload, VerifyLimits.OfSize(told.Payload.Length), out var value)
+                    T.TryRead(entry.Payload, VerifyLimits.OfSize(entry.Payload.Length), out var value)
                 );
                 return value!;
             });
 
-    private void NoteInputs(ReadOnlySpan<byte> message)
+    private void RecordInputs(ReadOnlySpan<byte> message)
     {
         EnvelopeCodec.TryRead(message, out var view);
         if (view.Header.Kind == Kind.Inputs)
@@ -153,7 +153,7 @@ internal sealed class Puppet : IClientCoreHost
 
         )
         {
-            NoteInputs(part);
+            RecordInputs(part);
         }
     }
 }

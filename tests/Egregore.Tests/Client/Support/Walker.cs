@@ -18,7 +18,7 @@ internal sealed class Walker(Puppet host)
     public void Step() => Hold(MoveButtons.Forward, YawPerTick);
 
     /// <summary>Runs one frame without input.</summary>
-    public void Stand() => Hold(MoveButtons.None, 0);
+    public void Idle() => Hold(MoveButtons.None, 0);
 
     private void Hold(MoveButtons buttons, int turn)
     {

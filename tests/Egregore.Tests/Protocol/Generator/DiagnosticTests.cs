@@ -70,9 +70,9 @@ public sealed class DiagnosticTests
         Assert.Equal(id, diagnostic.Id);
         Assert.Equal(DiagnosticSeverity.Error, diagnostic.Severity);
         Assert.Contains(says, diagnostic.GetMessage(), StringComparison.Ordinal);
-        var place = diagnostic.Location.GetLineSpan();
-        Assert.Equal(GeneratorRun.Path, place.Path);
-        Assert.Equal((line, column), (place.StartLinePosition.Line + 1, place.StartLinePosition.Character + 1));
+        var span = diagnostic.Location.GetLineSpan();
+        Assert.Equal(GeneratorRun.Path, span.Path);
+        Assert.Equal((line, column), (span.StartLinePosition.Line + 1, span.StartLinePosition.Character + 1));
     }
 
     [Fact]

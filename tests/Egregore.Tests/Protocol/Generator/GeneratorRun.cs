@@ -45,11 +45,11 @@ internal static class GeneratorRun
         Driver().AddAdditionalTexts([new Schema(schema)]).RunGenerators(Compilation());
 
     /// <summary>Runs the generator once, and adds its output to a compilation.</summary>
-    public static Compilation Compile(string schema, out ImmutableArray<Diagnostic> said)
+    public static Compilation Compile(string schema, out ImmutableArray<Diagnostic> diagnostics)
     {
         Driver()
             .AddAdditionalTexts([new Schema(schema)])
-            .RunGeneratorsAndUpdateCompilation(Compilation(), out var compilation, out said);
+            .RunGeneratorsAndUpdateCompilation(Compilation(), out var compilation, out diagnostics);
         return compilation;
     }
 

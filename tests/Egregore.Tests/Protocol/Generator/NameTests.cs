@@ -80,7 +80,7 @@ public sealed class NameTests
     public void Schemas_of_difficult_names_are_judged_as_flatc_judges_them()
     {
         using var flatc = new Flatc("everything.fbs");
-        var wrong = new List<string>();
+        var failures = new List<string>();
         var trees = new List<SyntaxTree>();
         var compiled = 0;
         const int Count = 15;
@@ -89,23 +89,23 @@ public sealed class NameTests
             var schema = new DifficultSchema(seed).Text;
             var refusal = flatc.Refusal(schema);
             var result = GeneratorRun.Generate(schema);
-            var said = result.Diagnostics;
+            var diagnostics = result.Diagnostics;
             // Only flatc rejects a field with the same name as an earlier table.
             var agrees = refusal is null
-                ? said.All(IsExplained)
-                : !said.IsEmpty || refusal.Contains("same as table/struct name");
+                ? diagnostics.All(IsExplained)
+                : !diagnostics.IsEmpty || refusal.Contains("same as table/struct name");
             if (!agrees)
             {
-                wrong.Add($"seed {seed}: flatc: {refusal}\nwe: {string.Join('\n', said)}\n{schema}");
+                failures.Add($"seed {seed}: flatc: {refusal}\nwe: {string.Join('\n', diagnostics)}\n{schema}");
             }
-            if (said.IsEmpty)
+            if (diagnostics.IsEmpty)
             {
                 trees.AddRange(result.GeneratedTrees);
                 compiled++;
             }
         }
         // All schemas share one compilation, because each compilation would load .NET's types again.
-        wrong.AddRange(
+        failures.AddRange(
             GeneratorRun
                 .Compilation()
                 .AddSyntaxTrees(trees)
@@ -115,7 +115,7 @@ public sealed class NameTests
                     $"{d}\n{d.Location.SourceTree?.GetText().Lines[d.Location.GetLineSpan().StartLinePosition.Line]}"
                 )
         );
-        Assert.True(wrong.Count == 0, string.Join('\n', wrong.Take(5)));
+        Assert.True(failures.Count == 0, string.Join('\n', failures.Take(5)));
         Assert.True(compiled > Count / 2, $"only {compiled} of {Count} schemas compiled");
     }
 
@@ -130,10 +130,10 @@ public sealed class NameTests
 
     private static string[] Compile(string schema)
     {
-        var compilation = GeneratorRun.Compile(schema, out var said);
+        var compilation = GeneratorRun.Compile(schema, out var diagnostics);
         return
         [
-            .. said.Concat(compilation.GetDiagnostics())
+            .. diagnostics.Concat(compilation.GetDiagnostics())
                 .Where(d => d.Severity >= DiagnosticSeverity.Warning)
                 .Select(d => d.ToString()),
         ];

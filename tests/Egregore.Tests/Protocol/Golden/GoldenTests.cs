@@ -182,12 +182,12 @@ public sealed class GoldenTests
     [Fact]
     public void Ids_are_only_ever_appended()
     {
-        var kept = File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "Golden", "wire-ids.txt"));
+        var golden = File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "Golden", "wire-ids.txt"));
         string[] now = [.. Enums().Concat(Structs()).Concat(Tables())];
-        Assert.Empty(kept.Except(now));
+        Assert.Empty(golden.Except(now));
         Assert.True(
-            now.Except(kept).ToArray() is { Length: 0 },
-            "New ids, add them to Golden/wire-ids.txt:\n" + string.Join('\n', now.Except(kept))
+            now.Except(golden).ToArray() is { Length: 0 },
+            "New ids, add them to Golden/wire-ids.txt:\n" + string.Join('\n', now.Except(golden))
         );
     }
 

@@ -35,7 +35,7 @@ public sealed class TransactorArea : IBenchArea
     {
         await Task.Yield();
         var inMemory = await Sampling
-            .InTurnsAsync(context.Repeats, 1, () => Task.FromResult(InMemory()))
+            .InterleavedAsync(context.Repeats, 1, () => Task.FromResult(InMemory()))
             .ConfigureAwait(false);
         yield return Measure.Alone(
             "truth.reducers",
@@ -111,14 +111,14 @@ public sealed class TransactorArea : IBenchArea
     private static double InMemory()
     {
         var game = new Bank();
-        var transactor = new Transactor(WorldDefinition.Of(game), new TransactorOptions(), new Silence());
+        var transactor = new Transactor(WorldDefinition.Of(game), new TransactorOptions(), new NullOutput());
         var session = transactor.Sessions.Open(new PeerId(1, 1), 0, 0, 1).Session;
         var buffer = new byte[256];
         var started = Stopwatch.GetTimestamp();
         const uint count = 400_000;
         for (uint i = 1; i <= count; i++)
         {
-            var length = Action(i, i % 1000).Write(buffer);
+            var length = CreateCall(i, i % 1000).Write(buffer);
             transactor.Calls.Submit(session, buffer.AsSpan(0, length), i);
             if (i % 64 == 0)
             {
@@ -198,13 +198,13 @@ public sealed class TransactorArea : IBenchArea
         host.Start();
         return await LoadAsync(
                 callers,
-                (caller, request) => inbox.Post(sessions[caller], Action(request, caller.Account).ToArray()),
+                (caller, request) => inbox.Post(sessions[caller], CreateCall(request, caller.Account).ToArray()),
                 () => host.Statistics.Groups
             )
             .ConfigureAwait(false);
     }
 
-    private static CallRequest Action(uint request, ulong account) =>
+    private static CallRequest CreateCall(uint request, ulong account) =>
         new()
         {
             Request = request,
@@ -294,7 +294,7 @@ public sealed class TransactorArea : IBenchArea
             throw new InvalidOperationException(reducer, exception);
     }
 
-    internal sealed class Silence : ITransactorOutput
+    internal sealed class NullOutput : ITransactorOutput
     {
         public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
 

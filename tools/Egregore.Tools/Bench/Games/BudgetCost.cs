@@ -11,8 +11,8 @@ namespace Egregore.Bench.Games;
 internal static class BudgetCost
 {
     // The builds alternate in many short rounds, so that noise affects both equally.
-    private const int TurnsPerRun = 40;
-    private const double TurnMs = 5;
+    private const int RoundsPerRun = 40;
+    private const double RoundMs = 5;
 
     public static async Task<Measure[]> RunAsync(BenchContext context) =>
         [
@@ -34,10 +34,10 @@ internal static class BudgetCost
             var (woven, plain) = (Open(new Budget.Dungeon()), Open(new Dungeon()));
             List<double> runs = [];
             await Sampling
-                .InTurnsAsync(context.Repeats, warmUps: 2, () =>
+                .InterleavedAsync(context.Repeats, warmUps: 2, () =>
                 {
-                    var turns = Enumerable.Range(0, TurnsPerRun).Select(_ => Play(woven, call) / Play(plain, call));
-                    runs.Add(Sampling.Middle([.. turns]));
+                    var ratios = Enumerable.Range(0, RoundsPerRun).Select(_ => Play(woven, call) / Play(plain, call));
+                    runs.Add(Sampling.Middle([.. ratios]));
                     return Task.FromResult(runs[^1]);
                 })
                 .ConfigureAwait(false);
@@ -71,7 +71,7 @@ internal static class BudgetCost
                 transactor.Run(call, default, 1);
             transactor.Journal.Persisted(transactor.Journal.TakeGroup()!);
             transactor.Replicator.Flush();
-        } while (Stopwatch.GetElapsedTime(started).TotalMilliseconds < TurnMs);
+        } while (Stopwatch.GetElapsedTime(started).TotalMilliseconds < RoundMs);
         return Stopwatch.GetElapsedTime(started).TotalMicroseconds / calls;
     }
 

@@ -23,7 +23,7 @@ internal static partial class HiddenCost
                 owned = [],
                 byRule = [];
             await Sampling
-                .InTurnsAsync(
+                .InterleavedAsync(
                     context.Repeats,
                     warmUps: 2,
                     () => Run(open, "open_hands", Cards.Calls.PlayOpen()),

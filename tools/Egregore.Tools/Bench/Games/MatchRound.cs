@@ -53,19 +53,19 @@ internal static class MatchRound
 
     public static async Task<Measure[]> RunAsync(BenchContext context)
     {
-        var placed = new int[Queues.Length];
+        var matchCounts = new int[Queues.Length];
         var times = await Sampling
-            .InTurnsAsync(
+            .InterleavedAsync(
                 context.Repeats,
                 warmUps: 5,
                 [
                     .. Queues.Select(
-                        (queue, i) => new Func<Task<double>>(() => Task.FromResult(Run(queue, out placed[i])))
+                        (queue, i) => new Func<Task<double>>(() => Task.FromResult(Run(queue, out matchCounts[i])))
                     ),
                 ]
             )
             .ConfigureAwait(false);
-        var note = Queues.Select((queue, i) => $"{times[i].Middle:0.0} for {queue.Name} ({placed[i]} matches)");
+        var note = Queues.Select((queue, i) => $"{times[i].Middle:0.0} for {queue.Name} ({matchCounts[i]} matches)");
         return
         [
             Measure.Alone(
@@ -77,7 +77,7 @@ internal static class MatchRound
         ];
     }
 
-    private static double Run(Queue queue, out int placed)
+    private static double Run(Queue queue, out int matchCounts)
     {
         var (host, random) = (new Host(), new Random(1));
         var matchmaker = new Matchmaker(new MatchmakingOptions(), host, host);
@@ -101,7 +101,7 @@ internal static class MatchRound
 
         var started = Stopwatch.GetTimestamp();
         matchmaker.Round([]);
-        placed = host.Placed;
+        matchCounts = host.MatchCount;
         return Stopwatch.GetElapsedTime(started).TotalMilliseconds;
     }
 
@@ -111,7 +111,7 @@ internal static class MatchRound
     {
         public long NowMs { get; set; } = 1;
 
-        public int Placed { get; private set; }
+        public int MatchCount { get; private set; }
 
         public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(NowMs);
 
@@ -120,6 +120,6 @@ internal static class MatchRound
         public void ListVacancies(Action<IReadOnlyList<MatchVacancy>> done) { }
 
         public void Place(string? room, string[] addresses, RoomOrder order, Action<string, RoomAnswer> done) =>
-            Placed++;
+            MatchCount++;
     }
 }

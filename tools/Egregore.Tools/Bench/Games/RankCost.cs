@@ -80,10 +80,10 @@ internal static partial class RankCost
         (double CommitMs, double RankMs) Sample()
         {
             var player = players[random.Next(Entries)];
-            var (began, ask) = (Stopwatch.GetTimestamp(), Ladder.Calls.Rank());
+            var (began, rankCall) = (Stopwatch.GetTimestamp(), Ladder.Calls.Rank());
             var write = transactor.Run(Ladder.Calls.Set(random.Next(ScoreMax)), player, 0);
             var committed = Stopwatch.GetTimestamp();
-            var rank = ask.Read(transactor.Run(ask, player, 0).Value);
+            var rank = rankCall.Read(transactor.Run(rankCall, player, 0).Value);
             var view = new LeaderboardView
             {
                 Id = $"{player}:0",

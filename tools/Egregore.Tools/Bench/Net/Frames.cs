@@ -11,14 +11,14 @@ internal static class Frames
             () =>
             {
                 var startUs = Libc.NowUs;
-                for (var turn = 0L; !stop.IsCancellationRequested; turn++)
+                for (var slot = 0L; !stop.IsCancellationRequested; slot++)
                 {
-                    var dueUs = startUs + (turn * 1_000_000 / (RateHz * clients));
+                    var dueUs = startUs + (slot * 1_000_000 / (RateHz * clients));
                     // After a stall, a client skips the frames that it has missed.
                     if (Libc.NowUs - dueUs > 1_000_000 / RateHz)
                         continue;
                     Libc.WaitUntil(dueUs);
-                    frame((int)(turn % clients));
+                    frame((int)(slot % clients));
                 }
             },
             TaskCreationOptions.LongRunning

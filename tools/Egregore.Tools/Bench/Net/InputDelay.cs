@@ -43,17 +43,17 @@ internal static class InputDelay
             LossyLink.PlayersAddress,
             [.. NetProgram.Command, "players", $"{usesUdp}"]
         );
-        await server.ReadAsync("listening", NetProgram.Patience, cancellation).ConfigureAwait(false);
-        await players.ReadAsync("waiting", NetProgram.Patience, cancellation).ConfigureAwait(false);
+        await server.ReadAsync("listening", NetProgram.WaitTimeout, cancellation).ConfigureAwait(false);
+        await players.ReadAsync("waiting", NetProgram.WaitTimeout, cancellation).ConfigureAwait(false);
         using var link = new LossyLink(server, players, Loss);
         await players.WriteAsync("").ConfigureAwait(false);
-        await players.ReadAsync("playing", NetProgram.Patience, cancellation).ConfigureAwait(false);
+        await players.ReadAsync("playing", NetProgram.WaitTimeout, cancellation).ConfigureAwait(false);
 
         var (startMs, runMs) = (NowMs + context.Scaled(WarmUpMs), context.Scaled(RunMs));
         await Task.Delay((int)(startMs - NowMs) + (context.Repeats * runMs) + DrainMs, cancellation)
             .ConfigureAwait(false);
-        var samples = await NetProgram.AskAsync<Sample[]>(players, cancellation).ConfigureAwait(false);
-        var arrivals = (await NetProgram.AskAsync<Arrival[]>(server, cancellation).ConfigureAwait(false)).ToLookup(
+        var samples = await NetProgram.QueryAsync<Sample[]>(players, cancellation).ConfigureAwait(false);
+        var arrivals = (await NetProgram.QueryAsync<Arrival[]>(server, cancellation).ConfigureAwait(false)).ToLookup(
             arrival => (arrival.Player, arrival.Tick)
         );
         return [.. Enumerable.Range(0, context.Repeats).Select(run => Summarize(startMs + (run * runMs)))];

@@ -11,7 +11,7 @@ namespace Egregore.Bench.Net;
 /// </summary>
 public static class NetProgram
 {
-    internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    internal static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
     /// <summary>The command line that comes before the arguments of <see cref="RunAsync"/>.</summary>
     internal static string[] Command => [.. ChildProcess.Cli, "bench-net"];
@@ -55,11 +55,11 @@ public static class NetProgram
             Console.WriteLine(JsonSerializer.Serialize(report()));
     }
 
-    internal static async Task<T> AskAsync<T>(ChildProcess process, CancellationToken cancellation)
+    internal static async Task<T> QueryAsync<T>(ChildProcess process, CancellationToken cancellation)
     {
         await process.WriteAsync("").ConfigureAwait(false);
         return JsonSerializer.Deserialize<T>(
-            await process.ReadAsync("", Patience, cancellation).ConfigureAwait(false)
+            await process.ReadAsync("", WaitTimeout, cancellation).ConfigureAwait(false)
         )!;
     }
 }

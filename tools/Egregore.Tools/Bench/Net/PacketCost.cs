@@ -29,7 +29,7 @@ internal sealed class PacketCost : IDisposable
     )
     {
         await using var server = ChildProcess.StartCli("bench-net", "transport", data);
-        var url = new Uri(await server.ReadAsync("ws:", NetProgram.Patience, cancellation).ConfigureAwait(false));
+        var url = new Uri(await server.ReadAsync("ws:", NetProgram.WaitTimeout, cancellation).ConfigureAwait(false));
         using var load = new PacketCost();
         var senders = new Action[Clients];
         for (var i = 0; i < Clients; i++)
@@ -39,7 +39,7 @@ internal sealed class PacketCost : IDisposable
         try
         {
             await Task.Delay(context.Scaled(WarmUpMs), cancellation).ConfigureAwait(false);
-            return (await Sampling.InTurnsAsync(context.Repeats, warmUps: 0, RunAsync).ConfigureAwait(false))[0];
+            return (await Sampling.InterleavedAsync(context.Repeats, warmUps: 0, RunAsync).ConfigureAwait(false))[0];
         }
         finally
         {
@@ -49,10 +49,10 @@ internal sealed class PacketCost : IDisposable
 
         async Task<double> RunAsync()
         {
-            var before = await NetProgram.AskAsync<TransportReport>(server, cancellation).ConfigureAwait(false);
+            var before = await NetProgram.QueryAsync<TransportReport>(server, cancellation).ConfigureAwait(false);
             Interlocked.Exchange(ref load._snapshots, 0);
             await Task.Delay(context.Scaled(RunMs), cancellation).ConfigureAwait(false);
-            var after = await NetProgram.AskAsync<TransportReport>(server, cancellation).ConfigureAwait(false);
+            var after = await NetProgram.QueryAsync<TransportReport>(server, cancellation).ConfigureAwait(false);
             var (inputs, snapshots) = (after.Inputs - before.Inputs, Interlocked.Read(ref load._snapshots));
             context.Log($"{inputs} inputs and {snapshots} snapshots arrived");
             return Math.Min(inputs, snapshots) is > 0 and var pairs
@@ -80,7 +80,7 @@ internal sealed class PacketCost : IDisposable
     /// <summary>Connects a client, and returns an action that sends one input.</summary>
     private async Task<Action> ConnectAsync(Uri url, bool usesUdp, CancellationToken cancellation)
     {
-        var socket = Keep(new ClientWebSocket { Options = { KeepAliveInterval = TimeSpan.Zero } });
+        var socket = Track(new ClientWebSocket { Options = { KeepAliveInterval = TimeSpan.Zero } });
         await socket.ConnectAsync(url, cancellation).ConfigureAwait(false);
         if (!usesUdp)
         {
@@ -88,8 +88,8 @@ internal sealed class PacketCost : IDisposable
             return () => SendAsync(socket, _input).Wait(cancellation);
         }
 
-        var peer = Keep(
-            new RtcPeerConnection(new RtcConfiguration { Certificate = _certificate }, Keep(_rtc.OpenPort()))
+        var peer = Track(
+            new RtcPeerConnection(new RtcConfiguration { Certificate = _certificate }, Track(_rtc.OpenPort()))
         );
         var channel = peer.Unreliable;
         var opened = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -109,7 +109,7 @@ internal sealed class PacketCost : IDisposable
             throw new BenchException("the server declined a datagram channel.");
         }
 
-        await opened.Task.WaitAsync(NetProgram.Patience, cancellation).ConfigureAwait(false);
+        await opened.Task.WaitAsync(NetProgram.WaitTimeout, cancellation).ConfigureAwait(false);
         return () => channel.TrySend(_input);
     }
 
@@ -123,7 +123,7 @@ internal sealed class PacketCost : IDisposable
         }
     }
 
-    private T Keep<T>(T opened)
+    private T Track<T>(T opened)
         where T : IDisposable
     {
         _opened.Push(opened);

@@ -36,7 +36,7 @@ public sealed class ClusterArea : IBenchArea
         [EnumeratorCancellation] CancellationToken cancellation
     )
     {
-        if (!Postgres.IsHere)
+        if (!Postgres.IsInstalled)
             throw new BenchException("PostgreSQL was not found; get it: apt-get install postgresql");
         using var postgres = new Postgres();
         var options = new ClusterOptions { Database = postgres.Database, NodeUrl = "http://bench" };
@@ -139,16 +139,16 @@ public sealed class ClusterArea : IBenchArea
         await using (nodes.ConfigureAwait(false))
         {
             using var http = new HttpClient();
-            var owner = await WhereAsync(nodes.Urls[0]).ConfigureAwait(false);
+            var owner = await NodeOfAsync(nodes.Urls[0]).ConfigureAwait(false);
             var other = nodes.Urls.First(url => url != owner);
             await nodes.KillAsync(owner).ConfigureAwait(false);
             var started = Stopwatch.GetTimestamp();
-            while (await WhereAsync(other).ConfigureAwait(false) == owner)
+            while (await NodeOfAsync(other).ConfigureAwait(false) == owner)
                 await Task.Delay(20, cancellation).ConfigureAwait(false);
             return Stopwatch.GetElapsedTime(started).TotalSeconds;
 
-            async Task<string> WhereAsync(string url) =>
-                (await http.GetFromJsonAsync<Place>($"{url}/where", cancellation).ConfigureAwait(false))!.Node;
+            async Task<string> NodeOfAsync(string url) =>
+                (await http.GetFromJsonAsync<Placement>($"{url}/where", cancellation).ConfigureAwait(false))!.Node;
         }
     }
 
@@ -186,5 +186,5 @@ public sealed class ClusterArea : IBenchArea
             );
     }
 
-    private sealed record Place(string Node);
+    private sealed record Placement(string Node);
 }

@@ -68,7 +68,7 @@ internal static class ClusterLoads
             $"cluster.actions_{nodes.Urls.Count}",
             "ops/s",
             Figure.Of(windows.Select(window => window.PerSecond)),
-            $"{Players} players in {Worlds} worlds ({string.Join(" + ", crowd.Places.Values)} per node), each with one "
+            $"{Players} players in {Worlds} worlds ({string.Join(" + ", crowd.WorldsByNode.Values)} per node), each with one "
                 + $"call at a time; {Describe(windows)}"
         );
     }
@@ -172,7 +172,7 @@ internal static class ClusterLoads
     {
         var (started, before, clients) = (Stopwatch.GetTimestamp(), use(), Environment.CpuUsage.TotalTime);
         var waits = await crowd
-            .ActAsync(TallyGame.Calls.Act(), TimeSpan.FromSeconds(seconds), cancellation)
+            .CallAsync(TallyGame.Calls.Act(), TimeSpan.FromSeconds(seconds), cancellation)
             .ConfigureAwait(false);
         // The last answers come a little after the window.
         var (took, after) = (Stopwatch.GetElapsedTime(started).TotalSeconds, use());

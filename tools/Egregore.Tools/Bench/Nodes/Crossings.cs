@@ -50,10 +50,10 @@ internal static class Crossings
             await WalkAsync(walkers, nodes[0], WarmSeconds, cancellation).ConfigureAwait(false);
             var crossing = await WalkAsync(walkers, nodes[0], seconds, cancellation).ConfigureAwait(false);
             for (var i = 0; i < Players; i++)
-                walkers[i].Way = i % 2 == 0 ? (-90, -30) : (30, 90);
+                walkers[i].Route = i % 2 == 0 ? (-90, -30) : (30, 90);
             await WalkAsync(walkers, nodes[0], SettleSeconds, cancellation).ConfigureAwait(false);
             var staying = await WalkAsync(walkers, nodes[0], seconds, cancellation).ConfigureAwait(false);
-            walkers.ForEach(walker => walker.Way = Across);
+            walkers.ForEach(walker => walker.Route = Across);
             return (crossing, staying, await WalkAsync(walkers, nodes[0], seconds, cancellation).ConfigureAwait(false));
         }
         finally
@@ -92,7 +92,7 @@ internal static class Crossings
     {
         using var http = new HttpClient();
         // A redirect to the main world's node would drop the key.
-        var main = (await http.GetFromJsonAsync<Place>($"{node}/where", cancellation).ConfigureAwait(false))!.Node;
+        var main = (await http.GetFromJsonAsync<Placement>($"{node}/where", cancellation).ConfigureAwait(false))!.Node;
         http.DefaultRequestHeaders.Authorization = new("Bearer", NodeGroup.ApiKey);
         var late = new List<double>();
         while (late.Count < seconds)
@@ -113,43 +113,43 @@ internal static class Crossings
     /// <param name="TicksLate">For each second: the longest time by which a tick of the main world began late.</param>
     public sealed record Walk(double[] Waits, double[] Frames, double[] TicksLate);
 
-    private sealed record Place(string Node);
+    private sealed record Placement(string Node);
 
     private sealed record Stats(double TickLateMsMax);
 
     private sealed class Walker(GameClient client)
     {
         private Task _answer = Task.CompletedTask;
-        private long _askedAt;
+        private long _calledAt;
         private bool _wasLive = true;
         private bool _crosses;
-        private bool _goesRight;
+        private bool _movesRight;
 
         public GameClient Client => client;
 
         public List<double> Waits { get; } = [];
 
         /// <summary>The player's turning points, in units from the border.</summary>
-        public (int From, int To) Way { get; set; } = Across;
+        public (int From, int To) Route { get; set; } = Across;
 
         public void Step()
         {
             client.Update();
-            var away = client.Me.X - Valley.Border;
-            if (away < Way.From || away > Way.To)
-                _goesRight = away < Way.From;
-            client.Move(new TopDownInput(_goesRight ? sbyte.MaxValue : sbyte.MinValue, 0));
+            var offset = client.Me.X - Valley.Border;
+            if (offset < Route.From || offset > Route.To)
+                _movesRight = offset < Route.From;
+            client.Move(new TopDownInput(_movesRight ? sbyte.MaxValue : sbyte.MinValue, 0));
             _crosses |= _wasLive && !client.IsLive;
             _wasLive = client.IsLive;
             if (!_answer.IsCompleted)
                 return;
             if (_crosses && client.IsLive)
             {
-                Waits.Add(Stopwatch.GetElapsedTime(_askedAt).TotalMilliseconds);
+                Waits.Add(Stopwatch.GetElapsedTime(_calledAt).TotalMilliseconds);
                 _crosses = false;
             }
 
-            _askedAt = Stopwatch.GetTimestamp();
+            _calledAt = Stopwatch.GetTimestamp();
             _answer = client.CallAsync(Valley.Calls.Step());
         }
     }

@@ -62,7 +62,7 @@ internal sealed class LeanPlayer : IDisposable
 
     /// <summary>Calls a reducer, and waits until its changes are durable.</summary>
     /// <exception cref="BenchException">The server refused.</exception>
-    public async Task ActAsync(ReducerCall call, CancellationToken cancellation)
+    public async Task CallAsync(ReducerCall call, CancellationToken cancellation)
     {
         var action = new CallRequest
         {

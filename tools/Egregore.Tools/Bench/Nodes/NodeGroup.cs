@@ -10,7 +10,7 @@ internal sealed class NodeGroup : IAsyncDisposable
     /// <summary>The API key with which the benchmark reads the nodes' metrics.</summary>
     public static readonly string ApiKey = RandomNumberGenerator.GetHexString(32);
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("egregore-bench-").FullName;
     private readonly Dictionary<string, ChildProcess> _nodes = [];
@@ -56,7 +56,7 @@ internal sealed class NodeGroup : IAsyncDisposable
             }
 
             foreach (var node in nodes._nodes.Values)
-                await node.ReadAsync("http", Patience, cancellation).ConfigureAwait(false);
+                await node.ReadAsync("http", WaitTimeout, cancellation).ConfigureAwait(false);
             return nodes;
         }
         catch

@@ -15,7 +15,7 @@ internal sealed class PlayerCrowd : IDisposable
     private const int ActionsPerSecondMax = 28;
 
     /// <summary>The timeout for all joins, and for responses that are still in flight when a window ends.</summary>
-    private const int PatienceSeconds = 60;
+    private const int TimeoutSeconds = 60;
 
     // One handler for all sockets, since each would have one of its own otherwise.
     private readonly HttpMessageInvoker _sockets = new(new SocketsHttpHandler());
@@ -25,7 +25,7 @@ internal sealed class PlayerCrowd : IDisposable
     public int Count => _players.Count;
 
     /// <summary>The number of worlds on each node, by the node's address.</summary>
-    public SortedDictionary<string, int> Places { get; } = new(StringComparer.Ordinal);
+    public SortedDictionary<string, int> WorldsByNode { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Adds players to worlds.</summary>
     /// <param name="nodes">Any nodes of the cluster, or the only server.</param>
@@ -62,7 +62,7 @@ internal sealed class PlayerCrowd : IDisposable
     /// <summary>Every player sends calls, each as soon as the previous one is answered.</summary>
     /// <returns>The response times within this period, in milliseconds, sorted.</returns>
     /// <exception cref="BenchException">The server refused a call.</exception>
-    public async Task<double[]> ActAsync(ReducerCall call, TimeSpan time, CancellationToken cancellation)
+    public async Task<double[]> CallAsync(ReducerCall call, TimeSpan time, CancellationToken cancellation)
     {
         var waits = new List<double>[Count];
         await WithinAsync(
@@ -72,7 +72,7 @@ internal sealed class PlayerCrowd : IDisposable
                     var started = Stopwatch.GetTimestamp();
                     return ForEachAsync(
                         async (player, i) =>
-                            waits[i] = await ActAsync(player, call, started, time, limit).ConfigureAwait(false)
+                            waits[i] = await CallAsync(player, call, started, time, limit).ConfigureAwait(false)
                     );
                 },
                 cancellation
@@ -127,7 +127,7 @@ internal sealed class PlayerCrowd : IDisposable
         var login = new ServerLogin(http);
         var socket = await login.FindAsync(world, cancellation).ConfigureAwait(false);
         lock (_players)
-            Places[socket.Authority] = Places.GetValueOrDefault(socket.Authority) + 1;
+            WorldsByNode[socket.Authority] = WorldsByNode.GetValueOrDefault(socket.Authority) + 1;
         for (var i = 0; i < players; i++)
         {
             var player = await LeanPlayer
@@ -138,7 +138,7 @@ internal sealed class PlayerCrowd : IDisposable
         }
     }
 
-    private static async Task<List<double>> ActAsync(
+    private static async Task<List<double>> CallAsync(
         LeanPlayer player,
         ReducerCall call,
         long started,
@@ -149,13 +149,13 @@ internal sealed class PlayerCrowd : IDisposable
         var waits = new List<double>();
         while (true)
         {
-            var asked = Stopwatch.GetElapsedTime(started);
-            await player.ActAsync(call, cancellation).ConfigureAwait(false);
+            var calledAt = Stopwatch.GetElapsedTime(started);
+            await player.CallAsync(call, cancellation).ConfigureAwait(false);
             var answered = Stopwatch.GetElapsedTime(started);
             if (answered > time)
                 return waits;
-            waits.Add((answered - asked).TotalMilliseconds);
-            var next = asked + TimeSpan.FromSeconds(1.0 / ActionsPerSecondMax);
+            waits.Add((answered - calledAt).TotalMilliseconds);
+            var next = calledAt + TimeSpan.FromSeconds(1.0 / ActionsPerSecondMax);
             await WaitAsync(started, next, cancellation).ConfigureAwait(false);
         }
     }
@@ -177,7 +177,7 @@ internal sealed class PlayerCrowd : IDisposable
     )
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(time + TimeSpan.FromSeconds(PatienceSeconds));
+        limit.CancelAfter(time + TimeSpan.FromSeconds(TimeoutSeconds));
         try
         {
             await run(limit.Token).ConfigureAwait(false);

@@ -29,11 +29,11 @@ public sealed class Postgres : IDisposable
         Finish(Run("initdb", "-D", Data, "-U", "egregore", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync"));
         Database = $"Host=127.0.0.1;Port={_port};Database=postgres;Username=egregore";
         _process = StartServer();
-        WaitUntilItAnswers();
+        WaitUntilReady();
     }
 
     /// <summary>Whether PostgreSQL is installed at Debian's path.</summary>
-    public static bool IsHere => Directory.Exists(Installed);
+    public static bool IsInstalled => Directory.Exists(Installed);
 
     /// <summary>The connection string.</summary>
     public string Database { get; }
@@ -74,7 +74,7 @@ public sealed class Postgres : IDisposable
     {
         _process.Dispose();
         _process = StartServer();
-        WaitUntilItAnswers();
+        WaitUntilReady();
     }
 
     /// <summary>Returns a free port below the ephemeral range, and never the same one twice.</summary>
@@ -110,7 +110,7 @@ public sealed class Postgres : IDisposable
             ["-D", Data, "-p", $"{_port}", "-c", "listen_addresses=127.0.0.1", "-c", "unix_socket_directories="]
         );
 
-    private void WaitUntilItAnswers()
+    private void WaitUntilReady()
     {
         var started = Stopwatch.GetTimestamp();
         while (true)

@@ -61,34 +61,34 @@ internal sealed class IslandMeter : IAsyncDisposable
     {
         var scene = new IslandScene(bodies);
         for (var i = 0; i < SettleFrames; i++)
-            scene.Take(Frame(scene.Task()).Output);
-        await AskRapierAsync("keep", Convert.ToBase64String(scene.Task()), cancellation).ConfigureAwait(false);
+            scene.Apply(Frame(scene.Task()).Output);
+        await RunRapierAsync("keep", Convert.ToBase64String(scene.Task()), cancellation).ConfigureAwait(false);
         double kernel = double.MaxValue,
             tab = double.MaxValue,
             fresh = double.MaxValue,
-            kept = double.MaxValue;
+            persistent = double.MaxValue;
         ulong fuel = 0;
         for (var round = -WarmFrames; round < rounds; round++)
         {
             var task = scene.Task();
             (var kernelMs, var output, fuel) = Frame(task);
             var text = Convert.ToBase64String(task);
-            (var tabMs, var tabOutput) = await AskTabAsync(text, cancellation).ConfigureAwait(false);
-            (var newMs, var newState) = await AskRapierAsync("new", text, cancellation).ConfigureAwait(false);
-            (var keptMs, _) = await AskRapierAsync("step", IslandScene.Steps, cancellation).ConfigureAwait(false);
+            (var tabMs, var tabOutput) = await RunInBrowserAsync(text, cancellation).ConfigureAwait(false);
+            (var newMs, var newState) = await RunRapierAsync("new", text, cancellation).ConfigureAwait(false);
+            (var persistentMs, _) = await RunRapierAsync("step", IslandScene.Steps, cancellation).ConfigureAwait(false);
             if (tabOutput != Convert.ToBase64String(output))
                 throw new BenchException($"{bodies} bodies: the kernel gives a different result in V8");
             if (newState != Convert.ToBase64String(IslandScene.StateOf(output)))
                 throw new BenchException($"{bodies} bodies: the results of Rapier in Node and the kernel differ");
-            scene.Take(output);
+            scene.Apply(output);
             if (round < 0)
                 continue;
             kernel = Math.Min(kernel, kernelMs);
             tab = Math.Min(tab, tabMs);
             fresh = Math.Min(fresh, newMs);
-            kept = Math.Min(kept, keptMs);
+            persistent = Math.Min(persistent, persistentMs);
         }
-        return new IslandTimes(bodies, kernel, tab, fresh, kept, fuel);
+        return new IslandTimes(bodies, kernel, tab, fresh, persistent, fuel);
     }
 
     /// <inheritdoc/>
@@ -111,14 +111,14 @@ internal sealed class IslandMeter : IAsyncDisposable
         return (ms, run.Output, run.Fuel);
     }
 
-    private async Task<(double Ms, string State)> AskRapierAsync<T>(
-        string what,
+    private async Task<(double Ms, string State)> RunRapierAsync<T>(
+        string command,
         T value,
         CancellationToken cancellation
     )
     {
         await _rapier
-            .WriteAsync(JsonSerializer.Serialize(new Dictionary<string, T> { [what] = value }))
+            .WriteAsync(JsonSerializer.Serialize(new Dictionary<string, T> { [command] = value }))
             .ConfigureAwait(false);
         var answer = JsonSerializer.Deserialize<JsonElement>(
             await _rapier.ReadAsync("{", Within, cancellation).ConfigureAwait(false)
@@ -126,7 +126,7 @@ internal sealed class IslandMeter : IAsyncDisposable
         return (answer.GetProperty("ms").GetDouble(), answer.GetProperty("state").GetString()!);
     }
 
-    private async Task<(double Ms, string Output)> AskTabAsync(string task, CancellationToken cancellation)
+    private async Task<(double Ms, string Output)> RunInBrowserAsync(string task, CancellationToken cancellation)
     {
         await _tab.WriteAsync(task).ConfigureAwait(false);
         var answer = JsonSerializer.Deserialize<JsonElement>(

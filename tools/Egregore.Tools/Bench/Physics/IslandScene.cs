@@ -61,10 +61,10 @@ internal sealed class IslandScene
 
     /// <summary>Applies a result, as the cascade does between frames.</summary>
     /// <exception cref="BenchException">The result is not valid for the task.</exception>
-    public void Take(ReadOnlySpan<byte> output)
+    public void Apply(ReadOnlySpan<byte> output)
     {
-        if (PhysicsOutput.Read(output, out var answer) is { } wrong)
-            throw new BenchException($"the physics kernel: {wrong}");
+        if (PhysicsOutput.Read(output, out var answer) is { } error)
+            throw new BenchException($"the physics kernel: {error}");
         for (var i = 0; i < _bodies.Length; i++)
         {
             var body = answer.Body(i);

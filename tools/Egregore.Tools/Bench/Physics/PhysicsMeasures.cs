@@ -92,7 +92,7 @@ internal static class PhysicsMeasures
                 .OrderByDescending(island => island.Bodies),
         ];
         double[] wave = [.. mix.Select(island => island.KernelMs * 1_000)];
-        var keptMs = Waves * mix.Sum(island => island.KeptMs);
+        var persistentMs = Waves * mix.Sum(island => island.KeptMs);
         var all = new List<string>();
         Measure last = null!;
         for (var helpers = 1; helpers <= HelpersMax; helpers *= 2)
@@ -114,13 +114,13 @@ internal static class PhysicsMeasures
                 "of one core",
                 report.Speedup,
                 $"{Peer} on one core",
-                report.SerialMs / keptMs,
+                report.SerialMs / persistentMs,
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"by simulation: {Waves} waves of {TasksPerWave} islands of {CascadeIslands[0]} to "
                         + $"{CascadeIslands[^1]} bodies, {report.SerialMs:#,0} ms of the kernel on one core as "
                         + $"measured, {report.FrameMs:#,0.0} ms with {helpers}, the slowest {report.FrameMaxMs:#,0.0} "
-                        + $"ms, {report.Redundant:0%} checks; Rapier in Node alone {keptMs:#,0} ms"
+                        + $"ms, {report.Redundant:0%} checks; Rapier in Node alone {persistentMs:#,0} ms"
                 )
             );
             yield return last;

@@ -61,8 +61,8 @@ internal sealed record Bill(double Bytes, double CpuMs, string Note)
             {
                 await Task.Delay(context.Scaled(delayMs), cancellation).ConfigureAwait(false);
                 return (
-                    await NetProgram.AskAsync<BotReport>(players, cancellation).ConfigureAwait(false),
-                    await NetProgram.AskAsync<double>(server, cancellation).ConfigureAwait(false),
+                    await NetProgram.QueryAsync<BotReport>(players, cancellation).ConfigureAwait(false),
+                    await NetProgram.QueryAsync<double>(server, cancellation).ConfigureAwait(false),
                     link.Sent,
                     Stopwatch.GetTimestamp()
                 );

@@ -63,18 +63,18 @@ internal abstract class Bot(GameClient client, int seed)
         }
     }
 
-    protected static void Count(string what, long amount = 1) =>
-        Counts.AddOrUpdate(what, amount, (_, sum) => sum + amount);
+    protected static void Count(string name, long amount = 1) =>
+        Counts.AddOrUpdate(name, amount, (_, sum) => sum + amount);
 
     /// <summary>The key to hold on one axis: -1, 0 or 1.</summary>
     protected static sbyte Toward(double distance) => (sbyte)(Math.Abs(distance) < 0.4 ? 0 : Math.Sign(distance));
 
     /// <summary>Calls a reducer, and counts the call once the server has accepted it.</summary>
-    protected void Call(string what, ReducerCall call) =>
+    protected void Call(string name, ReducerCall call) =>
         client
             .CallAsync(call)
             .ContinueWith(
-                answer => Count(answer.Exception is null ? what : "rejected calls"),
+                answer => Count(answer.Exception is null ? name : "rejected calls"),
                 CancellationToken.None,
                 TaskContinuationOptions.ExecuteSynchronously,
                 TaskScheduler.Default

@@ -49,7 +49,7 @@ internal sealed class Kicks(GameClient[] clients)
                 var warmUps = context.Scaled(setup.Part == PlayPart.Chromium ? 2 * WarmUpKicks : WarmUpKicks);
                 var kicks = new Kick[warmUps + context.Scaled(context.Repeats * KicksPerRepeat)];
                 for (var i = 0; i < kicks.Length; i++)
-                    kicks[i] = await NetProgram.AskAsync<Kick>(players, cancellation).ConfigureAwait(false);
+                    kicks[i] = await NetProgram.QueryAsync<Kick>(players, cancellation).ConfigureAwait(false);
                 var times = kicks.Select(one => $"{one.KickerMs:0}/{one.RivalMs:0}");
                 context.Log($"{setup}, ms of kicker/rival: {string.Join(' ', times)}");
                 return kicks[warmUps..];

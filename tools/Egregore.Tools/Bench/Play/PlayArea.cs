@@ -82,9 +82,9 @@ public sealed class PlayArea : IBenchArea
 
         Task<Bill> MeasureAsync(Setup one) => Bill.MeasureAsync(context, one, cancellation);
 
-        Measure Compare(string what, Bill one, string peerName, Bill other) =>
+        Measure Compare(string label, Bill one, string peerName, Bill other) =>
             Measure.LessIsBetter(
-                $"{name}_{what}",
+                $"{name}_{label}",
                 Bill.Unit,
                 one.Dollars,
                 peerName,
@@ -119,9 +119,9 @@ public sealed class PlayArea : IBenchArea
 
         Task<Kick[]> MeasureAsync(Setup one) => Kicks.MeasureAsync(context, one, cancellation);
 
-        Measure Compare(string what, string unit, Kick[] kicks, int directMs, Func<Kick, double> value) =>
+        Measure Compare(string label, string unit, Kick[] kicks, int directMs, Func<Kick, double> value) =>
             Measure.LessIsBetter(
-                hasPages ? $"play.chromium_{what}" : $"play.{what}",
+                hasPages ? $"play.chromium_{label}" : $"play.{label}",
                 unit,
                 Figure.Of(kicks.Select(value)),
                 Peer,

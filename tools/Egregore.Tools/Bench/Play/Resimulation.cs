@@ -46,7 +46,7 @@ internal static class Resimulation
             var frames = Frames.RunAsync(others.Count, index => others[index].Update(), ended.Token);
             string[] arguments = ["resimulate.mjs", $"{server.Address}", $"{Ticks}", $"{context.Scaled(10_000)}"];
             await using var page = ChildProcess.Start("node", arguments, context.PeersDirectory);
-            var line = await page.ReadAsync("[", NetProgram.Patience, stop).ConfigureAwait(false);
+            var line = await page.ReadAsync("[", NetProgram.WaitTimeout, stop).ConfigureAwait(false);
             await ended.CancelAsync().ConfigureAwait(false);
             await frames.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             foreach (var other in others)

@@ -63,11 +63,11 @@ internal sealed record Setup(PlayPart Part)
             ];
             await using var server = LossyLink.Start(LossyLink.ServerAddress, serve);
             await using var players = LossyLink.Start(LossyLink.PlayersAddress, command);
-            await server.ReadAsync("listening", NetProgram.Patience, cancellation).ConfigureAwait(false);
-            await players.ReadAsync("waiting", NetProgram.Patience, cancellation).ConfigureAwait(false);
+            await server.ReadAsync("listening", NetProgram.WaitTimeout, cancellation).ConfigureAwait(false);
+            await players.ReadAsync("waiting", NetProgram.WaitTimeout, cancellation).ConfigureAwait(false);
             using var link = new LossyLink(server, players, directMs: DirectMs);
             await players.WriteAsync("").ConfigureAwait(false);
-            await players.ReadAsync("playing", NetProgram.Patience, cancellation).ConfigureAwait(false);
+            await players.ReadAsync("playing", NetProgram.WaitTimeout, cancellation).ConfigureAwait(false);
             return await measure(server, players, link).ConfigureAwait(false);
         }
         finally
@@ -102,8 +102,8 @@ internal sealed record Setup(PlayPart Part)
         if (SnapshotHz is { } rateHz)
         {
             // As with `serve --full-rate`, each snapshot has every player in sight.
-            var crowd = options.Interest with { Focus = options.Interest.RelevantMax, BytesPerSecond = 65_536 };
-            options = options with { DirectLinks = false, TickRateHz = rateHz, Interest = crowd };
+            var interest = options.Interest with { Focus = options.Interest.RelevantMax, BytesPerSecond = 65_536 };
+            options = options with { DirectLinks = false, TickRateHz = rateHz, Interest = interest };
         }
 
         await using var server = await EgregoreServer.StartAsync(game, options).ConfigureAwait(false);

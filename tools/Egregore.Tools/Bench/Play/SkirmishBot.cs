@@ -31,7 +31,7 @@ internal sealed class SkirmishBot(GameClient client, int seed) : Bot(client, see
             .Players.Where(other => fighters.Any(one => one.Player == other.Id && one.Team != own.Team))
             .Select(enemy => (X: enemy.X - me.X, Y: enemy.Y - me.Y))
             .DefaultIfEmpty((X: Range, Y: 0))
-            .MinBy(way => double.Hypot(way.X, way.Y));
+            .MinBy(offset => double.Hypot(offset.X, offset.Y));
         _wantedAim = Math.Atan2(y, x);
         _fires =
             double.Hypot(x, y) < Range

@@ -32,8 +32,8 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
 
     private static readonly (int Paths, int Tasks)[] Sizes = [(1, 4_000), (4, 4_000), (16, 2_000), (64, 800)];
     private static readonly long SentFuel = new WorkOptions().SendFuel + 10_000;
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-    private static readonly TerrainGenerator Land = new(seed: 1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TerrainGenerator Generator = new(seed: 1);
 
     private readonly WorkHost _work = server.Services.GetRequiredService<WorkHost>();
     private readonly PathGrid _grid = VillageTrips.Ground();
@@ -185,7 +185,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
             var (sin, cos) = Math.SinCos(i * Math.Tau / BlastsEach);
             var (x, z) = ((int)(15 * cos), (int)(15 * sin));
             await player
-                .ActAsync(VoxelArenaGame.Calls.Blast(x, Land.GroundAt(x, z), z, radius: 4), cancellation)
+                .CallAsync(VoxelArenaGame.Calls.Blast(x, Generator.GroundAt(x, z), z, radius: 4), cancellation)
                 .ConfigureAwait(false);
         }
 
@@ -240,7 +240,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
     {
         for (var started = Stopwatch.GetTimestamp(); !condition(); )
         {
-            if (Stopwatch.GetElapsedTime(started) > Patience)
+            if (Stopwatch.GetElapsedTime(started) > WaitTimeout)
                 throw new BenchException(failure);
             await Task.Delay(100, cancellation).ConfigureAwait(false);
         }

@@ -26,7 +26,7 @@ internal static class VillageTrips
         var transactor = new Transactor(
             WorldDefinition.Of(new VoxelArenaGame()),
             new TransactorOptions(),
-            new TransactorArea.Silence()
+            new TransactorArea.NullOutput()
         );
         if (
             transactor.Run(VoxelArenaGame.Calls.FoundVillage(), sender: default, nowMs: 1).Text is

@@ -13,7 +13,7 @@ internal static class WeakFrame
         ViewChunks = 8,
         WalkSeconds = 16;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(5);
 
     private sealed record Walk(
         bool IsHelped,
@@ -54,7 +54,7 @@ internal static class WeakFrame
         var walks = new List<Walk>();
         while (walks.Count < 2 * context.Repeats)
         {
-            var line = await tab.ReadAsync("{", Patience, cancellation).ConfigureAwait(false);
+            var line = await tab.ReadAsync("{", WaitTimeout, cancellation).ConfigureAwait(false);
             walks.Add(JsonSerializer.Deserialize<Walk>(line, JsonSerializerOptions.Web)!);
             context.Log($"work.weak_frame: {line}");
         }

@@ -20,13 +20,13 @@ public sealed class WorkArea : IBenchArea
 {
     private const int Helpers = 8;
     private const int Slots = 64;
-    private const int Parked = 10_000;
+    private const int IdleHelpers = 10_000;
     private const int DispatchTasks = 4_000;
     private const int Outstanding = 400;
     private const double WarmSeconds = 2;
     private const double RunSeconds = 3;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan SettledWithin = TimeSpan.FromSeconds(5);
 
     /// <inheritdoc/>
@@ -83,7 +83,7 @@ public sealed class WorkArea : IBenchArea
             }
             if (bull is not null)
                 await bull.DisposeAsync().ConfigureAwait(false);
-            yield return await ParkedAsync(context, server, driver, fuel, cancellation).ConfigureAwait(false);
+            yield return await MeasureIdleAsync(context, server, driver, fuel, cancellation).ConfigureAwait(false);
         }
         finally
         {
@@ -101,7 +101,7 @@ public sealed class WorkArea : IBenchArea
         [EnumeratorCancellation] CancellationToken cancellation
     )
     {
-        var times = await OnThread(() => driver.OneByOne(DispatchTasks, VerificationClass.Simulated, cancellation))
+        var times = await OnThread(() => driver.RunSequentially(DispatchTasks, VerificationClass.Simulated, cancellation))
             .ConfigureAwait(false);
         yield return Measure.Alone(
             "work.dispatch_p50_ms",
@@ -111,7 +111,7 @@ public sealed class WorkArea : IBenchArea
                 + $"{DispatchTasks} empty tasks one after the other; {Tail(times)}"
         );
         await driver.SettledAsync(SettledWithin, cancellation).ConfigureAwait(false);
-        times = await OnThread(() => driver.OneByOne(DispatchTasks, VerificationClass.Critical, cancellation))
+        times = await OnThread(() => driver.RunSequentially(DispatchTasks, VerificationClass.Critical, cancellation))
             .ConfigureAwait(false);
         yield return Measure.Alone(
             "work.verified_p50_ms",
@@ -146,7 +146,7 @@ public sealed class WorkArea : IBenchArea
             bytes.Add((GC.GetTotalAllocatedBytes() - bytesBefore) / (double)(driver.Answers - answersBefore));
             cpu.Add((CpuSeconds(self) - cpuBefore) * 1e6 / (driver.Answers - answersBefore));
             if (bull is not null)
-                peers.Add(await bull.RunAsync(Patience, cancellation).ConfigureAwait(false));
+                peers.Add(await bull.RunAsync(WaitTimeout, cancellation).ConfigureAwait(false));
         }
         (answers, byServer, failed) = (driver.Answers - answers, driver.ByServer - byServer, driver.Failed - failed);
         await driver.SettledAsync(SettledWithin, cancellation).ConfigureAwait(false);
@@ -180,7 +180,7 @@ public sealed class WorkArea : IBenchArea
         );
     }
 
-    private static async Task<Measure> ParkedAsync(
+    private static async Task<Measure> MeasureIdleAsync(
         BenchContext context,
         EgregoreServer server,
         WorkDriver driver,
@@ -190,9 +190,9 @@ public sealed class WorkArea : IBenchArea
     {
         using var self = Process.GetCurrentProcess();
         var before = Resident(self);
-        context.Log($"work: {Parked} helpers are logging in ...");
-        await using var parked = await HelpersAsync(server, Parked, 1, fuel, cancellation).ConfigureAwait(false);
-        await driver.ParkedAsync(Parked, Patience, cancellation).ConfigureAwait(false);
+        context.Log($"work: {IdleHelpers} helpers are logging in ...");
+        await using var idleHelpers = await HelpersAsync(server, IdleHelpers, 1, fuel, cancellation).ConfigureAwait(false);
+        await driver.WaitForIdleAsync(IdleHelpers, WaitTimeout, cancellation).ConfigureAwait(false);
         var after = Resident(self);
         return Measure.Alone(
             "work.parked_mb",
@@ -200,7 +200,7 @@ public sealed class WorkArea : IBenchArea
             after / 1e6,
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"resident memory of the server's process, including this benchmark, with {Parked} connected helpers "
+                $"resident memory of the server's process, including this benchmark, with {IdleHelpers} connected helpers "
                     + $"parked; {(after - before) / 1e6:0} MB of that is due to the helpers"
             )
         );
@@ -245,7 +245,7 @@ public sealed class WorkArea : IBenchArea
         );
         try
         {
-            await child.ReadAsync("ready", Patience, cancellation).ConfigureAwait(false);
+            await child.ReadAsync("ready", WaitTimeout, cancellation).ConfigureAwait(false);
             return child;
         }
         catch

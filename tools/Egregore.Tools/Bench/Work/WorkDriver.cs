@@ -49,7 +49,7 @@ internal sealed class WorkDriver(WorkHost work) : IDisposable
     }
 
     /// <summary>Runs one task after another, and returns the milliseconds until each one's first settlement.</summary>
-    public double[] OneByOne(int count, VerificationClass kind, CancellationToken cancellation)
+    public double[] RunSequentially(int count, VerificationClass kind, CancellationToken cancellation)
     {
         var times = new double[count];
         for (var i = 0; i < count; i++)
@@ -83,7 +83,7 @@ internal sealed class WorkDriver(WorkHost work) : IDisposable
         return submitted / Stopwatch.GetElapsedTime(started).TotalSeconds;
     }
 
-    public Task ParkedAsync(int count, TimeSpan within, CancellationToken cancellation) =>
+    public Task WaitForIdleAsync(int count, TimeSpan within, CancellationToken cancellation) =>
         UntilAsync(
             coordinator => coordinator.ParkedCount >= count,
             "not all helpers have parked",

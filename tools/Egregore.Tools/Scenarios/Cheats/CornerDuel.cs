@@ -136,8 +136,8 @@ internal sealed class GhostPeek : Modification
         if (envelope.Header.Kind != Kind.Call)
             return true;
         CallRequest.TryRead(envelope.Payload, out var call);
-        var (away, back, tick) = (Bytes(CornerDuel.Out), Bytes(CornerDuel.Back), _sentTick = _player.Core.Player.Tick);
-        _player.SendInputs(to, tick - 2, 0, [away, away]);
+        var (peek, back, tick) = (Bytes(CornerDuel.Out), Bytes(CornerDuel.Back), _sentTick = _player.Core.Player.Tick);
+        _player.SendInputs(to, tick - 2, 0, [peek, peek]);
         _player.Send(to, Kind.Call, envelope.Header.Sequence, (call! with { Tick = (uint)(tick - 1) }).ToArray());
         _player.SendInputs(to, tick + 1, InputRuns.Checksum(_player.Core.Player.Now), [back, back, Bytes(default)]);
         return false;

@@ -21,7 +21,7 @@ internal sealed class FootballContest(DeterministicRandom random) : Contest
 
     // One reaction time per second of play, from 190 to 310 ms.
     private readonly int[] _reactionsMs = [.. Enumerable.Range(0, 30).Select(_ => 190 + random.Next(120))];
-    private readonly Mind[] _minds = [new(), new()];
+    private readonly Brain[] _brains = [new(), new()];
 
     public override int PlayMs => _reactionsMs.Length * 1_000;
 
@@ -32,37 +32,37 @@ internal sealed class FootballContest(DeterministicRandom random) : Contest
         input.Clear();
         if (player.Rival is null || !player.IsPlaying || DiscOf(player.Rows, player) is not { } disc)
             return;
-        var mind = _minds[player.Seat];
+        var brain = _brains[player.Seat];
         var noticedMs = player.World.NowMs - _reactionsMs[(player.World.Clock.NowMs / 1_000) % _reactionsMs.Length];
-        while (mind.Shown.TryPeek(out var sight) && sight.AtMs <= noticedMs)
-            mind.Noticed = mind.Shown.Dequeue();
-        if (tick / DecisionTicks != mind.Decision && mind.Noticed is var (_, seenTick, ball))
+        while (brain.Shown.TryPeek(out var observation) && observation.AtMs <= noticedMs)
+            brain.Noticed = brain.Shown.Dequeue();
+        if (tick / DecisionTicks != brain.Decision && brain.Noticed is var (_, seenTick, ball))
         {
             var expected = ball.At + (ball.Velocity * (tick - seenTick));
-            (mind.Decision, mind.Pad) = (tick / DecisionTicks, Chase(disc, new(expected.X, expected.Y)));
+            (brain.Decision, brain.Pad) = (tick / DecisionTicks, Chase(disc, new(expected.X, expected.Y)));
         }
 
-        MemoryMarshal.Write(input, mind.Pad);
+        MemoryMarshal.Write(input, brain.Pad);
     }
 
     public override void Act(Contestant player)
     {
         if (player.Rival is not null && player.Rows.Table<Football.Disc, int>().Find(BallId) is { } ball)
-            _minds[player.Seat].Shown.Enqueue(new Sight(player.World.NowMs, player.Core.Rollback!.Replica.Tick, ball));
+            _brains[player.Seat].Shown.Enqueue(new Observation(player.World.NowMs, player.Core.Rollback!.Replica.Tick, ball));
     }
 
-    public override bool IsDecisive(Contestant player) => _minds[player.Seat].Pad.Kick != 0;
+    public override bool IsDecisive(Contestant player) => _brains[player.Seat].Pad.Kick != 0;
 
     public override void OnTick(Database server, Contestant player)
     {
         if (player.Rival is null || DiscOf(server, player) is not { } disc)
             return;
-        var mind = _minds[player.Seat];
-        mind.Kicks += disc.KickTicks > mind.KickTicks ? 1 : 0;
-        mind.KickTicks = disc.KickTicks;
+        var brain = _brains[player.Seat];
+        brain.Kicks += disc.KickTicks > brain.KickTicks ? 1 : 0;
+        brain.KickTicks = disc.KickTicks;
     }
 
-    public override double Score(Database server, Contestant player) => _minds[player.Seat].Kicks;
+    public override double Score(Database server, Contestant player) => _brains[player.Seat].Kicks;
 
     public override void Move(TestPlayer player, ReadOnlySpan<byte> input) =>
         player.Move(MemoryMarshal.Read<Football.Pad>(input));
@@ -77,20 +77,20 @@ internal sealed class FootballContest(DeterministicRandom random) : Contest
         var toBall = ball - new Vector2(disc.At.X, disc.At.Y);
         var toGoal = Vector2.Normalize(new Vector2(disc.Id % 2 == 0 ? GoalX : -GoalX, 0) - ball);
         var isBehind = Vector2.Dot(toBall, toGoal) > 0;
-        var way = toBall - (toGoal * (isBehind ? 0.5f : 1.8f));
-        return new Football.Pad(Toward(way.X), Toward(way.Y), isBehind && toBall.Length() < 3 ? (byte)1 : default);
+        var direction = toBall - (toGoal * (isBehind ? 0.5f : 1.8f));
+        return new Football.Pad(Toward(direction.X), Toward(direction.Y), isBehind && toBall.Length() < 3 ? (byte)1 : default);
 
         static sbyte Toward(float distance) => (sbyte)(Math.Abs(distance) > 0.3f ? Math.Sign(distance) : 0);
     }
 
-    private sealed record Sight(long AtMs, long Tick, Football.Disc Ball);
+    private sealed record Observation(long AtMs, long Tick, Football.Disc Ball);
 
-    private sealed class Mind
+    private sealed class Brain
     {
         /// <summary>The frames to which the player has not reacted yet.</summary>
-        public Queue<Sight> Shown { get; } = new();
+        public Queue<Observation> Shown { get; } = new();
 
-        public Sight? Noticed { get; set; }
+        public Observation? Noticed { get; set; }
 
         public long Decision { get; set; }
 

@@ -17,14 +17,14 @@ internal sealed class ZeroMargin : Modification
         WaitForDeadline();
     }
 
-    private long WayMs => (long)Math.Ceiling(_player.Test.Network.LatencyMs) + 1;
+    private long OneWayMs => (long)Math.Ceiling(_player.Test.Network.LatencyMs) + 1;
 
-    private long DueTick => _player.Clock.TickAt(_player.World.NowMs + WayMs);
+    private long DueTick => _player.Clock.TickAt(_player.World.NowMs + OneWayMs);
 
     private void WaitForDeadline()
     {
         var clock = _player.World.Clock;
-        var waitMs = _player.Clock.TimeOf(DueTick + 1) - WayMs - clock.NowMs;
+        var waitMs = _player.Clock.TimeOf(DueTick + 1) - OneWayMs - clock.NowMs;
         clock.At(((clock.NowUs / 1_000) + waitMs) * 1_000, () =>
         {
             _player.RunExtraFrame();
@@ -140,7 +140,7 @@ internal sealed class IgnoredCorrections : Modification
 /// <summary>Shoots at a rival that it draws in cover, and claims the last moment at which it drew it outside.</summary>
 /// <param name="player">The cheater.</param>
 /// <param name="isBeyondRewind">Whether it waits until that moment is older than the server rewinds.</param>
-internal sealed class ForgedSight(Contestant player, bool isBeyondRewind) : Modification
+internal sealed class ForgedViewTime(Contestant player, bool isBeyondRewind) : Modification
 {
     private (Position At, double ServerMs) _exposed;
     private short? _claimedMs;

@@ -6,8 +6,8 @@ using Egregore.World;
 namespace Egregore.Scenarios.Cheats;
 
 /// <summary>
-/// Everybody waits at the same place, until a signal at a random time says whether the finish is left or right. The
-/// score is the mean speed from the signal until the game's rules learn of the finish; 0 without a finish.
+/// All players wait at the start until a signal at a random time says whether the finish is left or right. The
+/// score is the mean speed from the signal until the game's rules learn of the finish; 0 if the player does not finish.
 /// </summary>
 /// <param name="random">Chooses the signal.</param>
 /// <param name="startX">The start, in units.</param>
@@ -20,7 +20,9 @@ internal abstract class Race(DeterministicRandom random, double startX, int leng
 
     protected abstract IMotion NewMotion { get; }
 
-    /// <summary>The distance to a line of 1/256 unit, which a step jumps over; null if the game has no areas.</summary>
+    /// <summary>
+    /// The distance to a trigger line, which is thinner (1/256 unit) than one step; null if the game has no areas.
+    /// </summary>
     protected virtual int? LineAt => null;
 
     public override Game NewGame() =>
@@ -90,7 +92,7 @@ internal abstract class Race(DeterministicRandom random, double startX, int leng
         );
 }
 
-/// <summary>A short race over hurdles. The line halfway stuns for half a second.</summary>
+/// <summary>A short race over hurdles. Crossing the halfway line stuns the player for half a second.</summary>
 internal sealed class PlatformerRace(DeterministicRandom random) : Race(random, startX: 45.5, length: 40)
 {
     private static readonly TileMap Map = new(

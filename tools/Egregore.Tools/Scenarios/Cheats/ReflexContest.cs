@@ -53,9 +53,9 @@ internal sealed class ReflexContest(DeterministicRandom random) : Contest
     {
         if (player.Rival is not { } rival)
             return;
-        if (_cues[rival.Seat] is (var sign, { } askedMs) && Math.Sign(to.RawY - from.RawY) == sign)
+        if (_cues[rival.Seat] is (var sign, { } cueMs) && Math.Sign(to.RawY - from.RawY) == sign)
         {
-            player.ReactionsMs.Add(atMs - askedMs);
+            player.ReactionsMs.Add(atMs - cueMs);
             _cues[rival.Seat].AtMs = null;
         }
 

@@ -29,7 +29,7 @@ public sealed class ClusterDay
     /// <summary>The mean number of concurrent players.</summary>
     public double Players => _playerMinutes / 1_440;
 
-    internal void Take(ClusterRun now, double players)
+    internal void Record(ClusterRun now, double players)
     {
         _playerMinutes += players;
         Gigabytes += now.BytesSent * 60 / 1e9;

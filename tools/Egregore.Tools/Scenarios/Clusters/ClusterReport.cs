@@ -47,7 +47,7 @@ public sealed record ClusterReport(ClusterSettings Settings, IReadOnlyList<Clust
     /// <summary>Formats the report as one line of JSON.</summary>
     public string ToJsonLine()
     {
-        var (what, players) = BreaksFirst();
+        var (bottleneck, players) = BreaksFirst();
         return JsonSerializer.Serialize(
             new
             {
@@ -58,7 +58,7 @@ public sealed record ClusterReport(ClusterSettings Settings, IReadOnlyList<Clust
                 world = Days.Max(day => day.World),
                 database = Days.Max(day => day.Database),
                 recovery_s = Days.Max(day => day.RecoverySeconds),
-                breaks_first = what,
+                breaks_first = bottleneck,
                 breaks_at_players = Math.Round(players),
                 player_month = Math.Round(MonthlyPrice(), 5),
                 command = Settings.ToCommandLine(),
@@ -76,8 +76,8 @@ public sealed record ClusterReport(ClusterSettings Settings, IReadOnlyList<Clust
             Line(name, Days.Max(of), "P0");
         Line("pause after a failure, s", Days.Max(day => day.RecoverySeconds), "0.0");
         Line("a player's price a month", MonthlyPrice(), "0.0000");
-        var (what, players) = BreaksFirst();
-        text.AppendLine(CultureInfo.InvariantCulture, $"the {what} break first, at {players:N0} players");
+        var (bottleneck, players) = BreaksFirst();
+        text.AppendLine(CultureInfo.InvariantCulture, $"the {bottleneck} break first, at {players:N0} players");
         return text.Append(Settings.ToCommandLine()).ToString();
 
         void Line(string name, double value, string format) =>

@@ -57,7 +57,7 @@ public sealed class ClusterRun
             var evening = (1 - Math.Cos(2 * Math.PI * minute / MinutesADay)) / 2;
             var players = _settings.Players * (NightShare + ((1 - NightShare) * evening));
             Add(players);
-            day.Take(this, players);
+            day.Record(this, players);
             if (_random.Chance(_settings.Nodes / (_settings.FailureDays * MinutesADay)))
                 day.RecoverySeconds = Math.Max(day.RecoverySeconds, Fail(_random.Next(_settings.Nodes), players));
         }
@@ -146,12 +146,12 @@ public sealed class ClusterRun
             shares[rank] = Math.Pow(rank + 1, -settings.Skew);
         var sum = shares.Sum();
         // Players who find a world full go to the next ones.
-        var most = settings.WorldPlayersMax / (double)settings.Players;
+        var max = settings.WorldPlayersMax / (double)settings.Players;
         var (rest, restSum) = (1.0, sum);
         for (var rank = 0; rank < shares.Length; rank++)
         {
             var share = shares[rank];
-            shares[rank] = Math.Min(most, rest * share / restSum);
+            shares[rank] = Math.Min(max, rest * share / restSum);
             rest -= shares[rank];
             restSum -= share;
         }

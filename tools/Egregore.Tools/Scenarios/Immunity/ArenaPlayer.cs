@@ -142,7 +142,7 @@ internal sealed class ArenaPlayer
                     send(message);
                 break;
             case (Kind.Inputs, true, Cheat.Forge or Cheat.Withhold):
-                message = Envelopes.Write(Kind.Inputs, envelope.Header.Sequence, Turn(envelope.Payload.ToArray()));
+                message = Envelopes.Write(Kind.Inputs, envelope.Header.Sequence, RotateInputs(envelope.Payload.ToArray()));
                 break;
             case (Kind.SignedInputs, false, Cheat.Withhold):
                 return;
@@ -155,7 +155,7 @@ internal sealed class ArenaPlayer
     }
 
     /// <summary>Turns each input of a payload by an eighth of a circle.</summary>
-    private static byte[] Turn(byte[] runs)
+    private static byte[] RotateInputs(byte[] runs)
     {
         for (var at = InputRuns.HeaderBytes + 1; at < runs.Length; at += 1 + Unsafe.SizeOf<VoxelInput>())
         {

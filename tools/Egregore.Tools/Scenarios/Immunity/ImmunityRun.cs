@@ -131,11 +131,11 @@ public sealed class ImmunityRun
         {
             player.Play();
             if (player.OffendedMs is not null)
-                NotePenalty(player);
+                RecordPenalty(player);
         }
     }
 
-    private void NotePenalty(ArenaPlayer player)
+    private void RecordPenalty(ArenaPlayer player)
     {
         if (player.PenalisedMs is null && _swarm.Reputation.PenaltyOf(player.Test.Id, _swarm.World.NowMs) is not null)
             player.PenalisedMs = _swarm.NowMs;
@@ -157,7 +157,7 @@ public sealed class ImmunityRun
         foreach (var player in _present)
         {
             var id = player.Test.Id;
-            NotePenalty(player);
+            RecordPenalty(player);
             player.IsVotedOut |= honest.Exists(other => other.Judge.Removed.Contains(id));
             if (!(_swarm.NowMs > (player.IsHonest ? WarmupMs : player.OffendedMs + GraceMs)))
                 continue;
@@ -184,13 +184,13 @@ public sealed class ImmunityRun
     private void Slander()
     {
         var colluders = _present.FindAll(player => player.IsColluder);
-        var inSight = _present.FindAll(player =>
+        var inView = _present.FindAll(player =>
             player.IsHonest
             && colluders.Exists(other => other.Test.ClientCore.FindNeighbour(player.Test.Id) is not null)
         );
-        if (inSight.Count == 0)
+        if (inView.Count == 0)
             return;
-        var victim = _swarm.Pick(inSight);
+        var victim = _swarm.Pick(inView);
         foreach (var colluder in colluders)
             colluder.Slander(victim.Test.Id);
     }

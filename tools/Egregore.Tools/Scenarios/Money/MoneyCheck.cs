@@ -112,11 +112,11 @@ internal sealed class MoneyCheck(MoneyRig rig)
             _report.Failure ??= $"The ring has gained {_report.Minted} credits of money.";
     }
 
-    private void Compare(string what, decimal actual, decimal expected)
+    private void Compare(string label, decimal actual, decimal expected)
     {
         _report.Lost += actual < expected ? 1 : 0;
         _report.Doubled += actual > expected ? 1 : 0;
         if (actual != expected)
-            _report.Failure ??= $"The {what} are {actual}, not {expected}.";
+            _report.Failure ??= $"The {label} are {actual}, not {expected}.";
     }
 }

@@ -31,7 +31,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
     {
         foreach (var seller in MoneyCheck.Honest[1..].Concat(MoneyCheck.Ring[1..]))
             await ListAsync(seller);
-        await AskAsync(node => node.Shop.GrantAsync(MoneyCheck.Ring[0], "gift", Price / 2));
+        await RequestAsync(node => node.Shop.GrantAsync(MoneyCheck.Ring[0], "gift", Price / 2));
         await DepositAsync(MoneyCheck.Honest[0]);
         await DepositAsync(MoneyCheck.Ring[0]);
         await PassAsync(Times.MinuteMs);
@@ -41,13 +41,13 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
         for (var month = 0; month < months; month++)
         {
             for (var i = 0; i < ActionsPerMonth; i++)
-                await ActAsync(_random.Chance(0.6) ? MoneyCheck.Ring : MoneyCheck.Honest);
+                await RandomActionAsync(_random.Chance(0.6) ? MoneyCheck.Ring : MoneyCheck.Honest);
             await PassAsync(16 * Times.DayMs);
             await PassAsync(16 * Times.DayMs);
             foreach (var player in _assets.Keys)
                 await CashOutAsync(player);
             if (_random.Chance(0.3))
-                await ActAsync(MoneyCheck.Ring);
+                await RandomActionAsync(MoneyCheck.Ring);
             await PassAsync(rig.Options.PayoutDelayHours * Times.HourMs);
         }
 
@@ -57,7 +57,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
             Stripe.CloseDispute(payment, isWon: _random.Chance(0.3));
         for (var i = 0; i < 3; i++)
         {
-            await AskAsync(node =>
+            await RequestAsync(node =>
                 node.Database.WriteAsync(sql => _assets.Keys.ToList().ForEach(one => sql.Unfreeze(one)))
             );
             await PassAsync(Times.DayMs);
@@ -65,7 +65,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
         return await _nodes[0].Database.ReadAsync(_check.Judge);
     }
 
-    private Task ActAsync(PeerId[] group) =>
+    private Task RandomActionAsync(PeerId[] group) =>
         _random.Next(22) switch
         {
             < 4 or 14 or 15 => BuyAsync(group[_random.Chance(0.7) ? 0 : 1], _assets[Pick(group[1..])], Price),
@@ -87,7 +87,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
         if (original is not "")
             await BuyAsync(seller, original, Price);
         var asset = rig.Assets.Add(seller, original);
-        if (await AskAsync(node => node.Market.ListAsync(seller, asset, Price, isForSale: true, isConfirmed: true)))
+        if (await RequestAsync(node => node.Market.ListAsync(seller, asset, Price, isForSale: true, isConfirmed: true)))
             _assets[seller] = asset;
     }
 
@@ -99,7 +99,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
 
     /// <summary>A trusting operator repays and unfreezes a player, and declines its pending payouts.</summary>
     private Task<bool> SupportAsync(PeerId player) =>
-        AskAsync(async node =>
+        RequestAsync(async node =>
         {
             await node.Database.WriteAsync(sql =>
             {
@@ -129,7 +129,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
     private async Task DepositAsync(PeerId player)
     {
         var (id, url) = ($"{++_requests}", "");
-        if (!await AskAsync(async node => url = (await node.Deposits.BeginAsync(player, id, 1_000)).Url))
+        if (!await RequestAsync(async node => url = (await node.Deposits.BeginAsync(player, id, 1_000)).Url))
             return;
         var payment = Stripe.Payments.Single(one => url.EndsWith($"/{one.Number}", StringComparison.Ordinal));
         _check.Payments.Add((player, payment));
@@ -139,7 +139,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
     private async Task BuyAsync(PeerId buyer, string item, long price)
     {
         var (id, order) = ($"{++_requests}", "");
-        var isBought = await AskAsync(async node =>
+        var isBought = await RequestAsync(async node =>
             order = (await node.Shop.BuyAsync(buyer, id, item, price, isConfirmed: true)).Id
         );
         if (isBought)
@@ -148,7 +148,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
 
     private async Task RefundAsync(string order, PeerId? buyer)
     {
-        if (await AskAsync(node => node.Shop.RefundAsync(order, buyer)))
+        if (await RequestAsync(node => node.Shop.RefundAsync(order, buyer)))
             _check.Refunded.Add(order);
     }
 
@@ -159,8 +159,8 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
         var half = total with { Work = total.Work / 2 };
         foreach (var receipt in _random.Chance(0.5) ? [half, total] : new[] { total, half })
         {
-            await AskAsync(node => node.Payroll.TryRecordAsync([receipt.SignedWith(rig.Key)]));
-            await AskAsync(node => node.Payroll.CollectAsync(helper, helper));
+            await RequestAsync(node => node.Payroll.TryRecordAsync([receipt.SignedWith(rig.Key)]));
+            await RequestAsync(node => node.Payroll.CollectAsync(helper, helper));
         }
         _check.WorkCredits += 100;
     }
@@ -178,7 +178,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
         else if (payment.DisputeStatus is null && _random.Chance(0.1))
             Stripe.OpenInquiry(payment);
         else if (payment.DisputeStatus is null)
-            await AskAsync(node => node.Deposits.RefundAsync(payment.Deposit, isForced: !_check.IsLate(payment)));
+            await RequestAsync(node => node.Deposits.RefundAsync(payment.Deposit, isForced: !_check.IsLate(payment)));
     }
 
     private async Task CashOutAsync(PeerId player)
@@ -186,13 +186,13 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
         var (id, balances) = ($"{++_requests}", await _nodes[0].Database.ReadAsync(sql => Balances.Read(sql, player)));
         if (balances.Spendable < 1)
             return;
-        await AskAsync(async node =>
+        await RequestAsync(async node =>
             Stripe.Onboarded.Add((await node.Payouts.OnboardAsync(player, null)).Split('/')[^1])
         );
         // It asks for everything first, including free and held credit.
         foreach (var credits in new[] { balances.Spendable + balances.Held, balances.Earned }.Distinct())
         {
-            if (await AskAsync(node => node.Payouts.RequestAsync(player, $"{id}-{(long)credits}", (long)credits)))
+            if (await RequestAsync(node => node.Payouts.RequestAsync(player, $"{id}-{(long)credits}", (long)credits)))
                 _check.Payouts.Add($"{id}-{(long)credits}");
         }
     }
@@ -200,7 +200,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
     private async Task PassAsync(long ms)
     {
         rig.Clock.NowMs += ms;
-        await AskAsync(ServeAsync);
+        await RequestAsync(ServeAsync);
     }
 
     /// <summary>Sends webhooks in any order. Some are dropped, and some stay to be sent again.</summary>
@@ -232,7 +232,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
     /// Retries a request until a live server responds, and sometimes repeats it once more. Returns false if it was
     /// refused.
     /// </summary>
-    private async Task<bool> AskAsync(Func<PaymentSystem, Task> request)
+    private async Task<bool> RequestAsync(Func<PaymentSystem, Task> request)
     {
         while (true)
         {

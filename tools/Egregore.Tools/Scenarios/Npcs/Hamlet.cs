@@ -16,7 +16,7 @@ internal sealed partial class Hamlet : Game
 
     private const int Blocks = 16;
     private const int Block = 12;
-    private const int BlocksAway = 3;
+    private const int OffsetMax = 3;
 
     private static readonly TileMap Streets = new(
         string.Join(
@@ -125,9 +125,9 @@ internal sealed partial class Hamlet : Game
         private static bool Visit(Mind npc)
         {
             var (column, row) = ((int)npc.Home.X / Block, (int)npc.Home.Y / Block);
-            return npc.WalkTo(Inside(column + Away(), row + Away()));
+            return npc.WalkTo(Inside(column + RandomOffset(), row + RandomOffset()));
 
-            int Away() => npc.Random.Next(-BlocksAway, BlocksAway + 1);
+            int RandomOffset() => npc.Random.Next(-OffsetMax, OffsetMax + 1);
         }
     }
 }

@@ -80,7 +80,7 @@ public sealed class NpcsRun
         _npcs = [.. _town.World.Rows<NpcsModule.Npc>().Select(npc => npc.Id)];
     }
 
-    private enum Lie
+    private enum Forgery
     {
         None,
 
@@ -157,7 +157,7 @@ public sealed class NpcsRun
     private void AddHost()
     {
         var clock = _town.World.Clock;
-        var lie = _random.Next(1_000) < _settings.Liars * 1_000 ? (Lie)_random.Next(1, 6) : Lie.None;
+        var forgery = _random.Next(1_000) < _settings.Liars * 1_000 ? (Forgery)_random.Next(1, 6) : Forgery.None;
         var (latencyMs, stallsUntilMs, isDead) = (_random.Next(5, 100), 0L, false);
         Decision[] earlier = [];
         HostLink link = null!;
@@ -167,7 +167,7 @@ public sealed class NpcsRun
             (message, minds) =>
             {
                 Percepts.TryRead(message, out var percepts);
-                return isDead ? null : Falsify(minds.Answer(percepts!), lie, link, ref earlier);
+                return isDead ? null : Falsify(minds.Answer(percepts!), forgery, link, ref earlier);
             }
         );
         link.Closed += () => clock.After(1_000, AddHost);
@@ -181,14 +181,14 @@ public sealed class NpcsRun
         });
     }
 
-    private byte[] Falsify(Decisions honest, Lie lie, HostLink link, ref Decision[] earlier)
+    private byte[] Falsify(Decisions honest, Forgery forgery, HostLink link, ref Decision[] earlier)
     {
-        var items = lie switch
+        var items = forgery switch
         {
-            Lie.Idle => honest.Items.Select(one => one with { Route = default }),
-            Lie.Greed => honest.Items.Select(one => one with { Calls = [Request(Hamlet.Calls.GiveAlms(_npcs[0], 4))] }),
-            Lie.Riot => honest.Items.Select(one => one with { Calls = [Request(Hamlet.Calls.Riot())] }),
-            Lie.Impersonation => earlier
+            Forgery.Idle => honest.Items.Select(one => one with { Route = default }),
+            Forgery.Greed => honest.Items.Select(one => one with { Calls = [Request(Hamlet.Calls.GiveAlms(_npcs[0], 4))] }),
+            Forgery.Riot => honest.Items.Select(one => one with { Calls = [Request(Hamlet.Calls.Riot())] }),
+            Forgery.Impersonation => earlier
                 .Concat(
                     honest.Items.Select(one => one with { Token = one.Token + 1, Npc = _random.Pick(_npcs).ToActor() })
                 )
@@ -203,9 +203,9 @@ public sealed class NpcsRun
             _ => null,
         };
         var bytes = (items is null ? honest : honest with { Items = [.. items] }).ToArray();
-        earlier = lie == Lie.Impersonation ? [.. honest.Items] : [];
+        earlier = forgery == Forgery.Impersonation ? [.. honest.Items] : [];
         // A changed argument is a legal call of a lying host, which the rules would mistake for a duplicated thought.
-        if (lie == Lie.Noise && honest.Items.All(one => one.Calls.IsEmpty))
+        if (forgery == Forgery.Noise && honest.Items.All(one => one.Calls.IsEmpty))
             bytes[_random.Next(bytes.Length)] ^= (byte)_random.Next(1, 256);
         return bytes;
     }

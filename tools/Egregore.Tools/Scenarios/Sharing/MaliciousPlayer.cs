@@ -35,7 +35,7 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
         var found = new LookupResult
         {
             Number = lookup.Number,
-            Certificates = [Certify(Propose(MakeAsset().ToArray(), run.Draw(ElectorsMax, malicious: false)), Forge)],
+            Certificates = [Certify(Propose(GenerateAsset().ToArray(), run.Draw(ElectorsMax, malicious: false)), Forge)],
             Index =
             [
                 .. Enumerable
@@ -56,7 +56,7 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
         if (Host.Random(3) == 0)
         {
             // The asset is valid, but the ballots are forged.
-            var asset = MakeAsset().ToArray();
+            var asset = GenerateAsset().ToArray();
             Show(Certify(Propose(asset, run.Draw(ElectorsMax, malicious: false)), Forge));
             return;
         }
@@ -64,7 +64,7 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
         var electors = run.Draw(Host.Random(2) == 0 ? ElectorsMax : ElectorsMax / 2, malicious: true);
         if (electors.Count < ElectorsMax)
             electors.AddRange(run.Draw(ElectorsMax - electors.Count, malicious: false));
-        var proposal = Propose(Spoil(MakeAsset()), electors);
+        var proposal = Propose(Spoil(GenerateAsset()), electors);
         Host.Publish(MessageBody.Proposal(proposal).Pack());
         run.Swarm.World.Clock.After(CertifyMs, () =>
             Show(
@@ -98,7 +98,7 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
         }
     }
 
-    private Asset MakeAsset() =>
+    private Asset GenerateAsset() =>
         ContentGenerator.Make(new Recipe((AssetDataType)(1 + Host.Random(5)), (ulong)Host.Random(int.MaxValue)));
 
     /// <summary>Returns an encoding of the asset that breaks a rule.</summary>

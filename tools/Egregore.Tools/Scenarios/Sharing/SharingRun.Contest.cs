@@ -41,14 +41,14 @@ public sealed partial class SharingRun
         foreach (var (i, entrant) in _honest.Take(_settings.Entries).Index())
         {
             quality[entrant.Test.Id] = i;
-            Require(entrant.Content.Node.Contests.Enter(new EnterContest { Contest = key, Asset = MakeItem(i) }));
+            Require(entrant.Content.Node.Contests.Enter(new EnterContest { Contest = key, Asset = GenerateItem(i) }));
         }
 
         Watch(EntrySeconds * 600);
         Judge(contest, entry => 1_000 * quality[entry.Author] / _settings.Entries);
         var ranking = Ranking(host);
         var count = ranking.Length;
-        var errors = ranking.Select((entry, place) => quality[entry.Author] + place - (count - 1));
+        var errors = ranking.Select((entry, rank) => quality[entry.Author] + rank - (count - 1));
         _result.Correlation = 1 - (6.0 * errors.Sum(error => error * error) / (count * ((count * count) - 1)));
         AttackWithFreshKeys(key, new Preference(ranking[^1].Key, ranking[0].Key));
         _result.WinnersChanged = _honest.Count(player =>
@@ -61,11 +61,11 @@ public sealed partial class SharingRun
 
     private void Judge(Contest contest, Func<SignedRecord, int> qualityOf)
     {
-        for (var turn = 0; turn < _settings.Entries; turn++)
+        for (var round = 0; round < _settings.Entries; round++)
         {
             foreach (var judge in _honest.TakeLast(Judges))
             {
-                var pair = contest.PairsFor(judge.Test.Id).ElementAtOrDefault(turn) ?? [];
+                var pair = contest.PairsFor(judge.Test.Id).ElementAtOrDefault(round) ?? [];
                 if (
                     pair.OrderBy(one => qualityOf(one) + Swarm.Next(2 * Noise)).ToArray() is not [var worse, var better]
                 )
@@ -115,7 +115,7 @@ public sealed partial class SharingRun
             );
             courier.Deliver(
                 MessageBody.Certificate(
-                    Certify(MakeItem(-1 - i), Swarm.World.NowMs, [.. keys.OrderBy(key => key.Peer)])
+                    Certify(GenerateItem(-1 - i), Swarm.World.NowMs, [.. keys.OrderBy(key => key.Peer)])
                 )
             );
             Array.ForEach(keys, key => key.Dispose());
@@ -135,7 +135,7 @@ public sealed partial class SharingRun
 
     private void Require(string? problem) => Swarm.Require(problem is null, $"in the contest: {problem}");
 
-    private static byte[] MakeItem(int number) =>
+    private static byte[] GenerateItem(int number) =>
         ContentGenerator.Make(new Recipe(AssetDataType.Item, (ulong)number)).ToArray();
 
     private sealed class Courier : ClientModule

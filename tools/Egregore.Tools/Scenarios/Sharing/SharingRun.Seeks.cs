@@ -23,7 +23,7 @@ public sealed partial class SharingRun
     }
 
     /// <summary>Every library has held all old assets at some time, and has evicted most of them since.</summary>
-    private void MakeOld()
+    private void CreateOldAssets()
     {
         if (_settings.Old == 0)
             return;
@@ -113,7 +113,7 @@ public sealed partial class SharingRun
         Join(isMalicious: _malicious.Remove(player));
     }
 
-    private bool TakeOld(Player player, ContentId asset)
+    private bool TryCompleteSeeks(Player player, ContentId asset)
     {
         if (!_old.TryGetValue(asset, out var old))
             return false;

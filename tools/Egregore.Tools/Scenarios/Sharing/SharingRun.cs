@@ -57,7 +57,7 @@ public sealed partial class SharingRun
     public static SharingResult Run(SharingSettings settings, CancellationToken cancel = default)
     {
         var run = new SharingRun(settings, cancel);
-        run.MakeOld();
+        run.CreateOldAssets();
         for (var i = 0; i < settings.Assets; i++)
         {
             run.Share((ulong)i);
@@ -139,7 +139,7 @@ public sealed partial class SharingRun
     {
         if (_assets.TryGetValue(id, out var asset))
             asset.Reach(player.Test.Id, Swarm.NowMs);
-        else if (!TakeOld(player, id))
+        else if (!TryCompleteSeeks(player, id))
             _result.InvalidAccepted++;
     }
 

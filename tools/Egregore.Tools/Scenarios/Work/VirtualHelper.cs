@@ -57,8 +57,8 @@ internal sealed class VirtualHelper
 
     private const int SleeperHonest = 60;
     private const int ColluderHonest = 25;
-    private const double SleeperLies = 0.15;
-    private const double ColluderLies = 0.3;
+    private const double SleeperLieRate = 0.15;
+    private const double ColluderLieRate = 0.3;
 
     private int _answered;
     private ulong _lastNumber;
@@ -85,7 +85,7 @@ internal sealed class VirtualHelper
     /// <summary>Whether it is gone, and the server has not noticed yet.</summary>
     public bool IsSilent { get; set; }
 
-    public bool WasAwayInSpike { get; set; }
+    public bool WasOfflineInSpike { get; set; }
 
     public double SpikeFuel { get; set; }
 
@@ -104,10 +104,10 @@ internal sealed class VirtualHelper
         var lie = Kind switch
         {
             HelperKind.Garbage or HelperKind.Plausible => random.Next() | 1,
-            HelperKind.Sleeper when _answered > SleeperHonest && random.Chance(SleeperLies) => random.Next() | 1,
+            HelperKind.Sleeper when _answered > SleeperHonest && random.Chance(SleeperLieRate) => random.Next() | 1,
             // The lie depends only on the task, so that two colluders' answers match.
             HelperKind.Colluder
-                when _answered > ColluderHonest && SimulationRandom.Of(number, 77, 77) % 1_000 < ColluderLies * 1_000 =>
+                when _answered > ColluderHonest && SimulationRandom.Of(number, 77, 77) % 1_000 < ColluderLieRate * 1_000 =>
                 0xC0111DEUL,
             _ => 0UL,
         };
@@ -119,12 +119,12 @@ internal sealed class VirtualHelper
     }
 
     /// <summary>Makes helpers of all kinds in all classes. A third of the colluders share a network.</summary>
-    public static VirtualHelper[] Make(WorkSettings settings, ref SimulationRandom random)
+    public static VirtualHelper[] Create(WorkSettings settings, ref SimulationRandom random)
     {
         var helpers = new VirtualHelper[settings.Helpers + settings.Cloud];
         var kinds = new HelperKind[settings.Helpers];
         var at = 0;
-        HelperKind[] lies =
+        HelperKind[] liarKinds =
         [
             HelperKind.Garbage,
             HelperKind.Plausible,
@@ -133,7 +133,7 @@ internal sealed class VirtualHelper
             HelperKind.FuelLiar,
         ];
         for (var i = 0; i < (int)(settings.Liars * settings.Helpers); i++)
-            kinds[at++] = lies[i % lies.Length];
+            kinds[at++] = liarKinds[i % liarKinds.Length];
         for (var i = 0; i < (int)(settings.Stallers * settings.Helpers); i++)
             kinds[at++] = HelperKind.Staller;
         for (var i = 0; i < (int)(settings.Colluders * settings.Helpers); i++)
@@ -145,13 +145,13 @@ internal sealed class VirtualHelper
         }
 
         for (var i = 0; i < settings.Helpers; i++)
-            helpers[i] = Make(i, kinds[i], ref random);
+            helpers[i] = Create(i, kinds[i], ref random);
         for (var i = settings.Helpers; i < helpers.Length; i++)
-            helpers[i] = MakeCloud(i);
+            helpers[i] = CreateCloud(i);
         return helpers;
     }
 
-    private static VirtualHelper MakeCloud(int index) =>
+    private static VirtualHelper CreateCloud(int index) =>
         new()
         {
             Index = index,
@@ -170,19 +170,19 @@ internal sealed class VirtualHelper
             },
         };
 
-    private static VirtualHelper Make(int index, HelperKind kind, ref SimulationRandom random)
+    private static VirtualHelper Create(int index, HelperKind kind, ref SimulationRandom random)
     {
         var draw = random.Next(1_000) / 1_000.0;
-        var place = 0;
-        while (place < Classes.Length - 1 && (draw -= Classes[place].Share) >= 0)
-            place++;
-        var (_, speed, slots, delay, jitter) = Classes[place];
+        var classIndex = 0;
+        while (classIndex < Classes.Length - 1 && (draw -= Classes[classIndex].Share) >= 0)
+            classIndex++;
+        var (_, speed, slots, delay, jitter) = Classes[classIndex];
         var together = kind == HelperKind.Colluder && index % 3 == 0;
         return new VirtualHelper
         {
             Index = index,
             Kind = kind,
-            Class = place,
+            Class = classIndex,
             Slots = slots,
             JitterUs = jitter,
             FuelPerUs = speed * (800 + random.Next(400)) / 1_000.0,

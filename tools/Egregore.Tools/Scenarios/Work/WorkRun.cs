@@ -40,7 +40,7 @@ internal sealed class WorkRun
     public WorkRun(WorkSettings settings, CancellationToken cancel)
     {
         (_settings, _cancel, _random) = (settings, cancel, new SimulationRandom(settings.Seed));
-        _helpers = VirtualHelper.Make(settings, ref _random);
+        _helpers = VirtualHelper.Create(settings, ref _random);
         _worlds = [.. Enumerable.Range(0, settings.Worlds).Select(_ => new Queue<Frame>())];
         var options = new WorkOptions { LocalRunsMax = settings.LocalRuns, CriticalQuorum = settings.Quorum };
         _host = new VirtualHost(options, VirtualKernel.Manifest, _random.Next(), RunOnServer);
@@ -65,11 +65,11 @@ internal sealed class WorkRun
         RunPhase(Phase.Steady, _settings.SteadyS);
         var redundant = (_host.Totals.Extra - before.Extra) / Math.Max(1.0, _host.Totals.Tasks - before.Tasks);
         foreach (var helper in _helpers)
-            helper.WasAwayInSpike = helper.Entry is null || helper.IsSilent;
+            helper.WasOfflineInSpike = helper.Entry is null || helper.IsSilent;
         RunPhase(Phase.Spike, _settings.SpikeS);
 
         // Only peers should share the load fairly. Cloud workers take what is left.
-        var peers = Array.FindAll(_helpers, one => !one.WasAwayInSpike && !one.IsCloud && !IsBanned(one));
+        var peers = Array.FindAll(_helpers, one => !one.WasOfflineInSpike && !one.IsCloud && !IsBanned(one));
         RunPhase(Phase.Drain, seconds: 3);
         var report = Report(redundant, peers);
         Judge(report);
@@ -191,7 +191,7 @@ internal sealed class WorkRun
         var helper = _helpers[_random.Next(_settings.Helpers)];
         if (helper.Entry is not { } entry || helper.IsSilent)
             return;
-        (helper.WasAwayInSpike, helper.IsSilent) = (true, true);
+        (helper.WasOfflineInSpike, helper.IsSilent) = (true, true);
         _host.After(_random.Chance(0.5) ? SilenceUs : 0, () =>
         {
             (helper.Entry, helper.IsSilent) = (null, false);

@@ -25,9 +25,9 @@ public static class WorkSimulation
     /// <exception cref="ArgumentException">A setting is out of range.</exception>
     public static WorkReport Run(WorkSettings settings, CancellationToken cancel = default)
     {
-        var wrong = settings.Check();
-        if (wrong.Length > 0)
-            throw new ArgumentException(wrong, nameof(settings));
+        var problem = settings.Check();
+        if (problem.Length > 0)
+            throw new ArgumentException(problem, nameof(settings));
         return new WorkRun(settings, cancel).Run();
     }
 
@@ -37,9 +37,9 @@ public static class WorkSimulation
     /// <exception cref="ArgumentException">A setting is out of range.</exception>
     public static CascadeReport Cascade(CascadeSettings settings)
     {
-        var wrong = settings.Check();
-        if (wrong.Length > 0)
-            throw new ArgumentException(wrong, nameof(settings));
+        var problem = settings.Check();
+        if (problem.Length > 0)
+            throw new ArgumentException(problem, nameof(settings));
         return new CascadeRun(settings).Run();
     }
 }

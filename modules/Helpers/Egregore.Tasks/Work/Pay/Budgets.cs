@@ -38,7 +38,7 @@ internal sealed class Budgets(WorkOptions options, IWorkLedger ledger)
         var rate = key.IsCosmetic ? options.PlayerCosmeticFuelPerSecond : options.PlayerFuelPerSecond;
         if (!_payers.TryGetValue(key, out var bucket))
         {
-            if (!HasRoomForPayer(nowUs))
+            if (!EnsurePayerCapacity(nowUs))
                 return false;
             _payers[key] = bucket = new Bucket(rate);
         }
@@ -61,7 +61,7 @@ internal sealed class Budgets(WorkOptions options, IWorkLedger ledger)
         (task.Work.Payer, task.Class == VerificationClass.Cosmetic);
 
     /// <summary>Only empty buckets are forgotten, so a flood of new keys renews nobody's allowance.</summary>
-    private bool HasRoomForPayer(long nowUs)
+    private bool EnsurePayerCapacity(long nowUs)
     {
         if (_payers.Count >= PayersMax && nowUs >= _sweepAtUs)
         {

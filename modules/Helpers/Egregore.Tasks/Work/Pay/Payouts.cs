@@ -85,7 +85,7 @@ internal sealed class Payouts(
     }
 
     /// <summary>Other runs go first, unless the batch is overdue by a whole period, or memory is short.</summary>
-    public PayBatch? TakeDue(bool isServerBusy, long nowUs)
+    public PayBatch? DequeueDue(bool isServerBusy, long nowUs)
     {
         if (_queue.First?.Value is not { } batch)
             return null;
@@ -113,7 +113,7 @@ internal sealed class Payouts(
             if (hasPassed)
                 Pay(earning, batch.Payer, nowUs);
             else if (result is not null && earning.Lease == batch.Sample.Lease)
-                reputations.Wrong(earning.Helper, earning.Receipt(WorkVerdict.Wrong, reason), nowUs);
+                reputations.RecordWrong(earning.Helper, earning.Receipt(WorkVerdict.Wrong, reason), nowUs);
             else
                 earning.Helper.Link?.SendReceipt(earning.Receipt(WorkVerdict.Failed, reason));
         }

@@ -38,7 +38,7 @@ internal sealed class Dispatcher(
     {
         // An open task's answers are traps or doubted results, which only the server can judge.
         if (task.SkipsHelpers || task.Answers.Count > 0 || nowUs >= task.DeadlineUs)
-            AskServer(task);
+            QueueOnServer(task);
         if (nowUs >= task.DeadlineUs)
             return task.IsOnServer;
 
@@ -53,7 +53,7 @@ internal sealed class Dispatcher(
 
             var serverAtUs = LatestServerStartUs(task);
             if (nowUs >= serverAtUs || (task.Leases.Count == 0 && nowUs >= task.FindByUs && server.IsIdle))
-                AskServer(task);
+                QueueOnServer(task);
             if (server.MayAnswer(task))
                 dueUs = Math.Min(dueUs, Math.Max(serverAtUs, nowUs + RetryUs));
             if (needsHelper && !task.IsOnServer)
@@ -109,7 +109,7 @@ internal sealed class Dispatcher(
         return Math.Max(hedgeAtUs, nowUs + RetryUs);
     }
 
-    private void AskServer(TaskEntry task)
+    private void QueueOnServer(TaskEntry task)
     {
         if (server.MayAnswer(task))
             server.TryQueue(task, isUrgent: true);
@@ -150,7 +150,7 @@ internal sealed class Dispatcher(
             First = ringer.Result,
             LeasesEndUs = real.LeasesEndUs,
         };
-        if ((task.Block is null && !ringer.Shared.IsNone) || !tasks.HasRoomFor(task, otherBytes: 0))
+        if ((task.Block is null && !ringer.Shared.IsNone) || !tasks.HasCapacityFor(task, otherBytes: 0))
             return;
         tasks.Add(task);
         Assign(task, helper, nowUs);

@@ -14,7 +14,7 @@ internal sealed class HelperPool(Random random, bool isPaid)
     private const int Candidates = 12;
 
     /// <summary>The maximum number of helpers that get a lease on one task.</summary>
-    private const int AskedMax = 12;
+    private const int HelpersPerTaskMax = 12;
 
     private readonly List<HelperEntry> _peers = [];
     private readonly List<HelperEntry> _cloud = [];
@@ -22,7 +22,7 @@ internal sealed class HelperPool(Random random, bool isPaid)
     public int Count => _peers.Count + _cloud.Count;
 
     /// <summary>A new helper starts with this load. At zero, it would get all tasks until it had caught up.</summary>
-    public HelperLoad UsualLoad { get; private set; }
+    public HelperLoad AverageLoad { get; private set; }
 
     /// <summary>Whether a helper may get a task, and is expected to finish it in time.</summary>
     public static bool Qualifies(HelperEntry helper, TaskEntry task, long nowUs, out double predictedUs)
@@ -34,13 +34,13 @@ internal sealed class HelperPool(Random random, bool isPaid)
             return false;
         if (profile.Owner == task.Work.Payer || (task.Work.IsSecret && profile.Tier != HelperTier.Cloud))
             return false;
-        foreach (var (owner, _, _, range) in task.Asked)
+        foreach (var (owner, _, _, range) in task.TriedHelpers)
         {
             if (owner == profile.Owner || (range != 0 && range == profile.AddressRange))
                 return false;
         }
 
-        return helper.FreeSlots > 0 && task.Asked.Count < AskedMax && nowUs >= helper.Owner.BackoffUntilUs;
+        return helper.FreeSlots > 0 && task.TriedHelpers.Count < HelpersPerTaskMax && nowUs >= helper.Owner.BackoffUntilUs;
     }
 
     public void SetFreeSlots(HelperEntry helper, int slots)
@@ -66,7 +66,7 @@ internal sealed class HelperPool(Random random, bool isPaid)
     {
         // Critical tasks and audits go to proven helpers, as long as there are any.
         var prefersProven = task.Class == VerificationClass.Critical || task.State == TaskState.Auditing;
-        var (first, second) = task is { State: TaskState.Open, Asked.Count: >= 2 }
+        var (first, second) = task is { State: TaskState.Open, TriedHelpers.Count: >= 2 }
             ? (_cloud, _peers)
             : (_peers, _cloud);
         return isPaid ? Draw(first) ?? Holder() ?? Draw(second) : Holder() ?? Draw(first) ?? Draw(second);
@@ -88,7 +88,7 @@ internal sealed class HelperPool(Random random, bool isPaid)
             if ((provenOnly && !helper.Owner.IsProven(task.Kernel)) || !Qualifies(helper, task, nowUs, out var timeUs))
                 continue;
             var loadUs = helper.Load.At(nowUs);
-            UsualLoad = new(UsualLoad.Us + ((loadUs - UsualLoad.Us) / 100), nowUs);
+            AverageLoad = new(AverageLoad.Us + ((loadUs - AverageLoad.Us) / 100), nowUs);
             // The predicted time breaks ties between idle helpers.
             var score = isPaid
                 ? random.Next(int.MaxValue)

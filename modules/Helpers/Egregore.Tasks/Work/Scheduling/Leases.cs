@@ -44,14 +44,14 @@ internal sealed class Leases(TaskTable tasks, Reputations reputations, Random ra
         {
             Level =
                 helper.Profile.Tier == HelperTier.Cloud ? FailoverLevel.Cloud
-                : task.Asked.Count == 0 ? FailoverLevel.Peer
+                : task.TriedHelpers.Count == 0 ? FailoverLevel.Peer
                 : FailoverLevel.AnotherPeer,
             PredictedUs = predictedUs,
             WaitUs = waitUs,
         };
         _active.Add(token, lease);
         task.Leases.Add(lease);
-        task.Asked.Add(helper.Profile);
+        task.TriedHelpers.Add(helper.Profile);
         helper.Leases.Add(lease);
         helper.LeasedFuel += task.FuelExpected;
         helper.Load = helper.Load.Plus(helper.LoadOf(task.Kernel, task.FuelExpected), nowUs);
@@ -86,7 +86,7 @@ internal sealed class Leases(TaskTable tasks, Reputations reputations, Random ra
         var isEnded = _ended.TryGetValue(token, out var ended);
         var unknown = new Receipt(token, default, WorkVerdict.Refused, 0, 0, "no such lease");
         if (lease is not null || (isEnded && ended.Helper != helper))
-            reputations.Forged(helper, unknown with { Text = "another helper's lease" }, nowUs);
+            reputations.RecordForged(helper, unknown with { Text = "another helper's lease" }, nowUs);
         else
             // An unknown token costs no reputation, because it may be that of a forgotten lease.
             helper.Link?.SendReceipt(isEnded ? ended.Refusal : unknown);
@@ -102,9 +102,9 @@ internal sealed class Leases(TaskTable tasks, Reputations reputations, Random ra
     }
 
     /// <summary>Cancels a task's leases, the newest first.</summary>
-    public void CancelAll(TaskEntry task, long nowUs, int keep = 0)
+    public void CancelAll(TaskEntry task, long nowUs, int keepCount = 0)
     {
-        while (task.Leases.Count > Math.Max(0, keep))
+        while (task.Leases.Count > Math.Max(0, keepCount))
             Cancel(task.Leases[^1], nowUs);
     }
 
@@ -114,8 +114,8 @@ internal sealed class Leases(TaskTable tasks, Reputations reputations, Random ra
         {
             MeasureTimeout(lease, nowUs);
             End(lease, WorkVerdict.Late, "the lease has expired");
-            lease.Helper.Owner.NoteTimeout(nowUs);
-            reputations.Late(lease, nowUs);
+            lease.Helper.Owner.RecordTimeout(nowUs);
+            reputations.RecordLate(lease, nowUs);
             lease.Helper.Link?.Cancel(lease.Token);
         }
     }

@@ -44,7 +44,7 @@ internal sealed class ServerRuns(int threads, Payouts payouts, WorkCounters coun
     /// <summary>The server audits cosmetic tasks, but never answers them.</summary>
     public bool MayAnswer(TaskEntry task) => IsEnabled && task.Class != VerificationClass.Cosmetic;
 
-    public bool HasRoomFor(TaskEntry task) => MayAnswer(task) && _urgent.Count < QueuedMax;
+    public bool CanQueue(TaskEntry task) => MayAnswer(task) && _urgent.Count < QueuedMax;
 
     /// <summary>The time until an urgent run that is queued now would end.</summary>
     public long EstimateUs(TaskEntry task) =>
@@ -85,7 +85,7 @@ internal sealed class ServerRuns(int threads, Payouts payouts, WorkCounters coun
     private ServerRun? Next(long nowUs)
     {
         var mayAudit = _running.Count(run => !run.IsUrgent) < Math.Max(1, threads - 1);
-        if (mayAudit && payouts.TakeDue(isServerBusy: _urgent.Count + _audits.Count > 0, nowUs) is { } batch)
+        if (mayAudit && payouts.DequeueDue(isServerBusy: _urgent.Count + _audits.Count > 0, nowUs) is { } batch)
             return new(batch.Sample.Kernel.Manifest, batch.SampleShared, batch.SampleInput) { Batch = batch };
 
         var queue = _urgent.Count > 0 || !mayAudit ? _urgent : _audits;

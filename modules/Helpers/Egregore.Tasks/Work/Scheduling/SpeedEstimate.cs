@@ -14,7 +14,7 @@ public sealed class SpeedEstimate
     // A helper that was too slow gets another try after this time. Its estimate could never recover otherwise.
     private const long RetryAfterUs = 5_000_000;
 
-    private double _weightSoFar;
+    private double _totalWeight;
 
     /// <summary>Whether a lease has ended with a result or a timeout.</summary>
     public bool IsMeasured { get; private set; }
@@ -54,8 +54,8 @@ public sealed class SpeedEstimate
 
         // The first runs form a plain weighted mean with the guess, until there are enough for a moving one.
         var speed = FuelPerUs ?? kernel.SpeedGuess;
-        speed += (Math.Max(0.001, fuel / runUs) - speed) * weight / (weight + Math.Max(_weightSoFar, GuessWeight));
-        _weightSoFar = Math.Min(_weightSoFar + weight, (1 / Weight) - 1);
+        speed += (Math.Max(0.001, fuel / runUs) - speed) * weight / (weight + Math.Max(_totalWeight, GuessWeight));
+        _totalWeight = Math.Min(_totalWeight + weight, (1 / Weight) - 1);
 
         // The setup time of a small run counts as latency.
         var latencyUs = elapsedUs - Math.Min(runUs, fuel / speed);

@@ -14,7 +14,7 @@ internal sealed class KernelRecord
 
     public SpeedEstimate Speed { get; } = new();
 
-    /// <summary>The audits that it has passed since its last wrong result.</summary>
+    /// <summary>The audits that the owner has passed since its last wrong result.</summary>
     public uint AuditsInRow { get; set; }
     public uint Accepted { get; set; }
     public uint Late { get; set; }
@@ -33,10 +33,12 @@ internal sealed class KernelRecord
     }
 }
 
-/// <summary>The key behind one or more helpers. Its reputation outlasts their connections.</summary>
+/// <summary>
+/// The owner of one or more helpers, identified by key. Its reputation persists after they disconnect.
+/// </summary>
 internal sealed class OwnerEntry(PeerId id)
 {
-    // After this many timeouts in a row, it gets no task for a time that doubles with each further one.
+    // After this many timeouts in a row, the owner gets no tasks, with exponential backoff.
     private const int TimeoutsMax = 3;
     private const long BackoffMinUs = 1_000_000;
     private const long BackoffMaxUs = 60_000_000;
@@ -50,7 +52,7 @@ internal sealed class OwnerEntry(PeerId id)
     /// <summary>The tasks in <see cref="TaskState.Unsampled"/> that it has answered.</summary>
     public HashSet<TaskEntry> Unsampled { get; } = [];
 
-    /// <summary>Wrong and forged results since its last ban or its last clean day.</summary>
+    /// <summary>Wrong and forged results since the last ban or the last day without an offence.</summary>
     public uint Offences { get; set; }
     public long LastOffenceUs { get; set; }
     public long? BannedUntilUs { get; set; }
@@ -80,9 +82,9 @@ internal sealed class OwnerEntry(PeerId id)
         return Records[kernel] = new KernelRecord();
     }
 
-    public void NoteResult() => _timeouts = 0;
+    public void ResetTimeouts() => _timeouts = 0;
 
-    public void NoteTimeout(long nowUs)
+    public void RecordTimeout(long nowUs)
     {
         if (++_timeouts >= TimeoutsMax && nowUs >= BackoffUntilUs)
             BackoffUntilUs = nowUs + Math.Min(BackoffMaxUs, BackoffMinUs << Math.Min(6, _timeouts - TimeoutsMax));

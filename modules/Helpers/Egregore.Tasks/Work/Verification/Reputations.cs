@@ -69,7 +69,7 @@ internal sealed class Reputations(WorkCounters counters, Action<OwnerEntry, long
             _absent.AddLast(helper.Owner.AbsentNode);
     }
 
-    public void Accepted(Lease lease, bool wasAudited, long nowUs)
+    public void RecordAccepted(Lease lease, bool wasAudited, long nowUs)
     {
         Version++;
         var record = lease.Helper.Owner.RecordOf(lease.Task.Kernel);
@@ -80,7 +80,7 @@ internal sealed class Reputations(WorkCounters counters, Action<OwnerEntry, long
         record.AddEvidence(1, 0, nowUs);
     }
 
-    public void Late(Lease lease, long nowUs)
+    public void RecordLate(Lease lease, long nowUs)
     {
         Version++;
         counters.Late++;
@@ -92,7 +92,7 @@ internal sealed class Reputations(WorkCounters counters, Action<OwnerEntry, long
     }
 
     /// <summary>Penalizes a wrong result for the receipt's kernel, and sends the receipt.</summary>
-    public void Wrong(HelperEntry helper, Receipt receipt, long nowUs)
+    public void RecordWrong(HelperEntry helper, Receipt receipt, long nowUs)
     {
         counters.Wrong++;
         var record = helper.Owner.RecordOf(receipt.Kernel);
@@ -101,7 +101,7 @@ internal sealed class Reputations(WorkCounters counters, Action<OwnerEntry, long
     }
 
     /// <summary>Penalizes a forgery for every kernel, and sends the receipt.</summary>
-    public void Forged(HelperEntry helper, Receipt receipt, long nowUs)
+    public void RecordForged(HelperEntry helper, Receipt receipt, long nowUs)
     {
         counters.Forged++;
         Penalize(helper, helper.Owner.Records.Values, ForgedPenalty, receipt, "forged", nowUs);

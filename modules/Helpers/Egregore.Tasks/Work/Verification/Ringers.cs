@@ -24,7 +24,7 @@ internal sealed class Ringers
         // Any helper may get a ringer, so a secret task never becomes one.
         if (task.Work.IsSecret || _ringers.Count == RingersMax || task.Input.Length > InputBytesMax)
             return;
-        HashSet<PeerId> seenBy = [task.Work.Payer, .. task.Asked.Select(helper => helper.Owner)];
+        HashSet<PeerId> seenBy = [task.Work.Payer, .. task.TriedHelpers.Select(helper => helper.Owner)];
         _ringers.Add(new(task.Input.ToArray(), task.Block?.Hash ?? default, result with { Output = [] }, seenBy));
     }
 

@@ -37,10 +37,10 @@ internal sealed class Verifier(
     {
         var lease = answer.Lease!;
         var (task, manifest) = (lease.Task, lease.Task.Kernel.Manifest);
-        lease.Helper.Owner.NoteResult();
+        lease.Helper.Owner.ResetTimeouts();
         if (KernelHash.Of(answer.Output) != answer.Hash)
         {
-            reputations.Forged(lease.Helper, lease.Refusal(WorkVerdict.Wrong, "the hash does not match"), nowUs);
+            reputations.RecordForged(lease.Helper, lease.Refusal(WorkVerdict.Wrong, "the hash does not match"), nowUs);
             return;
         }
 
@@ -52,7 +52,7 @@ internal sealed class Verifier(
         var reason = verdict.Holds ? null : verdict.Reason ?? "an invariant is violated";
         if (reason is not null && (verdict.IsProof || !server.MayAnswer(task)))
         {
-            reputations.Wrong(lease.Helper, lease.Refusal(WorkVerdict.Wrong, reason), nowUs);
+            reputations.RecordWrong(lease.Helper, lease.Refusal(WorkVerdict.Wrong, reason), nowUs);
             return;
         }
 
@@ -151,7 +151,7 @@ internal sealed class Verifier(
 
     public void Fail(TaskEntry task, TaskFailure failure, long nowUs)
     {
-        if (task.Asked.Count == 0 && task.ServerRun != ServerRunState.Running)
+        if (task.TriedHelpers.Count == 0 && task.ServerRun != ServerRunState.Running)
             budgets.CorrectCharge(task, 0);
         Close(task, nowUs);
         ReportFailure(task, failure, nowUs);
@@ -207,7 +207,7 @@ internal sealed class Verifier(
             owner.Unsampled.Add(task);
 
         // A copy that is already running serves as the audit, and gets an audit's deadline.
-        leases.CancelAll(task, nowUs, keep: isAudited ? Math.Max(2, task.Quorum) - task.Answers.Count : 0);
+        leases.CancelAll(task, nowUs, keepCount: isAudited ? Math.Max(2, task.Quorum) - task.Answers.Count : 0);
         task.Leases.ForEach(lease => lease.ExpiresUs = Math.Max(lease.ExpiresUs, task.LeasesEndUs));
     }
 
@@ -240,7 +240,7 @@ internal sealed class Verifier(
             var lease = answer.Lease!;
             if (answer.Matches(right))
             {
-                reputations.Accepted(lease, wasAudited: by != VerifiedBy.Trust, nowUs);
+                reputations.RecordAccepted(lease, wasAudited: by != VerifiedBy.Trust, nowUs);
                 payouts.Reward(answer, payer, by, nowUs);
                 // A player pays once. New keys could otherwise have each task copied to an accomplice.
                 payer = default;
@@ -248,7 +248,7 @@ internal sealed class Verifier(
             else
             {
                 var reason = answer.Doubt ?? (answer.Hash == right.Hash ? "the fuel differs" : "the output differs");
-                reputations.Wrong(lease.Helper, lease.Refusal(WorkVerdict.Wrong, reason), nowUs);
+                reputations.RecordWrong(lease.Helper, lease.Refusal(WorkVerdict.Wrong, reason), nowUs);
             }
         }
     }

@@ -161,7 +161,7 @@ internal sealed class FieldShape
                 break;
         }
 
-        static double Real(object value) => value is Int128 whole ? (double)whole : (double)value;
+        static double Real(object value) => value is Int128 integer ? (double)integer : (double)value;
     }
 
     private static int Align(int offset, int alignment) => (offset + alignment - 1) / alignment * alignment;

@@ -135,8 +135,8 @@ internal sealed class TableMigration
         return row;
     }
 
-    public MigrationException Failure(ReadOnlySpan<byte> row, string what) =>
-        new(Table.Name, $"{(_converter is null ? "a row" : $"the row {Describe(_converter.From, row)}")} {what}");
+    public MigrationException Failure(ReadOnlySpan<byte> row, string detail) =>
+        new(Table.Name, $"{(_converter is null ? "a row" : $"the row {Describe(_converter.From, row)}")} {detail}");
 
     private static string Describe(RowShape shape, ReadOnlySpan<byte> row) => shape.Describe(shape.Read(row));
 

@@ -41,9 +41,9 @@ internal sealed class WorldMigration
             }
         }
 
-        void Claim(TableDefinition table, Predicate<StoredTable> isIt)
+        void Claim(TableDefinition table, Predicate<StoredTable> matches)
         {
-            if (unclaimed.Find(isIt) is { } old && unclaimed.Remove(old))
+            if (unclaimed.Find(matches) is { } old && unclaimed.Remove(old))
             {
                 Tables.Add(new TableMigration(old, table));
             }
@@ -132,13 +132,13 @@ internal sealed class WorldMigration
 
     private ScheduledCall Convert(ScheduledCall call)
     {
-        var made = EffectCalls.Unwrap(call);
-        if (!_calls.TryGetValue(made.Reducer, out var converter))
+        var unwrapped = EffectCalls.Unwrap(call);
+        if (!_calls.TryGetValue(unwrapped.Reducer, out var converter))
         {
             return call;
         }
         _hasConvertedCalls = true;
-        var arguments = converter.Convert(made.Arguments.Span);
+        var arguments = converter.Convert(unwrapped.Arguments.Span);
         return call with
         {
             Arguments = EffectCalls.Read(call) is { } effect

@@ -88,12 +88,12 @@ internal sealed class SuiteRunner : IDisposable
                 _linker.DefineInstance(_store, command.GetProperty("as").GetString()!, Find(command));
                 return null;
             case "action":
-                Act(command.GetProperty("action"));
+                RunAction(command.GetProperty("action"));
                 return null;
             case "assert_return":
                 return CheckReturn(command);
             case "assert_trap" or "assert_exhaustion":
-                return CheckTrap(command, () => Act(command.GetProperty("action")));
+                return CheckTrap(command, () => RunAction(command.GetProperty("action")));
             case "assert_uninstantiable":
                 return CheckTrap(command, () => Instantiate(command));
             case "assert_unlinkable":
@@ -119,7 +119,7 @@ internal sealed class SuiteRunner : IDisposable
         : element.TryGetProperty("module", out var module) ? _named[module.GetString()!]
         : _current!;
 
-    private object?[] Act(JsonElement action)
+    private object?[] RunAction(JsonElement action)
     {
         var instance = Find(action);
         var field = action.GetProperty("field").GetString()!;
@@ -137,7 +137,7 @@ internal sealed class SuiteRunner : IDisposable
 
     private string? CheckReturn(JsonElement command)
     {
-        var results = Act(command.GetProperty("action"));
+        var results = RunAction(command.GetProperty("action"));
         JsonElement[] expected = [.. command.GetProperty("expected").EnumerateArray()];
         if (expected.Length != results.Length)
             return $"{results.Length} results for {expected.Length}";

@@ -3,16 +3,16 @@ using Egregore.Wire;
 namespace Egregore.Tests;
 
 /// <summary>Players' names are stored after they leave.</summary>
-public sealed class KeptNamesTests
+public sealed class StoredNamesTests
 {
     [Fact]
     public void The_last_thousand_are_kept()
     {
         var run = new GameRun(new CoinRush());
         for (var i = 0; i <= StoredNames.NamesMax; i++)
-            StoredNames.Keep(run.Transactor, new PeerId(1, (ulong)i), $"player {i}", i);
-        StoredNames.Keep(run.Transactor, new PeerId(1, 1), "Ada", 5_000);
-        StoredNames.Keep(run.Transactor, new PeerId(2, 0), "Bob", 6_000);
+            StoredNames.Store(run.Transactor, new PeerId(1, (ulong)i), $"player {i}", i);
+        StoredNames.Store(run.Transactor, new PeerId(1, 1), "Ada", 5_000);
+        StoredNames.Store(run.Transactor, new PeerId(2, 0), "Bob", 6_000);
 
         var names = run.Db.Table<KeptName, string>();
         Assert.Equal(StoredNames.NamesMax, names.Count);

@@ -4,7 +4,7 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Players bring their studio assets into the arena, using only keys, clicks and links.</summary>
 [Trait("Suite", "Full")]
-public sealed class ThingsTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
+public sealed class PlacedAssetTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const string HasBag = "document.querySelector('#open-bag:not([hidden])') !== null";
 
@@ -56,16 +56,16 @@ public sealed class ThingsTests(BrowserFixture browser) : IClassFixture<BrowserF
         Assert.Empty(bob.Errors);
     }
 
-    private static Task IsNearAsync(Player player, string what) =>
-        Assertions.Expect(player.Page.Locator("#near").Filter(new() { HasText = what })).ToBeVisibleAsync();
+    private static Task IsNearAsync(Player player, string label) =>
+        Assertions.Expect(player.Page.Locator("#near").Filter(new() { HasText = label })).ToBeVisibleAsync();
 
     /// <summary>Walks to the middle of the world along one axis.</summary>
     private static async Task WalkAsync(Player player, string axis, string ahead, string back)
     {
-        var place = $"window.egregore.position().{axis}";
+        var coordinate = $"window.egregore.position().{axis}";
         // A page that has paused makes several steps at once, and may have to go back.
-        for (var i = 0; i < 10 && await player.EvaluateAsync<double>(place) is (< -1 or > 1) and var from; i++)
-            await player.HoldAsync(from < 0 ? ahead : back, $"{place} * {Math.Sign(from)} < 1");
+        for (var i = 0; i < 10 && await player.EvaluateAsync<double>(coordinate) is (< -1 or > 1) and var from; i++)
+            await player.HoldAsync(from < 0 ? ahead : back, $"{coordinate} * {Math.Sign(from)} < 1");
     }
 
     /// <summary>Goes to the studio and back in the same tab. The player keeps their position.</summary>
@@ -79,9 +79,9 @@ public sealed class ThingsTests(BrowserFixture browser) : IClassFixture<BrowserF
         {
             await player.Page.Locator("#kinds").GetByText(kind).ClickAsync();
             await player.Page.GetByText("Make four").ClickAsync();
-            var thing = player.Page.Locator("#drafts li").First;
-            await thing.GetByText("Put it into the world").ClickAsync();
-            await Assertions.Expect(thing.Locator(".state")).ToContainTextAsync("It is in the world");
+            var draft = player.Page.Locator("#drafts li").First;
+            await draft.GetByText("Put it into the world").ClickAsync();
+            await Assertions.Expect(draft.Locator(".state")).ToContainTextAsync("It is in the world");
         }
 
         await player.Page.GetByText("Play", new() { Exact = true }).ClickAsync();

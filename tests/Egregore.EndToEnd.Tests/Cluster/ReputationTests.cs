@@ -14,7 +14,7 @@ namespace Egregore.Cluster.Tests;
 
 /// <summary>Nodes share reputations and sanctions.</summary>
 [Trait("Suite", "Full")]
-public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, IAsyncLifetime, IDisposable
+public sealed class ReputationTests(Postgres postgres) : IClassFixture<Postgres>, IAsyncLifetime, IDisposable
 {
     private const long NowMs = 1_800_000_000_000;
 
@@ -89,7 +89,7 @@ public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, I
         for (var i = 0; i < 2; i++)
         {
             var folder = Directory.CreateTempSubdirectory("egregore-key-");
-            await using (var node = await Tests.Node.StartHereAsync(new Tally(), postgres.Database, folder.FullName))
+            await using (var node = await Tests.Node.StartInProcessAsync(new Tally(), postgres.Database, folder.FullName))
             {
                 var trust = node.Services.GetRequiredService<TrustSigner>().Current(NowMs);
                 keys.Add(Convert.ToHexString(trust.PublicKey.Span));

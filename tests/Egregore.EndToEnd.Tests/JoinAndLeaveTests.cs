@@ -4,7 +4,7 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Players joining and leaving one server: closed tabs, a second tab, and a wrong clock.</summary>
 [Trait("Suite", "Full")]
-public sealed class ComeAndGoTests(BrowserFixture browser, ServerFixture fixture)
+public sealed class JoinAndLeaveTests(BrowserFixture browser, ServerFixture fixture)
     : IClassFixture<BrowserFixture>,
         IClassFixture<ServerFixture>
 {
@@ -30,9 +30,9 @@ public sealed class ComeAndGoTests(BrowserFixture browser, ServerFixture fixture
     public async Task A_player_who_closes_the_tab_is_gone_once_it_has_lingered()
     {
         await using var stays = await browser.OpenAsync(_address, "Stays");
-        await using var goes = await browser.OpenAsync(_address, "Goes");
+        await using var leaver = await browser.OpenAsync(_address, "Goes");
         await stays.UntilAsync("window.egregore.others().some(o => o.name === 'Goes' && o.direct)");
-        await goes.Page.CloseAsync(new PageCloseOptions { RunBeforeUnload = true });
+        await leaver.Page.CloseAsync(new PageCloseOptions { RunBeforeUnload = true });
         // It lingers for five seconds. A neighbour that fell silent would stay for ten.
         await stays.Page.WaitForFunctionAsync(
             "() => !window.egregore.others().some(o => o.name === 'Goes')",
@@ -45,15 +45,15 @@ public sealed class ComeAndGoTests(BrowserFixture browser, ServerFixture fixture
     public async Task A_page_in_the_back_forward_cache_leaves_and_rejoins()
     {
         await using var stays = await browser.OpenAsync(_address, "Stays");
-        await using var kept = await browser.OpenAsync(_address, "Kept");
-        const string SeesKept = "window.egregore.others().some(o => o.name === 'Kept' && o.direct)";
-        await stays.UntilAsync(SeesKept);
-        await kept.Page.EvaluateAsync("() => dispatchEvent(new PageTransitionEvent('pagehide', { persisted: true }))");
+        await using var cached = await browser.OpenAsync(_address, "Kept");
+        const string SeesCached = "window.egregore.others().some(o => o.name === 'Kept' && o.direct)";
+        await stays.UntilAsync(SeesCached);
+        await cached.Page.EvaluateAsync("() => dispatchEvent(new PageTransitionEvent('pagehide', { persisted: true }))");
         await stays.UntilAsync("!window.egregore.others().some(o => o.name === 'Kept')");
-        await kept.Page.EvaluateAsync("() => dispatchEvent(new PageTransitionEvent('pageshow', { persisted: true }))");
-        await kept.UntilAsync("window.egregore.connection() === 'online'");
-        await stays.UntilAsync(SeesKept);
-        Assert.Empty(kept.Errors);
+        await cached.Page.EvaluateAsync("() => dispatchEvent(new PageTransitionEvent('pageshow', { persisted: true }))");
+        await cached.UntilAsync("window.egregore.connection() === 'online'");
+        await stays.UntilAsync(SeesCached);
+        Assert.Empty(cached.Errors);
     }
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed class ComeAndGoTests(BrowserFixture browser, ServerFixture fixture
         // Each player gossips its state to the other within a second.
         var tick = await player.EvaluateAsync<double>("window.egregore.stats().tick");
         await player.UntilAsync($"window.egregore.stats().tick > {tick + 60}");
-        var said = await player.EvaluateAsync<string[]>("window.said");
-        Assert.DoesNotContain(said, text => text.Contains("clock", StringComparison.Ordinal));
+        var messages = await player.EvaluateAsync<string[]>("window.said");
+        Assert.DoesNotContain(messages, text => text.Contains("clock", StringComparison.Ordinal));
     }
 }

@@ -5,7 +5,7 @@ using Egregore.World;
 namespace Egregore.Tests;
 
 /// <summary>Players' positions are stored after they leave.</summary>
-public sealed class KeptPlacesTests
+public sealed class StoredPositionsTests
 {
     [Fact]
     public void The_table_is_bounded_and_evicts_the_least_recently_seen_players()
@@ -28,12 +28,12 @@ public sealed class KeptPlacesTests
     public void A_stored_position_is_ignored_after_the_fields_of_the_state_have_changed()
     {
         var run = new GameRun(new SmallGame());
-        IMotion before = new Standing<Xy>();
+        IMotion before = new Stationary<Xy>();
         before.Keep(run.Transactor, new PeerId(1, 1), [7, 9, 0], 0);
         var state = new byte[3];
         before.Restore(new PeerId(1, 1), run.Db, state);
         Assert.Equal([7, 9, 0], state);
-        ((IMotion)new Standing<Yx>()).Restore(new PeerId(1, 1), run.Db, state);
+        ((IMotion)new Stationary<Yx>()).Restore(new PeerId(1, 1), run.Db, state);
         Assert.Equal([0, 0, 0], state);
     }
 
@@ -55,7 +55,7 @@ public sealed class KeptPlacesTests
             var (run, player) = (new GameRun(new SmallGame()), new PeerId(1, 1));
             // The input at the end must not be mistaken for a push.
             byte[] stored = [.. MemoryMarshal.AsBytes(new ReadOnlySpan<TOld>(in old)), 127, 1];
-            ((IMotion)new Standing<TOld>()).Keep(run.Transactor, player, stored, 77);
+            ((IMotion)new Stationary<TOld>()).Keep(run.Transactor, player, stored, 77);
             if (!hasLayout)
             {
                 run.Transactor.Run(
@@ -79,7 +79,7 @@ public sealed class KeptPlacesTests
     public void A_shorter_state_with_other_fields_is_ignored()
     {
         var (run, player) = (new GameRun(new SmallGame()), new PeerId(1, 1));
-        ((IMotion)new Standing<Polar>()).Keep(run.Transactor, player, new byte[10], 77);
+        ((IMotion)new Stationary<Polar>()).Keep(run.Transactor, player, new byte[10], 77);
         IMotion motion = new TopDown();
         var (state, spawn) = (new byte[motion.StateSizeBytes], new byte[motion.StateSizeBytes]);
         motion.Start(player, spawn);
@@ -100,7 +100,7 @@ public sealed class KeptPlacesTests
 
     private readonly record struct Yx(byte Y, byte X);
 
-    private sealed class Standing<TState> : Motion<TState, byte>
+    private sealed class Stationary<TState> : Motion<TState, byte>
         where TState : unmanaged
     {
         protected override double ReachPerTick => 1;

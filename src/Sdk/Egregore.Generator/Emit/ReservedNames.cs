@@ -9,7 +9,7 @@ namespace Egregore.Generator.Emit;
 /// The names that generated code needs for itself. They are read from the code that the emitters write for an example,
 /// so that a member added to an emitter is picked up automatically.
 /// </summary>
-internal sealed class OwnNames
+internal sealed class ReservedNames
 {
     private const string Example = """
         enum Sort : ubyte (bit_flags) { Bit }
@@ -24,14 +24,14 @@ internal sealed class OwnNames
         """;
 
     /// <summary>No reserved names; used to resolve the example.</summary>
-    private static readonly OwnNames None = new();
+    private static readonly ReservedNames None = new();
 
     /// <summary>The names of this generator's code.</summary>
-    public static readonly OwnNames All = new(SchemaResolver.Resolve(SchemaParser.Parse(Example), None));
+    public static readonly ReservedNames All = new(SchemaResolver.Resolve(SchemaParser.Parse(Example), None));
 
-    private OwnNames() { }
+    private ReservedNames() { }
 
-    private OwnNames(SchemaFile example)
+    private ReservedNames(SchemaFile example)
     {
         foreach (var declaration in example.Declarations)
         {
@@ -39,7 +39,7 @@ internal sealed class OwnNames
             {
                 foreach (Match match in Regex.Matches(code, @"global::(\w+(\.\w+)*)"))
                 {
-                    AddOutside(match.Groups[1].Value, example);
+                    AddExternal(match.Groups[1].Value, example);
                 }
                 (
                     declaration switch
@@ -70,7 +70,7 @@ internal sealed class OwnNames
     public HashSet<string> View { get; } = [];
 
     /// <summary>Types that generated code uses, with their namespaces, and these namespaces.</summary>
-    public HashSet<string> Outside { get; } = [];
+    public HashSet<string> External { get; } = [];
 
     /// <summary>Returns the names of the members that a piece of code declares.</summary>
     public static IEnumerable<string> MembersOf(string code) =>
@@ -90,7 +90,7 @@ internal sealed class OwnNames
                 }
             );
 
-    private void AddOutside(string name, SchemaFile example)
+    private void AddExternal(string name, SchemaFile example)
     {
         if (example.Declarations.Any(d => name.StartsWith(d.Name, StringComparison.Ordinal)))
         {
@@ -98,7 +98,7 @@ internal sealed class OwnNames
         }
         for (var end = name.Length; end > 0; end = name.LastIndexOf('.', end - 1))
         {
-            Outside.Add(name.Substring(0, end));
+            External.Add(name.Substring(0, end));
         }
     }
 }

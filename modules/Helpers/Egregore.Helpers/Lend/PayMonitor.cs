@@ -40,17 +40,17 @@ internal sealed record HourlyPay(
 /// <param name="wattsPerCore">The extra power draw of one busy core.</param>
 /// <param name="kwhPrice">The price of a kilowatt-hour.</param>
 /// <param name="payTo">A player's id, or null.</param>
-internal sealed class PayWatch(double wattsPerCore, double kwhPrice, string? payTo)
+internal sealed class PayMonitor(double wattsPerCore, double kwhPrice, string? payTo)
 {
-    private const int AskEveryMs = 10_000;
+    private const int PollEveryMs = 10_000;
 
     private volatile Answer? _answer;
 
     /// <summary>Ends when it is cancelled, or if the server has no payments.</summary>
     public async Task RunAsync(HttpClient http, EcdsaP256 key, CancellationToken stop)
     {
-        while (!stop.IsCancellationRequested && await AskAsync(http, key, stop))
-            await Task.Delay(AskEveryMs, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        while (!stop.IsCancellationRequested && await PollAsync(http, key, stop))
+            await Task.Delay(PollEveryMs, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     public HourlyPay Estimate(long earnedMillionths, double busyMs, double elapsedMs)
@@ -82,7 +82,7 @@ internal sealed class PayWatch(double wattsPerCore, double kwhPrice, string? pay
     }
 
     /// <summary>Returns false if the server has no payments.</summary>
-    private async Task<bool> AskAsync(HttpClient http, EcdsaP256 key, CancellationToken stop)
+    private async Task<bool> PollAsync(HttpClient http, EcdsaP256 key, CancellationToken stop)
     {
         try
         {

@@ -3,7 +3,7 @@ namespace Egregore.Kernels.Tests;
 /// <summary>
 /// Compares <c>sight</c> with an exact intersection test for each cell, and checks that falsified results are rejected.
 /// </summary>
-public sealed class SightTests
+public sealed class LineOfSightTests
 {
     [Fact]
     public void A_line_is_clear_if_it_intersects_no_wall_between_its_ends()
@@ -12,7 +12,7 @@ public sealed class SightTests
         var lines = 0;
         for (var seed = 0; seed < 250; seed++)
         {
-            var input = Scenes.Sight(new Random(seed), 0).Input;
+            var input = Scenes.LineOfSight(new Random(seed), 0).Input;
             var task = new SightInput(input);
             var output = KernelRun.Of("sight", input).Output;
             for (var viewer = 0; viewer < task.Viewers.Length; viewer++)
@@ -41,24 +41,24 @@ public sealed class SightTests
     {
         for (var seed = 0; seed < 40; seed++)
         {
-            var input = Scenes.Sight(new Random(seed), 1).Input;
+            var input = Scenes.LineOfSight(new Random(seed), 1).Input;
             var output = KernelRun.Of("sight", input).Output;
             if (output.Length < 8)
                 continue;
             var task = new SightInput(input);
             // Inverts the visibility of every target. The padding bits after the last target are unchanged.
-            byte[] lie = [.. output];
-            var row = task.IsPaired ? lie.Length : (task.Targets.Length + 7) >> 3;
-            for (var i = 0; i < lie.Length; i++)
+            byte[] forged = [.. output];
+            var row = task.IsPaired ? forged.Length : (task.Targets.Length + 7) >> 3;
+            for (var i = 0; i < forged.Length; i++)
             {
-                lie[i] ^= (byte)(
+                forged[i] ^= (byte)(
                     i % row == row - 1 && (task.Targets.Length & 7) != 0 ? (1 << (task.Targets.Length & 7)) - 1 : 0xFF
                 );
             }
-            Assert.Equal("a line of sight is wrong", KernelCase.Invariant("sight").Check([], input, lie).Reason);
+            Assert.Equal("a line of sight is wrong", KernelCase.Invariant("sight").Check([], input, forged).Reason);
             Assert.Equal(
                 "the output is malformed",
-                KernelCase.Invariant("sight").Check([], input, lie.AsSpan(1)).Reason
+                KernelCase.Invariant("sight").Check([], input, forged.AsSpan(1)).Reason
             );
         }
     }
@@ -90,16 +90,16 @@ public sealed class SightTests
     {
         (long Above, long Below) enter = (0, 1);
         (long Above, long Below) leave = (1, 1);
-        foreach ((var from, var way, var cell) in axes)
+        foreach ((var from, var delta, var cell) in axes)
         {
-            if (way == 0)
+            if (delta == 0)
             {
                 if (from >> 8 != cell)
                     return false;
                 continue;
             }
-            var size = Math.Abs(way);
-            var first = way > 0 ? (cell * 256) - from : from - ((cell + 1) * 256);
+            var size = Math.Abs(delta);
+            var first = delta > 0 ? (cell * 256) - from : from - ((cell + 1) * 256);
             if (first * enter.Below > enter.Above * size)
                 enter = (first, size);
             if ((first + 256) * leave.Below < leave.Above * size)

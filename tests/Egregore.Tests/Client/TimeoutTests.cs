@@ -3,7 +3,7 @@ using Egregore.Peer.Tests.Support;
 namespace Egregore.Peer.Tests;
 
 /// <summary>No request to the server waits for ever.</summary>
-public sealed class PatienceTests
+public sealed class TimeoutTests
 {
     [Fact]
     public void The_client_gives_up_on_a_server_that_hangs_before_its_welcome()

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http.HttpResults;
 namespace Egregore.Payments.Server.Api;
 
 /// <summary>Turns a handler's result into JSON, and a refusal or an outage into problem details with a code.</summary>
-internal sealed class Answers(Failures failures) : IEndpointFilter
+internal sealed class ResponseFilter(Failures failures) : IEndpointFilter
 {
     // The copy has a type resolver. Otherwise Results.Json sets one, and the first requests race to do that.
     private static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Web)
@@ -34,12 +34,12 @@ internal sealed class Answers(Failures failures) : IEndpointFilter
         }
         catch (Exception e) when (e is ProviderException or DbException or TimeoutException or JournalStoreException)
         {
-            failures.Note("a request", e);
-            var who = e is ProviderException ? "The payment provider" : "The ledger";
+            failures.Record("a request", e);
+            var service = e is ProviderException ? "The payment provider" : "The ledger";
             return Problem(
                 StatusCodes.Status503ServiceUnavailable,
                 "unavailable",
-                $"{who} is not responding. Try again."
+                $"{service} is not responding. Try again."
             );
         }
     }

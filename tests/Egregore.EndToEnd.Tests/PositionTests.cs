@@ -4,7 +4,7 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The server knows where players are when it validates their calls, with or without direct links.</summary>
 [Trait("Suite", "Full")]
-public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
+public sealed class PositionTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     /// <summary>The height of the plaza's ground, where players spawn.</summary>
     private const int Ground = 20;
@@ -99,10 +99,10 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
         ]);
         await using var ada = await ComeToAsync(server, "Ada", 3.5);
         await using var bob = await ComeToAsync(server, "Bob", 0.5);
-        await NoBlockIsPutIntoSomebodyAsync(ada, bob);
+        await AssertNoBuildingInsidePlayerAsync(ada, bob);
         await SeesBobAsync(ada, directLinks, 3.5, 13.5);
-        await WhatWasBuiltCarriesWhoeverComesBackAsync(ada, bob);
-        await WhoeverRanAwayBuildsAndDigsWhereTheyAreAsync(bob);
+        await AssertBlocksSupportRejoinerAsync(ada, bob);
+        await AssertBuildsAfterRunningAsync(bob);
     }
 
     private static async Task SeesBobAsync(Player viewer, bool directLinks, double x, double z)
@@ -116,14 +116,14 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
             Assert.Equal(0, await viewer.EvaluateAsync<int>("window.egregore.stats().peersDirect"));
     }
 
-    private static async Task NoBlockIsPutIntoSomebodyAsync(Player builder, Player other)
+    private static async Task AssertNoBuildingInsidePlayerAsync(Player builder, Player other)
     {
         Assert.False(await builder.EvaluateAsync<bool>($"window.put(0, {Ground + 1}, 10)"), "built inside a player");
         await other.Page.EvaluateAsync("() => window.go(3.5, 13.5)");
         Assert.True(await builder.EvaluateAsync<bool>($"window.put(0, {Ground + 1}, 10)"), "the position is free");
     }
 
-    private static async Task WhatWasBuiltCarriesWhoeverComesBackAsync(Player owner, Player helper)
+    private static async Task AssertBlocksSupportRejoinerAsync(Player owner, Player helper)
     {
         var floor = await owner.EvaluateAsync<int[]>("window.pillar(2)");
         Assert.True(await helper.Page.EvaluateAsync<bool>("([x, y, z]) => window.dig(x, y - 1, z)", floor));
@@ -157,7 +157,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
         Assert.Equal([stood], await owner.EvaluateAsync<string[]>("[...window.stood]"));
     }
 
-    private static async Task WhoeverRanAwayBuildsAndDigsWhereTheyAreAsync(Player runner)
+    private static async Task AssertBuildsAfterRunningAsync(Player runner)
     {
         await runner.Page.EvaluateAsync("() => window.egregore.look(Math.PI, 0)");
         var (keys, mouse) = (runner.Page.Keyboard, runner.Page.Mouse);
@@ -172,9 +172,9 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
         );
         await keys.UpAsync("Shift");
         // A player who still slides looks at another block a moment later.
-        const string Place = "JSON.stringify(window.egregore.position())";
+        const string PositionScript = "JSON.stringify(window.egregore.position())";
         await runner.UntilAsync(
-            $"(async (place) => (await new Promise((wait) => setTimeout(wait, 250)), place === {Place}))({Place})"
+            $"(async (place) => (await new Promise((wait) => setTimeout(wait, 250)), place === {PositionScript}))({PositionScript})"
         );
 
         // Build on the block that the runner aims at, and then remove the new block and the one below it.

@@ -14,7 +14,7 @@ internal sealed record CoarseChunk(byte[] Cells, int Low, int High, long ReadMs)
 /// The world as panoramas see it: at half the resolution, which makes a scene an eighth of the bytes. All players of a
 /// world share its cache, so a walking player's next panorama reads only the chunks that have come into view.
 /// </summary>
-internal sealed class CoarseLand(SceneryBlocks blocks)
+internal sealed class CoarseTerrain(SceneryBlocks blocks)
 {
     public const int CellBlocks = 2,
         ChunkCells = SceneryBlocks.ChunkSide / CellBlocks;

@@ -16,7 +16,7 @@ namespace VoxelArena.Tests;
 /// schema file, and has players, blocks, crates and rubble, written by every reducer of that version. stored-world.db
 /// is from when <c>PeerId</c> and <c>Cell</c> were in other namespaces.
 /// </summary>
-public sealed class KeptWorldTests : ITransactorOutput, IDisposable
+public sealed class StoredArenaTests : ITransactorOutput, IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("arena-kept-");
     private readonly WorldDefinition _arena = WorldDefinition.Of(new VoxelArenaGame(), new WorldOptions { Seed = 7 });
@@ -52,10 +52,10 @@ public sealed class KeptWorldTests : ITransactorOutput, IDisposable
         static void AssertSame(Table was, Table now)
         {
             Assert.Equal(was.Count, now.Count);
-            foreach (var (row, kept) in was.Objects.Zip(now.Objects))
+            foreach (var (row, restored) in was.Objects.Zip(now.Objects))
             {
                 foreach (var field in row.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance))
-                    Assert.Equal(Value(row, field.Name), Value(kept, field.Name));
+                    Assert.Equal(Value(row, field.Name), Value(restored, field.Name));
             }
         }
 

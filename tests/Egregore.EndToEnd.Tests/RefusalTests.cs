@@ -7,7 +7,7 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The messages that players and operators see when the server refuses a session.</summary>
 [Trait("Suite", "Full")]
-public sealed class TurnedAwayTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
+public sealed class RefusalTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const string Fatal = "document.getElementById('fatal').innerText";
 
@@ -49,7 +49,7 @@ public sealed class TurnedAwayTests(BrowserFixture browser) : IClassFixture<Brow
             without: "proxy_set_header Host $http_host;"
         );
         var address = $"http://127.0.0.1:{proxy.Port}";
-        await using var player = await browser.ComeAsync(address, "Player");
+        await using var player = await browser.TryJoinAsync(address, "Player");
         await player.UntilAsync($"/does not accept players from/.test({Fatal})");
         Assert.Contains($"--origin {address}", await player.EvaluateAsync<string>(Fatal), StringComparison.Ordinal);
         Assert.DoesNotContain("unreachable", await player.EvaluateAsync<string>("document.body.innerText"));
@@ -67,7 +67,7 @@ public sealed class TurnedAwayTests(BrowserFixture browser) : IClassFixture<Brow
     {
         using var server = await ServerProcess.StartAsync("--sessions", "1");
         var first = await browser.OpenAsync(server.Address, "First");
-        await using var second = await browser.ComeAsync(server.Address, "Second");
+        await using var second = await browser.TryJoinAsync(server.Address, "Second");
         await second.UntilAsync("/The server is full/.test(document.body.innerText)");
         await first.DisposeAsync();
         await second.UntilAsync("window.egregore?.walking() === true");
