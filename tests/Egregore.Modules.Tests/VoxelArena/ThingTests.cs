@@ -92,7 +92,7 @@ public sealed class ThingTests : IDisposable
             Assert.Equal("", Put(GenerateAsset(AssetDataType.Item, seed)));
         Assert.StartsWith("You have already placed 16 assets", Put(GenerateAsset(AssetDataType.Item)), StringComparison.Ordinal);
         var first = PlacedAssets.Rows.First().Id;
-        Assert.StartsWith("Only the player who put it", Run(Calls.RemoveThing(first), Bob), StringComparison.Ordinal);
+        Assert.StartsWith("Only the player who placed it", Run(Calls.RemoveThing(first), Bob), StringComparison.Ordinal);
         Assert.Equal("", Run(Calls.RemoveThing(first)));
         Assert.Equal("It has already been removed.", Run(Calls.RemoveThing(first)));
         Assert.Equal("", Put(GenerateAsset(AssetDataType.Item)));
