@@ -14,7 +14,7 @@ public sealed class ServerTests : IAsyncLifetime
 
     [Theory]
     [InlineData("Token:Secret", "short", "Accounts:Token:Secret must have at least 32 bytes")]
-    [InlineData("Token:Audience", "", "Accounts:Token:Audience must be")]
+    [InlineData("Token:Audience", "", "Accounts:Token:Audience must match")]
     [InlineData("Providers:down:Authority", "http://id.example", "Accounts:Providers:down:Authority must be")]
     [InlineData("Providers:passkey:ClientId", "club", "Accounts:Providers:passkey needs a name")]
     [InlineData("Providers:down:Secret", "hush", "Accounts:Providers:down:Secret is not an option")]

@@ -9,7 +9,12 @@ namespace Egregore.Mesh;
 /// <para>
 /// The origin signs <c>"egregore/gossip/1" | origin | time | topic | body</c>, and sends the message over all its
 /// links. Each node verifies it, delivers it once, and forwards it over the links that have not brought it. So a
-/// forgery dies at the first honest node, and a lost copy needs no repair. The price is about one copy for each link.
+/// forgery dies at the first honest node, and a lost copy needs no repair.
+/// </para>
+/// <para>
+/// Neighbours get a message at about the same time, so most links would carry it in both directions. In a dense mesh,
+/// one end of each link therefore defers its copy, and drops it if the other end's arrives first. The message's id
+/// decides which end.
 /// </para>
 /// <para>
 /// A cache of ids and an age limit end the flood. There is no hop count: it could not be signed, so a forwarder could
@@ -46,6 +51,10 @@ internal sealed class GossipFlood(
     private const int BacklogMax = 32;
     private const int BacklogMs = 4_000;
 
+    // A node with more links than this defers half of its copies, by about a round trip.
+    private const int SparseLinksMax = 4;
+    private const int DeferredMs = 60;
+
     /// <summary>A forwarded message counts as at least this long, which also limits their number.</summary>
     private const int ChargedBytesMin = 512;
 
@@ -57,6 +66,7 @@ internal sealed class GossipFlood(
     private readonly List<Message> _unsigned = [];
     private readonly List<Message> _unverified = [];
     private readonly List<Message> _backlog = [];
+    private readonly Queue<(Message Message, long DueMs)> _deferred = new();
     private ushort _counter;
     private byte _firstLink;
 
@@ -95,6 +105,12 @@ internal sealed class GossipFlood(
         if (view.Body.Length > BodyBytesMax)
             return ReceiveResult.TooLarge;
         var ageMs = host.ServerTimeMs - (long)(envelope.Time >> CounterBits);
+        foreach (var (deferred, _) in _deferred)
+        {
+            if (deferred.Gossip.Id == view.Id && !deferred.Holders.Contains(link))
+                deferred.Holders.Add(link);
+        }
+
         if (view.Origin == self || _seen.Contains(view.Id) || ageMs > AgeMsMax)
             return ReceiveResult.Ignored;
         if (ageMs < -ClockSkewMsMax)
@@ -118,6 +134,13 @@ internal sealed class GossipFlood(
         }
 
         return waiting < WaitingMax ? Verify(link, envelope, view) : ReceiveResult.RateLimited;
+    }
+
+    /// <summary>Call it once per frame.</summary>
+    public void SendDeferred()
+    {
+        while (_deferred.TryPeek(out var next) && next.DueMs <= host.NowMs)
+            Forward(_deferred.Dequeue().Message, mayDefer: false);
     }
 
     /// <summary>Call it once a second.</summary>
@@ -186,11 +209,15 @@ internal sealed class GossipFlood(
         _seenOldestFirst.Enqueue(gossip.Id);
         if (_seen.Count > SeenMax)
             _seen.Remove(_seenOldestFirst.Dequeue());
-        if (deliver(gossip, from))
-            Forward(message);
+        if (!deliver(gossip, from))
+            return;
+        var isDense = links.Count > SparseLinksMax;
+        Forward(message, mayDefer: isDense);
+        if (isDense)
+            _deferred.Enqueue((message, host.NowMs + DeferredMs));
     }
 
-    private void Forward(Message message)
+    private void Forward(Message message, bool mayDefer)
     {
         var envelope = Encode(message);
         // The first link rotates, so that the limit on relays does not always leave out the same peers.
@@ -200,6 +227,10 @@ internal sealed class GossipFlood(
             var link = links.All[(first + i) % links.Count];
             if (link.Peer == message.Gossip.Origin || message.Holders.Contains(link))
                 continue;
+            var isOdd = ((message.Gossip.Id ^ self.Low ^ link.Peer.Low) & 1) == 1;
+            if (mayDefer && isOdd == (self < link.Peer))
+                continue;
+            message.Holders.Add(link);
             var mayUse = link.IsDirect || _relayed.TryTake(1, host.NowMs);
             if (mayUse && link.ForwardedBytes.TryTake(Math.Max(envelope.Length, ChargedBytesMin), host.NowMs))
                 links.Send(link, envelope);
@@ -247,7 +278,7 @@ internal sealed class GossipFlood(
 
         public ReadOnlyMemory<byte> Signature { get; set; }
 
-        /// <summary>The links that have brought it while it was being verified, in order.</summary>
+        /// <summary>The links that need no further copy. The first one has brought the message.</summary>
         public List<PeerLink> Holders { get; } = [];
     }
 }

@@ -113,6 +113,7 @@ public sealed class MeshNode
     /// <summary>Runs the timers. Call it once per frame.</summary>
     public void Tick()
     {
+        _gossip.SendDeferred();
         _heartbeats.Tick();
         if (_host.NowMs < _maintenanceDueMs)
             return;

@@ -54,6 +54,25 @@ public sealed class GossipTests
     }
 
     [Fact]
+    public void A_dense_node_defers_some_copies_and_drops_those_that_its_peers_send_first()
+    {
+        PeerId[] peers = [Second, Third, .. Enumerable.Range(0, 8).Select(i => new PeerId(9, (ulong)i))];
+        foreach (var peer in peers)
+            _peer.Node.LinkOpened(peer, LinkKind.Direct);
+        var message = Publish(Body);
+        _peer.Node.Receive(First, message);
+        _peer.AnswerCrypto();
+        var deferred = Array.FindAll(peers, peer => _peer.SentOf(Kind.Gossip, peer).Count == 0);
+        Assert.InRange(deferred.Length, 4, 6);
+
+        _peer.Node.Receive(deferred[0], message);
+        _mesh.NowMs += 60;
+        _peer.Node.Tick();
+
+        Assert.All(peers, peer => Assert.Equal(peer == deferred[0] ? 0 : 1, _peer.SentOf(Kind.Gossip, peer).Count));
+    }
+
+    [Fact]
     public void An_altered_or_unsigned_message_is_refused()
     {
         var (gossip, time, signature) = Parse(Publish(Body));
