@@ -94,7 +94,8 @@ public partial class VoxelArenaGame
                 var (at, mass) = (Triple.Of(body.Rigid.At), body.Rigid.Mass);
                 if (at.SquareTo(centre) > (long)reach * reach)
                     continue;
-                var by = BlastVelocity(new Triple(at.X - centre.X, at.Y - centre.Y, at.Z - centre.Z), 2 * radius).ToPosition();
+                var by = BlastVelocity(new Triple(at.X - centre.X, at.Y - centre.Y, at.Z - centre.Z), 2 * radius)
+                    .ToPosition();
                 Bodies.Update(
                     body with
                     {

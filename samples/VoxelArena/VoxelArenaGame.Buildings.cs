@@ -30,7 +30,13 @@ public partial class VoxelArenaGame
         var (left, back) = ((body.X >> 12) - plan.EntryX, (body.Z >> 12) - plan.EntryZ);
         CheckFree(ctx, plan, left, level, back);
         var pace = PaceOf(ctx);
-        StorePace(ctx, pace with { BuildingUntil = BusyUntil(ctx, pace.BuildingUntil, BuildingCostMs, BuildingCostMs) });
+        StorePace(
+            ctx,
+            pace with
+            {
+                BuildingUntil = BusyUntil(ctx, pace.BuildingUntil, BuildingCostMs, BuildingCostMs),
+            }
+        );
 
         var changed = 0;
         for (var tile = 0; tile < plan.Width * plan.Height; tile++)

@@ -81,7 +81,12 @@ public partial class VoxelArenaGame
         var body = BodyOf(ctx);
         CheckInWorld(ctx, body.X >> 12, 1, body.Z >> 12);
 #pragma warning disable EGGAME105 // A rate limit that has to survive rejections.
-        _validationsUntil[ctx.Sender] = BusyUntil(ctx, _validationsUntil.GetValueOrDefault(ctx.Sender), ValidationCostMs, ValidationBurstMs);
+        _validationsUntil[ctx.Sender] = BusyUntil(
+            ctx,
+            _validationsUntil.GetValueOrDefault(ctx.Sender),
+            ValidationCostMs,
+            ValidationBurstMs
+        );
 #pragma warning restore EGGAME105
         if (PlainContent.Check(creation.Span, out var type, out var name) is { } problem)
             throw ctx.Reject(problem);
@@ -97,7 +102,8 @@ public partial class VoxelArenaGame
         var speaker = 0ul;
         if (kind is ThingKind.Quest or ThingKind.Dialog)
         {
-            var character = NearestCharacter(ctx) ?? throw ctx.Reject("Stand next to the character you want to give this to.");
+            var character = NearestCharacter(ctx)
+                ?? throw ctx.Reject("Stand next to the character you want to give this to.");
             (speaker, at) = (character.Id, character.At);
             name = PlainContent.Texts(creation, character.Name)[0];
         }

@@ -29,8 +29,12 @@ internal sealed class RetryAfterHandler(Action<TimeSpan>? onWait = null)
         for (var waited = TimeSpan.Zero; ; )
         {
             var response = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
-            if (response is not { StatusCode: HttpStatusCode.TooManyRequests, Headers.RetryAfter.Delta: { } retryAfter })
+            if (
+                response is not { StatusCode: HttpStatusCode.TooManyRequests, Headers.RetryAfter.Delta: { } retryAfter }
+            )
+            {
                 return response;
+            }
             var delay = retryAfter > DelayMin ? retryAfter : DelayMin;
             if ((waited += delay) > WaitMax)
                 return response;

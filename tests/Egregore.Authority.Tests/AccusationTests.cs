@@ -43,7 +43,8 @@ public sealed class AccusationTests
         _accusations.OnConvicted(Player(1_000));
         Assert.Equal((true, false), (Counts(Player(5_000)), Counts(Player(5_001))));
 
-        bool Counts(PeerId accused) => _accusations.Add(AllPlayers[0], accused, Offence.Aim, AllPlayers, Now) is not null;
+        bool Counts(PeerId accused) =>
+            _accusations.Add(AllPlayers[0], accused, Offence.Aim, AllPlayers, Now) is not null;
     }
 
     [Fact]

@@ -46,7 +46,10 @@ public sealed class ChatTests
         ada.IsOffline = false;
         world.AdvanceUntil(() => ada.IsConnected);
         Say("after", overMesh: 3);
-        Assert.Equal(["before", "at once", "during", "still reconnecting", "after"], received.Select(message => message.Text));
+        Assert.Equal(
+            ["before", "at once", "during", "still reconnecting", "after"],
+            received.Select(message => message.Text)
+        );
 
         void Say(string text, int overMesh)
         {

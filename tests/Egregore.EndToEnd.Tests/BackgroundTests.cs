@@ -91,7 +91,9 @@ public sealed class BackgroundTests(BrowserFixture browser) : IClassFixture<Brow
             }
             """
         );
-        await viewer.UntilAsync($"((at) => at && Math.hypot(at[0] - {before[0]}, at[1] - {before[1]}) > 0.7)({position})");
+        await viewer.UntilAsync(
+            $"((at) => at && Math.hypot(at[0] - {before[0]}, at[1] - {before[1]}) > 0.7)({position})"
+        );
         await walker.Page.EvaluateAsync("clearInterval(window.walking)");
     }
 }

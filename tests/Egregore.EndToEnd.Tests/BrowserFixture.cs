@@ -65,7 +65,8 @@ public sealed class BrowserFixture : IAsyncLifetime
     public async Task<Player> OpenOnPhoneAsync(string address, string name) =>
         await Player.WalkInAsync(await NewContextAsync("", isPhone: true), WithoutRendering(address), name);
 
-    private static string WithoutRendering(string address) => address + (address.Contains('?') ? "&" : "/?") + "draw=off";
+    private static string WithoutRendering(string address) =>
+        address + (address.Contains('?') ? "&" : "/?") + "draw=off";
 
     private async Task<IBrowserContext> NewContextAsync(string script, bool isPhone = false)
     {

@@ -68,7 +68,8 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
     private readonly string _folder = Directory.CreateTempSubdirectory("egregore-command-").FullName;
 
     /// <summary><c>new</c> belongs to the clone's script. <c>./test --full</c> runs it as a step of its own.</summary>
-    public static TheoryData<string> Lines => new(DocumentedCommands.All().Where(line => ArgumentsOf(line)[0] != "new"));
+    public static TheoryData<string> Lines =>
+        new(DocumentedCommands.All().Where(line => ArgumentsOf(line)[0] != "new"));
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 

@@ -162,7 +162,9 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
     {
         string[] arguments = [ServerProcess.Cli, "export", ServerProcess.Game("CoinRush"), "--out", "Pantry"];
         using var export = games.Start("dotnet", arguments);
-        await export.WaitForOutputAsync("error: cannot export to Pantry: it is neither empty nor an earlier export for c");
+        await export.WaitForOutputAsync(
+            "error: cannot export to Pantry: it is neither empty nor an earlier export for c"
+        );
     }
 
     private static string XOf(string name) => $"(async () => {Players}.find((p) => p.name === '{name}').x)()";

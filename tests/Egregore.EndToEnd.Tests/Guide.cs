@@ -86,7 +86,11 @@ internal static class Guide
             return $"run --config {folder}/Caddyfile --adapter caddyfile";
         });
         foreach (Match site in Regex.Matches(caddyfile, @"^(\S+) \{$", RegexOptions.Multiline))
-            await caddy.WaitForOutputAsync($"\"certificate obtained successfully\",\"identifier\":\"{site.Groups[1]}\"");
+        {
+            await caddy.WaitForOutputAsync(
+                $"\"certificate obtained successfully\",\"identifier\":\"{site.Groups[1]}\""
+            );
+        }
         return caddy;
     }
 

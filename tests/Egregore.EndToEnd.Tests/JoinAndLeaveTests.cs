@@ -48,9 +48,13 @@ public sealed class JoinAndLeaveTests(BrowserFixture browser, ServerFixture fixt
         await using var cached = await browser.OpenAsync(_address, "Kept");
         const string SeesCached = "window.egregore.others().some(o => o.name === 'Kept' && o.direct)";
         await stays.UntilAsync(SeesCached);
-        await cached.Page.EvaluateAsync("() => dispatchEvent(new PageTransitionEvent('pagehide', { persisted: true }))");
+        await cached.Page.EvaluateAsync(
+            "() => dispatchEvent(new PageTransitionEvent('pagehide', { persisted: true }))"
+        );
         await stays.UntilAsync("!window.egregore.others().some(o => o.name === 'Kept')");
-        await cached.Page.EvaluateAsync("() => dispatchEvent(new PageTransitionEvent('pageshow', { persisted: true }))");
+        await cached.Page.EvaluateAsync(
+            "() => dispatchEvent(new PageTransitionEvent('pageshow', { persisted: true }))"
+        );
         await cached.UntilAsync("window.egregore.connection() === 'online'");
         await stays.UntilAsync(SeesCached);
         Assert.Empty(cached.Errors);

@@ -66,7 +66,8 @@ internal sealed class MakerCommand : IDisposable
     }
 
     /// <summary>Waits until the command has printed a text the given number of times.</summary>
-    public Task WaitForOutputAsync(string text, int times = 1) => WaitForOutputAsync(new Regex(Regex.Escape(text)), times);
+    public Task WaitForOutputAsync(string text, int times = 1) =>
+        WaitForOutputAsync(new Regex(Regex.Escape(text)), times);
 
     public async Task WaitForOutputAsync(Regex text, int times = 1)
     {

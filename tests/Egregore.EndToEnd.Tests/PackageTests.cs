@@ -47,7 +47,10 @@ public sealed class PackageTests
         Assert.Equal(LibrariesFor("net10.0"), LibrariesFor("net8.0"));
 
         static IEnumerable<string?> LibrariesFor(string target) =>
-            FilesOf("Egregore").Where(file => Regex.IsMatch(file, $@"^lib/{target}/.*\.dll$")).Select(Path.GetFileName).Order();
+            FilesOf("Egregore")
+                .Where(file => Regex.IsMatch(file, $@"^lib/{target}/.*\.dll$"))
+                .Select(Path.GetFileName)
+                .Order();
     }
 
     [Fact]

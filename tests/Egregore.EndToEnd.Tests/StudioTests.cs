@@ -309,7 +309,10 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
     private static async Task SendOverpoweredAssetAsync(Player player)
     {
         var generated = ContentGenerator.Make(new Recipe(AssetDataType.Item, 1) { Wanted = ["item:sword"] });
-        var sword = generated with { Data = AssetData.Item((Item)generated.Data.Value! with { Stats = new(9_000, 0, 0, 0) }) };
+        var sword = generated with
+        {
+            Data = AssetData.Item((Item)generated.Data.Value! with { Stats = new(9_000, 0, 0, 0) }),
+        };
         var question = new StudioRequest { Request = Request.Share(new Share { Asset = sword.ToArray() }) }.ToArray();
         var answers = await player.Page.EvaluateAsync<string[]>(
             """

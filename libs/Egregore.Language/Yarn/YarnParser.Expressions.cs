@@ -100,7 +100,9 @@ internal sealed partial class YarnParser
         {
             SkipSpaces();
             var start = _at;
-            var name = Rest.StartsWith(">>") ? null : Array.Find(Operators, one => TryConsumeWord(one.Spelling)).Operator;
+            var name = Rest.StartsWith(">>")
+                ? null
+                : Array.Find(Operators, one => TryConsumeWord(one.Spelling)).Operator;
             if (name is null || YarnBinary.PrecedenceOf(name) <= precedence)
             {
                 _at = start;

@@ -189,7 +189,8 @@ internal sealed partial class YarnParser
         var number = LineNumber;
         TryConsume("<<");
         var keyword = ReadName();
-        var condition = keyword is "if" or "elseif" || (keyword == "once" && TryConsumeWord("if")) ? ReadExpression() : null;
+        var condition =
+            keyword is "if" or "elseif" || (keyword == "once" && TryConsumeWord("if")) ? ReadExpression() : null;
         EndCommand();
         return new YarnBranch(condition, []) { IsOnce = keyword == "once", LineNumber = number };
     }

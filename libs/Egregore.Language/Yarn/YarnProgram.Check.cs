@@ -163,7 +163,8 @@ public sealed partial class YarnProgram
     private Node? FindNode(YarnExpression title) =>
         title is YarnLiteral { Value: string name } ? NodeOf(name) ?? throw Error($"there is no node {name}") : null;
 
-    private void Expect(Type wanted, YarnExpression expression, string subject) => Expect(wanted, Check(expression), subject);
+    private void Expect(Type wanted, YarnExpression expression, string subject) =>
+        Expect(wanted, Check(expression), subject);
 
     private void Expect(Type wanted, Type type, string subject)
     {

@@ -44,7 +44,8 @@ internal sealed unsafe class LoadedCertificate : CriticalFinalizerObject
     /// <exception cref="RtcException">The key is not the certificate's.</exception>
     public void Use(nint ssl)
     {
-        var isAccepted = OpenSsl.SSL_use_certificate(ssl, _certificate) == 1 && OpenSsl.SSL_use_PrivateKey(ssl, _key) == 1;
+        var isAccepted =
+            OpenSsl.SSL_use_certificate(ssl, _certificate) == 1 && OpenSsl.SSL_use_PrivateKey(ssl, _key) == 1;
         GC.KeepAlive(this);
         if (!isAccepted)
             throw new RtcException(RtcErrorKind.System, RejectedPrefix + OpenSsl.PopError());

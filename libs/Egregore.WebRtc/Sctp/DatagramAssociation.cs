@@ -40,7 +40,8 @@ internal sealed class DatagramAssociation(RtcDatagramHandler send)
     {
         for (var chunks = ChunksOf(packet); chunks.Next(); )
         {
-            var isUnfragmented = chunks.Type == ChunkType.Data && (chunks.Flags & DataFlags.Unfragmented) == DataFlags.Unfragmented;
+            var isUnfragmented =
+                chunks.Type == ChunkType.Data && (chunks.Flags & DataFlags.Unfragmented) == DataFlags.Unfragmented;
             if (isUnfragmented && chunks.Value.Length is > DataFixedBytes and <= DataFixedBytes + MessageBytesMax)
                 onMessage(chunks.Value[DataFixedBytes..]);
         }

@@ -65,7 +65,10 @@ internal sealed class SctpReceiver(uint initialTsn, SctpMessageHandler deliver)
         var cost = value.Length + ChunkOverheadBytes;
         if (tsn - _cumulativeTsn is 0 or > TsnsAheadMax || _heldBytes + cost > BufferBytesMax || !TryRecord(tsn))
             return true;
-        if ((flags & DataFlags.Unfragmented) == DataFlags.Unfragmented && (!IsOrdered(flags, value) || IsNextInOrder(value)))
+        if (
+            (flags & DataFlags.Unfragmented) == DataFlags.Unfragmented
+            && (!IsOrdered(flags, value) || IsNextInOrder(value))
+        )
         {
             Deliver(flags, value, value[PacketWriter.DataFixedBytes..]);
         }

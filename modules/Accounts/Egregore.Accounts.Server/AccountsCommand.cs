@@ -75,7 +75,9 @@ internal sealed class AccountsCommand : Command
             return response.IsSuccessStatusCode
                 ? answer
                 : throw new EgregoreEnvironmentException(
-                    answer.TryGetProperty("detail", out var detail) ? $"{detail}" : $"{http.BaseAddress} has no accounts"
+                    answer.TryGetProperty("detail", out var detail)
+                        ? $"{detail}"
+                        : $"{http.BaseAddress} has no accounts"
                 );
         }
         catch (Exception e)

@@ -20,7 +20,11 @@ internal sealed class PaymentRefusal(int status, string code, string message) : 
         new(StatusCodes.Status409Conflict, code, message);
 
     public static PaymentRefusal SignInRequired(string subject) =>
-        new(StatusCodes.Status403Forbidden, "sign-in-required", $"{subject} needs a recent sign-in. Nothing has changed.");
+        new(
+            StatusCodes.Status403Forbidden,
+            "sign-in-required",
+            $"{subject} needs a recent sign-in. Nothing has changed."
+        );
 
     public static PaymentRefusal IdReused() => Conflict("id-reused", "That id was used for something else.");
 }

@@ -171,7 +171,10 @@ public readonly record struct RigidBody(
     /// <summary>Describes the first value that is out of range; null if there is none.</summary>
     internal string? FindProblem()
     {
-        var (shortest, longest) = (Math.Min(Size.X, Math.Min(Size.Y, Size.Z)), Math.Max(Size.X, Math.Max(Size.Y, Size.Z)));
+        var (shortest, longest) = (
+            Math.Min(Size.X, Math.Min(Size.Y, Size.Z)),
+            Math.Max(Size.X, Math.Max(Size.Y, Size.Z))
+        );
         if (shortest < 0.099 || longest > 8)
             return $"its Size is {Size}; each side must be 0.1 to 8. Create it with RigidBody.Box, Sphere or Capsule";
         if (Shape > BodyShape.Capsule || (Shape == BodyShape.Capsule && Size.Y <= Size.X))

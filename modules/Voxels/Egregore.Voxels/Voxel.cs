@@ -198,7 +198,11 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, ICollidingMot
         look[3] = (byte)(body.Yaw >> 8);
         // Viewers extrapolate with the buttons, so jumping takes the lowest bit of the pitch.
         look[4] = (byte)((body.Pitch & ~1) | (body.Buttons.HasFlag(MoveButtons.Jump) ? 1 : 0));
-        look[5] = (byte)((byte)body.Flags | ((byte)(body.Buttons & DirectionButtons) << 2) | ((byte)(body.Buttons & SpeedButtons) << 1));
+        look[5] = (byte)(
+            (byte)body.Flags
+            | ((byte)(body.Buttons & DirectionButtons) << 2)
+            | ((byte)(body.Buttons & SpeedButtons) << 1)
+        );
     }
 
     /// <inheritdoc/>
@@ -227,7 +231,8 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, ICollidingMot
         StoredPositions.Keep(this, transactor, peer, state, timeMs);
 
     // In a packed state, these follow the flags, in this order.
-    private const MoveButtons DirectionButtons = MoveButtons.Forward | MoveButtons.Back | MoveButtons.Left | MoveButtons.Right;
+    private const MoveButtons DirectionButtons =
+        MoveButtons.Forward | MoveButtons.Back | MoveButtons.Left | MoveButtons.Right;
     private const MoveButtons SpeedButtons = MoveButtons.Sprint | MoveButtons.Crouch;
 
     /// <summary>Rounding would put a body into a wall that it touches, and extrapolation would let it pass.</summary>

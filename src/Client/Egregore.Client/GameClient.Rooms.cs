@@ -48,7 +48,11 @@ public sealed partial class GameClient
     private static Task<ListReply[]> FetchRoomsAsync(Uri server, CancellationToken cancel) =>
         RequestAsync(server, login => login.RoomsAsync(cancel), cancel);
 
-    private static async Task<T> RequestAsync<T>(Uri server, Func<ServerLogin, Task<T>> request, CancellationToken cancel)
+    private static async Task<T> RequestAsync<T>(
+        Uri server,
+        Func<ServerLogin, Task<T>> request,
+        CancellationToken cancel
+    )
     {
         using var http = ServerLogin.CreateHttpClient(server);
         try

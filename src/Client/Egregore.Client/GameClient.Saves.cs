@@ -27,7 +27,13 @@ public sealed partial class GameClient
         GameClientOptions player,
         int slot,
         CancellationToken cancellationToken = default
-    ) => RequestAsync(server, player, (login, key) => login.SaveFileAsync(key, slot, cancellationToken), cancellationToken);
+    ) =>
+        RequestAsync(
+            server,
+            player,
+            (login, key) => login.SaveFileAsync(key, slot, cancellationToken),
+            cancellationToken
+        );
 
     private static async Task<T> RequestAsync<T>(
         Uri server,

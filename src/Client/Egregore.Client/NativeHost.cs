@@ -98,7 +98,8 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
 
     /// <summary>Logs in and opens the socket.</summary>
     /// <exception cref="HttpRequestException">The server is unreachable or refused the login.</exception>
-    public async Task ConnectAsync(long nowMs, CancellationToken cancel) => OnSocketOpened(await OpenAsync(cancel), nowMs);
+    public async Task ConnectAsync(long nowMs, CancellationToken cancel) =>
+        OnSocketOpened(await OpenAsync(cancel), nowMs);
 
     /// <summary>Delivers received messages to the client core, and sends its queued messages in one batch.</summary>
     public void Pump(long nowMs)

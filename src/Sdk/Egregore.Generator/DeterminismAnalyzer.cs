@@ -195,7 +195,11 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
                 SymbolEqualityComparer.Default.Equals(type.FindImplementationForInterfaceMember(member), method)
             )
             .ToList();
-        for (var other = method.OverriddenMethod; other is not null && IsInThisAssembly(other); other = other.OverriddenMethod)
+        for (
+            var other = method.OverriddenMethod;
+            other is not null && IsInThisAssembly(other);
+            other = other.OverriddenMethod
+        )
         {
             found.Add(other);
         }

@@ -22,7 +22,9 @@ public static class StoredPositions
     internal static void Register(WorldBuilder world, int positionsMax)
     {
         var positions = world.Table<KeptPlace, PeerId>(TableName, PlayerOf).Hidden();
-        world.Reducer<KeptPlace>(ReducerName, (ctx, position) => Put(ctx.Table(positions), position, positionsMax)).Internal();
+        world
+            .Reducer<KeptPlace>(ReducerName, (ctx, position) => Put(ctx.Table(positions), position, positionsMax))
+            .Internal();
     }
 
     /// <summary>
@@ -97,7 +99,10 @@ public static class StoredPositions
     {
         if (positions.Count >= positionsMax && !positions.Contains(PlayerOf(position)))
         {
-            var forgotten = Math.Min(positions.Count - positionsMax + 1 + (positionsMax / EvictionDivisor), EvictedAtOnceMax);
+            var forgotten = Math.Min(
+                positions.Count - positionsMax + 1 + (positionsMax / EvictionDivisor),
+                EvictedAtOnceMax
+            );
             foreach (var old in positions.Rows.OrderBy(known => known.Seen).Take(forgotten).ToArray())
                 positions.Delete(PlayerOf(old));
         }

@@ -257,7 +257,10 @@ public sealed class EgregoreServer : IAsyncDisposable
             }
             catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
             {
-                throw new EgregoreEnvironmentException(AddressInUseText(port == url.Port ? options.Url : $"port {port}"), e);
+                throw new EgregoreEnvironmentException(
+                    AddressInUseText(port == url.Port ? options.Url : $"port {port}"),
+                    e
+                );
             }
         }
     }

@@ -115,7 +115,9 @@ public sealed class InterestManagerTests
         var (buffer, records, quietTicks) = (new byte[4096], 0, 0);
         for (var tick = 0; tick < 1_200; tick++)
         {
-            foreach (var (handle, packedState) in packedStates.Where(_ => tick == 0 || (tick < 600 && random.Next(4) == 0)))
+            foreach (
+                var (handle, packedState) in packedStates.Where(_ => tick == 0 || (tick < 600 && random.Next(4) == 0))
+            )
             {
                 // Few values, so that bytes often change back.
                 packedState[random.Next(11)] = (byte)random.Next(2);

@@ -119,10 +119,7 @@ public sealed class WorkTests
         foreach (var (helpers, min) in new[] { (1, 0.9), (2, 1.8), (8, 6.5), (64, 30) })
         {
             var report = WorkSimulation.Cascade(settings with { Helpers = helpers });
-            Assert.True(
-                report.Speedup > min && report.Speedup > last && report.Speedup <= helpers,
-                report.ToString()
-            );
+            Assert.True(report.Speedup > min && report.Speedup > last && report.Speedup <= helpers, report.ToString());
             last = report.Speedup;
         }
 

@@ -23,7 +23,8 @@ public sealed class EffectTests(Postgres postgres) : IClassFixture<Postgres>
         Assert.Equal("0", await CallAsync(one, "calls_of", "player=1", "--create"));
         using var http = new HttpClient();
         var placement = await http.GetFromJsonAsync<JsonElement>(one.Url + "/where/den");
-        var (owner, other) = new Uri(placement.GetProperty("node").GetString()!) == one.Address ? (one, two) : (two, one);
+        var (owner, other) =
+            new Uri(placement.GetProperty("node").GetString()!) == one.Address ? (one, two) : (two, one);
         string[] report = ["report", "player=1", "--idempotency-key", "once"];
         Assert.Equal("", await CallAsync(other, report));
         var key = await service.NextAsync(status: null);

@@ -89,7 +89,9 @@ public sealed class ReputationTests(Postgres postgres) : IClassFixture<Postgres>
         for (var i = 0; i < 2; i++)
         {
             var folder = Directory.CreateTempSubdirectory("egregore-key-");
-            await using (var node = await Tests.Node.StartInProcessAsync(new Tally(), postgres.Database, folder.FullName))
+            await using (
+                var node = await Tests.Node.StartInProcessAsync(new Tally(), postgres.Database, folder.FullName)
+            )
             {
                 var trust = node.Services.GetRequiredService<TrustSigner>().Current(NowMs);
                 keys.Add(Convert.ToHexString(trust.PublicKey.Span));

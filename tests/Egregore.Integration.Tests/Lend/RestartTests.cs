@@ -100,7 +100,9 @@ public sealed class RestartTests
         await helper.AnswerAsync(await helper.TaskAsync(), park: 0);
         await running;
         var accepted = helper.Reputation.Kernels.FirstOrDefault()?.Accepted ?? 0;
-        await helper.WaitForReputationAsync(reputation => reputation.Kernels.Length > 0 && reputation.Kernels[0].Accepted > accepted);
+        await helper.WaitForReputationAsync(reputation =>
+            reputation.Kernels.Length > 0 && reputation.Kernels[0].Accepted > accepted
+        );
     }
 
     private static async Task<string> UploadAsync(HttpClient http)

@@ -29,7 +29,10 @@ public sealed partial class GameRoomTests
     {
         await using var server = await StartAsync();
         await using var ada = await EnterAsync(server, "blue");
-        await using var bob = await EnterAsync(server, (await RequestRoomAsync(server, new RoomRequest(Private: true))).Room);
+        await using var bob = await EnterAsync(
+            server,
+            (await RequestRoomAsync(server, new RoomRequest(Private: true))).Room
+        );
         await using var eve = await TestClient.JoinAsync(server);
         foreach (var (player, room) in new[] { (ada, "blue"), (bob, null), (eve, "") })
         {

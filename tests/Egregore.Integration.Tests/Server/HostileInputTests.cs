@@ -163,7 +163,13 @@ public sealed class HostileInputTests
         );
         await using var client = await TestClient.JoinAsync(server);
         for (var id = 1u; id <= 500; id++)
-            await client.SendCallAsync(id, "set-mark", new SetMark { Id = id, Text = new string('x', 4_000) }.ToArray());
+        {
+            await client.SendCallAsync(
+                id,
+                "set-mark",
+                new SetMark { Id = id, Text = new string('x', 4_000) }.ToArray()
+            );
+        }
         await client.ReceiveAsync(Kind.CallResult, result => result.As<CallResult>().Request == 500);
         await client.SendAsync(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
         var rows = 0;

@@ -53,7 +53,8 @@ public sealed class TakeoverTests(TakeoverTests.PortalServer club) : IClassFixtu
             (await Assert.ThrowsAsync<HttpRequestException>(() => RedeemAsync(victim))).Message
         );
 
-        Task RedeemAsync(Device device) => device.RequestAsync("provider/redeem", new() { ["state"] = end.Split('=')[1] });
+        Task RedeemAsync(Device device) =>
+            device.RequestAsync("provider/redeem", new() { ["state"] = end.Split('=')[1] });
     }
 
     [Theory]

@@ -70,7 +70,12 @@ public sealed class GeneratorTests
     public void Unknown_and_conflicting_tags_are_ignored()
     {
         var recipe = Recipe(AssetDataType.Character, 1);
-        var generated = ContentGenerator.Make(recipe with { Wanted = ["class:dragon", "", ":", "class", "rarity:rare"] });
+        var generated = ContentGenerator.Make(
+            recipe with
+            {
+                Wanted = ["class:dragon", "", ":", "class", "rarity:rare"],
+            }
+        );
         Assert.Equal(ContentGenerator.Make(recipe), generated);
 
         var torn = ContentGenerator.Make(recipe with { Wanted = ["trait:brave", "trait:timid"] });

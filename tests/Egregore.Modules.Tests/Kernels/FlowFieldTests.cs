@@ -65,7 +65,12 @@ public sealed class FlowFieldTests
                 break;
             case "direction":
                 for (var i = 0; i < width * width; i++)
-                    output[directionsOffset + i] = output[directionsOffset + i] < 8 ? (byte)(output[directionsOffset + i] ^ 1) : output[directionsOffset + i];
+                {
+                    output[directionsOffset + i] =
+                        output[directionsOffset + i] < 8
+                            ? (byte)(output[directionsOffset + i] ^ 1)
+                            : output[directionsOffset + i];
+                }
                 break;
             case "goal":
                 output.AsSpan().U32(4 * (16 * width + 16), 10);

@@ -105,7 +105,13 @@ public sealed class FuelTests
                     );
                 }
 
-                var sightInput = SightInput.Encode((128, 128, 128), false, points, points, new byte[128 * 128 * 128 / 8]);
+                var sightInput = SightInput.Encode(
+                    (128, 128, 128),
+                    false,
+                    points,
+                    points,
+                    new byte[128 * 128 * 128 / 8]
+                );
                 return new KernelTask(sightInput);
             case "voxel-light":
                 var glow = new byte[256];

@@ -90,9 +90,17 @@ public sealed class ThingTests : IDisposable
     {
         for (ulong seed = 0; seed < ThingsPerPlayerMax; seed++)
             Assert.Equal("", Put(GenerateAsset(AssetDataType.Item, seed)));
-        Assert.StartsWith("You have already placed 16 assets", Put(GenerateAsset(AssetDataType.Item)), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "You have already placed 16 assets",
+            Put(GenerateAsset(AssetDataType.Item)),
+            StringComparison.Ordinal
+        );
         var first = PlacedAssets.Rows.First().Id;
-        Assert.StartsWith("Only the player who placed it", Run(Calls.RemoveThing(first), Bob), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Only the player who placed it",
+            Run(Calls.RemoveThing(first), Bob),
+            StringComparison.Ordinal
+        );
         Assert.Equal("", Run(Calls.RemoveThing(first)));
         Assert.Equal("It has already been removed.", Run(Calls.RemoveThing(first)));
         Assert.Equal("", Put(GenerateAsset(AssetDataType.Item)));
@@ -139,7 +147,8 @@ public sealed class ThingTests : IDisposable
 
     public void Dispose() => _world.Dispose();
 
-    private Table<VoxelArenaGame.Thing, ulong> PlacedAssets => _world.Transactor.Db.Table<VoxelArenaGame.Thing, ulong>();
+    private Table<VoxelArenaGame.Thing, ulong> PlacedAssets =>
+        _world.Transactor.Db.Table<VoxelArenaGame.Thing, ulong>();
 
     private Table<Belonging, ulong> Belongings => _world.Transactor.Db.Table<Belonging, ulong>();
 

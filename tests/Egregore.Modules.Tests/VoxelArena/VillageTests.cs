@@ -29,7 +29,9 @@ public sealed class VillageTests
         Until(hour: 14);
         Assert.All(homes.Keys, name => Assert.True(world.PositionOfNpc(name).DistanceTo(VillagePlan.Well) < 5, name));
         Until(hour: 23);
-        Assert.All(homes, home => Assert.True(world.PositionOfNpc(home.Key).DistanceTo(home.Value.Middle) < 1.5, home.Key));
+        Assert.All(homes, home =>
+            Assert.True(world.PositionOfNpc(home.Key).DistanceTo(home.Value.Middle) < 1.5, home.Key)
+        );
         Assert.NotEmpty(world.Ada.Rows<Creature>());
         Until(hour: 24 + 5);
         var crops = world.Village.Crops;

@@ -12,7 +12,8 @@ internal sealed class Walk(ulong seed, MovementLimits limits)
 
     public MoveState State { get; set; }
 
-    public static TerrainVoxels CreateTerrain(ulong seed) => new(new TerrainCache(new TerrainGenerator(seed), 16 << 20));
+    public static TerrainVoxels CreateTerrain(ulong seed) =>
+        new(new TerrainCache(new TerrainGenerator(seed), 16 << 20));
 
     public static MoveState OnGround(TerrainVoxels terrain, int x, int z)
     {

@@ -37,7 +37,10 @@ public sealed class StandingTests
         Assert.InRange(Restarted(bytes, 7 * 24 * HourUs).ReputationOf(1).Kernels[0].Trust, 967, 969);
 
         var setBack = Restarted(bytes, -365 * 24 * HourUs);
-        Assert.Equal((3_600_000u, 983), (setBack.ReputationOf(2).BannedMs, (int)setBack.ReputationOf(1).Kernels[0].Trust));
+        Assert.Equal(
+            (3_600_000u, 983),
+            (setBack.ReputationOf(2).BannedMs, (int)setBack.ReputationOf(1).Kernels[0].Trust)
+        );
     }
 
     [Fact]

@@ -110,7 +110,9 @@ public sealed class BrowserWarningTests
         GameCompilation
             .Driver()
             .RunGeneratorsAndUpdateCompilation(GameCompilation.Of(code), out var compilation, out _);
-        Assert.DoesNotContain(compilation.GetDiagnostics(), diagnostic => diagnostic.Severity == DiagnosticSeverity.Error);
+        Assert.DoesNotContain(compilation.GetDiagnostics(), diagnostic =>
+            diagnostic.Severity == DiagnosticSeverity.Error
+        );
         return await compilation.WithAnalyzers([new BrowserAnalyzer()]).GetAnalyzerDiagnosticsAsync();
     }
 }

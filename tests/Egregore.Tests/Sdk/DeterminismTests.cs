@@ -325,7 +325,9 @@ public sealed class DeterminismTests
                 )
             );
         GameCompilation.Driver().RunGeneratorsAndUpdateCompilation(source, out var compilation, out _);
-        Assert.DoesNotContain(compilation.GetDiagnostics(), diagnostic => diagnostic.Severity == DiagnosticSeverity.Error);
+        Assert.DoesNotContain(compilation.GetDiagnostics(), diagnostic =>
+            diagnostic.Severity == DiagnosticSeverity.Error
+        );
         return await compilation.WithAnalyzers([new DeterminismAnalyzer()]).GetAnalyzerDiagnosticsAsync();
     }
 }

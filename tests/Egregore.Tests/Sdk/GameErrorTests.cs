@@ -258,7 +258,9 @@ public sealed class GameErrorTests
     {
         const string Other = "using Other; namespace Other { class KeyAttribute : Attribute; } ";
         var diagnostics = GameCompilation.Compile(Other + InGame("[Table] public partial record Coin([Key] int Id);"));
-        Assert.Contains(diagnostics, error => error.ToString().Contains("write [Egregore.Key]", StringComparison.Ordinal));
+        Assert.Contains(diagnostics, error =>
+            error.ToString().Contains("write [Egregore.Key]", StringComparison.Ordinal)
+        );
     }
 
     [Fact]

@@ -26,7 +26,10 @@ public sealed class QueryTests
         _run.Call(Bob, CardGame.Calls.Draw(2, 9));
         _run.Call(Bob, CardGame.Calls.Draw(3, 1));
         Assert.Equal(Bob, Winner());
-        var cards = RunQuery<CardGame.Calls.CardsOfResult>("cards_of", new CardGame.Calls.CardsOfArgs(Bob).ToArray()).Value;
+        var cards = RunQuery<CardGame.Calls.CardsOfResult>(
+            "cards_of",
+            new CardGame.Calls.CardsOfArgs(Bob).ToArray()
+        ).Value;
         Assert.Equal<int[]>([2, 3], [.. cards]);
     }
 

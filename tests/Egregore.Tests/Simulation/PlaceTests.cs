@@ -146,7 +146,9 @@ public sealed class PlaceTests : IDisposable
             world
                 .Reducer<PutItem>("put-item", (ctx, args) =>
                 {
-                    var name = readsPositions ? $"{ctx.Here.RawX} near {ctx.PeersNear(ctx.Here, 1).Count}" : "somewhere";
+                    var name = readsPositions
+                        ? $"{ctx.Here.RawX} near {ctx.PeersNear(ctx.Here, 1).Count}"
+                        : "somewhere";
                     ctx.Table(items).Put(new Item { Id = args.Id, Name = name });
                 })
                 .Predicted();

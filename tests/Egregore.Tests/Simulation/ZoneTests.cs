@@ -318,7 +318,9 @@ public sealed partial class ZoneTests
             ];
 
         private static bool IsHome(Zone zone, PeerId player) =>
-            zone.Transactor.Zone!.Players.WhereIs(player) is { } location ? location.Zone.Length == 0 : zone.At == default;
+            zone.Transactor.Zone!.Players.WhereIs(player) is { } location
+                ? location.Zone.Length == 0
+                : zone.At == default;
 
         /// <summary>Starts a zone's host, after a crash if it ran before.</summary>
         private void Start(Zone zone)

@@ -52,7 +52,10 @@ public sealed class ContentArea : IBenchArea
             p50 = Math.Max(p50, times[times.Length / 2]);
             p99 = Math.Max(p99, times[times.Length * 99 / 100]);
             invalid += generated.Count(asset => ContentValidator.Check(asset.ToArray(), out _) is not null);
-            distinct = Math.Min(distinct, generated.Select(Read).Distinct(StringComparer.Ordinal).Count() / (double)Assets);
+            distinct = Math.Min(
+                distinct,
+                generated.Select(Read).Distinct(StringComparer.Ordinal).Count() / (double)Assets
+            );
             context.Log(
                 $"{kind}: p50 {times[times.Length / 2]:0.000} ms, p99 {times[times.Length * 99 / 100]:0.000} ms"
             );
@@ -105,7 +108,9 @@ public sealed class ContentArea : IBenchArea
                 Seed = (ulong)i,
                 Count = 1,
             })
-            .Select(request => Convert.ToBase64String(new StudioRequest { Request = Request.Generate(request) }.ToArray()));
+            .Select(request =>
+                Convert.ToBase64String(new StudioRequest { Request = Request.Generate(request) }.ToArray())
+            );
 
     private static (Asset[] Made, double[] TimesMs) GenerateAssets(AssetDataType kind)
     {

@@ -192,7 +192,9 @@ public sealed class RoomArea : IBenchArea
             ("SIDE_BLOCKS", SideFor(others).ToString("0", CultureInfo.InvariantCulture)),
         ];
         await using var server = ChildProcess.Start("node", ["room-server.mjs"], context.PeersDirectory, settings);
-        var port = (await server.ReadAsync("ready ", WaitTimeout, cancellation).ConfigureAwait(false))["ready ".Length..];
+        var port = (await server.ReadAsync("ready ", WaitTimeout, cancellation).ConfigureAwait(false))[
+            "ready ".Length..
+        ];
         await using var clients = ChildProcess.Start(
             "node",
             ["room-clients.mjs", port],

@@ -106,7 +106,9 @@ public sealed class RoomsArea : IBenchArea
             ("NODE_ENV", "production"),
         ];
         await using var server = ChildProcess.Start("node", ["rooms-server.mjs"], context.PeersDirectory, settings);
-        var port = (await server.ReadAsync("ready ", WaitTimeout, cancellation).ConfigureAwait(false))["ready ".Length..];
+        var port = (await server.ReadAsync("ready ", WaitTimeout, cancellation).ConfigureAwait(false))[
+            "ready ".Length..
+        ];
         await using var clients = ChildProcess.Start(
             "node",
             ["rooms-clients.mjs", port],

@@ -86,7 +86,9 @@ internal sealed partial class Rts : Game
         {
             var (x, y, hits) = ((int)unit.X, (int)unit.Y, 0);
             var (toTargetX, toTargetY) = (unit.ToX - x, unit.ToY - y);
-            var distance = DeterministicMath.ToInt(MathF.Sqrt(((float)toTargetX * toTargetX) + ((float)toTargetY * toTargetY)));
+            var distance = DeterministicMath.ToInt(
+                MathF.Sqrt(((float)toTargetX * toTargetX) + ((float)toTargetY * toTargetY))
+            );
             if (distance > Speed)
                 (x, y) = (x + (toTargetX * Speed / distance), y + (toTargetY * Speed / distance));
             for (var at = first[CellOf(unit)]; at != 0; at = next[at - 1])

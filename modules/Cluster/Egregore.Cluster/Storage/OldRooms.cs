@@ -64,7 +64,11 @@ internal static class OldRooms
         // A running room has an alarm, unless the database did not answer when it started.
         const string Visit = "UPDATE world SET visited = now() WHERE name = ANY(@names) AND alarm IS NULL";
         await data.ExecuteAsync(Visit, new { names = visited.ToArray() }, cancel);
-        await data.ExecuteAsync($"DELETE FROM move WHERE at < now() - interval '{MoveRetentionDays} days'", null, cancel);
+        await data.ExecuteAsync(
+            $"DELETE FROM move WHERE at < now() - interval '{MoveRetentionDays} days'",
+            null,
+            cancel
+        );
         var values = new
         {
             Margin,

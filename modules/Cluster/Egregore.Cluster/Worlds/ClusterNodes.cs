@@ -152,7 +152,12 @@ internal sealed class ClusterNodes(
     public Task<bool> TryMakeRoomAsync(string room, string address, CancellationToken cancel) =>
         RetryAsync(
             () =>
-                rooms.TryCreateAsync(room, address, server.RoomsMax * Math.Max(1, All.Count), server.RoomsPerAddressMax),
+                rooms.TryCreateAsync(
+                    room,
+                    address,
+                    server.RoomsMax * Math.Max(1, All.Count),
+                    server.RoomsPerAddressMax
+                ),
             cancel
         );
 

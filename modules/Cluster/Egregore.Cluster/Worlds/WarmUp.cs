@@ -80,7 +80,11 @@ internal sealed partial class WarmUp(
     {
         using var key = EcdsaP256.Create();
         var publicKey = Convert.ToBase64String(key.PublicKey.Span);
-        using var challengeResponse = await http.PostAsJsonAsync("api/session/challenge", new ChallengeRequest(publicKey), cancel);
+        using var challengeResponse = await http.PostAsJsonAsync(
+            "api/session/challenge",
+            new ChallengeRequest(publicKey),
+            cancel
+        );
         var challenge = (
             await challengeResponse.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<ChallengeResponse>(cancel)
         )!.Challenge;

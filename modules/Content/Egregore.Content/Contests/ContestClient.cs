@@ -166,7 +166,9 @@ internal sealed class ContestClient(IClientHost host, ContentCatalog catalog)
 
     private void Verify(ImmutableArray<ContestRecord> records)
     {
-        foreach (var record in records.Take(ContestBook.BatchRecordsMax).Where(record => Book.Wants(record, host.NowMs)))
+        foreach (
+            var record in records.Take(ContestBook.BatchRecordsMax).Where(record => Book.Wants(record, host.NowMs))
+        )
         {
             host.Verify(record.PublicKey.Span, record.Signature.Span, Signed.Bytes(record), isValid =>
             {

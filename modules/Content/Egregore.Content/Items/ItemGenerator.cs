@@ -57,7 +57,10 @@ internal static class ItemGenerator
         [
             .. kinds
                 .Take(ItemRules.AffixesMax(rarity))
-                .Select(kind => new Affix((AffixKind)kind, (byte)templates.Random.Next(percentMax / 2, percentMax + 1))),
+                .Select(kind => new Affix(
+                    (AffixKind)kind,
+                    (byte)templates.Random.Next(percentMax / 2, percentMax + 1)
+                )),
         ];
     }
 

@@ -35,7 +35,15 @@ internal sealed class StudioApi
         node.Roster.Changed += _ =>
         {
             foreach (var entry in Library.RemoveTakenDown())
-                Emit(Describe(entry) with { Status = AssetStatus.Removed, Objection = ContentCatalog.TakenDownMessage });
+            {
+                Emit(
+                    Describe(entry) with
+                    {
+                        Status = AssetStatus.Removed,
+                        Objection = ContentCatalog.TakenDownMessage,
+                    }
+                );
+            }
         };
     }
 

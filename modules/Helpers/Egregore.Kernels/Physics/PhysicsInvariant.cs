@@ -239,9 +239,11 @@ public sealed class PhysicsInvariant : IInvariant
         return deepest;
     }
 
-    private static InvariantVerdict Doubted(int body, string problem) => InvariantVerdict.Doubted($"Body {body} {problem}");
+    private static InvariantVerdict Doubted(int body, string problem) =>
+        InvariantVerdict.Doubted($"Body {body} {problem}");
 
-    private static InvariantVerdict Broken(int body, string problem) => InvariantVerdict.Broken($"Body {body} {problem}");
+    private static InvariantVerdict Broken(int body, string problem) =>
+        InvariantVerdict.Broken($"Body {body} {problem}");
 
     private static bool IsFinite(Vector3 value) =>
         float.IsFinite(value.X) && float.IsFinite(value.Y) && float.IsFinite(value.Z);

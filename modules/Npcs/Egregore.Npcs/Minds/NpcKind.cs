@@ -222,7 +222,11 @@ public abstract class NpcKind : IClientBotFactory
     private int Add<T>(List<T> list, T item, [CallerArgumentExpression(nameof(list))] string listName = "")
     {
         if (list.Count == CountMax)
-            throw new ArgumentException($"{GetType().Name} has more than {CountMax} {listName}: split it into two kinds.");
+        {
+            throw new ArgumentException(
+                $"{GetType().Name} has more than {CountMax} {listName}: split it into two kinds."
+            );
+        }
         list.Add(item);
         return list.Count - 1;
     }

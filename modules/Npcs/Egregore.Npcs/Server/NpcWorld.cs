@@ -207,7 +207,9 @@ internal sealed class NpcWorld : WorldModule
     {
         foreach (var (index, (name, _)) in kind.Allowed.Index())
         {
-            var reducer = game.Reducers.FirstOrDefault(known => !known.IsInternal && NormalizeName(known.Name) == NormalizeName(name))
+            var reducer = game.Reducers.FirstOrDefault(known =>
+                !known.IsInternal && NormalizeName(known.Name) == NormalizeName(name)
+            )
                 ?? throw new InvalidOperationException(
                     $"The NPC kind {kind.Name} allows {name}, which is not a reducer that players can call."
                 );

@@ -270,7 +270,9 @@ public sealed partial class DialogsModule(Game game, params string[] scripts) : 
                 state == ConversationState.Choosing ? texts : []
             )
         );
-        var entries = turn.Lines.Select(line => ModelPrompt.HistoryEntry(line.Speaker.Length > 0 ? "npc" : "narrator", line.Text));
+        var entries = turn.Lines.Select(line =>
+            ModelPrompt.HistoryEntry(line.Speaker.Length > 0 ? "npc" : "narrator", line.Text)
+        );
         DialogCursors.Put(
             new(
                 ctx.Sender,

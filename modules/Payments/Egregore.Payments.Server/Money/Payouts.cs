@@ -128,7 +128,10 @@ internal sealed class Payouts(SqlDatabase database, PaymentOptions options, IPay
     public Task DeclineAsync(string id, string? reason) =>
         database.WriteAsync(sql =>
         {
-            var (payout, reasonText) = (Find(sql, id) ?? throw PaymentRefusal.Unknown("payout"), Input.Text(reason, "reason"));
+            var (payout, reasonText) = (
+                Find(sql, id) ?? throw PaymentRefusal.Unknown("payout"),
+                Input.Text(reason, "reason")
+            );
             if (payout is { Provider: PaymentProvider.Stripe, State: PayoutState.Pending })
                 Stop(sql, id, reasonText);
             else

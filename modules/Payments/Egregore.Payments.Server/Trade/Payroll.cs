@@ -136,7 +136,12 @@ internal sealed class Payroll(
         if (backed > 0)
         {
             var order = new Order(id, OrderKind.Work, payer, player, Item: "", "Lending a machine", backed);
-            Orders.Place(sql, order, options.HoldDays, new Share(new(Earned, player), Orders.TotalBasisPoints, Reason.Work));
+            Orders.Place(
+                sql,
+                order,
+                options.HoldDays,
+                new Share(new(Earned, player), Orders.TotalBasisPoints, Reason.Work)
+            );
         }
         var pay = options.HasHelperGrants || hourMs == CarriedOver ? price : backed;
         new Chain(sql, $"{id}-free").Move(Grants, new(Granted, player), pay - backed, Reason.Work);

@@ -15,13 +15,13 @@ const SHAPES: Record<Game.Suit, string> = {
   Hearts: 'M12 22.5C9 17.5 1.5 13.5 1.5 7.8 1.5 1.8 9.8.3 12 6.5 14.2.3 22.5 1.8 22.5 7.8c0 5.7-7.5 9.7-10.5 14.7z',
 };
 
-/** As on the card: A, 2 to 10, J, Q or K. */
+/** The rank as printed on the card: A, 2 to 10, J, Q or K. */
 export const rankOf = ({ rank }: Game.Card) => RANKS[rank]!.replace(/^([a-z]).*/, '$1').toUpperCase();
 
-/** As it is spoken: "queen of hearts". */
+/** The label for screen readers, such as "queen of hearts". */
 export const labelOf = (card: Game.Card) => `${RANKS[card.rank]} of ${card.suit.toLowerCase()}`;
 
-/** By suit and rank, with the 8s last. */
+/** Sorts by suit and rank, with the 8s last. */
 export const sorted = (cards: readonly Game.Card[]) => cards.toSorted((a, b) => order(a) - order(b));
 
 const order = ({ suit, rank }: Game.Card) => (rank === WILD ? 100 : 0) + 14 * SUITS.indexOf(suit) + rank;

@@ -205,7 +205,9 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
         _isClockInDoubt |= _minRttMs > 2 * OneWayMsMax && rtt > 2 * OneWayMsMax;
         _minRttMs = Math.Min(rtt, _minRttMs + RttAgeingMs);
         OffsetMs =
-            rtt == _minRttMs ? offsetMax - rtt + Math.Min(rtt / 2, OneWayMsMax) : Math.Clamp(OffsetMs, offsetMax - rtt, offsetMax);
+            rtt == _minRttMs
+                ? offsetMax - rtt + Math.Min(rtt / 2, OneWayMsMax)
+                : Math.Clamp(OffsetMs, offsetMax - rtt, offsetMax);
     }
 
     public void Leave(bool mayReturn)

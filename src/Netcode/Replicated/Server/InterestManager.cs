@@ -191,7 +191,8 @@ internal sealed class InterestManager
 
     /// <summary>Whether a body is in a viewer's relevant set, and not an earlier one with its handle.</summary>
     internal bool IsRelevantTo(ushort viewer, ushort handle) =>
-        IndexOf(ViewerOf(viewer), handle) is >= 0 and var index && ViewerOf(viewer).List[index].Generation == _generations[handle];
+        IndexOf(ViewerOf(viewer), handle) is >= 0 and var index
+        && ViewerOf(viewer).List[index].Generation == _generations[handle];
 
     /// <summary>
     /// Charges a viewer's budget for messages other than snapshots. The debt is at most one second's worth.
@@ -409,7 +410,10 @@ internal sealed class InterestManager
                     var distance = (dx * dx) + (dz * dz);
                     // Hysteresis: a relevant body stays until it is an eighth beyond the radius, so that it does not
                     // flicker.
-                    var rim = _mark[other] != 0 && interest.Old[_mark[other] - 1].Generation == _generations[other] ? outer : inner;
+                    var rim =
+                        _mark[other] != 0 && interest.Old[_mark[other] - 1].Generation == _generations[other]
+                            ? outer
+                            : inner;
                     if (other != viewer && distance <= rim * rim && IsVisible?.Invoke(viewer, other) != false)
                         _scratch[count++] = (distance << 16) | other;
                 }

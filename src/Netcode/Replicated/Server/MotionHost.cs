@@ -346,7 +346,8 @@ internal sealed partial class MotionHost
     }
 
     /// <summary>Whether a viewer has been told of a player.</summary>
-    public bool Sees(Session viewer, Session other) => viewer.Handle != 0 && _motion.IsRelevantTo(viewer.Handle, other.Handle);
+    public bool Sees(Session viewer, Session other) =>
+        viewer.Handle != 0 && _motion.IsRelevantTo(viewer.Handle, other.Handle);
 
     /// <summary>Sends each session its visible players and their motion. Outboxes are not flushed here.</summary>
     public void Broadcast(long nowMs)

@@ -32,7 +32,10 @@ internal sealed class DeclarationContext
     public string FinishSchema()
     {
         var schema = new GameSchemaText();
-        schema.Line($"// The rows of {Game.Name}, and the arguments of its reducers and queries.", SourceLocation.Of(Game));
+        schema.Line(
+            $"// The rows of {Game.Name}, and the arguments of its reducers and queries.",
+            SourceLocation.Of(Game)
+        );
         schema.Line("", SourceLocation.Of(Game));
         schema.Add(_types.Schema);
         schema.Add(_tables);

@@ -203,7 +203,9 @@ internal sealed class GameTypes(List<GameError> errors)
         {
             return null;
         }
-        var names = fields.Select(field => ScalarOf(field.Type)?.Name ?? NestedStructName(field.Type, location)).ToArray();
+        var names = fields
+            .Select(field => ScalarOf(field.Type)?.Name ?? NestedStructName(field.Type, location))
+            .ToArray();
         if (names.Contains(null))
         {
             return null;

@@ -162,7 +162,9 @@ internal static class HostDifferences
             IMethodSymbol
             {
                 Name: "Compare" or "CompareTo" or "StartsWith" or "EndsWith" or "IndexOf" or "LastIndexOf"
-            } method => HasText(method.ContainingType) && !HasParameter(method, "StringComparison") && !HasParameter(method, "Char"),
+            } method => HasText(method.ContainingType)
+                && !HasParameter(method, "StringComparison")
+                && !HasParameter(method, "Char"),
             _ => false,
         };
 

@@ -84,7 +84,9 @@ internal sealed class AccountSync(WorldAuthority world, AccountDirectory? accoun
     private void ReloadLogin(Session session, Login old)
     {
         session.IsReloadingLogin = true;
-        accounts!.Find(old.Device, login => world.Requests.Post(() => Apply(login), _ => session.IsReloadingLogin = false));
+        accounts!.Find(old.Device, login =>
+            world.Requests.Post(() => Apply(login), _ => session.IsReloadingLogin = false)
+        );
 
         void Apply(Login? login)
         {

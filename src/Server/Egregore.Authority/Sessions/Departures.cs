@@ -222,7 +222,9 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         foreach (var state in _transactor.Sessions.All)
         {
             var session = _sessions.Find(state.Id);
-            var isInTransit = session is null ? _transactor.WorldTimeMs - state.ArrivedMs < HandoffMs : session.IsMoving;
+            var isInTransit = session is null
+                ? _transactor.WorldTimeMs - state.ArrivedMs < HandoffMs
+                : session.IsMoving;
             if (!state.HasEnded && !isInTransit)
                 ReportPresence(state.Peer, isDropped: session?.Connection is null, nowMs);
         }

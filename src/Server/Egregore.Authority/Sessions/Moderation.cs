@@ -152,7 +152,12 @@ internal sealed class Moderation(
         // A continuous run of them is counted only occasionally, since the network may keep an honest client from
         // noticing.
         if (nowMs - lastMs >= FutureInputQuietMs || nowMs - countedMs >= IntervalMs)
-            (count, countedMs) = (Math.Max(0, count - ((double)(nowMs - countedMs) / FutureInputForgivenMs)) + 1, nowMs);
+        {
+            (count, countedMs) = (
+                Math.Max(0, count - ((double)(nowMs - countedMs) / FutureInputForgivenMs)) + 1,
+                nowMs
+            );
+        }
         session.FutureInputs = (count > FutureInputsMax ? 0 : count, countedMs, nowMs);
         if (count <= FutureInputsMax)
             return;

@@ -36,7 +36,8 @@ internal sealed class RoomPace(int? idleSeconds, AuthorityOptions options, Sessi
         if (loadPercent >= SaturatedPercent && options.ConnectionsPerAddressMax == 0 && StarvesOtherAddresses())
             _shedUntilMs = nowMs + ShedMs;
         var isWatched = Array.Exists(sessions.All, static session => session.Connection is not null);
-        var isIdle = idleSeconds is { } seconds && nowMs - _activeMs >= (isWatched ? seconds * 1_000L : UnconnectedIdleMs);
+        var isIdle =
+            idleSeconds is { } seconds && nowMs - _activeMs >= (isWatched ? seconds * 1_000L : UnconnectedIdleMs);
         IsSlow = isIdle || nowMs < _shedUntilMs;
     }
 

@@ -184,7 +184,8 @@ internal sealed partial class ZoneHost
         for (var i = _arrivals.Count - 1; i >= 0; i--)
         {
             var arrival = _arrivals[i];
-            var isRecorded = _partition.Players.WhereIs(arrival.Peer) is { } whereabouts && whereabouts.Number >= arrival.Number;
+            var isRecorded =
+                _partition.Players.WhereIs(arrival.Peer) is { } whereabouts && whereabouts.Number >= arrival.Number;
             if (isRecorded && _transactor.DurableTransaction < arrival.Transaction)
                 continue;
             _arrivals.RemoveAt(i);
@@ -201,7 +202,10 @@ internal sealed partial class ZoneHost
             var isDurable = departure.Transaction <= _transactor.DurableTransaction;
             if (departure.Sending || nowMs < departure.RetryAtMs || !isDurable)
                 continue;
-            if (_partition.Players.WhereIs(peer) is { Handoff.Length: > 0 } whereabouts && whereabouts.Number == departure.Number)
+            if (
+                _partition.Players.WhereIs(peer) is { Handoff.Length: > 0 } whereabouts
+                && whereabouts.Number == departure.Number
+            )
             {
                 // Players who arrived before their region would be sent back.
                 var regions = _partition.Regions;
@@ -270,7 +274,8 @@ internal sealed partial class ZoneHost
     }
 
     private static string? SplitProblem(Database db, int sideCellsMin) =>
-        sideCellsMin < SideCellsLowerBound ? $"ZoneCellsMin is {sideCellsMin}; it must be 0, or at least {SideCellsLowerBound}"
+        sideCellsMin < SideCellsLowerBound
+            ? $"ZoneCellsMin is {sideCellsMin}; it must be 0, or at least {SideCellsLowerBound}"
         : db.Definition.Tables.FirstOrDefault(table => StaysBehind(db, table)) is { } table
             ? $"the rows of {table.Name} have neither a cell nor a player, so a merge would leave them behind"
         : null;
@@ -483,7 +488,9 @@ internal sealed partial class ZoneHost
             : fits ? new CallOutcome(RefusalCode.Overloaded, "that part of the world is full", 0)
             : new CallOutcome(RefusalCode.Rejected, "another version of the game runs there", 0);
         var isAccepted = outcome.Code == RefusalCode.None;
-        var transaction = isAccepted ? outcome.Transaction : _partition.Players.Reject(peer, handoff.Number, from, nowMs);
+        var transaction = isAccepted
+            ? outcome.Transaction
+            : _partition.Players.Reject(peer, handoff.Number, from, nowMs);
         // A client must not keep its player out of reach by connecting late.
         if (isAccepted && !isRepeated && handoff.Name.Length > 0 && _sessions.Find(peer) is null)
             Ghosts.Show(peer, handoff.Name, _map.Here, _motion.Restore(peer), teleports: null, nowMs);

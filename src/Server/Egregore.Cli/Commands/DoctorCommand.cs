@@ -176,7 +176,14 @@ internal sealed class DoctorCommand : Command
             limit.CancelAfter(TimeSpan.FromSeconds(20));
             var text = (await process.StandardOutput.ReadToEndAsync(limit.Token)).Trim();
             await process.WaitForExitAsync(limit.Token);
-            return new Check(name, process.ExitCode == 0 && accept(text), text.Split('\n')[0], use, required, installHint);
+            return new Check(
+                name,
+                process.ExitCode == 0 && accept(text),
+                text.Split('\n')[0],
+                use,
+                required,
+                installHint
+            );
         }
         catch (Exception e)
             when (e is System.ComponentModel.Win32Exception

@@ -80,12 +80,19 @@ internal sealed class ServeCommand : Command
         var options = ReadOptions(result, library);
         ulong? seed = options.Configuration![nameof(options.Seed)] is null ? null : options.Seed;
         // A server with operator-supplied keys prints no secret into its log.
-        var operatorKey = options is { ApiKeys.Count: 0, ApiKeysFile: "" } ? OperatorKey.Load(options.DataFolder) : null;
+        var operatorKey = options is { ApiKeys.Count: 0, ApiKeysFile: "" }
+            ? OperatorKey.Load(options.DataFolder)
+            : null;
         if (operatorKey is not null)
             options = options with { ApiKeys = [operatorKey] };
         await using var server = await StartAsync(game, options, seed, cancel);
         var hasPasskeys = game.AccountRules is not null;
-        Announce(server, options, hasPasskeys, inside: operatorKey is null ? "inspect" : $"inspect#key={operatorKey.Secret}");
+        Announce(
+            server,
+            options,
+            hasPasskeys,
+            inside: operatorKey is null ? "inspect" : $"inspect#key={operatorKey.Secret}"
+        );
         await server.WaitForShutdownAsync(cancel);
         return ExitCodes.Success;
     }

@@ -50,7 +50,8 @@ public sealed class RunningServer
         var own = Path.Combine(result.GetValue(_data) ?? settings.DataFolder, OperatorKeyFile);
         var key =
             result.GetValue(_keyFile) is { } file ? SecretFile.Read(file)
-            : Environment.GetEnvironmentVariable(KeyVariable) is { Length: > 0 } fromEnvironment ? fromEnvironment.Trim()
+            : Environment.GetEnvironmentVariable(KeyVariable) is { Length: > 0 } fromEnvironment
+                ? fromEnvironment.Trim()
             : (result.GetValue(_url) is null || url.IsLoopback) && File.Exists(own) ? SecretFile.Read(own)
             : throw new EgregoreEnvironmentException(
                 $"this needs an API key with the role {role}: set {KeyVariable}, use --api-key-file, or specify the "

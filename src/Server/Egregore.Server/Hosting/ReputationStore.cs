@@ -134,7 +134,8 @@ public sealed partial class ReputationStore : IDisposable
 
     private EgregoreEnvironmentException Refused(string reason, Exception? inner)
     {
-        var text = $"{_description} cannot be read from {_path}: {reason}; move the file elsewhere to start without them";
+        var text =
+            $"{_description} cannot be read from {_path}: {reason}; move the file elsewhere to start without them";
         return inner is null ? new EgregoreEnvironmentException(text) : new EgregoreEnvironmentException(text, inner);
     }
 

@@ -69,8 +69,13 @@ internal sealed class LanCertificate(string folder, TimeProvider time) : IDispos
             if (File.Exists(path))
             {
                 var stored = X509CertificateLoader.LoadPkcs12FromFile(path, null);
-                if (!IsOld(stored) && Names(stored).SetEquals(Addresses().Where(address => !IPAddress.IsLoopback(address))))
+                if (
+                    !IsOld(stored)
+                    && Names(stored).SetEquals(Addresses().Where(address => !IPAddress.IsLoopback(address)))
+                )
+                {
                     return stored;
+                }
                 stored.Dispose();
             }
 

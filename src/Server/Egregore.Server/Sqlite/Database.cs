@@ -120,7 +120,8 @@ internal sealed class Database : IDisposable
     }
 
     /// <summary>Leaves the write-ahead log as it is when the connection closes.</summary>
-    public void DisableCheckpointOnClose() => raw.sqlite3_db_config(_connection.Handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, out _);
+    public void DisableCheckpointOnClose() =>
+        raw.sqlite3_db_config(_connection.Handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, out _);
 
     public void Dispose()
     {

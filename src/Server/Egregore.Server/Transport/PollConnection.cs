@@ -63,7 +63,8 @@ internal sealed class PollConnection : DefaultConnectionContext, IPollHandler
     /// </summary>
     /// <param name="handler">The new handler.</param>
     /// <param name="prompt">Whether each message is read at once, instead of in a batch with other sockets.</param>
-    public void TakeOver(IPollHandler handler, bool prompt) => Socket.HandOver(handler, prompt ? _loop : _batching, () =>
+    public void TakeOver(IPollHandler handler, bool prompt) =>
+        Socket.HandOver(handler, prompt ? _loop : _batching, () =>
         {
             while (_input.Reader.TryRead(out var result) && !result.Buffer.IsEmpty)
             {

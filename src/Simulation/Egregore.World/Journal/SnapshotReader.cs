@@ -145,7 +145,9 @@ internal static class SnapshotReader
             var schema = reader.Text();
             var hash = reader.UInt64();
             var retained = reader.UInt16() != 0;
-            tables.Add(new StoredTable(name, id, key, new TableSchema(schema, ReadFields(ref reader), hash), retained, 0));
+            tables.Add(
+                new StoredTable(name, id, key, new TableSchema(schema, ReadFields(ref reader), hash), retained, 0)
+            );
         }
         header = new SnapshotHeader(game, version, number, transaction, time, head, tables) { Schemas = schemas };
         if (!reader.IsEnd)

@@ -29,7 +29,8 @@ public sealed class RegionTransfers
     }
 
     /// <summary>The ownership records of this zone and its quadrants; none while one is not durable.</summary>
-    public IReadOnlyList<Ownership> Ownerships => _transactor.DurableTransaction < _ownershipTransaction ? [] : LatestOwnerships;
+    public IReadOnlyList<Ownership> Ownerships =>
+        _transactor.DurableTransaction < _ownershipTransaction ? [] : LatestOwnerships;
 
     /// <summary>Whether a region was handed off that the other zone may not have received yet.</summary>
     public bool IsInTransit => Pieces.Count > 0;
@@ -62,8 +63,14 @@ public sealed class RegionTransfers
     {
         _transactor.Advance(nowMs);
         var isMerge = quadrant == _map.Here;
-        if (!_map.IsLocal(quadrant) || !_map.IsZone(_map.Here) || (isMerge ? _map.SplitOff.Any() : _map.IsZone(quadrant)))
+        if (
+            !_map.IsLocal(quadrant)
+            || !_map.IsZone(_map.Here)
+            || (isMerge ? _map.SplitOff.Any() : _map.IsZone(quadrant))
+        )
+        {
             return false;
+        }
         var calls = CallsWhere(cell => isMerge || (cell is { } at && _map.OutsideSquare(quadrant, at) == 0)).ToArray();
         var handoff = new PartWriter();
         foreach (var row in RowsWhere(cell => _map.OutsideSquare(quadrant, cell) <= sightCells).Concat(calls))

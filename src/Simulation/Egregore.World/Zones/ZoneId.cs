@@ -28,7 +28,8 @@ public readonly record struct ZoneId(int X, int Z, int Depth = 0)
     /// <summary>
     /// The zone's world name: <c>z-1-n2</c> for (1, -2), and <c>z-2-n4-1</c> for one of its quadrants.
     /// </summary>
-    public override string ToString() => $"{Prefix}{FormatPart(X)}-{FormatPart(Z)}{(Depth == 0 ? "" : "-" + FormatPart(Depth))}";
+    public override string ToString() =>
+        $"{Prefix}{FormatPart(X)}-{FormatPart(Z)}{(Depth == 0 ? "" : "-" + FormatPart(Depth))}";
 
     /// <summary>Parses a world name. Returns false if it is not a zone's name.</summary>
     public static bool TryParse(string name, out ZoneId zone)

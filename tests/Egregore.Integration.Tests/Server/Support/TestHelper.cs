@@ -175,6 +175,10 @@ internal sealed class TestHelper : IAsyncDisposable
             assign.Fuel,
             (int)assign.OutputMax
         );
-        await AnswerAsync(assign, ForgeOutput?.Invoke(assign, run.Output) ?? run.Output, Claim?.Invoke(run.Fuel) ?? run.Fuel);
+        await AnswerAsync(
+            assign,
+            ForgeOutput?.Invoke(assign, run.Output) ?? run.Output,
+            Claim?.Invoke(run.Fuel) ?? run.Fuel
+        );
     }
 }

@@ -30,7 +30,9 @@ public sealed class AppealTests
     {
         Assert.Null(_bob.Appeal(Id, Reason));
         _mesh.Run(200);
-        Assert.All(_others, other => Assert.Equal((Reason, true), (ListedAppeal(other)!.Objection, ListedAppeal(other)!.MayVote)));
+        Assert.All(_others, other =>
+            Assert.Equal((Reason, true), (ListedAppeal(other)!.Objection, ListedAppeal(other)!.MayVote))
+        );
         Assert.Null(ListedAppeal(_ada));
         Assert.Null(ListedAppeal(_bob));
         Assert.Equal("You are not an elector in this vote, or it has ended.", _ada.Decide(Id, false));
@@ -225,7 +227,8 @@ public sealed class AppealTests
     }
 
     /// <summary>The bow, if the player's page lists it among the appeals.</summary>
-    private static AssetInfo? ListedAppeal(TestPeer player) => player.AskStudio(Request.ListAppeals(new())).Assets.SingleOrDefault();
+    private static AssetInfo? ListedAppeal(TestPeer player) =>
+        player.AskStudio(Request.ListAppeals(new())).Assets.SingleOrDefault();
 
     private byte[] Objection(TestPeer from, byte appeal, string reason) =>
         new ContentMessage

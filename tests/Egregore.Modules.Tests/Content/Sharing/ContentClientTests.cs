@@ -391,7 +391,10 @@ public sealed class ContentClientTests
         _mesh.Run(1_000);
         var file = new EditProfile { Add = ada.AskStudio(Request.EditProfile(new EditProfile())).Profile };
         var (phone, later) = (_mesh.Add("Phone"), _mesh.Add("Later"));
-        Assert.Equal("", phone.AskStudio(Request.EditProfile(file)).Text + phone.AskStudio(Request.EditProfile(file)).Text);
+        Assert.Equal(
+            "",
+            phone.AskStudio(Request.EditProfile(file)).Text + phone.AskStudio(Request.EditProfile(file)).Text
+        );
         later.Client.Restore(phone.Saved);
         Assert.Contains("item:shield", later.AskStudio(Request.EditProfile(new EditProfile())).LikedTags);
         Assert.Equal(1, MemoriesOf(later));

@@ -159,5 +159,6 @@ public sealed class HashTableTests
         Assert.True(_late.Client.Has(_id));
     }
 
-    private ImmutableArray<AssetInfo> Browse() => _late.AskStudio(Request.Browse(new() { Text = _name, Count = 100 })).Assets;
+    private ImmutableArray<AssetInfo> Browse() =>
+        _late.AskStudio(Request.Browse(new() { Text = _name, Count = 100 })).Assets;
 }

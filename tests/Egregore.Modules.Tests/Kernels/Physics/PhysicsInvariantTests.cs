@@ -85,7 +85,9 @@ public sealed class PhysicsInvariantTests
         Caught("pairs are missing", forge => With(forge[..^4], 8, pairCount - 1));
         Caught("bodies in order", forge => With(forge, pairs, 0x0001_0005));
         Caught("bodies in order", forge => With(forge, pairs, 0x00FF_0001));
-        Caught("not in order", forge => With(forge, pairs + 4, BinaryPrimitives.ReadUInt32LittleEndian(forge.AsSpan(pairs))));
+        Caught("not in order", forge =>
+            With(forge, pairs + 4, BinaryPrimitives.ReadUInt32LittleEndian(forge.AsSpan(pairs)))
+        );
         Caught("not finite", forge => With(forge, Header, float.NaN));
         Caught("not finite", forge => With(forge, Header + Body + 28, float.PositiveInfinity));
         Caught("length is not 1", forge => With(forge, Header + 24, 0.9f));

@@ -34,7 +34,10 @@ public sealed class PhysicsKernelTests
             var ours = PhysicsRun.Of(tasks[i]);
             Assert.Equal(v8Results[i].Code, ours.Code);
             Assert.Equal(v8Results[i].Fuel, ours.Fuel);
-            Assert.True(ours.Output.AsSpan().SequenceEqual(v8Results[i].Output), $"Task {i} gave different bytes in V8.");
+            Assert.True(
+                ours.Output.AsSpan().SequenceEqual(v8Results[i].Output),
+                $"Task {i} gave different bytes in V8."
+            );
         }
     }
 

@@ -132,7 +132,8 @@ internal sealed class Puppet : IClientCoreHost
 
     private IEnumerable<T> Sent<T>(Kind kind)
         where T : class, IFlatTable<T> =>
-        SentToServer.Where(entry => entry.Kind == kind)
+        SentToServer
+            .Where(entry => entry.Kind == kind)
             .Select(entry =>
             {
                 Assert.Equal(

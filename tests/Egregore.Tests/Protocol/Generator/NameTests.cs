@@ -133,7 +133,8 @@ public sealed class NameTests
         var compilation = GeneratorRun.Compile(schema, out var diagnostics);
         return
         [
-            .. diagnostics.Concat(compilation.GetDiagnostics())
+            .. diagnostics
+                .Concat(compilation.GetDiagnostics())
                 .Where(d => d.Severity >= DiagnosticSeverity.Warning)
                 .Select(d => d.ToString()),
         ];

@@ -41,7 +41,10 @@ public sealed class SchemaNumbersTests
     public void Defaults_compile_to_their_values()
     {
         var fields = Defaults.Select((field, i) => $"f{i}: {field.Type} = {field.Written};");
-        var compilation = GeneratorRun.Compile($"{Enums} table Reading {{ {string.Concat(fields)} }}", out var diagnostics);
+        var compilation = GeneratorRun.Compile(
+            $"{Enums} table Reading {{ {string.Concat(fields)} }}",
+            out var diagnostics
+        );
         Assert.Empty(diagnostics);
         using var library = new MemoryStream();
         var result = compilation.Emit(library);

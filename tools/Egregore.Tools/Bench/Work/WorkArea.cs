@@ -101,7 +101,9 @@ public sealed class WorkArea : IBenchArea
         [EnumeratorCancellation] CancellationToken cancellation
     )
     {
-        var times = await OnThread(() => driver.RunSequentially(DispatchTasks, VerificationClass.Simulated, cancellation))
+        var times = await OnThread(() =>
+                driver.RunSequentially(DispatchTasks, VerificationClass.Simulated, cancellation)
+            )
             .ConfigureAwait(false);
         yield return Measure.Alone(
             "work.dispatch_p50_ms",
@@ -191,7 +193,8 @@ public sealed class WorkArea : IBenchArea
         using var self = Process.GetCurrentProcess();
         var before = Resident(self);
         context.Log($"work: {IdleHelpers} helpers are logging in ...");
-        await using var idleHelpers = await HelpersAsync(server, IdleHelpers, 1, fuel, cancellation).ConfigureAwait(false);
+        await using var idleHelpers = await HelpersAsync(server, IdleHelpers, 1, fuel, cancellation)
+            .ConfigureAwait(false);
         await driver.WaitForIdleAsync(IdleHelpers, WaitTimeout, cancellation).ConfigureAwait(false);
         var after = Resident(self);
         return Measure.Alone(

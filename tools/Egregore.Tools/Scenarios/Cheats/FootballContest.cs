@@ -48,7 +48,10 @@ internal sealed class FootballContest(DeterministicRandom random) : Contest
     public override void Act(Contestant player)
     {
         if (player.Rival is not null && player.Rows.Table<Football.Disc, int>().Find(BallId) is { } ball)
-            _brains[player.Seat].Shown.Enqueue(new Observation(player.World.NowMs, player.Core.Rollback!.Replica.Tick, ball));
+        {
+            _brains[player.Seat]
+                .Shown.Enqueue(new Observation(player.World.NowMs, player.Core.Rollback!.Replica.Tick, ball));
+        }
     }
 
     public override bool IsDecisive(Contestant player) => _brains[player.Seat].Pad.Kick != 0;
@@ -78,7 +81,11 @@ internal sealed class FootballContest(DeterministicRandom random) : Contest
         var toGoal = Vector2.Normalize(new Vector2(disc.Id % 2 == 0 ? GoalX : -GoalX, 0) - ball);
         var isBehind = Vector2.Dot(toBall, toGoal) > 0;
         var direction = toBall - (toGoal * (isBehind ? 0.5f : 1.8f));
-        return new Football.Pad(Toward(direction.X), Toward(direction.Y), isBehind && toBall.Length() < 3 ? (byte)1 : default);
+        return new Football.Pad(
+            Toward(direction.X),
+            Toward(direction.Y),
+            isBehind && toBall.Length() < 3 ? (byte)1 : default
+        );
 
         static sbyte Toward(float distance) => (sbyte)(Math.Abs(distance) > 0.3f ? Math.Sign(distance) : 0);
     }

@@ -142,7 +142,11 @@ internal sealed class ArenaPlayer
                     send(message);
                 break;
             case (Kind.Inputs, true, Cheat.Forge or Cheat.Withhold):
-                message = Envelopes.Write(Kind.Inputs, envelope.Header.Sequence, RotateInputs(envelope.Payload.ToArray()));
+                message = Envelopes.Write(
+                    Kind.Inputs,
+                    envelope.Header.Sequence,
+                    RotateInputs(envelope.Payload.ToArray())
+                );
                 break;
             case (Kind.SignedInputs, false, Cheat.Withhold):
                 return;

@@ -186,7 +186,12 @@ public sealed class NpcsRun
         var items = forgery switch
         {
             Forgery.Idle => honest.Items.Select(one => one with { Route = default }),
-            Forgery.Greed => honest.Items.Select(one => one with { Calls = [Request(Hamlet.Calls.GiveAlms(_npcs[0], 4))] }),
+            Forgery.Greed => honest.Items.Select(one =>
+                one with
+                {
+                    Calls = [Request(Hamlet.Calls.GiveAlms(_npcs[0], 4))],
+                }
+            ),
             Forgery.Riot => honest.Items.Select(one => one with { Calls = [Request(Hamlet.Calls.Riot())] }),
             Forgery.Impersonation => earlier
                 .Concat(

@@ -35,7 +35,10 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
         var found = new LookupResult
         {
             Number = lookup.Number,
-            Certificates = [Certify(Propose(GenerateAsset().ToArray(), run.Draw(ElectorsMax, malicious: false)), Forge)],
+            Certificates =
+            [
+                Certify(Propose(GenerateAsset().ToArray(), run.Draw(ElectorsMax, malicious: false)), Forge),
+            ],
             Index =
             [
                 .. Enumerable

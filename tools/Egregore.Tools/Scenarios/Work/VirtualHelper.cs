@@ -107,8 +107,8 @@ internal sealed class VirtualHelper
             HelperKind.Sleeper when _answered > SleeperHonest && random.Chance(SleeperLieRate) => random.Next() | 1,
             // The lie depends only on the task, so that two colluders' answers match.
             HelperKind.Colluder
-                when _answered > ColluderHonest && SimulationRandom.Of(number, 77, 77) % 1_000 < ColluderLieRate * 1_000 =>
-                0xC0111DEUL,
+                when _answered > ColluderHonest
+                    && SimulationRandom.Of(number, 77, 77) % 1_000 < ColluderLieRate * 1_000 => 0xC0111DEUL,
             _ => 0UL,
         };
         var repeats = Kind == HelperKind.Lazy && previous != 0 && _answered % 4 != 0;

@@ -40,7 +40,9 @@ internal sealed class HelperPool(Random random, bool isPaid)
                 return false;
         }
 
-        return helper.FreeSlots > 0 && task.TriedHelpers.Count < HelpersPerTaskMax && nowUs >= helper.Owner.BackoffUntilUs;
+        return helper.FreeSlots > 0
+            && task.TriedHelpers.Count < HelpersPerTaskMax
+            && nowUs >= helper.Owner.BackoffUntilUs;
     }
 
     public void SetFreeSlots(HelperEntry helper, int slots)
