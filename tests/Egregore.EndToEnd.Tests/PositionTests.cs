@@ -172,9 +172,9 @@ public sealed class PositionTests(BrowserFixture browser) : IClassFixture<Browse
         );
         await keys.UpAsync("Shift");
         // A player who still slides looks at another block a moment later.
-        const string PositionScript = "JSON.stringify(window.egregore.position())";
+        const string Where = "JSON.stringify(window.egregore.position())";
         await runner.UntilAsync(
-            $"(async (place) => (await new Promise((wait) => setTimeout(wait, 250)), place === {PositionScript}))({PositionScript})"
+            $"(async (place) => (await new Promise((wait) => setTimeout(wait, 250)), place === {Where}))({Where})"
         );
 
         // Build on the block that the runner aims at, and then remove the new block and the one below it.

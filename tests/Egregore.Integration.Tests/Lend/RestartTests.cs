@@ -54,8 +54,8 @@ public sealed class RestartTests
         {
             Assert.True(
                 DateTime.UtcNow < deadline,
-                $"not trusted and saved in time; sampled {honest.Reputation.Kernels.FirstOrDefault()?.Sampled}, written "
-                    + $"{times} times"
+                $"not trusted and saved in time; sampled {honest.Reputation.Kernels.FirstOrDefault()?.Sampled}, "
+                    + $"written {times} times"
             );
             await ComputeAsync(honest, http, kernel, 5_000 + i);
             if (honest.Reputation.Kernels is not [{ Sampled: < 1_000 }] || honest.Reputation.Balance == 0)

@@ -6,7 +6,7 @@ namespace Egregore.Tests;
 
 /// <summary>
 /// Journals from the version that had <c>PeerId</c> and <c>Cell</c> in other namespaces. In each, one player plays
-/// before a snapshot and another after it. Never write these files again. The arena's is in its <c>StoredArenaTests</c>.
+/// before a snapshot and another after it. Never write these files again. The arena's is in <c>StoredArenaTests</c>.
 /// </summary>
 public sealed class StoredWorldTests : IDisposable
 {

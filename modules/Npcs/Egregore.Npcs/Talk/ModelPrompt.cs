@@ -10,7 +10,9 @@ namespace Egregore.Npcs;
 
 /// <summary>One request to the language model, and the check of its answer.</summary>
 /// <param name="System">The instructions. They contain nothing that the player has typed, not even its name.</param>
-/// <param name="History">What was said last, from <see cref="HistoryEntry"/>. The last entry is the player's text.</param>
+/// <param name="History">
+/// The latest lines, from <see cref="HistoryEntry"/>. The last entry is the player's text.
+/// </param>
 /// <param name="Choices">The number of options that the model can choose from.</param>
 /// <param name="AllowsText">See <see cref="DialogsModule.AllowsText"/>.</param>
 [ServerOnly]

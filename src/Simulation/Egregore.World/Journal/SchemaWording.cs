@@ -55,8 +55,8 @@ internal readonly record struct SchemaWording(bool IsCSharp, bool IsCall = false
     {
         var retired = string.Join(", ", arguments.Members.Where(field => field.IsGone).Select(field => field.Number));
         var parameters = Parameters(arguments);
-        return $"[Reducer(Internal = true){(retired.Length > 0 ? $", Gone({retired})" : "")}] private void {Pascal(name)}("
-            + $"ReducerContext ctx{(parameters.Length > 0 ? ", " : "")}{parameters}) {{ }}";
+        return $"[Reducer(Internal = true){(retired.Length > 0 ? $", Gone({retired})" : "")}] "
+            + $"private void {Pascal(name)}(ReducerContext ctx{(parameters.Length > 0 ? ", " : "")}{parameters}) {{ }}";
     }
 
     /// <summary>The fields as a method's parameters.</summary>

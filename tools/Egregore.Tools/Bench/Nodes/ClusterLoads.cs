@@ -68,8 +68,8 @@ internal static class ClusterLoads
             $"cluster.actions_{nodes.Urls.Count}",
             "ops/s",
             Figure.Of(windows.Select(window => window.PerSecond)),
-            $"{Players} players in {Worlds} worlds ({string.Join(" + ", crowd.WorldsByNode.Values)} per node), each with one "
-                + $"call at a time; {Describe(windows)}"
+            $"{Players} players in {Worlds} worlds ({string.Join(" + ", crowd.WorldsByNode.Values)} per node), "
+                + $"each with one call at a time; {Describe(windows)}"
         );
     }
 

@@ -203,8 +203,8 @@ public sealed class WorkArea : IBenchArea
             after / 1e6,
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"resident memory of the server's process, including this benchmark, with {IdleHelpers} connected helpers "
-                    + $"parked; {(after - before) / 1e6:0} MB of that is due to the helpers"
+                $"resident memory of the server's process, including this benchmark, with {IdleHelpers} idle "
+                    + $"helpers connected; {(after - before) / 1e6:0} MB of that is due to the helpers"
             )
         );
     }
