@@ -192,9 +192,12 @@ public sealed class GossipTests
         {
             _peer.Node.Receive(First, Publish(Body));
             _peer.AnswerCrypto();
+            _peer.Node.Tick();
         }
 
         var copies = Array.ConvertAll(relays, relay => _peer.SentOf(Kind.Gossip, relay).Count);
+        _mesh.NowMs += 60;
+        _peer.Node.Tick();
         Assert.Equal(600, _peer.SentOf(Kind.Gossip, Second).Count);
         Assert.InRange(copies.Sum(), 470, 480);
         Assert.All(copies, count => Assert.InRange(count, 50, 400));
