@@ -150,7 +150,7 @@ static void bad_joins(void) {
   FAILS(ARGUMENT, "'options'", pantry_join(NULL, NULL, &client));
   FAILS(ARGUMENT, "'client'", pantry_join(&options, NULL, NULL));
   FAILS(ARGUMENT, "URL", pantry_join(&(egregore_options){.server = "localhost:80"}, NULL, &client));
-  FAILS(VERSION, "another export", egregore_join(PANTRY_ABI + 1, &options, NULL, 0, &client));
+  FAILS(VERSION, "different export", egregore_join(PANTRY_ABI + 1, &options, NULL, 0, &client));
   FAILS(SIZE, "not 1", egregore_join(PANTRY_ABI, &options, "", 1, &client));
   FAILS(ARGUMENT, "'room_options'", pantry_default_room_options(NULL));
   FAILS(ARGUMENT, "'rooms'", egregore_list_rooms(server, NULL));

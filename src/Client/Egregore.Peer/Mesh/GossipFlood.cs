@@ -13,8 +13,8 @@ namespace Egregore.Mesh;
 /// </para>
 /// <para>
 /// Neighbours get a message at about the same time, so most links would carry it in both directions. In a dense mesh,
-/// one end of each link therefore defers its copy, and drops it if the other end's arrives first. The message's id
-/// decides which end.
+/// one end of each link therefore defers its copy, and drops it if the other end's arrives first. The two ends
+/// take turns by the message's counter.
 /// </para>
 /// <para>
 /// A cache of ids and an age limit end the flood. There is no hop count: it could not be signed, so a forwarder could
@@ -227,7 +227,7 @@ internal sealed class GossipFlood(
             var link = links.All[(first + i) % links.Count];
             if (link.Peer == message.Gossip.Origin || message.Holders.Contains(link))
                 continue;
-            var isOdd = ((message.Gossip.Id ^ self.Low ^ link.Peer.Low) & 1) == 1;
+            var isOdd = ((message.Time ^ self.Low ^ link.Peer.Low) & 1) == 1;
             if (mayDefer && isOdd == (self < link.Peer))
                 continue;
             message.Holders.Add(link);

@@ -187,6 +187,11 @@ public sealed class GossipTests
     {
         PeerId[] relays = [new(5, 1), new(6, 1), new(7, 1)];
         Array.ForEach(relays, relay => _peer.Node.LinkOpened(relay, LinkKind.Relay));
+        // It announces its own join within a second, which is not a forwarded copy.
+        _mesh.NowMs += 1_000;
+        _peer.Node.Tick();
+        _peer.AnswerCrypto();
+        _peer.Sent.Clear();
 
         for (var i = 0; i < 600; i++, _mesh.NowMs += 10)
         {
