@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net.WebSockets;
 using Egregore.Client;
 using Egregore.Wire;
@@ -6,8 +7,8 @@ using Egregore.World;
 namespace Egregore.Bench.Nodes;
 
 /// <summary>
-/// A lightweight client with only a key, a ticket and a WebSocket (docs/reference/server-protocol.md). It has no rows,
-/// movement or direct links.
+/// A lightweight client with only a key, a ticket and a WebSocket (docs/reference/server-protocol.md). It keeps no
+/// rows, and has no movement or direct links.
 /// </summary>
 internal sealed class LeanPlayer : IDisposable
 {
@@ -30,6 +31,7 @@ internal sealed class LeanPlayer : IDisposable
     /// <param name="address">
     /// The player's apparent address. The benchmark acts as a proxy on the server's machine.
     /// </param>
+    /// <param name="subscribes">Whether it receives the rows of all tables.</param>
     /// <param name="cancellation">Cancels the join.</param>
     /// <exception cref="BenchException">The server refused.</exception>
     public static async Task<LeanPlayer> JoinAsync(
@@ -37,6 +39,7 @@ internal sealed class LeanPlayer : IDisposable
         Uri world,
         HttpMessageInvoker sockets,
         string address,
+        bool subscribes,
         CancellationToken cancellation
     )
     {
@@ -48,7 +51,12 @@ internal sealed class LeanPlayer : IDisposable
             player._socket.Options.KeepAliveInterval = TimeSpan.Zero;
             player._socket.Options.SetRequestHeader("X-Forwarded-For", address);
             await player._socket.ConnectAsync(world, sockets, cancellation).ConfigureAwait(false);
-            var hello = new Hello { Ticket = ticket, Protocol = ProtocolLimits.Version }.ToArray();
+            var hello = new Hello
+            {
+                Ticket = ticket,
+                Protocol = ProtocolLimits.Version,
+                SubscribesAll = subscribes,
+            }.ToArray();
             await player.SendAsync(Kind.Hello, hello, cancellation).ConfigureAwait(false);
             while (await player.ReceiveAsync(cancellation).ConfigureAwait(false) != Kind.Welcome) { }
             return player;
@@ -84,6 +92,26 @@ internal sealed class LeanPlayer : IDisposable
         var ping = new Ping { Id = ++_ping };
         await SendAsync(Kind.Ping, ping.ToArray(), cancellation).ConfigureAwait(false);
         while (await ReceiveAsync(cancellation).ConfigureAwait(false) != Kind.Pong) { }
+    }
+
+    /// <summary>
+    /// Reads messages for a while, and returns the longest time between two updates, in milliseconds.
+    /// </summary>
+    /// <exception cref="BenchException">The server refused.</exception>
+    public async Task<double> WatchAsync(TimeSpan time, CancellationToken cancellation)
+    {
+        // Earlier updates have piled up.
+        await PingAsync(cancellation).ConfigureAwait(false);
+        var (started, last, longest) = (Stopwatch.GetTimestamp(), TimeSpan.Zero, TimeSpan.Zero);
+        while (last < time)
+        {
+            if (await ReceiveAsync(cancellation).ConfigureAwait(false) is not (Kind.Delta or Kind.Batch))
+                continue;
+            var now = Stopwatch.GetElapsedTime(started);
+            (last, longest) = (now, now - last > longest ? now - last : longest);
+        }
+
+        return longest.TotalMilliseconds;
     }
 
     /// <summary>Drops the connection without a goodbye.</summary>

@@ -24,6 +24,9 @@ internal sealed class PlayerCrowd : IDisposable
     /// <summary>The number of players.</summary>
     public int Count => _players.Count;
 
+    /// <summary>Whether the players receive rows.</summary>
+    public bool Subscribes { get; init; }
+
     /// <summary>The number of worlds on each node, by the node's address.</summary>
     public SortedDictionary<string, int> WorldsByNode { get; } = new(StringComparer.Ordinal);
 
@@ -81,6 +84,19 @@ internal sealed class PlayerCrowd : IDisposable
         return [.. waits.SelectMany(wait => wait).Order()];
     }
 
+    /// <summary>The longest time between two updates of any player, in milliseconds.</summary>
+    /// <exception cref="BenchException">The server is gone.</exception>
+    public async Task<double> WatchAsync(TimeSpan time, CancellationToken cancellation)
+    {
+        var gaps = new double[Count];
+        await WithinAsync(
+            time,
+            limit => ForEachAsync(async (player, i) => gaps[i] = await player.WatchAsync(time, limit)),
+            cancellation
+        );
+        return gaps.Max();
+    }
+
     /// <summary>Every player stays idle, and only pings the server and reads its messages.</summary>
     /// <exception cref="BenchException">The server is gone.</exception>
     public Task IdleAsync(TimeSpan time, CancellationToken cancellation) =>
@@ -131,7 +147,7 @@ internal sealed class PlayerCrowd : IDisposable
         for (var i = 0; i < players; i++)
         {
             var player = await LeanPlayer
-                .JoinAsync(login, socket, _sockets, address, cancellation)
+                .JoinAsync(login, socket, _sockets, address, Subscribes, cancellation)
                 .ConfigureAwait(false);
             lock (_players)
                 _players.Add(player);

@@ -177,7 +177,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
         var login = new ServerLogin(http);
         var world = await login.FindAsync($"/ws/{room}", cancellation).ConfigureAwait(false);
         using var player = await LeanPlayer
-            .JoinAsync(login, world, sockets, "127.0.0.1", cancellation)
+            .JoinAsync(login, world, sockets, "127.0.0.1", subscribes: false, cancellation)
             .ConfigureAwait(false);
         for (var i = 0; i < count; i++)
         {
@@ -212,7 +212,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
             if (i >= tasks)
                 continue;
             var task = GridPaths.Find(_grid, [.. Enumerable.Range(0, paths).Select(_ => ends(random))]);
-            task = task with { FuelExpected = Math.Max(task.FuelExpected, SentFuel) };
+            task = task with { FuelExpected = Math.Max(task.FuelExpected, SentFuel), IsSecret = false };
             var isAnswered = false;
             new TaskRun(_work, report => isAnswered = isAnswered || answers.Writer.TryWrite((task, report))).Start(
                 task,
