@@ -62,25 +62,37 @@ public sealed class LeaderboardTests
         var (random, model) = (new Random(1), new OrderedDictionary<string, int>());
         for (var round = 0; round < 30; round++)
         {
+            List<(string Name, int? Points)> changes = [];
+            for (var i = 0; i < 1_000; i++)
+            {
+                // The ranking grows, and shrinks again. Its scores have both signs.
+                var (name, points) = ($"c{random.Next(3_000)}", random.Next(-20, 20) * (random.Next(2) == 0 ? 1 : 999));
+                if (random.Next(20) < round && model.Remove(name))
+                {
+                    changes.Add((name, null));
+                }
+                else if (round < 20)
+                {
+                    // The reference model lists players in the order in which the scores were reached.
+                    if (model.GetValueOrDefault(name) != points)
+                        model.Remove(name);
+                    changes.Add((name, model[name] = points));
+                }
+            }
+
             _world.Server!.Shared!.Change(db =>
             {
-                for (var i = 0; i < 1_000; i++)
+                foreach (var (name, points) in changes)
                 {
-                    // The ranking grows to several chunks, and shrinks again.
-                    var (name, points) = ($"c{random.Next(3_000)}", random.Next(40));
-                    if (random.Next(20) < round && model.Remove(name))
-                    {
+                    if (points is { } score)
+                        db.Table<League.Clan, string>().Put(new League.Clan(name, score));
+                    else
                         db.Table<League.Clan, string>().Delete(name);
-                    }
-                    else if (round < 20)
-                    {
-                        // The reference model lists players in the order in which the scores were reached.
-                        if (model.GetValueOrDefault(name) != points)
-                            model.Remove(name);
-                        db.Table<League.Clan, string>().Put(new League.Clan(name, model[name] = points));
-                    }
                 }
             });
+            // Every other round starts with nothing in memory.
+            if (round % 2 == 0)
+                _world.Restart();
             var sorted = model.OrderByDescending(one => one.Value).ToArray();
             var at = random.Next(sorted.Length);
             var expected = $"{sorted.Length} {RankAt(at)} {Slice(0, 3)} {Slice(Math.Max(0, at - 1), at + 2)}";

@@ -20,7 +20,6 @@ public sealed partial class PlayerIdTests
     public void A_tie_in_a_ranking_goes_to_the_earlier_score_across_rooms_and_restarts(string order)
     {
         var world = new TestWorld<Race>();
-        RestartTests.TakeSnapshotsOften(world);
         var players = Join(world, order, roomOf: i => $"room-{i % 2}");
         foreach (var player in players)
             player.Call(Race.Calls.Score(100, isRejected: false));
@@ -33,12 +32,12 @@ public sealed partial class PlayerIdTests
         players[1].Call(Race.Calls.Score(100, isRejected: false));
         AssertTop("Ada Cay Dan Bob");
 
-        Assert.True(world.Journal(VirtualServer.SharedJournal).Snapshots()[0] > 1);
         world.Restart();
         AssertTop("Ada Cay Dan Bob");
 
         world.Server!.Shared!.Delete(players[0].Id);
-        Assert.Equal(3, world.Server.Shared.Db.Find("$rank_stamps")!.Count);
+        world.Advance(seconds: 1);
+        AssertTop("Cay Dan Bob");
 
         void AssertTop(string names)
         {
@@ -117,7 +116,7 @@ public sealed partial class PlayerIdTests
         var world = new TestWorld<Skirmish>();
         for (var id = Content.Sharing.Voters.CountMax + 1; id > 0; id--)
             world.Call(Content.ContentModule.Calls.SetVoterWeight(new PeerId((ulong)id, 0), 1));
-        var voters = new Content.Sharing.Voters(Content.ContentModule.ReadRoster(world.Server!.Shared!.Db));
+        var voters = new Content.Sharing.Voters(world.Server!.Shared!.Read(Content.ContentModule.ReadRoster));
         Assert.Equal((false, true), (voters.Has(new PeerId(1, 0)), voters.Has(new PeerId(2, 0))));
     }
 

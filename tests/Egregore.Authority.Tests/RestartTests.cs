@@ -14,7 +14,7 @@ public sealed partial class RestartTests
 {
     // A restart rewrites these rows. The positions in them are compared instead.
     private static readonly string[] Rewritten = ["kept_places", "npc_records"];
-    private static readonly string[] Internal = ["$scheduled", "$keys", "$shared_keys", "$rank_stamps", "$names"];
+    private static readonly string[] Internal = ["$scheduled", "$keys", "$shared_keys", "$names"];
 
     [Theory]
     [InlineData(1, null, false)]
@@ -143,12 +143,12 @@ public sealed partial class RestartTests
         List<string> lines = [.. nextKeys];
         world.Advance(seconds: 1);
 
-        var (own, shared) = (world.World(room).Transactor.Db, world.Server!.Shared!.Db);
-        foreach (var (name, db) in new[] { ("room", own), ("shared", shared) })
-            AddTables(name, db);
+        var (own, shared) = (world.World(room).Transactor.Db, world.Server!.Shared!);
+        lines.AddRange(TablesOf("room", own));
+        lines.AddRange(shared.Read(db => TablesOf("shared", db)));
         foreach (var player in players)
         {
-            AddTables(player.Name, player.ClientCore.Cache.Db);
+            lines.AddRange(TablesOf(player.Name, player.ClientCore.Cache.Db));
             Add("words", own.Table<Attic.Word, string>().Where("author", player.Id));
             using var board = player.Leaderboard("careers.wins");
             Add("leaderboard", board.Top);
@@ -157,23 +157,28 @@ public sealed partial class RestartTests
         foreach (var text in Enumerable.Range(0, 9).Select(Attic.Text))
         {
             Add("index", own.Table<Attic.Junk, int>().Where("label", text));
-            Add("ranking", shared.Table<Attic.Lap, int>().RankedBy("seconds", text).Top(10));
+            Add("ranking", shared.Read(db => db.Table<Attic.Lap, int>().RankedBy("seconds", text).Top(10)));
         }
 
-        Add("stars", shared.Table<Attic.Lap, int>().RankedBy("stars", "").Top(10));
+        Add("stars", shared.Read(db => db.Table<Attic.Lap, int>().RankedBy("stars", "").Top(10)));
         for (var x = -1; x <= 1; x++)
             Add("cell", own.Table<Attic.Tile, long>().InCell(new Cell(x, 0)));
         Add("positions", world.Rows<Attic.Visitor>(room).Select(one => world.PositionOf(one.Player, room)));
         return lines;
 
-        void Add(string label, IEnumerable rows) =>
-            lines.AddRange(rows.Cast<object>().Select((row, i) => $"{label} {i}: {Describe(row)}"));
+        void Add(string label, IEnumerable rows) => lines.AddRange(LinesOf(label, rows));
 
-        void AddTables(string name, Database db)
-        {
-            foreach (var table in db.Definition.Tables.Select(table => table.Name).Except(Rewritten).Concat(Internal))
-                Add($"{name} {table}", db.Find(table)?.Objects ?? []);
-        }
+        static IEnumerable<string> LinesOf(string label, IEnumerable rows) =>
+            rows.Cast<object>().Select((row, i) => $"{label} {i}: {Describe(row)}");
+
+        static string[] TablesOf(string name, Database db) =>
+            [
+                .. db
+                    .Definition.Tables.Select(table => table.Name)
+                    .Except(Rewritten)
+                    .Concat(Internal)
+                    .SelectMany(table => LinesOf($"{name} {table}", db.Find(table)?.Objects ?? [])),
+            ];
     }
 
     private static string Describe(object? value) =>

@@ -34,6 +34,45 @@ public sealed partial class SharedMigrationTests
         Assert.Equal(1, world.Call(Second.Calls.Rank(ada.Id), "a"));
     }
 
+    [Fact]
+    public void Indexes_are_rebuilt_when_they_change_and_ties_keep_their_order()
+    {
+        var version = 0;
+        var world = new TestWorld(() => version == 0 ? new Unindexed() : new Indexed());
+        for (var id = 200; id > 0; id--)
+            world.Call(Unindexed.Calls.Add(id));
+        world.StopServer();
+
+        version = 1;
+        world.StartServer();
+        Assert.Equal("100 from 200", world.Call(Indexed.Calls.Describe()));
+        version = 0;
+        world.Restart();
+        world.Call(Unindexed.Calls.Add(202));
+        version = 1;
+        world.Restart();
+        Assert.Equal("101 from 200", world.Call(Indexed.Calls.Describe()));
+    }
+
+    public sealed partial class Unindexed : Game
+    {
+        [Table(Scope = Scope.Game)]
+        public partial record Clan([Key] int Id, int Region, [Ranked] int Points);
+
+        [Reducer]
+        private void Add(ReducerContext ctx, int id) => Clans.Put(new(id, id % 2, 1));
+    }
+
+    public sealed partial class Indexed : Game
+    {
+        [Table(Scope = Scope.Game)]
+        public partial record Clan([Key] int Id, [Index] int Region, [Ranked] int Points);
+
+        [Reducer]
+        private string Describe(ReducerContext ctx) =>
+            $"{ClansByRegion(0).Count} from {ClansByPoints.Top(1)[0].Row.Id}";
+    }
+
     public sealed partial class First : Game
     {
         [Table(Scope = Scope.Account)]

@@ -221,15 +221,26 @@ public sealed partial class SharedTableTests
     }
 
     [Theory]
-    [InlineData(VirtualServer.SharedJournal, false)]
-    [InlineData(VirtualServer.SharedJournal, true)]
-    [InlineData("a", false)]
-    [InlineData("a", true)]
-    public void A_write_with_an_unknown_outcome_stops_the_room_and_the_call_runs_once(string journal, bool isStored)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_commit_with_an_unknown_outcome_is_repeated_and_the_call_runs_once(bool isStored)
     {
         _world = new TestWorld<Market>();
         var ada = _world.Join("Ada", "a");
-        FailNextWrite(journal, isStored);
+        FailNextWrite(VirtualServer.SharedJournal, isStored);
+        ada.Call(Market.Calls.Move(ada.Id, 10, 7));
+        _world.Restart();
+        Assert.Equal(new Market.Totals(90, 7, 10, 7), ada.Call(Market.Calls.Audit()));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_room_that_cannot_store_what_the_shared_tables_have_stops_and_the_call_runs_once(bool isStored)
+    {
+        _world = new TestWorld<Market>();
+        var ada = _world.Join("Ada", "a");
+        FailNextWrite("a", isStored);
         var call = ada.BeginCall(Market.Calls.Move(ada.Id, 10, 7));
         Assert.Throws<JournalStoreException>(() => _world.Advance(seconds: 1));
         Assert.False(call.IsDone);

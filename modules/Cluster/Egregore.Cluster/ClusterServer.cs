@@ -63,6 +63,8 @@ public sealed class ClusterServer : ServerModule
         database ??= settings.ReadSection<ClusterOptions>(Section).Database;
         return database.Length == 0
             ? null
-            : ClusterDatabase.Read(database, (data, seed) => PreviewJournals(game, seed, SchemaCheck.Journals(data)));
+            : ClusterDatabase.Read(database, (data, seed) =>
+                PreviewJournals(game, seed, new PgSharedStore(data), SchemaCheck.Journals(data))
+            );
     }
 }

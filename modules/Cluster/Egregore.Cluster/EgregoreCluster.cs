@@ -82,7 +82,8 @@ public static class EgregoreCluster
         services.AddSingleton(options);
         services.AddSingleton(_ => data);
         services.AddSingleton<INodes, ClusterNodes>();
-        services.AddSingleton<IClusterJournal, PgSharedJournal>();
+        services.AddSingleton<ISharedStore, PgSharedStore>();
+        services.AddSingleton<GroupCommitter>();
         services.AddSingleton<ClusterLogins>();
         services.AddSingleton<IUsedNonces>(s => s.GetRequiredService<ClusterLogins>());
         services.AddSingleton<CrashDetector>();

@@ -26,8 +26,11 @@ internal sealed class PlayMeter(IWorldHost world) : WorldModule
                 continue;
             // While the rows cannot be stored, the player plays for free.
             var call = PaymentsModule.Calls.UsePlayTime(player);
-            if (world.Call(call) is { Code: RefusalCode.None } outcome)
-                _paidUntilMs[player] = call.Read(outcome.Value);
+            world.Call(call, outcome =>
+            {
+                if (outcome.Code == RefusalCode.None && world.Players.Contains(player))
+                    _paidUntilMs[player] = call.Read(outcome.Value);
+            });
         }
     }
 

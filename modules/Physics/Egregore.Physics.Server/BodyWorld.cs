@@ -1,5 +1,6 @@
 using System.Numerics;
 using Egregore.Physics.Journal;
+using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Physics.Server;
@@ -222,7 +223,7 @@ internal sealed class BodyWorld : IBodies
         BodyContact[] contacts = [.. _contacts];
         _contacts.Clear();
         foreach (var contact in contacts)
-            _transactor.Run(BodyTable.ContactReducer, contact, sender: default, nowMs);
+            _transactor.Scheduler.RunHook(new(BodyTable.ContactReducer, contact.ToArray()), player: default, nowMs);
         Observe(nowMs);
         foreach (var body in _kicked)
         {

@@ -195,7 +195,10 @@ public partial class TestWorld
     /// <param name="room">Null for the main world.</param>
     /// <exception cref="InvalidOperationException">The server is down.</exception>
     public IReadOnlyList<TRow> Rows<TRow>(string? room = null)
-        where TRow : class, IFlatTable<TRow> => World(room).Transactor.Db.Rows<TRow>();
+        where TRow : class, IFlatTable<TRow> =>
+        Server?.Shared is { } shared && shared.Has<TRow>()
+            ? shared.Read(db => db.Rows<TRow>())
+            : World(room).Transactor.Db.Rows<TRow>();
 
     /// <summary>The server's position of a player or a bot; null if it is not in the world.</summary>
     /// <param name="player">Its id.</param>
@@ -304,6 +307,9 @@ public partial class TestWorld
 
     /// <summary>The names of all worlds that have been opened.</summary>
     internal string[] Stored => [.. _journals.Keys.Order(StringComparer.Ordinal)];
+
+    internal MemorySharedStore SharedStore =>
+        field ??= new(() => IsDiskFull, write => Disk(VirtualServer.SharedJournal, write));
 
     internal MemoryJournalStore Journal(string world) =>
         _journals.TryGetValue(world, out var journal)

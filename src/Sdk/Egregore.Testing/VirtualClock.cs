@@ -95,11 +95,15 @@ internal sealed class VirtualScheduler(VirtualClock clock, double delayMs) : ISc
     private const long StopTimeoutUs = 60_000_000;
 
     private readonly VirtualClock _clock = clock;
-    private readonly long _delayUs = (long)(delayMs * 1_000);
     private bool _isKilled;
+
+    /// <summary>The time from a wake-up until the iteration.</summary>
+    public double DelayMs { get; set; } = delayMs;
 
     /// <summary>The load that its loops report, 0 to 100 percent. Work takes no virtual time.</summary>
     public int LoadPercent { get; set; }
+
+    private long DelayUs => (long)(DelayMs * 1_000);
 
     public IScheduledLoop Add(Action iteration, Func<int> waitMs) => new Loop(this, iteration, waitMs);
 
@@ -118,7 +122,7 @@ internal sealed class VirtualScheduler(VirtualClock clock, double delayMs) : ISc
             Wake();
         }
 
-        public void Wake() => RunAfter(owner._delayUs);
+        public void Wake() => RunAfter(owner.DelayUs);
 
         public void Leave() => _hasLeft = true;
 

@@ -15,7 +15,7 @@ namespace Egregore.Testing;
 /// <summary>One run of a server process: the main world, and the rooms and zones that have been opened.</summary>
 internal sealed partial class VirtualServer : IZoneTransport
 {
-    /// <summary>Names the journal of the shared tables; no room has this name.</summary>
+    /// <summary>Names the shared tables in <see cref="TestWorld.Disk"/>; no room has this name.</summary>
     public const string SharedJournal = "(shared)";
 
     private const double CommitMs = 1;
@@ -33,6 +33,7 @@ internal sealed partial class VirtualServer : IZoneTransport
         _startedMs = test.Clock.NowMs;
         Scheduler = new VirtualScheduler(test.Clock, delayMs: 0);
         _journal = new VirtualScheduler(test.Clock, CommitMs);
+        SharedScheduler = new VirtualScheduler(test.Clock, CommitMs);
         var options = test.Options.Server;
         var reputation = new ReputationService(options);
         if (reputations is not null)
@@ -41,14 +42,14 @@ internal sealed partial class VirtualServer : IZoneTransport
         var config = new GameConfig(key => test.Config.TryGetValue(key, out var value) ? value : null);
         var game = test.NewGame();
         var definition = GameBounds.Define(game, options);
-        if (SharedData.IsUsedBy(definition) || test.Journal(SharedJournal).Snapshots().Count > 0)
+        if (SharedData.IsUsedBy(definition) || SharedSchema.IsIn(test.SharedStore))
         {
             Shared = new SharedData(
                 test.NewGame(),
-                test.Journal(SharedJournal),
+                test.SharedStore,
                 options,
                 test.Clock,
-                _journal,
+                SharedScheduler,
                 test.Logger
             );
         }
@@ -73,7 +74,7 @@ internal sealed partial class VirtualServer : IZoneTransport
         };
         World("");
         // As on a real server, time passes in a room whether or not a player comes back.
-        foreach (var room in test.Stored.Where(name => name != SharedJournal && !ZoneId.TryParse(name, out _)))
+        foreach (var room in test.Stored.Where(name => !ZoneId.TryParse(name, out _)))
             World(room);
     }
 
@@ -84,6 +85,9 @@ internal sealed partial class VirtualServer : IZoneTransport
 
     /// <summary>Runs the loops of all its worlds.</summary>
     public VirtualScheduler Scheduler { get; }
+
+    /// <summary>Runs the exchanges of the shared tables with their store.</summary>
+    public VirtualScheduler SharedScheduler { get; }
 
     public string Node => "";
 
@@ -160,6 +164,7 @@ internal sealed partial class VirtualServer : IZoneTransport
     {
         Scheduler.Kill();
         _journal.Kill();
+        SharedScheduler.Kill();
         foreach (
             var connection in _worlds
                 .Values.SelectMany(world => world.Sessions.Connections)

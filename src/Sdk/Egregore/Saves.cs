@@ -99,7 +99,8 @@ public static class Saves
             .Table<SavePart, string>(TableName, part => part.Id)
             .Index("player", part => new PeerId(part.High, part.Low))
             .Hidden()
-            .Scoped(Scope.Account);
+            .Scoped(Scope.Account)
+            .IsUnmirrored = true;
         world.Lifecycle<SaveFile>(SaveName, (ctx, file) => Store(ctx, game, file));
     }
 

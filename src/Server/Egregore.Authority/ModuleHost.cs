@@ -81,12 +81,26 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
         }
     }
 
-    public CallOutcome Call(ReducerCall call)
+    public void Call(ReducerCall call, Action<CallOutcome>? done = null)
     {
-        var outcome = Transactor.Run(call, sender: default, world.NowMs);
+        var hasReturned = false;
+        world.Waiting.Run(this, () => Transactor.Run(call, sender: default, world.NowMs), Finish);
+        hasReturned = true;
         // A call from Report or PlayerLeft must not wait for a resting world's next tick to be stored.
         world.Loop.Wake();
-        return outcome;
+
+        void Finish(CallOutcome outcome)
+        {
+            try
+            {
+                using var scope = hasReturned ? BeginScope() : default;
+                done?.Invoke(outcome);
+            }
+            catch (Exception e) when (hasReturned && e is not OutOfMemoryException)
+            {
+                world.Log.ModuleFailed(name, nameof(Call), e);
+            }
+        }
     }
 
     public bool Send(PeerId player, ReadOnlySpan<byte> message)
@@ -119,7 +133,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
     public void Wake() => world.Loop.Wake();
 
     public T ReadShared<T>(Func<Database, T> read) =>
-        Transactor.Db.Shared is { } shared ? shared.Read(read) : read(Transactor.Db);
+        world.Shared is { } shared ? shared.ReadResident(read) : read(Transactor.Db);
 
     public IServerKey ServerKey => this;
 

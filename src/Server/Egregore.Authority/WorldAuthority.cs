@@ -44,7 +44,6 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     private readonly CommandQueue _queue;
     private readonly RelayMonitor _relays;
     private readonly RoomPace? _pace;
-    private readonly SharedLink? _shared;
     private readonly bool _opensOnDemand;
     private long _tick;
     private long _tickBefore;
@@ -76,7 +75,8 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Links = new LinkHost(LinkHost.PolicyOf(Game, setup.Definition, options), Sessions, Random);
         Modules = new ModuleSet(Log);
         _queue = new CommandQueue(CommandsMax, services.Budgets);
-        Transactor = Recover(setup, out _shared);
+        Transactor = Recover(setup, out var shared);
+        (Shared, Waiting) = (shared, new WaitingCalls(_time));
         Transactor.Db.PseudonymOf = player => services.Trust.PseudonymOf(player, setup.Definition.Options.Room);
         Transactor.Journal.BeforeGroup = () =>
         {
@@ -105,7 +105,10 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         var (gameLog, ctx) = (new GameLogWriter(Name, services.Game.Log, _time), Transactor.Context);
         ctx.Log = new GameLog(
             (level, text) =>
-                gameLog.Write(level, ctx.Running?.Name, ctx.Sender, Sessions.FindBody(ctx.Sender)?.Name, text)
+            {
+                if (Shared?.HasMissed != true)
+                    gameLog.Write(level, ctx.Running?.Name, ctx.Sender, Sessions.FindBody(ctx.Sender)?.Name, text);
+            }
         );
         if (Definition.FindReducer(EffectCalls.Reducer) is not null)
             Effects = new EffectHost(this, options.Effects, services, gameLog, setup.Log);
@@ -129,6 +132,8 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Loop = new WorldLoop(Transactor, setup.Store, this, loopOptions, _time, setup.Schedulers);
         Health = new WorldHealth(Name, Loop, Transactor.Context, Log, _time);
         _queue.Woken = Loop.Wake;
+        Shared?.Wake = Loop.Wake;
+        Shared?.MayBlock = true;
         try
         {
             if (setup.Room is null && Definition.ZoneCells > 0 && Motion is not null)
@@ -143,6 +148,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
             }
 
             StartRoom(NowMs);
+            Shared?.MayBlock = false;
             Refresh();
         }
         catch
@@ -213,6 +219,11 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
 
     public ModuleSet Modules { get; }
 
+    public WaitingCalls Waiting { get; }
+
+    /// <summary>Null if the game has no shared tables.</summary>
+    public SharedLink? Shared { get; }
+
     /// <summary>Null for the main world and for zones.</summary>
     public RoomSeats? Seats { get; }
 
@@ -274,6 +285,9 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         if (!IsSlow)
             RunTicks(nowMs);
         Zone?.Process(nowMs);
+        Shared?.MayBlock = Loop.IsFinishing;
+        if (Shared?.TakeNews() == true || (Shared is not null && Loop.IsFinishing))
+            RetryWaiting(nowMs);
         Admission.RetryWaiting();
         Commands.RunQueued(nowMs);
         if (!IsSlow)
@@ -307,10 +321,11 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
             Modules.Tick(nowMs);
         Zone?.Tick(nowMs);
         Moderation?.Tick(nowMs);
-        _shared?.Leaderboards?.Tick(nowMs);
+        Shared?.Leaderboards?.Tick(nowMs);
         SendUpdates(nowMs);
         if (IsDue(Math.Max(1, _options.TickRateHz / 4)))
         {
+            Waiting.Retry();
             Accounts.Refresh(nowMs);
             Departures.Sweep(nowMs);
             Admission.RenewTurnLogins(nowMs);
@@ -417,6 +432,16 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Status.Publish(nowMs);
     }
 
+    /// <summary>Runs what has waited for shared rows at once, since this node's turn to write may be short.</summary>
+    private void RetryWaiting(long nowMs)
+    {
+        RunTicks(nowMs);
+        Transactor.Tick(nowMs);
+        Departures.ReportPresence(nowMs);
+        Effects?.Settle(nowMs);
+        Waiting.Retry();
+    }
+
     private void SendUpdates(long nowMs)
     {
         var sendRateHz = Step >= LoadStep.FewerUpdates ? Math.Max(1, SendRateHz / 2) : SendRateHz;
@@ -475,9 +500,11 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Requests.Stop(reason);
         foreach (var connection in Sessions.Connections)
             connection.Close(RefusalCode.Stopping, reason, CloseStatus.GoingAway);
+        // Nobody hears these refusals any more, so clients repeat their calls on the next host.
+        Waiting.Stop(reason);
         Modules.Stop();
         Transactor.Scheduler.AbandonPostponed();
-        _shared?.Stop();
+        Shared?.Stop();
     }
 
     private void Refresh() => Statistics?.Refresh(_queue.Count, _relays.Percent, NowMs);

@@ -123,7 +123,10 @@ public sealed partial class EgregoreWorlds
     /// <exception cref="InvalidOperationException">The world is unavailable.</exception>
     /// <exception cref="TimeoutException">The world has stopped, is overloaded or is stuck.</exception>
     public Task<IReadOnlyList<TRow>> RowsAsync<TRow>(string? room = null)
-        where TRow : class, IFlatTable<TRow> => ReadAsync(db => db.Rows<TRow>(), room);
+        where TRow : class, IFlatTable<TRow> =>
+        _shared.Data is { } shared && shared.Has<TRow>()
+            ? OffThreadAsync(() => shared.Read(db => db.Rows<TRow>()))
+            : ReadAsync(db => db.Rows<TRow>(), room);
 
     /// <summary>
     /// Runs a function on the world's thread, between two transactions. It sees transactions that are not durable yet.
@@ -137,11 +140,13 @@ public sealed partial class EgregoreWorlds
     public async Task<T> ReadAsync<T>(Func<Database, T> read, string? room = null) =>
         await _calls.Find(room, writes: false).ReadAsync(transactor => read(transactor.Db));
 
-    /// <summary>Runs a short function on all rows of the shared tables, between transactions. Any thread.</summary>
-    /// <param name="read">Must write nothing. It may return rows, but not tables or lazy queries.</param>
+    /// <summary>Runs a short function on the shared tables. It blocks while their rows are loaded.</summary>
+    /// <param name="read">
+    /// Must have no effects, since it may run several times. It may return rows, but not tables or lazy queries.
+    /// </param>
     /// <exception cref="InvalidOperationException">The game has no shared tables.</exception>
     public T ReadShared<T>(Func<Database, T> read) =>
         _shared.Data is null
             ? throw new InvalidOperationException("The game has no shared tables.")
-            : _shared.Read(read);
+            : _shared.Data.Read(read);
 }

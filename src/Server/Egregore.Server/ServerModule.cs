@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Egregore.Authority.Shared;
 using Egregore.Server.Access;
 using Egregore.Server.Hosting;
 using Egregore.Server.Pages;
@@ -109,23 +110,12 @@ public abstract class ServerModule
     /// <summary>The result of <see cref="PreviewMigration"/> for some journals, which it only reads.</summary>
     /// <param name="game">The new version.</param>
     /// <param name="seed">The worlds' seed.</param>
-    /// <param name="journals">
-    /// The journals. The world name is empty for the main world, and null for the shared tables.
-    /// </param>
+    /// <param name="shared">The shared tables.</param>
+    /// <param name="journals">The worlds' journals. The name is empty for the main world.</param>
     protected static IReadOnlyList<(string Title, SchemaPlan Plan)> PreviewJournals(
         Game game,
         ulong seed,
-        IEnumerable<(string? World, IJournalStore Store)> journals
-    )
-    {
-        var (own, shared) = OfflineMigration.DefinitionsOf(game, seed);
-        return
-        [
-            .. from one in journals
-            select (
-                OfflineMigration.TitleOf(one.World),
-                SchemaPlan.Preview(one.World is null ? shared : own, one.Store)
-            ),
-        ];
-    }
+        ISharedStore shared,
+        IEnumerable<(string World, IJournalStore Store)> journals
+    ) => OfflineMigration.Preview(game, seed, shared, journals);
 }

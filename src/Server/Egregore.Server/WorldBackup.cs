@@ -48,7 +48,9 @@ public static class WorldBackup
             List<string> rooms = [];
             List<(string Journal, string Problem)> damaged = [];
             // Players and regions move between zones, so copies from different moments could lose or duplicate them.
-            var shared = SharedHost.JournalIn(from);
+            var shared = Path.Combine(SharedHost.FolderIn(from), SqliteSharedStore.FileName);
+            if (SqliteJournalStore.IsEmptied(shared))
+                throw SqliteSharedStore.Emptied(shared);
             var ends = SqliteBackup.FindEnds(() => ZoneJournals(from).Append(shared).Where(File.Exists));
             CopyFolder(from, part, until, rooms, damaged, except: SharedHost.Folder);
             if (rooms.Remove(Path.GetFileName(part)) || rooms.Exists(GameRooms.IsZone))
@@ -71,8 +73,16 @@ public static class WorldBackup
             {
                 // Last, so that it has every change that the copy of a room has made.
                 CopyFolder(Path.GetDirectoryName(shared)!, Path.Combine(part, SharedHost.Folder), null, rooms, damaged);
-                if (ends.TryGetValue(shared, out var end) && !damaged.Exists(one => one.Journal == shared))
+                if (ends.TryGetValue(shared, out var end))
+                {
                     CutShared(from, part, end, until, rooms, damaged);
+                }
+                else if (until is not null && SqliteSharedStore.HasOldJournal(SharedHost.FolderIn(from)))
+                {
+                    throw new EgregoreEnvironmentException(
+                        $"an earlier version of Egregore wrote the shared tables in {from}; use it for --until"
+                    );
+                }
             }
 
             var dropped = rooms.FindAll(room => !Directory.Exists(Path.Combine(part, "rooms", room)));
@@ -116,31 +126,21 @@ public static class WorldBackup
         List<(string Journal, string Problem)> damaged
     )
     {
-        var (shared, untilMs) = (SharedHost.JournalIn(part), until?.ToUnixTimeMilliseconds());
-        SharedCut cut;
-        using (
-            var store = new SqliteJournalStore(shared, new SqliteJournalOptions { Access = JournalAccess.ReadOffline })
-        )
-        {
-            if (JournalCheck.EarliestTimeMs(store) > untilMs)
-            {
-                throw new EgregoreEnvironmentException(
-                    $"{from} does not reach back to {until:u}; use an earlier backup"
-                );
-            }
-            cut = SharedCut.Find(store, (ulong)end, untilMs);
-        }
+        using var store = new SqliteSharedStore(SharedHost.FolderIn(part));
+        var cut = SharedCut.Find(store, end, until?.ToUnixTimeMilliseconds())
+            ?? throw new EgregoreEnvironmentException(
+                until is null
+                    ? $"the shared tables in {from} changed too much during the copy; try again"
+                    : $"{from} does not reach back to {until:u}; use an earlier backup"
+            );
+        store.Rewind(cut);
 
         // Such a room would keep the coins and items that the shared tables get back.
         foreach (var room in tooLate.Where(cut.Worlds.ContainsKey))
             Clear(Path.Combine(part, "rooms", room));
-        var ends = cut
-            .Worlds.Select(world =>
-                (Path.Combine(world.Key == "" ? "" : Path.Combine("rooms", world.Key), "world.db"), world.Value)
-            )
-            .Append((SharedHost.JournalIn(""), cut.Group));
-        foreach (var (journal, group) in ends)
+        foreach (var (world, group) in cut.Worlds)
         {
+            var journal = Path.Combine(world == "" ? "" : Path.Combine("rooms", world), "world.db");
             var (original, copy) = (Path.Combine(from, journal), Path.Combine(part, journal));
             if (
                 File.Exists(copy)

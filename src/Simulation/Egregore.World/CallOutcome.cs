@@ -17,4 +17,7 @@ public readonly record struct CallOutcome(RefusalCode Code, string Text, ulong T
     /// was refused.
     /// </summary>
     public ReadOnlyMemory<byte> Value { get; init; }
+
+    /// <summary>Whether it has not run only because its shared rows are on their way. Run it again then.</summary>
+    internal bool IsWaiting { get; init; }
 }

@@ -16,6 +16,11 @@ public sealed partial class Database
     /// </summary>
     internal int SharedRowsMax { get; set; } = int.MaxValue;
 
+    /// <summary>
+    /// Whether the running code cannot wait for rows, so that it must not open tables that load them.
+    /// </summary>
+    internal bool RefusesOnDemandTables { get; set; }
+
     /// <summary>In a replay: the read results that the reducer got on the server, in order. Otherwise null.</summary>
     internal Queue<byte>? Recorded { get; set; }
 
@@ -66,10 +71,17 @@ public sealed partial class Database
         // Ties in a ranking depend on rows that only the server has.
         if (!table.Definition.IsSimulated || table.Definition.Rankings.Count > 0)
             UsedSecret ??= table.Definition.Name;
+        if (RefusesOnDemandTables && table.Source is not null)
+        {
+            throw new InvalidOperationException(
+                $"ReadShared cannot read the table {table.Definition.Name}, whose rows load on demand. Call a reducer."
+            );
+        }
+
         if (!table.Definition.IsShared || Shared is null)
             return table;
         if (Reads is not null)
-            return Shared.Open()._tables[table.Definition.Ordinal];
+            return Shared.Open(table.Definition)._tables[table.Definition.Ordinal];
         if (RuleReads is not null && table.Definition.Mirroring == Mirroring.None)
         {
             throw new InvalidOperationException(

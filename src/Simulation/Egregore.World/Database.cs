@@ -135,11 +135,7 @@ public sealed partial class Database
     {
         var table = Definition.Tables.FirstOrDefault(table => table.GetType().GenericTypeArguments[0] == typeof(TRow))
             ?? throw new ArgumentException($"{Definition.Name} has no table of {typeof(TRow).Name}.");
-        UsedSecret ??= table.IsSimulated ? null : table.Name;
-        return
-        [
-            .. (table.IsShared && Shared is not null ? Shared.Rows(table) : _byName[table.Name].Objects).Cast<TRow>(),
-        ];
+        return [.. Find(table.Name)!.Objects.Cast<TRow>()];
     }
 
     /// <summary>
@@ -195,14 +191,9 @@ public sealed partial class Database
         }
     }
 
-    /// <summary>The rows of the tables that the journal stores, as they are now. Rankings need stamps first.</summary>
+    /// <summary>The rows of the tables that the journal stores, as they are now.</summary>
     internal TableImage[] DurableImages() =>
-        [
-            .. _tables
-                .Where(table => table.Definition.IsDurable)
-                .OrderBy(table => table.Definition.Name != WorldBuilder.RankStampsName)
-                .Select(table => table.Image()),
-        ];
+        [.. _tables.Where(table => table.Definition.IsDurable).Select(table => table.Image())];
 
     internal Table? Find(uint id) => _byId.GetValueOrDefault(id);
 

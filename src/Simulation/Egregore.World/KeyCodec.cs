@@ -23,6 +23,13 @@ public abstract class KeyCodec<TKey>
     /// Reads a key that occupies all of <paramref name="bytes"/>, or returns false. The bytes are untrusted.
     /// </summary>
     public abstract bool TryRead(ReadOnlySpan<byte> bytes, out TKey key);
+
+    internal byte[] ToArray(TKey key)
+    {
+        var bytes = new byte[SizeBytes(key)];
+        Array.Resize(ref bytes, Write(key, bytes));
+        return bytes;
+    }
 }
 
 /// <summary>The codecs that come with the engine.</summary>

@@ -22,14 +22,20 @@ public readonly struct Ranking<TRow, TKey>
     private const int RowsMax = 1_000;
 
     private readonly Table<TRow, TKey> _table;
-    private readonly RankIndex<TRow, TKey> _index;
+    private readonly int _field;
     private readonly string _group;
 
-    internal Ranking(Table<TRow, TKey> table, RankIndex<TRow, TKey> index, string group) =>
-        (_table, _index, _group) = (table, index, group);
+    internal Ranking(Table<TRow, TKey> table, int field, string group) =>
+        (_table, _field, _group) = (table, field, group);
 
     /// <summary>The number of rows.</summary>
-    public int Count => _table.Database.RecordOrReplay(_index.CountOf(_group));
+    public int Count => _table.Database.RecordOrReplay(Entries?.CountOf(_group) ?? 0);
+
+    /// <summary>Null in a replay, which gets the recorded answers instead.</summary>
+    private IRanking? Entries =>
+        _table.Database.Recorded is not null
+            ? null
+            : _table.Source?.Rankings[_field] ?? new SortedRanking(_table, _table.Definition.Rankings[_field]);
 
     /// <summary>The rank of a key's row, from 1; null if the ranking has no such row.</summary>
     public int? RankOf(TKey key) => Around(key, 0) is [var own] ? own.Rank : null;
@@ -37,7 +43,11 @@ public readonly struct Ranking<TRow, TKey>
     /// <summary>The best rows.</summary>
     /// <param name="count">The maximum number of rows, 0 to 1,000.</param>
     /// <exception cref="ArgumentOutOfRangeException">The count is out of range.</exception>
-    public IReadOnlyList<RankedRow<TRow>> Top(int count) => Read(0, Checked(count));
+    public IReadOnlyList<RankedRow<TRow>> Top(int count)
+    {
+        Check(count);
+        return Read(Entries?.Top(_group, count) ?? []);
+    }
 
     /// <summary>A key's row with its neighbours; empty if the ranking has no such row.</summary>
     /// <param name="key">The key of the row in the middle.</param>
@@ -45,22 +55,23 @@ public readonly struct Ranking<TRow, TKey>
     /// <exception cref="ArgumentOutOfRangeException">The count is out of range.</exception>
     public IReadOnlyList<RankedRow<TRow>> Around(TKey key, int count)
     {
-        var position = _table.Find(key) is { } row ? _index.PositionOf(_group, row) : -1;
-        var from = Math.Max(0, position - Checked(count));
-        return Read(from, position < 0 ? 0 : position + count + 1 - from);
+        Check(count);
+        var row = _table.Find(key);
+        var isRanked = row is not null && _table.Definition.Rankings[_field].GroupOf(row) == _group;
+        return Read((isRanked ? Entries?.Around(row!, count) : null) ?? []);
     }
 
-    private static int Checked(int count) =>
-        count is >= 0 and <= RowsMax
-            ? count
-            : throw new ArgumentOutOfRangeException(nameof(count), count, $"It must be 0 to {RowsMax}.");
+    private static void Check(int count)
+    {
+        if (count is < 0 or > RowsMax)
+            throw new ArgumentOutOfRangeException(nameof(count), count, $"It must be 0 to {RowsMax}.");
+    }
 
     /// <summary>The journal stores the answer, because a replay does not have the other rows.</summary>
-    private RankedRow<TRow>[] Read(int from, int count)
+    private RankedRow<TRow>[] Read(List<RankedObject> found)
     {
         var db = _table.Database;
-        RankedObject[] found = db.Recorded is null ? [.. _index.Range(_group, from, count)] : [];
-        var rows = new RankedRow<TRow>[Math.Clamp(db.RecordOrReplay(found.Length), 0, (2 * RowsMax) + 1)];
+        var rows = new RankedRow<TRow>[Math.Clamp(db.RecordOrReplay(found.Count), 0, (2 * RowsMax) + 1)];
         for (var i = 0; i < rows.Length; i++)
         {
             var (rank, row) = db.Recorded is null ? (found[i].Rank, found[i].Row) : (0, _table.SeenRows!.Dequeue());

@@ -13,16 +13,58 @@ namespace Egregore.World;
 /// </remarks>
 internal sealed class SecretRandom(ReadOnlyMemory<byte> secret) : ICallRandom
 {
+    // Calls that never return leave their keys behind.
+    private const int DeferredMax = 16_384;
+
+    private readonly Dictionary<(ReducerDefinition?, PeerId, uint), byte[][]> _deferred = [];
     private readonly ChaCha20 _stream = new();
     private readonly byte[] _key = new byte[ChaCha20.KeyBytes];
     private bool _hasKey;
+    private byte[]? _reused;
+    private int _deferredCount;
 
     public ulong Counter { get; set; }
 
     /// <summary>The key of the current call, for the journal; empty if the call drew no number.</summary>
     public ReadOnlySpan<byte> Key => _hasKey ? _key : default;
 
-    public void BeginCall() => _hasKey = false;
+    public void BeginCall()
+    {
+        _hasKey = _reused is not null;
+        if (_reused is null)
+            return;
+        _reused.CopyTo(_key, 0);
+        _stream.Reset(_key);
+        _reused = null;
+    }
+
+    /// <summary>
+    /// Keeps the current key for the call's next attempt. Otherwise, an outcome that needs shared rows would be drawn
+    /// again whenever it waits, and so become rarer than the others.
+    /// </summary>
+    public void Defer(in TransactionCall call)
+    {
+        if (!_hasKey)
+            return;
+        if (++_deferredCount > DeferredMax)
+        {
+            _deferred.Clear();
+            _deferredCount = 1;
+        }
+
+        var id = IdOf(call);
+        _deferred[id] = [.. _deferred.GetValueOrDefault(id, []), [.. _key]];
+    }
+
+    /// <summary>Gives the next call the key of an earlier attempt, if there was one.</summary>
+    public void Resume(in TransactionCall call)
+    {
+        if (_deferredCount == 0 || !_deferred.Remove(IdOf(call), out var keys))
+            return;
+        (_reused, _deferredCount) = (keys[0], _deferredCount - 1);
+        if (keys.Length > 1)
+            _deferred[IdOf(call)] = keys[1..];
+    }
 
     /// <summary>The next number of the current call.</summary>
     public ulong NextUInt64()
@@ -43,6 +85,12 @@ internal sealed class SecretRandom(ReadOnlyMemory<byte> secret) : ICallRandom
         Derive(key);
         return BinaryPrimitives.ReadUInt64LittleEndian(key);
     }
+
+    /// <summary>
+    /// A player who abandons a waiting call gets the same numbers again, whatever its next arguments.
+    /// </summary>
+    private static (ReducerDefinition?, PeerId, uint) IdOf(in TransactionCall call) =>
+        (call.Reducer, call.Sender, call.Sender.IsNone ? Journal.JournalFormat.Crc32C(call.ArgumentBytes) : 0);
 
     private void Derive(Span<byte> key)
     {

@@ -22,7 +22,6 @@ public sealed class Table<TRow, TKey> : Table
     private readonly TableIndex<TRow, TKey>[] _indexes;
     private readonly TableIndex<TRow, TKey, Cell>? _cells;
     private readonly TableIndex<TRow, TKey, PeerId>? _byOwner;
-    private readonly RankIndex<TRow, TKey>[] _rankings;
     private readonly Func<TRow, TKey> _key;
     private readonly bool _hasIndexes;
     private SmoothTracks<TRow, TKey>? _tracks;
@@ -33,7 +32,6 @@ public sealed class Table<TRow, TKey> : Table
         Typed = definition;
         _key = definition.Key;
         _indexes = indexes;
-        _rankings = definition.CreateRankIndexes?.Invoke(database) ?? [];
         _cells = definition.CellOf is null
             ? null
             : new TableIndex<TRow, TKey, Cell>("", definition.CellOf, KeyCodec.For<Cell>());
@@ -51,7 +49,7 @@ public sealed class Table<TRow, TKey> : Table
         {
             // The journal stores the count of every non-durable table that a reducer has opened.
             BeginRead();
-            return _rows.Count + UnreadCount;
+            return TotalCount + UnreadCount;
         }
     }
 
@@ -63,7 +61,8 @@ public sealed class Table<TRow, TKey> : Table
     {
         get
         {
-            BeginRead(_rows.Count)?.RecordAll();
+            BeginRead(TotalCount)?.RecordAll();
+            Source?.FindAll(LoadedRowsMax).ForEach(Adopt);
             return _rows;
         }
     }
@@ -77,11 +76,19 @@ public sealed class Table<TRow, TKey> : Table
     /// <summary>When not null: the row that each key had when it was first written, in that order.</summary>
     internal Dictionary<TKey, TRow?>? Touched { get; set; }
 
+    /// <summary>One row more than a reducer may read shows that it exceeds the bound.</summary>
+    private int LoadedRowsMax => Database.Reads is null ? int.MaxValue : Database.SharedRowsMax + 1;
+
+    private int TotalCount => Source?.Count ?? _rows.Count;
+
+    private TableIndex<TRow, TKey>[] AllIndexes =>
+        field ??= Array.FindAll<TableIndex<TRow, TKey>>([.. _indexes, _byOwner!, _cells!], index => index is not null);
+
     /// <summary>The row of a key, or null.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public TRow? Find(TKey key)
     {
-        var row = _rows.Find(key);
+        var row = Lookup(key);
         if (Database.RuleReads is not null || Database.Reads is not null)
             BeginRead()?.Record(key, row);
         return row;
@@ -158,7 +165,7 @@ public sealed class Table<TRow, TKey> : Table
         {
             if (candidate.Name == index && candidate is TableIndex<TRow, TKey, TIndex> typed)
             {
-                return Read(typed.Rows(value));
+                return Read(Lookup(typed, value));
             }
         }
         throw new ArgumentException($"Table {Typed.Name} has no index {index} of {typeof(TIndex)}.", nameof(index));
@@ -172,15 +179,15 @@ public sealed class Table<TRow, TKey> : Table
     public Ranking<TRow, TKey> RankedBy(string field, string group)
     {
         BeginRead();
-        var index = Array.Find(_rankings, ranking => ranking.Name == field)
-            ?? throw new ArgumentException($"Table {Typed.Name} has no ranked field {field}.", nameof(field));
-        return new Ranking<TRow, TKey>(this, index, group);
+        return Typed.Rankings.FindIndex(ranking => ranking.Name == field) is >= 0 and var index
+            ? new Ranking<TRow, TKey>(this, index, group)
+            : throw new ArgumentException($"Table {Typed.Name} has no ranked field {field}.", nameof(field));
     }
 
     /// <summary>The rows in one interest management cell, in ascending key order.</summary>
     /// <exception cref="InvalidOperationException">The table's rows have no cells.</exception>
     public OrderedMap<TKey, TRow> InCell(Cell cell) =>
-        Read((_cells ?? throw new InvalidOperationException($"Table {Typed.Name} has no cells.")).Rows(cell));
+        Read(Lookup(_cells ?? throw new InvalidOperationException($"Table {Typed.Name} has no cells."), cell));
 
     /// <summary>
     /// Whether a row belongs to the zone in which the reducer runs. Writing any other row rejects the call. Always true
@@ -199,11 +206,40 @@ public sealed class Table<TRow, TKey> : Table
             return null;
         }
         return count <= Database.SharedRowsMax
-            ? reads.Of(this, _rows)
+            ? reads.Of(this, _rows, TotalCount)
             : throw new ReducerRejectedException(
                 $"{Typed.Name}: a reducer can iterate over at most {Database.SharedRowsMax} shared rows "
                     + "(Shared:RowsMax). Find rows by key, by index or by rank"
             );
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private TRow? Lookup(TKey key)
+    {
+        if (Source?.Find(Typed.Codec.ToArray(key)) is { } stored)
+            Adopt(stored);
+        return _rows.Find(key);
+    }
+
+    private OrderedMap<TKey, TRow> Lookup<TIndex>(TableIndex<TRow, TKey, TIndex> index, TIndex value)
+        where TIndex : notnull
+    {
+        Source?.FindWhere(Array.IndexOf(AllIndexes, index), index.Codec.ToArray(value), LoadedRowsMax).ForEach(Adopt);
+        return index.Rows(value);
+    }
+
+    /// <summary>Holds a row of the <see cref="Table.Source"/> until the transaction ends.</summary>
+    private void Adopt(object row)
+    {
+        var key = _key((TRow)row);
+        if (_rows.Find(key) is null)
+            SetRow(key, null, (TRow)row);
+    }
+
+    internal override void Unload()
+    {
+        foreach (var row in _rows)
+            SetRow(_key(row), row, null);
     }
 
     private OrderedMap<TKey, TRow> Read(OrderedMap<TKey, TRow> rows)
@@ -244,8 +280,6 @@ public sealed class Table<TRow, TKey> : Table
         _rows.Restore(then);
         if (_hasIndexes || Database.RowChanged is not null)
             now.Diff(then, ChangeIndexes);
-        foreach (var ranking in _rankings)
-            ranking.Rebuild(_rows);
     }
 
     internal override void Undo(in RowChange change) =>
@@ -334,15 +368,20 @@ public sealed class Table<TRow, TKey> : Table
 
     /// <inheritdoc/>
     public override object? FindBytes(ReadOnlySpan<byte> key) =>
-        Typed.Codec.TryRead(key, out var value) ? _rows.Find(value) : null;
+        Typed.Codec.TryRead(key, out var value) ? Lookup(value) : null;
 
     /// <inheritdoc/>
     public override Cell? CellOf(object row) => Typed.CellOf?.Invoke((TRow)row);
 
     /// <inheritdoc/>
-    public override IEnumerable<object> RowsIn(Cell cell) => _cells is null ? [] : _cells.Rows(cell);
+    public override IEnumerable<object> RowsIn(Cell cell) => _cells is null ? [] : Lookup(_cells, cell);
 
-    internal override IReadOnlyList<IRankIndex> RankIndexes => _rankings;
+    internal override byte[] KeyBytes(object row) => Typed.Codec.ToArray(_key((TRow)row));
+
+    internal override string KeyText(object row) => FormattableString.Invariant($"{_key((TRow)row)}");
+
+    internal override byte[][] IndexValues(object row) =>
+        Array.ConvertAll(AllIndexes, index => index.ValueOf((TRow)row));
 
     internal override PeerId? PlayerOf(object row) =>
         Owner is { } ownerOf && ownerOf((TRow)row) is { IsNone: false } owner ? owner : null;
@@ -363,9 +402,9 @@ public sealed class Table<TRow, TKey> : Table
     {
         if (_byOwner is null && owner is TKey key)
         {
-            return _rows.Find(key) is { } row ? [row] : [];
+            return Lookup(key) is { } row ? [row] : [];
         }
-        return Owners!.Rows(owner);
+        return Lookup(Owners!, owner);
     }
 
     /// <summary>Selects a row's player; null if rows have no player.</summary>
@@ -375,14 +414,7 @@ public sealed class Table<TRow, TKey> : Table
     private TableIndex<TRow, TKey, PeerId>? Owners =>
         _byOwner ?? _indexes.OfType<TableIndex<TRow, TKey, PeerId>>().FirstOrDefault();
 
-    internal override void Drop(object row)
-    {
-        ApplyRow(_key((TRow)row), null);
-        foreach (var ranking in _rankings)
-        {
-            ranking.RemoveStamp((TRow)row, null);
-        }
-    }
+    internal override void Drop(object row) => ApplyRow(_key((TRow)row), null);
 
     internal override void CopyFrom(Table other)
     {
@@ -435,9 +467,10 @@ public sealed class Table<TRow, TKey> : Table
     /// <summary>Writes without a transaction's bounds: for recovery, and for the server's rows in a cache.</summary>
     internal void ApplyRow(TKey key, TRow? after)
     {
-        var before = _rows.Find(key);
+        var before = Lookup(key);
         if (before is not null || after is not null)
         {
+            Source?.Write(before, after);
             SetRow(key, before, after);
             Database.Log(new RowChange(this, before, after));
         }
@@ -488,16 +521,9 @@ public sealed class Table<TRow, TKey> : Table
             guard(this, before ?? after!);
             guard(this, after ?? before!);
         }
-        foreach (var ranking in _rankings)
-        {
-            ranking.AddStamp(before, after);
-        }
+        Source?.Write(before, after);
         SetRow(key, before, after);
         Database.Log(new RowChange(this, before, after));
-        foreach (var ranking in _rankings)
-        {
-            ranking.RemoveStamp(before, after);
-        }
     }
 
     private static bool HasLoneSurrogate(string text)
@@ -517,10 +543,6 @@ public sealed class Table<TRow, TKey> : Table
     {
         Touched?.TryAdd(key, before);
         _rows.Set(key, after);
-        foreach (var ranking in _rankings)
-        {
-            ranking.Change(before, after);
-        }
         if (_hasIndexes || Database.RowChanged is not null)
         {
             ChangeIndexes(key, before, after);

@@ -29,6 +29,9 @@ public abstract class Table
 
     internal Database Database { get; }
 
+    /// <summary>Null unless this is the server's shared table, and its rows load on demand.</summary>
+    internal IRowSource? Source { get; set; }
+
     /// <summary>In a replay: the rows of a non-durable table that the reducer counted, but did not read.</summary>
     internal int UnreadCount { get; set; }
 
@@ -73,7 +76,7 @@ public abstract class Table
     /// <summary>The rows as they are now, for <see cref="Restore"/>. It copies nothing until they change.</summary>
     internal abstract object Snapshot();
 
-    /// <summary>Returns to a snapshot. Restore the stamps of rankings first.</summary>
+    /// <summary>Returns to a snapshot.</summary>
     internal abstract void Restore(object snapshot);
 
     /// <summary>Reverts a change.</summary>
@@ -143,8 +146,17 @@ public abstract class Table
 
     internal abstract int CountOfPlayer(PeerId owner);
 
-    /// <summary>The indexes of <see cref="TableDefinition.Rankings"/>.</summary>
-    internal abstract IReadOnlyList<IRankIndex> RankIndexes { get; }
+    /// <summary>A row's encoded key.</summary>
+    internal abstract byte[] KeyBytes(object row);
+
+    /// <summary>A row's key, as a page shows it.</summary>
+    internal abstract string KeyText(object row);
+
+    /// <summary>A row's encoded value in each index: the declared ones, and then those of owners and cells.</summary>
+    internal abstract byte[][] IndexValues(object row);
+
+    /// <summary>Forgets the rows that it has taken from its <see cref="Source"/>.</summary>
+    internal abstract void Unload();
 
     /// <summary>The player that a row follows from zone to zone. Null if the row does not follow a player.</summary>
     internal PeerId? OwnerOf(object row) => Definition.IsDerived ? null : PlayerOf(row);

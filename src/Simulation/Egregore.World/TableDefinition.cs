@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Egregore.Wire;
 using Egregore.World.Shared;
@@ -55,6 +56,19 @@ public abstract class TableDefinition
     public bool IsSimulated { get; internal set; }
 
     internal abstract Mirroring Mirroring { get; }
+
+    /// <summary>Whether no world mirrors it, because only reducers and the host read it.</summary>
+    internal bool IsUnmirrored { get; set; }
+
+    /// <summary>Whether its rows grow with the number of accounts, so that the server loads them on demand.</summary>
+    internal bool LoadsOnDemand =>
+        Scope == Scope.Account
+        || Mirroring == Mirroring.Players
+        || Rankings.Count > 0
+        || Name == WorldBuilder.RankedNamesName;
+
+    /// <summary>The source code that selects its indexed values. Stored indexes are rebuilt when it changes.</summary>
+    internal string Selectors { get; private protected set; } = "";
 
     /// <summary>What a module has added to the table while it was registered, or null.</summary>
     public ITableExtension? Extension { get; set; }
@@ -170,10 +184,8 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
 
     internal Func<TRow, long, TRow>? WithKey { get; private set; }
 
-    internal Func<Database, RankIndex<TRow, TKey>[]>? CreateRankIndexes { get; private set; }
-
     internal override Mirroring Mirroring =>
-        !IsShared || IsSystem ? Mirroring.None
+        !IsShared || IsSystem || IsUnmirrored ? Mirroring.None
         : Scope == Scope.Account || OwnerOf is not null ? Mirroring.Players
         : IsHidden ? Mirroring.None
         : Rankings.Count == 0 ? Mirroring.All
@@ -188,10 +200,12 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     /// <param name="selector">The indexed value; a pure function of the row.</param>
     /// <param name="codec">How the value is written as bytes; needed for types that <see cref="KeyCodec.For{TKey}"/>
     /// does not know.</param>
+    /// <param name="source">Supplied by the compiler.</param>
     public TableDefinition<TRow, TKey> Index<TIndex>(
         string name,
         Func<TRow, TIndex> selector,
-        KeyCodec<TIndex>? codec = null
+        KeyCodec<TIndex>? codec = null,
+        [CallerArgumentExpression(nameof(selector))] string source = ""
     )
         where TIndex : notnull
     {
@@ -203,15 +217,20 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         }
         var keyCodec = codec ?? KeyCodec.For<TIndex>();
         _indexNames.Add(name);
+        Selectors += $"index {source};";
         _hasPlayerIndex |= typeof(TIndex) == typeof(PeerId);
         _indexes.Add(() => new TableIndex<TRow, TKey, TIndex>(name, selector, keyCodec));
         return this;
     }
 
     /// <summary>Gives each row an area-of-interest cell; a pure function of the row.</summary>
-    public TableDefinition<TRow, TKey> Cell(Func<TRow, Cell> selector)
+    public TableDefinition<TRow, TKey> Cell(
+        Func<TRow, Cell> selector,
+        [CallerArgumentExpression(nameof(selector))] string source = ""
+    )
     {
         Open();
+        Selectors += $"cell {source};";
         CellOf = selector;
         return this;
     }
@@ -220,9 +239,14 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     /// Gives each row an owner, who always sees it. Other peers see it only if <see cref="VisibleTo"/> allows that.
     /// </summary>
     /// <param name="selector">A pure function of the row. It returns the default value for a row without owner.</param>
-    public TableDefinition<TRow, TKey> OwnedBy(Func<TRow, PeerId> selector)
+    /// <param name="source">Supplied by the compiler.</param>
+    public TableDefinition<TRow, TKey> OwnedBy(
+        Func<TRow, PeerId> selector,
+        [CallerArgumentExpression(nameof(selector))] string source = ""
+    )
     {
         Open();
+        Selectors += $"owner {source};";
         OwnerOf = selector;
         return this;
     }
@@ -230,7 +254,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     /// <summary>Like <see cref="OwnedBy"/>, for a table whose key is the owner. It needs no index of owners.</summary>
     /// <exception cref="InvalidOperationException">The key is not a <see cref="PeerId"/>.</exception>
     public TableDefinition<TRow, TKey> OwnedByKey() =>
-        OwnedBy(Key as Func<TRow, PeerId> ?? throw new InvalidOperationException($"{Name} needs a PeerId key."));
+        OwnedBy(Key as Func<TRow, PeerId> ?? throw new InvalidOperationException($"{Name} needs a PeerId key."), "key");
 
     /// <summary>
     /// Row-level visibility: a viewer who does not own a row receives it only while <paramref name="rule"/> holds. A
@@ -336,11 +360,13 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     /// <param name="group">
     /// A pure function of the row, whose values each have their own ranking; null for a single ranking.
     /// </param>
+    /// <param name="groupSource">Supplied by the compiler.</param>
     public TableDefinition<TRow, TKey> Ranked(
         string name,
         Func<TRow, double> score,
         bool isAscending,
-        Func<TRow, string>? group
+        Func<TRow, string>? group,
+        [CallerArgumentExpression(nameof(group))] string groupSource = ""
     )
     {
         Open();
@@ -348,9 +374,8 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         {
             throw new ArgumentException($"Table {Name} is ranked, so it needs the scope Account or Game.");
         }
-        Rankings.Add(new RankDefinition<TRow>(name, isAscending, score, group));
-        CreateRankIndexes = db =>
-            [.. Rankings.Select(field => new RankIndex<TRow, TKey>((RankDefinition<TRow>)field, this, db))];
+        Rankings.Add(new(name, isAscending, row => score((TRow)row), group is null ? null : row => group((TRow)row)));
+        Selectors += $"rank {name} {isAscending} {groupSource};";
         return this;
     }
 

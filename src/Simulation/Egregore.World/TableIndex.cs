@@ -11,6 +11,9 @@ internal abstract class TableIndex<TRow, TKey>(string name)
 
     public abstract void Change(TKey key, TRow? before, TRow? after);
 
+    /// <summary>A row's indexed value, encoded.</summary>
+    public abstract byte[] ValueOf(TRow row);
+
     /// <summary>The filter of a subscription by equality, or null if the bytes are not a key of this index.</summary>
     public abstract Feeds.RowFilter<TRow>? Filter(ReadOnlySpan<byte> key, int ordinal);
 
@@ -33,6 +36,8 @@ internal sealed class TableIndex<TRow, TKey, TIndex>(string name, Func<TRow, TIn
     public KeyCodec<TIndex> Codec { get; } = codec;
 
     public OrderedMap<TKey, TRow> Rows(TIndex value) => _buckets.TryGetValue(value, out var bucket) ? bucket : None;
+
+    public override byte[] ValueOf(TRow row) => Codec.ToArray(Selector(row));
 
     public override void Change(TKey key, TRow? before, TRow? after)
     {

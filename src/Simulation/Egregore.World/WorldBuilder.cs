@@ -10,6 +10,7 @@ public sealed class WorldBuilder
     internal const string ConnectName = "$connect";
     internal const string DisconnectName = "$disconnect";
     internal const string PendingName = "$pending";
+    internal const string RankedNamesName = "$names";
     internal const string RankStampsName = "$rank_stamps";
 
     /// <summary>Runs in place of a <see cref="DisconnectName"/> that has failed.</summary>
@@ -288,9 +289,9 @@ public sealed class WorldBuilder
         _tables.ForEach(table => table.IsDurable = table.IsShared || table == Scheduled);
         _reducers.Clear();
         _zoneCells = 0;
+        AddSystemTable(RankedNamesName, static (RankedName row) => new PeerId(row.High, row.Low));
+        // Only the journals of earlier versions have rows in these two.
         AddSystemTable(PendingName, static (PendingRecords row) => row.Id);
-        AddSystemTable("$names", static (RankedName row) => new PeerId(row.High, row.Low));
-        // Added even without rankings, because a table that is set aside would come after the rows in a snapshot.
         AddSystemTable(RankStampsName, static (RankStamp row) => row.Id);
     }
 

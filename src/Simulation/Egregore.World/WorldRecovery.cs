@@ -13,7 +13,7 @@ public sealed record RecoveryOptions
     public bool DropRemovedTables { get; init; }
 
     /// <summary>
-    /// The records that the world has committed in the shared journal. Any that its own journal lacks are added to it.
+    /// The records that the world has committed with shared rows. Any that its own journal lacks are added to it.
     /// </summary>
     internal IReadOnlyList<PendingRecords> Pending { get; init; } = [];
 }
@@ -186,19 +186,12 @@ public static class WorldRecovery
             Compare(FromOldest ? null : Target);
         }
 
-        private void Compare(SnapshotTarget? loaded)
-        {
-            var steps = _schemas is null
-                ? []
-                : new SchemaComparison(_schemas, _migration!, definition, recovery.DropRemovedTables, loaded)
-                    .Run()
-                    .Steps;
-            // If the schema comparison explains a mismatch, prefer its advice.
-            var unexplained = Target.Mismatches.Where(misfit =>
-                !steps.Any(step => step.Kind == SchemaStepKind.Refuse && step.Table == misfit.Table)
+        private void Compare(SnapshotTarget? loaded) =>
+            Plan = Target.Complete(
+                _schemas is null
+                    ? new SchemaPlan([])
+                    : new SchemaComparison(_schemas, _migration!, definition, recovery.DropRemovedTables, loaded).Run()
             );
-            Plan = new SchemaPlan([.. steps, .. unexplained]);
-        }
 
         private void AppendPending()
         {

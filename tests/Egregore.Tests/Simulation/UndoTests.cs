@@ -78,11 +78,7 @@ public sealed class UndoTests
                 WorldTimeMs = StartMs,
                 Tick = new MotionClock(world.Motion!.TickRateHz).TickAt(StartMs),
             };
-            var tables = _simulation.Db.Tables.ToArray();
-            _simulation.StartUndoLog(
-                UndoTicks,
-                [.. tables.OrderBy(table => table.Definition.Name != WorldBuilder.RankStampsName)]
-            );
+            _simulation.StartUndoLog(UndoTicks, _simulation.Db.Tables.ToArray());
             foreach (var player in _players)
             {
                 var state = new byte[world.Motion.StateSizeBytes];

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Egregore.Bench;
-using Egregore.Bench.Play;
 
 namespace Egregore.Tools;
 
@@ -25,9 +24,11 @@ internal sealed class BenchCommand : Command
     {
         Description = "cluster, net, play: a short run that only shows that the benchmark works",
     };
-    private readonly Option<PlayPart?> _part = new("--part")
+    private readonly Option<string?> _part = new("--part")
     {
-        Description = "play: measure only one game, or only the latency",
+        Description =
+            "Measure only one part. play: football, skirmish, rts, outcome, chromium or resimulate; cluster: "
+            + "accounts, commits or worlds",
     };
     private readonly Option<string?> _ratings = new("--ratings")
     {
@@ -63,7 +64,7 @@ internal sealed class BenchCommand : Command
             {
                 Repeats = Math.Clamp(result.GetValue(_repeats), 1, 100),
                 IsQuick = result.GetValue(_quick),
-                PlayPart = result.GetValue(_part),
+                Part = result.GetValue(_part),
                 RatingsFile = result.GetValue(_ratings),
                 FoldsDirectory = result.GetValue(_folds),
             };

@@ -1,5 +1,3 @@
-using Egregore.Bench.Play;
-
 namespace Egregore.Bench;
 
 /// <summary>One area of measures: <c>egregore bench NAME</c>.</summary>
@@ -35,8 +33,16 @@ public sealed record BenchContext(string PeersDirectory, Action<string> Log)
     /// <summary>Whether <c>cluster</c>, <c>net</c> and <c>play</c> only run a short smoke test.</summary>
     public bool IsQuick { get; init; }
 
-    /// <summary>The one part of the area <c>play</c> to run; null: all.</summary>
-    public PlayPart? PlayPart { get; init; }
+    /// <summary>The name of the one part of an area to run; null: all.</summary>
+    public string? Part { get; init; }
+
+    /// <summary>The parts to run.</summary>
+    /// <exception cref="BenchException">The area has no part of that name.</exception>
+    internal T[] Parts<T>()
+        where T : struct, Enum =>
+        Part is null ? Enum.GetValues<T>()
+        : Enum.TryParse<T>(Part, ignoreCase: true, out var only) ? [only]
+        : throw new BenchException($"--part must be one of {string.Join(", ", Enum.GetNames<T>()).ToLowerInvariant()}");
 
     /// <summary>A ratings file in the format of MovieLens' <c>u.data</c>, or null.</summary>
     public string? RatingsFile { get; init; }

@@ -9,7 +9,7 @@ namespace Egregore.Cluster.Storage;
 internal static class ClusterDatabase
 {
     /// <summary>The script <c>schema-N.sql</c> upgrades version N - 1 to N.</summary>
-    private const int SchemaVersion = 7;
+    private const int SchemaVersion = 8;
 
     /// <summary>Serializes the upgrades of nodes that start at the same time.</summary>
     private const long SchemaLock = 0x4547_5245_474f_5245;
@@ -103,7 +103,7 @@ internal static class ClusterDatabase
             return new NpgsqlConnectionStringBuilder(Defaults + database)
             {
                 ApplicationName = "egregore",
-                MaxAutoPrepare = 20,
+                MaxAutoPrepare = 40,
                 // No statement here leaves anything behind in its session.
                 NoResetOnClose = true,
             };

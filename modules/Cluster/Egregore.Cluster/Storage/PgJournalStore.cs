@@ -34,7 +34,7 @@ internal sealed class PgJournalStore : IJournalStore
 
     // Null for a reader, so that none of its writes matches the world's row.
     private long? _epoch;
-    private bool _isUncertain;
+    private volatile bool _isUncertain;
 
     /// <summary>Takes a world over, or creates an empty one.</summary>
     /// <exception cref="JournalStoreException">The database does not answer.</exception>
@@ -53,6 +53,9 @@ internal sealed class PgJournalStore : IJournalStore
 
     public string World { get; }
 
+    /// <summary>Null if it appends each group by itself.</summary>
+    public GroupCommitter? Committer { get; init; }
+
     /// <summary>Names this owner in the world's row, until another one takes the world over.</summary>
     public Guid Owner { get; } = Guid.NewGuid();
 
@@ -70,6 +73,20 @@ internal sealed class PgJournalStore : IJournalStore
             part: 0,
             bytes.ToArray()
         );
+
+    public bool TryBeginAppend(ulong group, ReadOnlyMemory<byte> bytes, Action<bool> done)
+    {
+        return !_isUncertain
+            && _epoch is { } epoch
+            && Committer?.TryAdd(new(World, epoch, (long)group, bytes.ToArray(), Finish)) == true;
+
+        void Finish(GroupCommitter.Outcome outcome)
+        {
+            if (outcome == GroupCommitter.Outcome.Unknown)
+                _isUncertain = true;
+            done(outcome == GroupCommitter.Outcome.Stored);
+        }
+    }
 
     public IEnumerable<StoredGroup> ReadGroups(ulong from) =>
         Read("SELECT number, bytes FROM journal_group WHERE world = @World AND number >= @number ORDER BY 1", from)

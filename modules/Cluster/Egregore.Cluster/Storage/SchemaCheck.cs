@@ -11,19 +11,13 @@ namespace Egregore.Cluster.Storage;
 /// </summary>
 internal sealed class SchemaCheck(WorldDefinition definition, NpgsqlDataSource data)
 {
-    /// <summary>All journals, the shared tables first, named as <c>ServerModule.PreviewJournals</c> needs.</summary>
-    public static IEnumerable<(string? World, IJournalStore Store)> Journals(NpgsqlDataSource data) =>
+    /// <summary>The journals of all worlds, named as <c>ServerModule.PreviewJournals</c> needs.</summary>
+    public static IEnumerable<(string World, IJournalStore Store)> Journals(NpgsqlDataSource data) =>
         from world in data.Query<string>(
-            "SELECT world FROM snapshot GROUP BY world ORDER BY world <> @Name, world <> @Main, world",
-            new { PgSharedJournal.Name, HostedWorlds.Main }
+            "SELECT world FROM snapshot WHERE world <> @OldJournal GROUP BY world ORDER BY world <> @Main, world",
+            new { PgSharedStore.OldJournal, HostedWorlds.Main }
         )
-        let name = world switch
-        {
-            PgSharedJournal.Name => null,
-            HostedWorlds.Main => "",
-            _ => world,
-        }
-        select ((string?)name, (IJournalStore)PgJournalStore.OpenToRead(data, world));
+        select (world == HostedWorlds.Main ? "" : world, (IJournalStore)PgJournalStore.OpenToRead(data, world));
 
     /// <summary>Compares the game with the main world and with the worlds that were opened last.</summary>
     /// <exception cref="SchemaRefusedException">The game cannot read one of them.</exception>

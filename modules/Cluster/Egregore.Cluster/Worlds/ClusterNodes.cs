@@ -22,6 +22,7 @@ internal sealed class ClusterNodes(
     IClusterMembershipService membership,
     CrashDetector crashes,
     NpgsqlDataSource data,
+    GroupCommitter committer,
     NewRooms rooms,
     ClusterLogins logins,
     ServerOptions server,
@@ -166,7 +167,8 @@ internal sealed class ClusterNodes(
     public IEndpointConventionBuilder MapDashboard(IEndpointRouteBuilder app, string path) =>
         app.MapOrleansDashboard(path);
 
-    public IJournalStore OpenJournal(string world) => new PgJournalStore(data, world, options);
+    public IJournalStore OpenJournal(string world) =>
+        new PgJournalStore(data, world, options) { Committer = committer };
 
     private async Task<IReadOnlyList<RoomInfo>> ListAsync()
     {

@@ -66,8 +66,7 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
                 Rate(player, rating, nowMs);
                 break;
             case AssetReport report when TryChargeAlone(player, WriteCost, nowMs):
-                if (AddReport(player, report, nowMs) is { } problem)
-                    Send(player, MessageBody.Receipt(new() { Problem = $"Your report was not filed. {problem}" }));
+                AddReport(player, report, nowMs);
                 break;
             case ContestSync sync when TryCharge(player, ReadCost, nowMs):
                 Synchronize(player, sync, nowMs);
@@ -75,19 +74,31 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
         }
     }
 
-    /// <summary>Returns why the report is not in the operator's queue, or null.</summary>
-    private string? AddReport(PeerId player, AssetReport report, long nowMs)
+    private void AddReport(PeerId player, AssetReport report, long nowMs)
     {
         const string Busy = "The server is busy. Try again later.";
         if (report is not { AssetId.Length: ContentId.SizeBytes, Reason.Length: > 0 and <= Round.ReasonLengthMax })
-            return "It is malformed.";
+        {
+            Refuse("It is malformed.");
+            return;
+        }
+
         var key = ContentId.Read(report.AssetId.Span).A;
         if (_store.CheckReport(key, player, Voters) is { } problem)
-            return problem;
-        if (!Voters.Has(player) && !_newcomers.TryTake(WriteCost, nowMs))
-            return Busy;
-        var outcome = world.Call(ContentModule.Calls.AddAssetReport(key, player, report.Reason));
-        return outcome.Code == RefusalCode.None ? null : Busy;
+            Refuse(problem);
+        else if (!Voters.Has(player) && !_newcomers.TryTake(WriteCost, nowMs))
+            Refuse(Busy);
+        else
+            world.Call(ContentModule.Calls.AddAssetReport(key, player, report.Reason), OnAdded);
+
+        void OnAdded(CallOutcome outcome)
+        {
+            if (outcome.Code != RefusalCode.None)
+                Refuse(Busy);
+        }
+
+        void Refuse(string reason) =>
+            Send(player, MessageBody.Receipt(new() { Problem = $"Your report was not filed. {reason}" }));
     }
 
     private void RefreshRoster()
@@ -115,13 +126,20 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
                 PublicKey = sent.PublicKey,
                 Signature = sent.Signature,
             };
-            var outcome = world.Call(ContentModule.Calls.AddSignedAsset(proposal.ToArray()));
-            // Without a receipt, the client sends it again.
-            if (outcome.Code == RefusalCode.StorageUnavailable)
-                return;
-            problem = outcome.Code == RefusalCode.None ? null : outcome.Text;
+            world.Call(ContentModule.Calls.AddSignedAsset(proposal.ToArray()), outcome =>
+            {
+                // Without a receipt, the client sends it again.
+                if (outcome.Code is not (RefusalCode.StorageUnavailable or RefusalCode.Overloaded))
+                    SendReceipt(player, id, stored, outcome.Code == RefusalCode.None ? null : outcome.Text);
+            });
+            return;
         }
 
+        SendReceipt(player, id, stored, problem);
+    }
+
+    private void SendReceipt(PeerId player, ContentId id, ContentModule.ContentAsset? stored, string? problem)
+    {
         // A client sends an asset both before and after its peers have voted.
         _submitted += stored is null || problem is not null ? 1 : 0;
         if (problem is null)

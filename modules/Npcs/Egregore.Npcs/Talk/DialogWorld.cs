@@ -46,6 +46,9 @@ internal sealed class DialogWorld(IWorldHost world) : WorldModule
     public override object Report(long nowMs) =>
         new { Conversations = Conversations.Count, Model = _model.IsPresent ? _model.Report() : null };
 
+    /// <summary>
+    /// Returns false if the script fails. While its shared rows are unavailable, each tick tries again.
+    /// </summary>
     private bool Run(ReducerCall call, PeerId player, long nowMs) =>
-        world.Transactor.Run(call, player, nowMs).Code == Wire.RefusalCode.None;
+        world.Transactor.Run(call, player, nowMs).Code is Wire.RefusalCode.None or Wire.RefusalCode.StorageUnavailable;
 }

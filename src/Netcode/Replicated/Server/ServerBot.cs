@@ -12,6 +12,8 @@ namespace Egregore.Authority.Movement;
 /// <remarks>Belongs to the world's loop.</remarks>
 internal sealed class ServerBot(WorldAuthority world, Session session) : IBot, IInputSource
 {
+    private bool _isRemoved;
+
     public ReadOnlySpan<byte> State => session.LastState;
 
     public bool IsKicked { get; set; }
@@ -31,7 +33,14 @@ internal sealed class ServerBot(WorldAuthority world, Session session) : IBot, I
     public void FindNearby(int units, int countMax, List<(PeerId Id, Position At, bool IsBot)> seen) =>
         world.Motion!.FindNearby(session, units, countMax, seen);
 
-    public CallOutcome Call(ReducerCall call) =>
+    public CallOutcome Call(ReducerCall call)
+    {
+        var outcome = new CallOutcome(RefusalCode.None, "", 0);
+        world.Waiting.Run(this, () => _isRemoved ? default : Run(call), done => outcome = done);
+        return outcome;
+    }
+
+    private CallOutcome Run(ReducerCall call) =>
         world.Room.ClosedBecause is { } reason
             ? new CallOutcome(RefusalCode.RoomClosed, reason, 0)
             : world.Transactor.Calls.RunAsPlayer(call, session.Peer, world.NowMs);
@@ -44,5 +53,9 @@ internal sealed class ServerBot(WorldAuthority world, Session session) : IBot, I
             world.NowMs
         );
 
-    public void Remove() => world.Motion!.RemoveBot(session);
+    public void Remove()
+    {
+        _isRemoved = true;
+        world.Motion!.RemoveBot(session);
+    }
 }

@@ -42,7 +42,6 @@ internal sealed class TickRunner
     private readonly IMotion _motion;
     private readonly Simulation _simulation;
     private readonly MotionClock _clock;
-    private readonly LagCompensation _rewind;
     private readonly Action<Session, AvatarChanges> _changed;
     private readonly Action<long> _runCalls;
     private readonly List<Session> _stepped = [];
@@ -60,18 +59,20 @@ internal sealed class TickRunner
         (_world, _motion, _simulation, _changed) = (world, motion, world.Transactor.Simulation, changed);
         _clock = new MotionClock(motion.TickRateHz);
         _simulation.Tick = _clock.TickAt(world.NowMs);
-        _rewind = new LagCompensation(motion, world, _simulation);
+        Rewind = new LagCompensation(motion, world, _simulation);
         _simulation.StepFailed = exception => world.Log.RuleFailed("the motion's step", exception);
         _runCalls = tick => DequeueCalls(only: null, runsThem: true, tick);
         // In a rollback room, a player acts in the tick that it sees, so there is nothing to rewind.
         if (world.Definition.IsRollback)
             Rollback = new RollbackHost(world, this, _runCalls);
         else
-            _simulation.Avatars.Rewind = _rewind;
+            _simulation.Avatars.Rewind = Rewind;
     }
 
     /// <summary>Null in a replicated world.</summary>
     public RollbackHost? Rollback { get; }
+
+    public LagCompensation Rewind { get; }
 
     /// <summary>Whether the world has ticks. Without them, calls run as they arrive.</summary>
     public bool HasTicks => _motion is not Still;
@@ -124,7 +125,7 @@ internal sealed class TickRunner
     public void Add(Session session, IInputSource? inputs)
     {
         session.Avatar!.Inputs = inputs;
-        session.History ??= _rewind.NewHistory();
+        session.History ??= Rewind.NewHistory();
         if (!_stepped.Contains(session))
             _stepped.Add(session);
     }
@@ -369,9 +370,9 @@ internal sealed class TickRunner
 
             if (runsThem)
             {
-                _rewind.Begin(call.Session, call.Request);
+                Rewind.Begin(call.Session, call.Request);
                 _world.Commands.RunHeldCall(call.Session, call.Request, call.IsExcess);
-                _rewind.End();
+                Rewind.End();
                 RollbackHost.OnCall(call.Session);
             }
 

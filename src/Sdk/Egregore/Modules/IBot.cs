@@ -28,6 +28,9 @@ public interface IBot
     void FindNearby(int units, int countMax, List<(PeerId Id, Position At, bool IsBot)> seen);
 
     /// <summary>Runs a reducer with the checks that apply to a player's call.</summary>
+    /// <returns>
+    /// A call that has to wait for shared rows runs later, and counts as accepted with transaction 0.
+    /// </returns>
     CallOutcome Call(ReducerCall call);
 
     /// <summary>Runs <c>OnJoin</c> again after a restart, to rebuild its non-durable rows.</summary>

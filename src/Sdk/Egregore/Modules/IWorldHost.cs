@@ -29,13 +29,20 @@ public interface IWorldHost
     bool IsOverloaded { get; }
 
     /// <summary>
-    /// Runs a reducer as the server, so <c>ctx.Sender</c> is no player. Its rows are visible at once, and durable soon.
+    /// Runs a reducer as the server, so <c>ctx.Sender</c> is no player. It runs at once, unless it has to wait for
+    /// shared rows. A module's calls keep their order.
     /// </summary>
-    /// <returns>The transaction and the return value, or why the call was refused.</returns>
-    CallOutcome Call(ReducerCall call);
+    /// <param name="call">The reducer and its arguments.</param>
+    /// <param name="done">
+    /// Gets the return value, or why the call was refused. Its rows are visible by then, and durable soon.
+    /// </param>
+    void Call(ReducerCall call, Action<CallOutcome>? done = null);
 
-    /// <summary>Runs a short function on all rows of the shared tables, between transactions.</summary>
+    /// <summary>Runs a short function on game-scoped tables, between transactions.</summary>
     /// <param name="read">Must write nothing. It may return rows, but not tables or lazy queries.</param>
+    /// <exception cref="InvalidOperationException">
+    /// It reads a table whose rows load on demand: one that is account-scoped, owned or ranked. Use a reducer.
+    /// </exception>
     T ReadShared<T>(Func<Database, T> read);
 
     /// <summary>Sends a message to this module on a player's client, reliably and in order.</summary>

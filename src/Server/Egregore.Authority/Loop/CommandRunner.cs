@@ -1,5 +1,6 @@
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
+using Egregore.Authority.Shared;
 using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 using Egregore.World;
@@ -145,12 +146,53 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
 
     private void RunCall(Session session, ReadOnlySpan<byte> payload, bool isExcess, long nowMs)
     {
-        if (!isExcess && world.Zone?.IsLeaving(session) == true)
-            return;
         world.Statistics?.Calls += isExcess ? 0 : 1;
+        if (world.Waiting.Has(session) || !TryRunCall(session, payload, isExcess, nowMs))
+            Postpone(session, payload.ToArray(), isExcess);
+    }
+
+    /// <summary>Queues a call that waits for shared rows, or behind one that does.</summary>
+    private void Postpone(Session session, byte[] payload, bool isExcess)
+    {
+        var id = session.Id;
+        world.Waiting.Add(session, Retry, outcome =>
+        {
+            if (outcome.Code != RefusalCode.None && session.Id == id)
+                Decline(session, payload, outcome.Code, outcome.Text);
+        });
+
+        CallOutcome Retry()
+        {
+            var (started, nowMs) = (time.GetTimestamp(), world.NowMs);
+            world.Departures.RemoveKicked(nowMs);
+            // A reloaded page has a new session, and has forgotten the call.
+            if (!session.IsOpen || session.Id != id)
+                return default;
+            world.Accounts.Restore(session, nowMs);
+            var rewind =
+                world.Motion is { Ticks.HasTicks: true } && !session.IsSpectator ? world.Motion.Ticks.Rewind : null;
+            rewind?.Begin(session, payload);
+            var hasRun = TryRunCall(session, payload, isExcess, nowMs);
+            rewind?.End();
+            ChargeLoopTime(session.Connection?.Address ?? session.Address, started);
+            return hasRun ? default : SharedLink.Waiting;
+        }
+    }
+
+    /// <summary>Returns false if the call has to wait for shared rows.</summary>
+    private bool TryRunCall(Session session, ReadOnlySpan<byte> payload, bool isExcess, long nowMs)
+    {
+        if (!isExcess && world.Zone?.IsLeaving(session) == true)
+            return true;
         if (CallRefusal(session, payload, isExcess) is not var (code, text))
-            _transactor.Calls.Submit(session.Id, payload, nowMs);
-        else if (!session.IsMoving && CallRequestView.TryRead(payload, out var call) == VerifyError.None)
+            return _transactor.Calls.Submit(session.Id, payload, nowMs);
+        Decline(session, payload, code, text);
+        return true;
+    }
+
+    private void Decline(Session session, ReadOnlySpan<byte> payload, RefusalCode code, string text)
+    {
+        if (!session.IsMoving && CallRequestView.TryRead(payload, out var call) == VerifyError.None)
             _transactor.Calls.Decline(session.Id, call.Request, code, text);
     }
 

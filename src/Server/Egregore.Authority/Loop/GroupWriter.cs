@@ -6,11 +6,13 @@ namespace Egregore.Authority.Loop;
 /// Stores one group at a time on the journal's thread, and parts of a snapshot between groups. The world's thread hands
 /// a group over with <see cref="Write(JournalGroup)"/>, and gets it back from <see cref="TryTakeOutcome"/>.
 /// </summary>
+/// <remarks>A cluster's node first tries to store the group in one commit with those of its other worlds.</remarks>
 internal sealed class GroupWriter : IDisposable
 {
     private readonly IJournalStore _store;
     private readonly TimeProvider _time;
     private readonly Action _done;
+    private readonly Action<bool> _onSharedCommit;
     private readonly IScheduledLoop _loop;
     private readonly Lock _statisticsLock = new();
     private JournalStatistics _statistics;
@@ -18,7 +20,11 @@ internal sealed class GroupWriter : IDisposable
     // Both are exchanged atomically. With a separate flag and field, the same group could be written twice.
     private JournalGroup? _submitted;
     private Outcome? _outcome;
+    private JournalGroup? _current;
     private bool _inFlight;
+    private DateTimeOffset _startedAt;
+    private long _started;
+    private long _sharedSinceMs;
     private long _writingSinceMs;
     private volatile SnapshotJob? _snapshot;
 
@@ -30,7 +36,7 @@ internal sealed class GroupWriter : IDisposable
     {
         _store = store;
         _time = time;
-        _done = done;
+        (_done, _onSharedCommit) = (done, OnSharedCommit);
         _loop = scheduler.Add(Iterate, () => _snapshot is null ? Timeout.Infinite : 0);
         _loop.Join();
     }
@@ -49,7 +55,8 @@ internal sealed class GroupWriter : IDisposable
     /// <summary>
     /// When the current write began, milliseconds since the Unix epoch; 0 if no write is in progress.
     /// </summary>
-    public long WritingSinceMs => Volatile.Read(ref _writingSinceMs);
+    public long WritingSinceMs =>
+        Volatile.Read(ref _sharedSinceMs) is > 0 and var sinceMs ? sinceMs : Volatile.Read(ref _writingSinceMs);
 
     public JournalStatistics Statistics
     {
@@ -64,9 +71,12 @@ internal sealed class GroupWriter : IDisposable
 
     public void Write(JournalGroup group)
     {
-        _inFlight = true;
-        Volatile.Write(ref _submitted, group);
-        _loop.Wake();
+        (_inFlight, _current, _startedAt, _started) = (true, group, _time.GetUtcNow(), _time.GetTimestamp());
+        Volatile.Write(ref _sharedSinceMs, _startedAt.ToUnixTimeMilliseconds());
+        if (!_store.TryBeginAppend(group.Number, group.Bytes, _onSharedCommit))
+        {
+            OnSharedCommit(isStored: false);
+        }
     }
 
     /// <summary>Writes a snapshot, a part at a time between groups.</summary>
@@ -90,6 +100,18 @@ internal sealed class GroupWriter : IDisposable
 
     /// <summary>Stops after the current write. An unfinished snapshot is abandoned.</summary>
     public void Dispose() => _loop.Leave();
+
+    private void OnSharedCommit(bool isStored)
+    {
+        Volatile.Write(ref _sharedSinceMs, 0);
+        if (isStored)
+        {
+            Complete(_current!, failure: null);
+            return;
+        }
+        Volatile.Write(ref _submitted, _current);
+        _loop.Wake();
+    }
 
     private void Iterate()
     {
@@ -132,20 +154,20 @@ internal sealed class GroupWriter : IDisposable
 
     private void Persist(JournalGroup group)
     {
-        var startedAt = _time.GetUtcNow();
-        var started = _time.GetTimestamp();
-        string? failure = null;
-        JournalStoreException? takeover = null;
         try
         {
             _store.Append(group.Number, group.Bytes.Span);
+            Complete(group, failure: null);
         }
         catch (JournalStoreException exception)
         {
-            failure = exception.Message;
-            takeover = exception.IsTaken ? exception : null;
+            Complete(group, exception);
         }
-        var elapsed = _time.GetElapsedTime(started);
+    }
+
+    private void Complete(JournalGroup group, JournalStoreException? failure)
+    {
+        var elapsed = _time.GetElapsedTime(_started);
         lock (_statisticsLock)
         {
             var isStored = failure is null;
@@ -156,10 +178,11 @@ internal sealed class GroupWriter : IDisposable
                 Bytes = _statistics.Bytes + (isStored ? group.Bytes.Length : 0),
                 Failures = _statistics.Failures + (isStored ? 0 : 1),
                 CommitMs = elapsed.TotalMilliseconds,
-                LastError = failure,
+                LastError = failure?.Message,
             };
         }
-        Volatile.Write(ref _outcome, new Outcome(group, new GroupCommit(startedAt, elapsed, failure), takeover));
+        var commit = new GroupCommit(_startedAt, elapsed, failure?.Message);
+        Volatile.Write(ref _outcome, new Outcome(group, commit, failure is { IsTaken: true } ? failure : null));
         _done();
     }
 }

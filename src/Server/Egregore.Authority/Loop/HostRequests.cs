@@ -51,17 +51,13 @@ internal sealed class HostRequests(WorldAuthority world, int countMax)
         Run(nowMs => world.Room.Create(options, creator: default, nowMs), done);
 
     /// <summary>Queues a function of the current time that may run transactions. Any thread.</summary>
+    /// <remarks>It runs again if its last transaction has to wait for shared rows.</remarks>
     public void Run(Func<long, CallOutcome> run, Action<CallOutcome> done) =>
         Post(
             () =>
             {
                 world.Status.OnPlay(world.NowMs);
-                var outcome = run(world.NowMs);
-                world.Status.OnHostCall(outcome.Code);
-                if (outcome.Code != RefusalCode.None || _transactor.Transaction == _transactor.DurableTransaction)
-                    done(outcome);
-                else
-                    _calls.Enqueue((_transactor.Transaction, outcome, done));
+                world.Waiting.Run(owner: null, () => run(world.NowMs), outcome => Finish(outcome, done));
             },
             why => done(new CallOutcome(RefusalCode.Overloaded, why, 0))
         );
@@ -92,6 +88,15 @@ internal sealed class HostRequests(WorldAuthority world, int countMax)
         _hasStopped = true;
         Settle(why);
         FailQueued();
+    }
+
+    private void Finish(CallOutcome outcome, Action<CallOutcome> done)
+    {
+        world.Status.OnHostCall(outcome.Code);
+        if (outcome.Code != RefusalCode.None || _transactor.Transaction == _transactor.DurableTransaction)
+            done(outcome);
+        else
+            _calls.Enqueue((_transactor.Transaction, outcome, done));
     }
 
     private void FailQueued()

@@ -1,3 +1,4 @@
+using Egregore.Authority.Shared;
 using Egregore.World;
 using Egregore.World.Journal;
 
@@ -23,6 +24,10 @@ internal sealed class WorldLoop : IDisposable
     private readonly GroupWriter _writer;
     private readonly IDisposable? _ownedScheduler;
     private readonly IScheduledLoop _loop;
+
+    // A group that waits for the commit of its shared rows, and one whose failure waits for that.
+    private (JournalGroup Group, SharedCommit? Commit)? _held;
+    private GroupWriter.Outcome? _written;
     private long _snapshotDueBytes;
     private long _iterationSinceMs;
     private bool _isStarted;
@@ -162,7 +167,7 @@ internal sealed class WorldLoop : IDisposable
             _work.Take(_time.NowMs());
         }
         AdvanceJournal();
-        if (!_writer.IsIdle)
+        if (!_writer.IsIdle || _held is not null || _written is not null)
         {
             return;
         }
@@ -183,11 +188,29 @@ internal sealed class WorldLoop : IDisposable
                 // No call is answered: clients repeat them on the new host.
                 throw outcome.Taken;
             }
-            Settle(outcome.Group, outcome.Commit);
+            _written = outcome;
         }
-        if (_writer.IsIdle && _transactor.Journal.TakeGroup() is { } group)
+        // Whether a failed group can be undone depends on whether its shared changes have failed too.
+        var shared = (SharedLink?)_transactor.Db.Shared;
+        if (
+            _written is { } written
+            && (written.Commit.Failure is null || shared?.IsPending(shared.OldestWritten) != true)
+        )
         {
-            _writer.Write(group);
+            _written = null;
+            Settle(written.Group, written.Commit);
+        }
+        if (_writer.IsIdle && _transactor.Journal.TakeGroup() is { } taken)
+        {
+            _held = (taken, shared?.Awaited);
+        }
+        if (_held is var (group, commit) && shared?.IsPending(commit) != true)
+        {
+            _held = null;
+            if (commit?.State is null or CommitState.Durable)
+                _writer.Write(group);
+            else
+                Settle(group, new GroupCommit(_time.GetUtcNow(), default, "its shared rows could not be stored"));
         }
         if (_snapshotDueBytes <= 0)
         {

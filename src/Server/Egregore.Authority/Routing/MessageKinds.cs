@@ -133,7 +133,7 @@ internal static class MessageKinds
             IsValid = (_, text) => text.Length is > 0 and <= ProtocolLimits.ChatBytesMax && Utf8.IsValid(text),
             Budget = Budget.Chat,
             IsForSpectators = true,
-            OnLoop = (world, session, text, nowMs) => world.Chat.OnChat(session, text, world.Zone?.Ghosts, nowMs),
+            OnLoop = (world, session, text, _) => world.Chat.OnChat(world, session, text),
         },
         new(Kind.Introductions, "introduction request")
         {

@@ -6,6 +6,18 @@ using Egregore.World;
 
 namespace Egregore.Authority.Sessions;
 
+/// <summary>The steps of a join that are not repeated when its hello is tried again.</summary>
+internal enum HelloStage
+{
+    New,
+
+    /// <summary>It has counted towards the player's rate of joins.</summary>
+    Counted,
+
+    /// <summary>The player's name is stored too.</summary>
+    Named,
+}
+
 /// <summary>
 /// Answers each hello with a welcome, a refusal, or a handoff to another zone. A peer has one session, which its latest
 /// connection takes over.
@@ -25,17 +37,20 @@ internal sealed class Admission(
     // The earliest time whose movement this world can have lost before it started.
     private readonly long _downSinceMs = world.Transactor.WorldTimeMs - (WorldAuthority.StorePositionsSeconds * 1_000);
 
-    // Deferred hellos of players who are between two zones or join too often. Each connection has one, until it times
-    // out.
-    private readonly Queue<(Connection Connection, VerifiedHello VerifiedHello)> _waiting = [];
+    // Deferred hellos of players who are between two zones, join too often, or wait for shared rows. Each connection
+    // has one, until it times out.
+    private readonly Queue<(Connection Connection, VerifiedHello VerifiedHello, HelloStage Stage)> _waiting = [];
 
     public void RetryWaiting()
     {
         for (var left = _waiting.Count; left > 0 && _waiting.TryDequeue(out var hello); left--)
-            Open(hello.Connection, hello.VerifiedHello);
+            Open(hello.Connection, hello.VerifiedHello, hello.Stage);
     }
 
-    public void Open(Connection connection, VerifiedHello greeting)
+    /// <param name="connection">The new connection.</param>
+    /// <param name="greeting">Its hello.</param>
+    /// <param name="stage">How far an earlier attempt has come.</param>
+    public void Open(Connection connection, VerifiedHello greeting, HelloStage stage = HelloStage.New)
     {
         if (connection.IsClosing)
             return;
@@ -49,9 +64,12 @@ internal sealed class Admission(
 
         if (world.Zone is not null && !BelongsInZone(connection, greeting))
             return;
-        if (_sessions.FindAllowance(greeting.Peer)?.Joins.TryTake(1, now) == false)
+        if (stage == HelloStage.New && _sessions.FindAllowance(greeting.Peer)?.Joins.TryTake(1, now) != false)
+            stage = HelloStage.Counted;
+        // The player gets its account's rows with the first update.
+        if (stage == HelloStage.New || world.Shared?.Mirror.TryPreload(greeting.Peer) == false)
         {
-            _waiting.Enqueue((connection, greeting));
+            _waiting.Enqueue((connection, greeting, stage));
             return;
         }
 
@@ -72,11 +90,17 @@ internal sealed class Admission(
         world.Accounts.Store(login, now);
         // The first player must not choose the rules of a match, or of the main world.
         var creation = _room.Create(world.Seats is null || isMatch ? default : hello.Options, greeting.Peer, now);
+        if (creation.IsWaiting)
+        {
+            _waiting.Enqueue((connection, greeting, stage));
+            return;
+        }
+
         world.Status.OnCreate(creation.Code);
         if (creation.Code != RefusalCode.None)
             connection.Refuse(creation.Code, creation.Text);
         else
-            Join(connection, greeting, old, now);
+            Join(connection, greeting, old, stage, now);
     }
 
     /// <summary>Refills the non-durable tables, in the order of the joins, before any other reducer runs.</summary>
@@ -120,7 +144,7 @@ internal sealed class Admission(
         }
     }
 
-    private void Join(Connection connection, VerifiedHello greeting, Session? old, long now)
+    private void Join(Connection connection, VerifiedHello greeting, Session? old, HelloStage stage, long now)
     {
         var (hello, peer) = (greeting.Hello, greeting.Peer);
         // A spectator's session is resumed only after a restart, and never as a player's.
@@ -136,7 +160,8 @@ internal sealed class Admission(
         if (world.Chat.Language?.Check(name) is not null)
             name = "Guest";
         // A player who arrives from another zone has its name stored only there.
-        if (!hello.IsSpectator && (hello.Session == 0 || (world.Zone is not null && old is null)))
+        var isNew = hello.Session == 0 || (world.Zone is not null && old is null);
+        if (isNew && !hello.IsSpectator && stage != HelloStage.Named)
             StoredNames.Store(_transactor, peer, name, now);
         if ((hello.IsSpectator ? 0 : PrepareMotion(peer, old)) is not { } storedMs)
         {
@@ -154,8 +179,10 @@ internal sealed class Admission(
             _transactor.Simulation.Avatars.Remove(peer);
             if (old is not null && _transactor.Sessions.PeerOf(old.Id) is null)
                 world.Departures.Remove(old);
-            if (opening.Beyond is { } zone && world.Zone!.TryRedirectJoin(peer, zone))
-                _waiting.Enqueue((connection, greeting));
+            if (opening.Code == RefusalCode.StorageUnavailable && world.Shared?.IsHealthy == true)
+                _waiting.Enqueue((connection, greeting, HelloStage.Named));
+            else if (opening.Beyond is { } zone && world.Zone!.TryRedirectJoin(peer, zone))
+                _waiting.Enqueue((connection, greeting, HelloStage.New));
             else
                 connection.Refuse(opening.Code, opening.Text);
             return;
@@ -244,7 +271,7 @@ internal sealed class Admission(
     {
         if (!world.Zone!.TryFind(greeting.Peer, out var path))
         {
-            _waiting.Enqueue((connection, greeting));
+            _waiting.Enqueue((connection, greeting, HelloStage.New));
             return false;
         }
 

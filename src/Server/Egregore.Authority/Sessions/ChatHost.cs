@@ -50,7 +50,7 @@ internal sealed class ChatHost(
         }
     }
 
-    public void OnChat(Session sender, ReadOnlySpan<byte> text, ZoneGhosts? ghosts, long nowMs)
+    public void OnChat(WorldAuthority world, Session sender, ReadOnlySpan<byte> text)
     {
         if (Sanctions.FindMute(transactor, sender.Peer) is { } mute)
         {
@@ -59,7 +59,13 @@ internal sealed class ChatHost(
         }
 
         if (isFiltered)
-            text = Filter(sender, text, nowMs);
+            Filter(world, sender, new ChatText { Text = Encoding.UTF8.GetString(text) });
+        else
+            Publish(sender, text, world.Zone?.Ghosts, world.NowMs);
+    }
+
+    private void Publish(Session sender, ReadOnlySpan<byte> text, ZoneGhosts? ghosts, long nowMs)
+    {
         if (text.IsEmpty)
             return;
         if (Language?.Check(Encoding.UTF8.GetString(text)) is not null)
@@ -89,13 +95,24 @@ internal sealed class ChatHost(
     private static void Refuse(Session sender, string text) =>
         sender.Send(Kind.Refusal, new Refusal { Code = RefusalCode.Rejected, Text = text }.ToArray());
 
-    /// <summary>Returns the text that the game lets through; empty if there is none.</summary>
-    private ReadOnlySpan<byte> Filter(Session sender, ReadOnlySpan<byte> text, long nowMs)
-    {
-        var chat = new ChatText { Text = Encoding.UTF8.GetString(text) };
-        var outcome = transactor.Calls.RunFor(sender.Id, new ReducerCall(Game.ChatName, chat.ToArray()), nowMs);
-        if (outcome.Code != RefusalCode.None)
-            Refuse(sender, outcome.Code == RefusalCode.Rejected ? outcome.Text : "Your message could not be sent.");
-        return outcome.Value.Span;
-    }
+    /// <summary>Publishes the text that the game lets through.</summary>
+    private void Filter(WorldAuthority world, Session sender, ChatText chat) =>
+        world.Waiting.Run(
+            sender,
+            () => transactor.Calls.RunFor(sender.Id, new ReducerCall(Game.ChatName, chat.ToArray()), world.NowMs),
+            outcome =>
+            {
+                if (outcome.Code == RefusalCode.None)
+                {
+                    Publish(sender, outcome.Value.Span, world.Zone?.Ghosts, world.NowMs);
+                }
+                else
+                {
+                    Refuse(
+                        sender,
+                        outcome.Code == RefusalCode.Rejected ? outcome.Text : "Your message could not be sent."
+                    );
+                }
+            }
+        );
 }

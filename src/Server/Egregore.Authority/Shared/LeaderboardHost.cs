@@ -1,10 +1,10 @@
 using Egregore.World;
-using Egregore.World.Shared;
 
 namespace Egregore.Authority.Shared;
 
 /// <summary>Keeps the <see cref="LeaderboardViews"/> of one world up to date. For the world's loop only.</summary>
-internal sealed class LeaderboardHost(SharedData shared, Transactor transactor, SharedMirror mirror)
+/// <remarks>A view may show a score one commit before it is durable.</remarks>
+internal sealed class LeaderboardHost(SharedData shared, SharedLink link, Transactor transactor)
 {
     /// <summary>The maximum number of views that one tick updates. The others wait for the next.</summary>
     public const int ViewsPerTickMax = 64;
@@ -13,7 +13,7 @@ internal sealed class LeaderboardHost(SharedData shared, Transactor transactor, 
 
     private readonly Table<LeaderboardView, string> _views = transactor.Db.Table<LeaderboardView, string>();
 
-    // For each view: the row as it was last written here, and the version of the ranking that it shows.
+    // For each view: the row as it was last written here, and the version of the table that it shows.
     private readonly Dictionary<string, Shown> _shown = new(StringComparer.Ordinal);
     private readonly List<LeaderboardView> _due = [];
 
@@ -46,79 +46,60 @@ internal sealed class LeaderboardHost(SharedData shared, Transactor transactor, 
             }
         }
 
-        if (_due.Count > 0 && !TryRefresh(nowMs))
-            return;
+        if (_due.Count > 0)
+            transactor.Write(() => _due.ForEach(view => Refresh(view, nowMs)));
         _nextId = _due.Count == ViewsPerTickMax ? _due[^1].Id + '\0' : "";
     }
 
-    /// <summary>Reads the part of a leaderboard that a view asks for. Hold the lock of the shared rows.</summary>
-    public static LeaderboardView Read(SharedData shared, LeaderboardView view)
+    /// <summary>Reads the part of a leaderboard that a view asks for, within a transaction of the rows.</summary>
+    public static LeaderboardView Read(SharedRows rows, LeaderboardView view)
     {
-        var (table, index) = RankingOf(shared, view);
-        var viewer = LeaderboardViews.ViewerOf(view);
-        var position = table
-            .RowsOfPlayer(viewer)
-            .Select(row => index.PositionOf(view.Per, row))
-            .Where(position => position >= 0)
-            .DefaultIfEmpty(-1)
-            .Min();
-        List<RankedObject> entries = [.. index.Range(view.Per, 0, view.Top)];
-        var from = Math.Max(0, position - view.Around);
-        var own = position < 0 ? -1 : entries.Count + position - from;
-        if (position >= 0)
-            entries.AddRange(index.Range(view.Per, from, position + view.Around + 1 - from));
+        var (_, definition, index) = LeaderboardViews.Find(rows.Db.Definition, view.Board);
+        var (table, field) = (rows.Db.Tables[definition!.Ordinal], definition.Rankings[index]);
+        var ranking = table.Source!.Rankings[index];
+        var best = table
+            .RowsOfPlayer(LeaderboardViews.ViewerOf(view))
+            .Where(row => field.GroupOf(row) == view.Per)
+            .MinBy(field.OrderOf);
+        var entries = ranking.Top(view.Per, view.Top);
+        var top = entries.Count;
+        if (best is not null)
+            entries.AddRange(ranking.Around(best, view.Around));
         var players = entries.ConvertAll(entry => table.PlayerOf(entry.Row));
         return view with
         {
-            Count = index.CountOf(view.Per),
-            Own = own,
+            Count = ranking.CountOf(view.Per),
+            Own = entries.FindIndex(top, entry => table.KeyText(entry.Row) == table.KeyText(best!)),
             Ranks = [.. entries.Select(entry => entry.Rank)],
-            Scores = [.. entries.Select(entry => entry.Score)],
-            Keys = [.. entries.Select(entry => entry.Key)],
+            Scores = [.. entries.Select(entry => field.Score(entry.Row))],
+            Keys = [.. entries.Select(entry => table.KeyText(entry.Row))],
             Players = [.. players.Select(player => player?.ToString() ?? "")],
-            Names = [.. players.Select(player => player is { } id ? shared.Names.Find(id)?.Name ?? "" : "")],
+            Names = [.. players.Select(player => player is { } id ? rows.Names.Find(id)?.Name ?? "" : "")],
         };
-    }
-
-    private static (Table Table, IRankIndex Index) RankingOf(SharedData shared, LeaderboardView view)
-    {
-        var (_, definition, index) = LeaderboardViews.Find(shared.Db.Definition, view.Board);
-        var table = shared.Db.Tables[definition!.Ordinal];
-        return (table, table.RankIndexes[index]);
-    }
-
-    /// <summary>A tick does not wait for the commit of another world.</summary>
-    private bool TryRefresh(long nowMs)
-    {
-        if (!shared.Gate.TryEnter())
-            return false;
-        try
-        {
-            transactor.Write(() => _due.ForEach(view => Refresh(view, nowMs)));
-            return true;
-        }
-        finally
-        {
-            shared.Gate.Exit();
-        }
     }
 
     private void Refresh(LeaderboardView view, long nowMs)
     {
         var viewer = LeaderboardViews.ViewerOf(view);
-        if (!mirror.Has(viewer) && transactor.Sessions.Find(viewer) is null)
+        if (!transactor.Sessions.All.Any(session => session.Peer == viewer))
         {
             _views.ApplyRow(view.Id, null);
             return;
         }
 
         var isKnown = _shown.TryGetValue(view.Id, out var shown) && ReferenceEquals(shown.View, view);
-        var index = isKnown ? shown.Index : RankingOf(shared, view).Index;
-        var version = index.VersionOf(view.Per);
-        if ((!isKnown || shown.Version != version) && Read(shared, view) is var fresh && !fresh.Equals(view))
-            _views.ApplyRow(view.Id, view = fresh);
-        _shown[view.Id] = new Shown(view, index, version, nowMs + RefreshMs);
+        var table = isKnown ? shown.Table : LeaderboardViews.Find(transactor.Definition, view.Board).Table!;
+        lock (shared.Gate)
+        {
+            var (version, fresh) = (shared.Rows.VersionOf(table), view);
+            // If rows are on their way, the next tick tries again.
+            if ((!isKnown || shown.Version != version) && !link.TryRead(() => fresh = Read(shared.Rows, view)))
+                return;
+            if (!fresh.Equals(view))
+                _views.ApplyRow(view.Id, view = fresh);
+            _shown[view.Id] = new Shown(view, table, version, nowMs + RefreshMs);
+        }
     }
 
-    private readonly record struct Shown(LeaderboardView View, IRankIndex Index, long Version, long DueMs);
+    private readonly record struct Shown(LeaderboardView View, TableDefinition Table, long Version, long DueMs);
 }

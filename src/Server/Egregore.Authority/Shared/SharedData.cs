@@ -1,205 +1,139 @@
-using System.Collections.Concurrent;
 using Egregore.Authority.Loop;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
-using Egregore.World.Shared;
 
 namespace Egregore.Authority.Shared;
 
 /// <summary>
-/// The account-scoped and game-scoped tables of one server: all their rows in memory, and one journal of their changes.
-/// Thread-safe. docs/decisions/0073-shared-tables.md explains the design.
+/// The account-scoped and game-scoped tables of one server. Worlds use them through a <see cref="SharedLink"/>, which
+/// never waits for the store. The methods here are for the host, and block. Thread-safe.
+/// docs/decisions/0073-shared-tables.md explains the design.
 /// </summary>
-/// <remarks>
-/// A transaction holds <see cref="Gate"/> from its first access until its group is appended, so transactions are
-/// serial. In a cluster, each node has all rows, and the append fails if another node has appended first.
-/// </remarks>
 internal sealed partial class SharedData : IDisposable
 {
-    /// <summary>The message for players. The failure itself may name files, and is for the log.</summary>
-    public const string CannotStore = "the server cannot store shared rows at the moment";
+    /// <summary>How long a call waits for its rows or for the write lease, before it is refused.</summary>
+    public const int WaitMsMax = 10_000;
 
-    /// <summary>
-    /// The maximum number of attempts of a transaction, if other nodes keep changing shared rows first.
-    /// </summary>
-    public const int AttemptsMax = 64;
+    // How many failed commits a transaction of the host outlasts.
+    private const int FailuresMax = 3;
 
-    // A row of more than 64 KiB cannot be read.
-    private const int PieceBytesMax = 48 * 1024;
-
-    // The memory that a part of a save takes beside its bytes: the row, its key and its index entries.
-    private const int SavePartBytesEstimate = 512;
-
-    private readonly WorldDefinition _definition;
-    private readonly IJournalStore _store;
-    private readonly AuthorityOptions _options;
+    private readonly ISharedStore _store;
+    private readonly long _saveBytesMax;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
-    private readonly IScheduledLoop _loop;
-    private readonly JournalGroup _group = new();
-    private readonly ConcurrentQueue<PendingRecords[]> _settled = new();
-    private readonly List<PendingRecords> _deleting = [];
-    private readonly byte[] _head = new byte[JournalFormat.HashBytes];
-    private TokenBucket _failureLines = new(1, 1, 0);
-    private Database? _db;
-    private ulong _nextGroup;
-    private ulong _transaction;
-    private long _timeMs;
-    private long _saveBytes;
-    private bool _isLastAppendInDoubt;
-    private bool _isDisposed;
+    private readonly Lock _opening = new();
+    private TokenBucket _logLines = new(1, 1, 0);
+    private volatile bool _isOpen;
 
     /// <param name="game">An instance that no world uses.</param>
-    /// <param name="store">The journal. It is disposed of with this object.</param>
+    /// <param name="store">It is disposed of with this object.</param>
     /// <param name="options">The server's options.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="scheduler">Writes snapshots, and reads the changes of other nodes.</param>
+    /// <param name="scheduler">Runs the exchanges with the store, which block.</param>
     /// <param name="log">The log.</param>
     public SharedData(
         Game game,
-        IJournalStore store,
+        ISharedStore store,
         AuthorityOptions options,
         TimeProvider time,
         IScheduler scheduler,
         ILogger log
     )
     {
-        (_definition, _store, _options, _time, _log) = (Define(game, options.Seed), store, options, time, log);
-        _loop = scheduler.Add(Iterate, WaitMs);
+        (_store, _saveBytesMax, _time, _log) = (store, (long)options.Shared.SavesMiBMax << 20, time, log);
+        Rows = new SharedRows(SharedSchema.Define(game, options.Seed), options.Shared.RowsMax);
+        Sync = new SharedSync(Gate, Rows, store, options.Shared.PollMs, time, scheduler, log);
     }
 
-    /// <summary>Guards the rows and the journal.</summary>
+    /// <summary>
+    /// Guards <see cref="Rows"/> and <see cref="Sync"/>. Nobody holds it while waiting for the store.
+    /// </summary>
     public Lock Gate { get; } = new();
 
-    /// <summary>All shared rows, after <see cref="Open"/>. Hold <see cref="Gate"/>.</summary>
-    public Database Db => _db!;
+    public SharedRows Rows { get; }
 
-    /// <summary>The last committed changes. Each world follows the links from here, without the lock.</summary>
-    public SharedChanges Newest { get; private set; } = new([]);
-
-    public Table<RankedName, PeerId> Names => Db.Table<RankedName, PeerId>();
-
-    private Table<PendingRecords, ulong> Pending => Db.Table<PendingRecords, ulong>();
-
-    private ulong NextTransaction => _transaction + 1;
-
-    private long NowMs => _time.NowMs();
-
-    /// <summary>The definition of the shared journal, in which exactly the shared tables are durable.</summary>
-    public static WorldDefinition Define(Game game, ulong seed = 0) =>
-        WorldDefinition.Create(
-            game.Name,
-            game.Version,
-            world =>
-            {
-                game.Define(world);
-                world.IsSharedJournal = true;
-            },
-            new WorldOptions { Seed = seed }
-        );
+    public SharedSync Sync { get; }
 
     /// <summary>Whether a game has a table that is not scoped to a room.</summary>
     public static bool IsUsedBy(WorldDefinition game) => game.Tables.Any(table => table.IsShared);
 
-    /// <summary>Loads the rows, unless they are loaded.</summary>
-    /// <exception cref="JournalStoreException">The journal cannot be read.</exception>
+    /// <summary>Whether rows of a type belong to a shared table.</summary>
+    public bool Has<TRow>() =>
+        Rows.Db.Definition.Tables.Any(table =>
+            table.IsShared && table.GetType().GenericTypeArguments[0] == typeof(TRow)
+        );
+
+    /// <summary>Migrates the store and loads the tables that stay in memory, unless that is done.</summary>
+    /// <exception cref="JournalStoreException">The store cannot be used.</exception>
     /// <exception cref="SchemaRefusedException">This version of the game cannot migrate the stored rows.</exception>
     public void Open()
     {
-        lock (Gate)
+        lock (_opening)
         {
-            if (_db is not null)
+            if (_isOpen)
                 return;
-            var world = Recover();
-            if (world.Damage is { } damage)
-                LogDamage(_log, damage.ToString(), world.SetAside ?? "");
-            foreach (var step in world.Schema.Preview())
+            var schema = SharedSchema.Migrate(Rows.Db.Definition, _store, _time.NowMs());
+            if (schema.Damage is { } damage)
+                LogDamage(_log, damage.ToString());
+            foreach (var step in schema.Plan.Preview())
                 LogSchema(_log, step);
-            var transactor = world.Transactor;
-            (_nextGroup, _transaction, _timeMs, _retained) = (
-                transactor.Journal.NextGroup,
-                transactor.Transaction,
-                transactor.WorldTimeMs,
-                transactor.Journal.Retained
-            );
-            transactor.Journal.Head.CopyTo(_head);
-            _bytesSinceSnapshot = world.Transactions * GroupBytesEstimate;
-            _db = transactor.Db;
-            _db.SharedRowsMax = _options.Shared.RowsMax;
-            _saveBytes = _db.Find(Saves.TableName)?.Objects.Sum(SaveBytesOf) ?? 0;
-            _loop.Join();
+            Sync.Start(schema.Entry);
+            _isOpen = true;
         }
     }
 
     /// <summary>Opens a world, and completes its journal with the records that it has committed here.</summary>
-    /// <param name="name">The world's name in the shared journal.</param>
-    /// <param name="store">Its journal, which no earlier host can write any more.</param>
+    /// <param name="name">The world's name; empty for the main world.</param>
+    /// <param name="journal">Its journal, which no earlier host can write any more.</param>
     /// <param name="recover">Recovers it.</param>
-    /// <exception cref="JournalStoreException">The shared journal cannot be read or written.</exception>
-    public RecoveredWorld OpenWorld(string name, IJournalStore store, Func<RecoveryOptions, RecoveredWorld> recover)
+    /// <exception cref="JournalStoreException">The store cannot be read or written.</exception>
+    public RecoveredWorld OpenWorld(string name, IJournalStore journal, Func<RecoveryOptions, RecoveredWorld> recover)
     {
         Open();
-        PendingRecords[] pending;
+        SharedCommit? earlier;
         lock (Gate)
-        {
-            // A group that the file may or may not have is replaced before its world continues without it.
-            if (_isLastAppendInDoubt)
-                Change(_ => { });
-            if (!TryCatchUp(isForced: true))
-                throw new JournalStoreException(_problem!);
-            pending = [.. Pending.Rows.Where(records => records.World == name)];
-        }
-
+            earlier = Sync.Newest;
+        // The world's last run on this node may still have records on their way.
+        Await(earlier);
+        var range = EntryKeys.Under(EntryKeys.Pending(name));
+        var pending = Run(
+            _ => Rows.Cache.Scan(range).ConvertAll(entry => WorldRecords.Read(name, entry.Value!)),
+            needsLatest: true
+        );
         // These records belong to a deleted room of the same name.
-        if (pending.Length > 0 && store.Snapshots().Count == 0)
-        {
+        if (pending.Count > 0 && journal.Snapshots().Count == 0)
             Forget();
-            pending = [];
-        }
-
         var world = recover(new RecoveryOptions { Pending = pending });
-        if (pending.Length > 0)
+        if (pending.Count > 0)
             Forget();
         return world;
 
-        void Forget() => Change(_ => Array.ForEach(pending, Pending.Drop));
-    }
-
-    /// <summary>Marks pending records as stored in their world's own journal. The next commit deletes them.</summary>
-    public void Settle(PendingRecords[] records) => _settled.Enqueue(records);
-
-    /// <summary>Deletes the settled records now, if there are any and the journal can be written.</summary>
-    public void DeleteSettled()
-    {
-        try
+        void Forget()
         {
-            if (!_settled.IsEmpty)
-                Change(_ => { });
-        }
-        catch (JournalStoreException)
-        {
-            // They do no harm, and are deleted when their world opens again.
+            Change(_ => Rows.Cache.Scan(range).ForEach(entry => Rows.Cache.Write(new(entry.Key, entry.Value, null))));
+            pending.Clear();
         }
     }
+
+    /// <summary>Reads durable rows. While the store is down, it may miss the newest changes of other nodes.</summary>
+    /// <param name="read">Must write nothing. It runs again if rows have to be loaded.</param>
+    /// <exception cref="JournalStoreException">The rows cannot be loaded.</exception>
+    public T Read<T>(Func<Database, T> read) => Run(read, needsLatest: false);
 
     /// <summary>A player's account-scoped rows, by the names of their tables.</summary>
-    /// <exception cref="JournalStoreException">The changes of other nodes cannot be read.</exception>
-    public IReadOnlyDictionary<string, IReadOnlyList<object>> Export(PeerId player, bool includePrivate)
-    {
-        Open();
-        lock (Gate)
-        {
-            if (!TryCatchUp(isForced: true))
-                throw new JournalStoreException(_problem!);
-            return AccountTables()
-                .Where(table => includePrivate || !table.Definition.IsHidden)
-                .ToDictionary(
-                    table => table.Definition.Name,
-                    IReadOnlyList<object> (table) => [.. table.RowsOfPlayer(player)]
-                );
-        }
-    }
+    /// <exception cref="JournalStoreException">The store cannot be read.</exception>
+    public IReadOnlyDictionary<string, IReadOnlyList<object>> Export(PeerId player, bool includePrivate) =>
+        Run(
+            _ =>
+                AccountTables()
+                    .Where(table => includePrivate || !table.Definition.IsHidden)
+                    .ToDictionary(
+                        table => table.Definition.Name,
+                        IReadOnlyList<object> (table) => [.. table.RowsOfPlayer(player)]
+                    ),
+            needsLatest: true
+        );
 
     /// <summary>Deletes a player's account-scoped rows and its name, durably.</summary>
     /// <exception cref="JournalStoreException">It may not have happened; try again.</exception>
@@ -208,162 +142,122 @@ internal sealed partial class SharedData : IDisposable
         {
             foreach (var table in AccountTables())
                 Array.ForEach([.. table.RowsOfPlayer(player)], table.Drop);
-            Names.ApplyRow(player, null);
+            Rows.Names.ApplyRow(player, null);
         });
 
-    /// <summary>Runs a transaction of the host.</summary>
+    /// <summary>Runs a transaction of the host, and returns when it is durable.</summary>
+    /// <param name="change">It runs again if rows have to be loaded, or the lease acquired.</param>
     /// <exception cref="JournalStoreException">It may not have been stored.</exception>
-    public void Change(Action<Database> change)
-    {
-        Open();
-        lock (Gate)
-        {
-            for (var attempt = 0; attempt < AttemptsMax && TryCatchUp(); attempt++)
+    public void Change(Action<Database> change) =>
+        Run(
+            db =>
             {
-                Db.Begin();
-                try
-                {
-                    change(Db);
-                    if (TryCommit([], null, NowMs))
-                        return;
-                }
-                finally
-                {
-                    Db.Rollback();
-                }
-            }
-
-            throw new JournalStoreException(_problem ?? "other nodes keep changing the shared rows first");
-        }
-    }
+                change(db);
+                CheckSaves();
+                return true;
+            },
+            needsLatest: true
+        );
 
     /// <summary>Checks that the saves of the open transaction fit. Hold <see cref="Gate"/>.</summary>
     /// <exception cref="ReducerRejectedException">The saves exceed the size limit.</exception>
     public void CheckSaves()
     {
-        var (growth, mibMax) = (SaveGrowth(), _options.Shared.SavesMiBMax);
-        if (growth <= 0 || _saveBytes + growth <= (long)mibMax << 20)
+        if (Rows.TryCountSaves(_saveBytesMax))
             return;
-        if (_failureLines.TryTake(1, NowMs))
-            LogFailure(_log, $"a save was rejected, because all saves would exceed {mibMax} MiB (Shared:SavesMiBMax)");
+        Report($"a save was rejected, because all saves would exceed {_saveBytesMax >> 20} MiB (Shared:SavesMiBMax)");
         throw new ReducerRejectedException("The server has no space for more saves. Replace or delete one.");
     }
 
-    /// <summary>Splits a world's records into rows for the next commit. Hold <see cref="Gate"/>.</summary>
-    public PendingRecords[] Pack(string world, ulong group, byte[] records) =>
-        [
-            .. records
-                .Chunk(PieceBytesMax)
-                .Select(
-                    (piece, i) =>
-                        new PendingRecords
-                        {
-                            Id = (NextTransaction << 16) + (ulong)i,
-                            World = world,
-                            Group = group,
-                            Records = piece,
-                        }
-                ),
-        ];
-
-    /// <summary>Stores the open transaction. Unless it returns true, the caller has to roll that back.</summary>
-    /// <param name="records">What the world's journal may not have yet; empty for a transaction of the host.</param>
-    /// <param name="world">That world's journal.</param>
-    /// <param name="timeMs">The transaction's time.</param>
-    /// <returns>False: another node has appended first.</returns>
-    /// <exception cref="JournalStoreException">See <see cref="IClusterJournal.TryAppend"/>.</exception>
-    public bool TryCommit(PendingRecords[] records, IJournalStore? world, long timeMs)
+    /// <summary>Logs an error, at most once a second. Hold <see cref="Gate"/>.</summary>
+    public void Report(string failure)
     {
-        if (_problem is { } problem)
-            throw new JournalStoreException(problem);
-        while (_settled.TryDequeue(out var settled))
-            _deleting.AddRange(settled);
-        _deleting.ForEach(Pending.Drop);
-        foreach (var piece in records)
-            Pending.ApplyRow(piece.Id, piece);
-        timeMs = Math.Max(_timeMs, timeMs);
-        _group.Clear();
-        _group.Add(
-            new TransactionRecord
-            {
-                Kind = RecordKind.Action,
-                Transaction = NextTransaction,
-                WorldTimeMs = timeMs,
-                Reducer = "$shared"u8,
-                Arguments = default,
-            },
-            Db.Changes
-        );
-        _group.Complete(_nextGroup, _head);
-        if (!TryAppend(world))
-            return false;
-        _deleting.Clear();
-        Advance(_group.Head, NextTransaction, timeMs);
-        CountForSnapshot(_group.Bytes.Length);
-        return true;
+        if (_logLines.TryTake(1, _time.NowMs()))
+            LogFailure(_log, failure);
     }
 
     /// <summary>Call it after all worlds have stopped.</summary>
     public void Dispose()
     {
-        _loop.Leave();
-        lock (Gate)
-        {
-            (_isDisposed, _problem) = (true, "the server has stopped");
-            _store.Dispose();
-        }
-    }
-
-    private static long SaveBytesOf(object? row) =>
-        row is SavePart part ? part.Bytes.Length + SavePartBytesEstimate : 0;
-
-    private long SaveGrowth()
-    {
-        var bytes = 0L;
-        foreach (var change in Db.Changes)
-            bytes += SaveBytesOf(change.After) - SaveBytesOf(change.Before);
-        return bytes;
+        Sync.Stop();
+        _store.Dispose();
     }
 
     private IEnumerable<Table> AccountTables() =>
-        Db.Tables.ToArray().Where(table => table.Definition.Scope == Scope.Account);
+        Rows.Db.Tables.ToArray().Where(table => table.Definition.Scope == Scope.Account);
 
-    private bool TryAppend(IJournalStore? world)
+    /// <summary>Repeats a transaction until its rows are in memory, and waits until what it saw is durable.</summary>
+    private T Run<T>(Func<Database, T> run, bool needsLatest)
     {
+        if (!_isOpen)
+            Open();
+        var (deadlineMs, failures) = (Sync.NowMs + WaitMsMax, 0);
+        for (var hasExchanged = false; ; hasExchanged = true)
+        {
+            (T Result, SharedCommit? Commit)? done;
+            lock (Gate)
+            {
+                var isLatest = !_store.IsCluster || (hasExchanged && Sync.ReadProblem is null);
+                done = TryRun(
+                    run,
+                    isLatest || (!needsLatest && Sync.ReadProblem is not null),
+                    needsLatest,
+                    out var writes
+                );
+                var problem = (writes ? Sync.WriteProblem : Sync.ReadProblem)
+                    ?? (Sync.NowMs > deadlineMs ? "the shared tables are too busy" : null);
+                if (done is null && hasExchanged && problem is not null)
+                    throw new JournalStoreException(problem);
+            }
+
+            if (done is not var (result, commit))
+                Sync.Exchange();
+            else if (Await(commit))
+                return result;
+            else if (++failures == FailuresMax)
+                throw new JournalStoreException(Sync.WriteProblem ?? "the shared tables refuse this node's changes");
+        }
+    }
+
+    private (T, SharedCommit?)? TryRun<T>(Func<Database, T> run, bool mayFinish, bool needsLatest, out bool writes)
+    {
+        writes = false;
+        Rows.Begin(Sync.NowMs);
         try
         {
-            if (_store is IClusterJournal cluster)
-                return cluster.TryAppend(_nextGroup, _group.Bytes.Span, world);
-            _store.Append(_nextGroup, _group.Bytes.Span);
-            _isLastAppendInDoubt = false;
-            return true;
+            var result = run(Rows.Db);
+            writes = Rows.HasChanges;
+            if (Rows.Cache.HasMissed || !(writes ? Sync.TryAdmit() : mayFinish))
+                return null;
+            return (
+                result,
+                writes ? Sync.Commit()
+                : needsLatest || Sync.ReadProblem is null ? Sync.Newest
+                : null
+            );
         }
-        catch (JournalStoreException exception)
+        catch (Exception) when (Rows.Cache.HasMissed)
         {
-            Report(exception);
-            if (_store is IClusterJournal || exception.Full)
-                throw;
-            _isLastAppendInDoubt = true;
-            throw new JournalStoreException(exception.Message, exception) { IsTaken = true };
+            return null;
+        }
+        finally
+        {
+            Rows.End();
         }
     }
 
-    /// <summary>Ends the open transaction, whose group is stored, and shows its changes to the worlds.</summary>
-    private void Advance(ReadOnlySpan<byte> head, ulong transaction, long timeMs)
+    /// <summary>Returns false if the commit has failed.</summary>
+    /// <exception cref="JournalStoreException">Its outcome is unknown.</exception>
+    private bool Await(SharedCommit? commit)
     {
-        head.CopyTo(_head);
-        (_nextGroup, _transaction, _timeMs) = (_nextGroup + 1, transaction, timeMs);
-        _saveBytes += SaveGrowth();
-        Db.Commit();
-        if (Db.Changes.FindAll(static change => change.Table.Definition.Mirroring != Mirroring.None) is [_, ..] changes)
-            Newest = Newest.Next = new SharedChanges(changes);
-        Db.Changes.Clear();
-    }
+        while (commit is { State: CommitState.Pending })
+        {
+            Sync.Exchange();
+            if (commit.State == CommitState.Pending && Sync.ReadProblem is { } problem)
+                throw new JournalStoreException(problem);
+        }
 
-    private void Report(JournalStoreException exception)
-    {
-        if (_failureLines.TryTake(1, NowMs))
-            LogFailure(_log, exception.Message);
+        return commit?.State is null or CommitState.Durable;
     }
 
     [LoggerMessage(Level = LogLevel.Error, Message = "shared tables: {Failure}")]
@@ -375,21 +269,7 @@ internal sealed partial class SharedData : IDisposable
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "shared tables: {Damage} They continue from their last good transaction, which may be older than "
-            + "the rooms' state; the damaged file is kept as {Aside}"
+            + "the rooms' state; the damaged journal is kept"
     )]
-    private static partial void LogDamage(ILogger log, string damage, string aside);
-}
-
-/// <summary>The row changes of one committed transaction. It is collected once all worlds have passed it.</summary>
-internal sealed class SharedChanges(List<RowChange> changes)
-{
-    private volatile SharedChanges? _next;
-
-    public List<RowChange> Changes { get; } = changes;
-
-    public SharedChanges? Next
-    {
-        get => _next;
-        set => _next = value;
-    }
+    private static partial void LogDamage(ILogger log, string damage);
 }

@@ -1,3 +1,4 @@
+using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
 using Egregore.World.Shared;
@@ -6,137 +7,216 @@ namespace Egregore.Authority.Shared;
 
 /// <summary>Lets the reducers of one world use the shared tables. For the world's loop only.</summary>
 /// <remarks>
-/// A transaction that changes shared rows is committed by one append to the shared journal. That group also holds the
-/// world's records up to this transaction, so the world's own journal can be completed from it after a crash.
+/// <para>
+/// A reducer never waits. If it has missed a row, or has written without the write lease, it is rolled back, and its
+/// caller runs it again when <see cref="TakeNews"/> says so. Until then, a missing row counts as absent, so that one
+/// run discovers many of them (the reconnaissance query of Calvin, Thomson et al., 2012).
+/// </para>
+/// <para>
+/// A transaction's shared changes join the node's next commit, together with the world's records up to it. The world's
+/// own group is written only after every commit that it has read from or written to, and is undone if one fails.
+/// </para>
 /// </remarks>
 internal sealed class SharedLink : ISharedTables
 {
+    public static readonly CallOutcome Unavailable = new(
+        RefusalCode.StorageUnavailable,
+        "the server cannot store shared rows at the moment",
+        0
+    );
+
+    public static readonly CallOutcome Waiting = Unavailable with { IsWaiting = true };
+
     private const int ProbeEveryMs = 500;
+    private const int BlocksMax = 64;
 
     private readonly SharedData _shared;
+    private readonly SharedRows _rows;
     private readonly Transactor _transactor;
     private readonly string _name;
     private readonly IJournalStore _store;
     private readonly SharedOptions _options;
+    private readonly Action _onNews;
     private readonly PartWriter _scratch = new();
     private readonly HashSet<Type> _allowedInCopy = [];
 
-    // The pending records of each commit, with the last transaction in them.
-    private readonly Queue<(PendingRecords[] Rows, ulong Transaction)> _pending = new();
+    // This world's records in each commit, until its own journal has them.
+    private readonly Queue<WorldRecords> _pending = new();
 
     // A failed append may have left its group behind. Pending records must not follow that one, so no shared row is
     // changed until the world's journal has replaced it.
     private ulong _failedGroup;
     private long _probeAtMs;
-    private JournalStoreException? _fatal;
+
+    // The open transaction: the newest commit that it has read from, and why it cannot complete.
+    private SharedCommit? _dependency;
+    private CallOutcome? _refusal;
+    private bool _wasRejected;
     private bool _isOpen;
     private bool _mayLag;
-    private bool _isRetry;
-    private int _attempts;
+    private int _blocks;
+
+    private bool _isExpectingNews;
+    private volatile bool _hasNews;
 
     public SharedLink(SharedData shared, Transactor transactor, string name, IJournalStore store, SharedOptions options)
     {
-        (_shared, _transactor, _name, _store, _options) = (shared, transactor, name, store, options);
-        Mirror = new SharedMirror(shared, transactor);
+        (_shared, _rows, _transactor) = (shared, shared.Rows, transactor);
+        (_name, _store, _options) = (name, store, options);
+        _onNews = () =>
+        {
+            _hasNews = true;
+            Wake?.Invoke();
+        };
+        Mirror = new SharedMirror(shared, this, transactor);
         Leaderboards = transactor.Db.Find(LeaderboardViews.TableName) is null
             ? null
-            : new LeaderboardHost(shared, transactor, Mirror);
+            : new LeaderboardHost(shared, this, transactor);
         transactor.Db.Shared = this;
     }
 
+    public SharedMirror Mirror { get; }
+
     public LeaderboardHost? Leaderboards { get; }
 
-    private SharedMirror Mirror { get; }
+    /// <summary>Wakes the world's loop, from another thread.</summary>
+    public Action? Wake { get; set; }
+
+    /// <summary>Whether transactions block instead of failing, because the world is starting or stopping.</summary>
+    public bool MayBlock { get; set; }
+
+    /// <summary>The newest commit that the world's transactions depend on, or null.</summary>
+    public SharedCommit? Awaited { get; private set; }
+
+    /// <summary>The oldest commit with changes of this world that its own journal lacks, or null.</summary>
+    public SharedCommit? OldestWritten => _pending.TryPeek(out var records) ? records.Commit : null;
+
+    public bool WasUsed { get; private set; }
+
+    /// <summary>Whether the running reducer has missed a row, so that what it does is void.</summary>
+    public bool HasMissed => _isOpen && _rows.Cache.HasMissed;
+
+    /// <summary>Whether a transaction that was refused as unavailable has only to wait.</summary>
+    public bool IsHealthy => _shared.Sync.WriteProblem is null && _failedGroup != _transactor.Journal.NextGroup;
+
+    /// <summary>Whether transactions that had to wait should run again now.</summary>
+    public bool TakeNews()
+    {
+        if (!_isExpectingNews || !_hasNews)
+            return false;
+        (_isExpectingNews, _hasNews) = (false, false);
+        return true;
+    }
+
+    /// <summary>Whether a commit's outcome is still open. If so, the world is woken when there is news.</summary>
+    public bool IsPending(SharedCommit? commit)
+    {
+        if (commit is not { State: CommitState.Pending })
+            return false;
+        lock (_shared.Gate)
+        {
+            _shared.Sync.Notify(_onNews);
+            return commit.State == CommitState.Pending;
+        }
+    }
 
     public void Begin(bool mayLag)
     {
-        _attempts = _isRetry ? _attempts + 1 : 1;
-        (_mayLag, _isRetry) = (mayLag && !_isRetry, false);
+        // What follows from a rejection, such as the removal of a scheduled call, depends on what was read for it.
+        _dependency = _wasRejected && _dependency is { State: CommitState.Pending } ? _dependency : null;
+        (_mayLag, _refusal, _wasRejected, WasUsed) = (mayLag, null, false, false);
     }
 
-    public Database Open()
+    public Database Open(TableDefinition table)
     {
-        if (_isOpen)
-            return _shared.Db;
-        _shared.Gate.Enter();
-        _isOpen = true;
-        // If it fails, the reducer reads what this node has, and cannot write.
-        if (!_mayLag)
-            _shared.TryCatchUp();
-        StepCounter.Frame.RestartClock();
-        _shared.Db.Begin();
-        _shared.Db.Reads = _transactor.Db.Reads;
-        return _shared.Db;
+        if (!_isOpen)
+        {
+            _shared.Gate.Enter();
+            _isOpen = WasUsed = true;
+            StepCounter.Frame.RestartClock();
+            _rows.Begin(_shared.Sync.NowMs);
+            _rows.Db.Reads = _transactor.Db.Reads;
+        }
+
+        DependOn(_rows.PendingCommitOf(table));
+        return _rows.Db;
     }
+
+    /// <summary>Makes the open transaction wait for a commit.</summary>
+    public void DependOn(SharedCommit? commit) => _dependency = SharedCommit.Later(_dependency, commit);
 
     public void AllowInCopy(Type row) => _allowedInCopy.Add(row);
 
+    public void ThrowIfIncomplete()
+    {
+        // After a failed commit, the world first has to undo what depends on it.
+        if (HasMissed || (_isOpen && HasFailed))
+            Refuse(Waiting);
+    }
+
     public bool Prepare()
     {
-        if (!_isOpen || _shared.Db.Changes.Count == 0)
-            return false;
-        var db = _shared.Db;
-        db.RecordOrCheckSharedChanges(_scratch);
-        db.Reads = null;
-        if (Rooms.IsCopy(_transactor.Db))
-            CheckCopy(db.Changes);
-        _shared.CheckSaves();
-        for (int i = 0, count = db.Changes.Count; i < count; i++)
+        if (_isOpen && _rows.HasChanges)
         {
-            if (db.Changes[i] is { After: { } row, Table: { Definition.IsSystem: false } table } change)
-            {
-                Check(table, change);
-                if (table.Definition.Rankings.Count > 0 && table.PlayerOf(row) is { } player)
-                    StoreName(player);
-            }
+            CheckChanges();
+            ThrowIfIncomplete();
+            if (!IsHealthy || !_shared.Sync.TryAdmit())
+                Refuse(IsHealthy ? Waiting : Unavailable);
+            return true;
         }
 
-        return true;
+        return _dependency is not null;
     }
 
     public void Commit(JournalGroup? writing, JournalGroup open)
     {
-        if (_fatal is not null)
-            return;
-        var group = _transactor.Journal.NextGroup;
-        if (_failedGroup == group)
-            throw new SharedTablesException(SharedData.CannotStore, mayRetry: false);
-        var records = writing is null
-            ? _shared.Pack(_name, group, open.UnsharedRecords.ToArray())
-            : _shared.Pack(_name, group + 1, [.. writing.UnsharedRecords, .. open.UnsharedRecords]);
-        try
+        if (_isOpen && _rows.HasChanges)
         {
-            if (!_shared.TryCommit(records, _store, _transactor.WorldTimeMs))
-            {
-                _isRetry = _attempts < SharedData.AttemptsMax;
-                throw new SharedTablesException("the shared rows are changing too fast; try again", _isRetry);
-            }
-        }
-        catch (JournalStoreException exception) when (exception.IsTaken)
-        {
-            // The caller must get neither a success nor a failure. Its answer waits for a group that is never written.
-            _fatal = exception;
-            return;
-        }
-        catch (JournalStoreException)
-        {
-            throw new SharedTablesException(SharedData.CannotStore, mayRetry: false);
+            var group = _transactor.Journal.NextGroup + (writing is null ? 0u : 1);
+            var commit = _dependency = _shared.Sync.Commit();
+            commit.Add(_name, _store, group, writing is null ? default : writing.UnsharedRecords);
+            var records = commit.Add(_name, _store, group, open.UnsharedRecords);
+            if (records.Transaction == 0)
+                _pending.Enqueue(records);
+            records.Transaction = _transactor.Transaction + 1;
+            writing?.MarkShared();
+            open.MarkShared();
         }
 
-        writing?.MarkShared();
-        open.MarkShared();
-        _pending.Enqueue((records, _transactor.Transaction + 1));
+        Awaited = HasFailed ? Awaited : SharedCommit.Later(Awaited, _dependency);
+    }
+
+    public CallOutcome? OutcomeOf(Exception exception)
+    {
+        if (HasMissed)
+            _refusal = _shared.Sync.ReadProblem is null ? Waiting : Unavailable;
+        // The reducer may have been refused only because this node has not seen another node's change yet.
+        else if (_isOpen && !_mayLag && exception is not StepBudgetException && IsHealthy && !_shared.Sync.TryAcquire())
+            _refusal ??= Waiting;
+        if (_refusal is { IsWaiting: true })
+            ExpectNews();
+        _wasRejected = _refusal is null;
+        return _refusal;
+    }
+
+    public bool TryBlock()
+    {
+        if (!MayBlock || HasFailed || ++_blocks > BlocksMax)
+            return false;
+        _shared.Sync.Exchange();
+        return true;
     }
 
     public void End()
     {
+        if (_refusal is null)
+            _blocks = 0;
         if (!_isOpen)
             return;
         _isOpen = false;
         try
         {
-            _shared.Db.Reads = null;
-            _shared.Db.Rollback();
+            _rows.End();
         }
         finally
         {
@@ -146,8 +226,6 @@ internal sealed class SharedLink : ISharedTables
 
     public void Update()
     {
-        if (_fatal is not null)
-            throw _fatal;
         Settle();
         Mirror.Update();
         if (_failedGroup == _transactor.Journal.NextGroup && _transactor.WorldTimeMs >= _probeAtMs)
@@ -156,53 +234,117 @@ internal sealed class SharedLink : ISharedTables
 
     public void Undo()
     {
-        if (_fatal is not null)
-            throw _fatal;
         Settle();
-        if (_pending.Count > 0)
+        if (_pending.Any(records => records.Commit.State != CommitState.Failed))
         {
             throw new JournalStoreException(
-                "its journal cannot be written, and a change of shared rows cannot be undone. It stops, and gets the "
-                    + "missing records from the shared journal when it opens again"
+                "its changes cannot be stored, and a change of shared rows cannot be undone. It stops, and gets the "
+                    + "missing records from the shared tables when it opens again"
             )
             {
                 IsTaken = true,
             };
         }
 
+        _pending.Clear();
         (_failedGroup, _probeAtMs) = (_transactor.Journal.NextGroup, _transactor.WorldTimeMs + ProbeEveryMs);
+        (Awaited, _hasNews) = (null, true);
         Mirror.Reload();
         Leaderboards?.Reload();
     }
 
-    public object[] Rows(TableDefinition table)
+    /// <summary>
+    /// Reads between two transactions; hold the gate. Returns false if rows are on their way, and the result is void.
+    /// </summary>
+    public bool TryRead(Action read)
+    {
+        _rows.Begin(_shared.Sync.NowMs);
+        try
+        {
+            read();
+        }
+        catch (JournalStoreException damage)
+        {
+            // One account must not stop the world. Reducers that use the row fail.
+            _shared.Report(damage.Message);
+        }
+        finally
+        {
+            _rows.End();
+        }
+
+        if (_rows.Cache.HasMissed)
+            ExpectNews();
+        return !_rows.Cache.HasMissed;
+    }
+
+    /// <summary>Reads tables that are in memory as a whole. It may miss the newest changes by other nodes.</summary>
+    /// <exception cref="InvalidOperationException">It has opened a table that loads on demand.</exception>
+    public T ReadResident<T>(Func<Database, T> read)
     {
         lock (_shared.Gate)
         {
-            if (!_isOpen)
-                _shared.TryCatchUp();
-            return [.. _shared.Db.Tables[table.Ordinal].Objects];
+            _rows.Db.RefusesOnDemandTables = true;
+            try
+            {
+                return read(_rows.Db);
+            }
+            finally
+            {
+                _rows.Db.RefusesOnDemandTables = false;
+            }
         }
-    }
-
-    public T Read<T>(Func<Database, T> read)
-    {
-        lock (_shared.Gate)
-            return read(_shared.Db);
     }
 
     /// <summary>Call it when the world has stopped.</summary>
     public void Stop()
     {
         Settle();
-        _shared.DeleteSettled();
-        Mirror.Stop();
+        // The changes would otherwise pile up behind a stopped world.
+        Mirror.Reload();
+    }
+
+    private bool HasFailed => Awaited is { State: CommitState.Failed or CommitState.Unknown };
+
+    private void Refuse(CallOutcome refusal)
+    {
+        _refusal = refusal;
+        throw new ReducerRejectedException(refusal.Text);
+    }
+
+    private void ExpectNews()
+    {
+        _isExpectingNews = true;
+        _shared.Sync.Notify(_onNews);
     }
 
     private void Settle()
     {
         while (_pending.TryPeek(out var records) && records.Transaction <= _transactor.DurableTransaction)
-            _shared.Settle(_pending.Dequeue().Rows);
+        {
+            lock (_shared.Gate)
+                _shared.Sync.Settle(_pending.Dequeue().Entry);
+        }
+    }
+
+    private void CheckChanges()
+    {
+        var db = _rows.Db;
+        db.RecordOrCheckSharedChanges(_scratch);
+        db.Reads = null;
+        if (Rooms.IsCopy(_transactor.Db))
+            CheckCopy(db.Changes);
+        _shared.CheckSaves();
+        HashSet<(Table, PeerId)>? counted = null;
+        for (int i = 0, count = db.Changes.Count; i < count; i++)
+        {
+            if (db.Changes[i] is { After: { } row, Table: { Definition.IsSystem: false } table } change)
+            {
+                Check(table, change, ref counted);
+                if (table.Definition.Rankings.Count > 0 && table.PlayerOf(row) is { } player)
+                    StoreName(player);
+            }
+        }
     }
 
     /// <summary>A room that has started from a save can still be saved.</summary>
@@ -222,7 +364,7 @@ internal sealed class SharedLink : ISharedTables
         }
     }
 
-    private void Check(Table table, in RowChange change)
+    private void Check(Table table, in RowChange change, ref HashSet<(Table, PeerId)>? counted)
     {
         var (definition, player) = (table.Definition, table.PlayerOf(change.After!));
         string? problem = null;
@@ -244,6 +386,7 @@ internal sealed class SharedLink : ISharedTables
             definition.Mirroring == Mirroring.Players
             && player is { } owner
             && (change.Before is null || table.PlayerOf(change.Before) != owner)
+            && (counted ??= []).Add((table, owner))
             && table.CountOfPlayer(owner) > _options.RowsMax
         )
         {
@@ -258,9 +401,9 @@ internal sealed class SharedLink : ISharedTables
     private void StoreName(PeerId player)
     {
         var name = _transactor.Db.Table<KeptName, string>().Find(player.ToString())?.Name;
-        if (name is not null && name != _shared.Names.Find(player)?.Name)
+        if (name is not null && name != _rows.Names.Find(player)?.Name)
         {
-            _shared.Names.ApplyRow(
+            _rows.Names.ApplyRow(
                 player,
                 new RankedName
                 {

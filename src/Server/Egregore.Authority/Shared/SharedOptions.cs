@@ -13,8 +13,8 @@ public sealed record SharedOptions
     public int RowsMax { get; init; } = 10_000;
 
     /// <summary>
-    /// The size of all players' save slots together, in MiB. Each server holds them in memory. Above it, a save is
-    /// rejected unless it replaces one that is at least as large.
+    /// The size of all players' save slots together, in MiB. Above it, a save is rejected unless it replaces one
+    /// that is at least as large.
     /// </summary>
     [Range(1, 1_048_576)]
     public int SavesMiBMax { get; init; } = 512;

@@ -57,10 +57,7 @@ internal sealed class MigrateCommand : Command
             folder ??= settings.DataFolder;
             var seed = WorldSeed.Read(folder) ?? new WorldOptions().Seed;
             using var migration = new OfflineMigration(game, seed, folder, isDryRun);
-            return Run(
-                migration.Worlds.ConvertAll(world => (OfflineMigration.TitleOf(world.Name), world.Plan)),
-                isDryRun ? null : migration
-            );
+            return Run(migration.Plans, isDryRun ? null : migration);
         }
         catch (Exception e) when (e is JournalStoreException or SchemaRefusedException or ArgumentException)
         {

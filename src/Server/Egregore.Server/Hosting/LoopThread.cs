@@ -6,14 +6,24 @@ namespace Egregore.Server.Hosting;
 /// <summary>
 /// Runs many loops on one thread. A loop gets an iteration when it is woken or due. A long iteration delays the others.
 /// </summary>
+/// <remarks>
+/// Loops that are due get equal shares of the thread's time, as in Linux's Completely Fair Scheduler: one that has used
+/// more than the others skips rounds until they have caught up, or are no longer due.
+/// </remarks>
 internal sealed class LoopThread : IScheduler, IDisposable
 {
+    // How far a loop may be ahead of the others before it skips a round.
+    private static readonly TimeSpan s_slice = TimeSpan.FromMilliseconds(5);
+
     private readonly object _gate = new();
     private readonly Thread _thread;
     private volatile HostedLoop[] _loops = [];
     private bool _woken;
     private bool _stop;
     private TimeSpan _worked;
+
+    // The least time that a due loop has used. A loop that has rested starts from here, so it saves nothing up.
+    private TimeSpan _floor;
 
     /// <param name="name">Names the thread.</param>
     public LoopThread(string name)
@@ -56,7 +66,23 @@ internal sealed class LoopThread : IScheduler, IDisposable
                 if (_stop)
                     return;
             }
-            foreach (var loop in _loops)
+            RunRound();
+        }
+    }
+
+    private void RunRound()
+    {
+        var (loops, least) = (_loops, TimeSpan.MaxValue);
+        foreach (var loop in loops)
+        {
+            if (loop.Used < least && loop.WaitMs() == 0)
+                least = loop.Used;
+        }
+        if (least != TimeSpan.MaxValue && least > _floor)
+            _floor = least;
+        foreach (var loop in loops)
+        {
+            if (loop.Used <= _floor + s_slice)
                 loop.Iterate();
         }
     }
@@ -95,6 +121,9 @@ internal sealed class LoopThread : IScheduler, IDisposable
         private TimeSpan _worked;
         private TimeSpan _threadWorkedBefore = thread._worked;
         private long _measuredAt = Stopwatch.GetTimestamp();
+
+        /// <summary>The time of its iterations, on the scale of the thread's floor.</summary>
+        public TimeSpan Used { get; private set; }
 
         /// <summary>Starts the loop. Its first iteration follows soon.</summary>
         public void Join()
@@ -152,6 +181,7 @@ internal sealed class LoopThread : IScheduler, IDisposable
                     iterate();
             }
             var worked = Stopwatch.GetElapsedTime(started);
+            Used = (Used > thread._floor ? Used : thread._floor) + worked;
             _worked += worked;
             thread._worked += worked;
         }

@@ -12,6 +12,11 @@ internal sealed class OfflineMigration : IDisposable
 {
     private const string JournalName = "world.db";
 
+    private readonly Game _game;
+    private readonly ulong _seed;
+    private readonly string _folder;
+    private readonly List<string> _worlds = [""];
+
     /// <summary>The main world's journal, whose lock keeps a server from starting. Null in a dry run.</summary>
     private readonly SqliteJournalStore? _main;
 
@@ -19,67 +24,83 @@ internal sealed class OfflineMigration : IDisposable
     /// <exception cref="JournalStoreException">A journal cannot be read, or a server is running.</exception>
     public OfflineMigration(Game game, ulong seed, string folder, bool isDryRun)
     {
-        var main = Path.Combine(folder, JournalName);
-        if (!File.Exists(main))
-            throw new JournalStoreException($"no journal at {main}; specify the folder given to serve --data");
-        _main = isDryRun ? null : new SqliteJournalStore(main);
-        var (definition, shared) = DefinitionsOf(game, seed);
-        Add(null, SharedHost.JournalIn(folder), shared);
-        Add("", main, definition);
-        var rooms = Path.Combine(folder, "rooms");
-        foreach (var room in Directory.Exists(rooms) ? Directory.GetDirectories(rooms).Order().ToArray() : [])
-            Add(Path.GetFileName(room), Path.Combine(room, JournalName), definition);
+        (_game, _seed, _folder) = (game, seed, folder);
+        if (!File.Exists(JournalOf("")))
+            throw new JournalStoreException($"no journal at {JournalOf("")}; specify the folder given to serve --data");
+        _main = isDryRun ? null : new SqliteJournalStore(JournalOf(""));
+        var rooms = new DirectoryInfo(Path.Combine(folder, "rooms"));
+        var names = (rooms.Exists ? rooms.GetDirectories() : []).Select(room => room.Name);
+        _worlds.AddRange(names.Where(room => File.Exists(JournalOf(room))).Order());
+        using var shared = new SqliteSharedStore(SharedHost.FolderIn(folder), isReadOnly: true);
+        var reading = new SqliteJournalOptions { Access = JournalAccess.Read };
+        var journals = _worlds.Select(name => (name, (IJournalStore)new SqliteJournalStore(JournalOf(name), reading)));
+        Plans = Preview(game, seed, shared, journals);
     }
 
-    public List<StoredWorld> Worlds { get; } = [];
+    /// <summary>
+    /// What opening each journal would do: that of the shared tables if there are any, then the worlds'.
+    /// </summary>
+    public List<(string Title, SchemaPlan Plan)> Plans { get; }
 
-    /// <summary>The definitions for a world's journal and for the shared journal.</summary>
-    public static (WorldDefinition Own, WorldDefinition Shared) DefinitionsOf(Game game, ulong seed) =>
-        (
-            WorldDefinition.Of(game, new WorldOptions { Seed = seed }),
-            SharedData.Define((Game)Activator.CreateInstance(game.GetType())!, seed)
-        );
-
-    /// <summary>A journal's display name, from its name as in <see cref="StoredWorld"/>.</summary>
-    public static string TitleOf(string? name) =>
-        name switch
+    /// <summary>Compares a game with stored data, and disposes of each journal.</summary>
+    public static List<(string Title, SchemaPlan Plan)> Preview(
+        Game game,
+        ulong seed,
+        ISharedStore shared,
+        IEnumerable<(string World, IJournalStore Store)> journals
+    )
+    {
+        List<(string, SchemaPlan)> plans = [];
+        if (SharedSchema.IsIn(shared))
+            plans.Add(("the shared tables", SharedSchema.Preview(SharedSchema.Define(Fresh(game), seed), shared).Plan));
+        var definition = WorldDefinition.Of(Fresh(game), new WorldOptions { Seed = seed });
+        foreach (var (world, store) in journals)
         {
-            null => "the shared tables",
-            "" => "the main world",
-            _ => $"the room or zone {name}",
-        };
+            using (store)
+                plans.Add((TitleOf(world), SchemaPlan.Preview(definition, store)));
+        }
+
+        return plans;
+    }
 
     /// <summary>Migrates each world whose plan has steps. None of the plans may be refused.</summary>
     /// <param name="warn">Receives a warning for each journal that was damaged.</param>
     public void Apply(Action<string> warn)
     {
-        // After a crash, a room's last transactions may be only in the shared journal, which comes first.
-        IReadOnlyList<PendingRecords> pending = [];
-        foreach (var world in Worlds.Where(world => world.Name is null || !world.Plan.IsEmpty))
+        using var shared = new SqliteSharedStore(SharedHost.FolderIn(_folder));
+        var hasShared = Plans.Count > _worlds.Count;
+        var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        if (
+            hasShared
+            && SharedSchema.Migrate(SharedSchema.Define(Fresh(_game), _seed), shared, nowMs).Damage is { } lost
+        )
         {
-            using var own = world.Name is "" ? null : new SqliteJournalStore(world.Journal);
-            var recovery = new RecoveryOptions { Pending = [.. pending.Where(one => one.World == world.Name)] };
-            var opened = WorldRecovery.Open(world.Definition, own ?? _main!, recovery: recovery);
-            if (world.Name is null)
-                pending = [.. opened.Transactor.Db.Table<PendingRecords, ulong>().Rows];
+            warn($"the shared tables had a damaged journal ({lost}), which is kept");
+        }
+        var definition = WorldDefinition.Of(Fresh(_game), new WorldOptions { Seed = _seed });
+        foreach (var (world, (title, plan)) in _worlds.Zip(Plans.TakeLast(_worlds.Count)))
+        {
+            if (plan.IsEmpty)
+                continue;
+            // After a crash, a world's last transactions may be only in the shared tables.
+            var pending = hasShared ? shared.Exchange(new([EntryKeys.Under(EntryKeys.Pending(world))])).Entries[0] : [];
+            var recovery = new RecoveryOptions
+            {
+                Pending = pending.ConvertAll(one => WorldRecords.Read(world, one.Value!)),
+            };
+            using var own = world is "" ? null : new SqliteJournalStore(JournalOf(world));
+            var opened = WorldRecovery.Open(definition, own ?? _main!, recovery: recovery);
             if (opened.Damage is { } damage)
-                warn($"{TitleOf(world.Name)} had a damaged journal ({damage}), which is now {opened.SetAside}");
+                warn($"{title} had a damaged journal ({damage}), which is now {opened.SetAside}");
         }
     }
 
     public void Dispose() => _main?.Dispose();
 
-    private void Add(string? name, string journal, WorldDefinition definition)
-    {
-        if (!File.Exists(journal))
-            return;
-        using var store = new SqliteJournalStore(journal, new SqliteJournalOptions { Access = JournalAccess.Read });
-        Worlds.Add(new StoredWorld(name, journal, definition, SchemaPlan.Preview(definition, store)));
-    }
+    private static Game Fresh(Game game) => (Game)Activator.CreateInstance(game.GetType())!;
 
-    /// <param name="Name">The name of a room or zone; empty for the main world, and null for the shared tables.</param>
-    /// <param name="Journal">The path of its journal.</param>
-    /// <param name="Definition">The tables that this journal stores.</param>
-    /// <param name="Plan">What opening it would do.</param>
-    internal sealed record StoredWorld(string? Name, string Journal, WorldDefinition Definition, SchemaPlan Plan);
+    private static string TitleOf(string world) => world is "" ? "the main world" : $"the room or zone {world}";
+
+    private string JournalOf(string world) =>
+        world is "" ? Path.Combine(_folder, JournalName) : Path.Combine(_folder, "rooms", world, JournalName);
 }

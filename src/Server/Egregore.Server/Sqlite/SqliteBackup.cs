@@ -68,7 +68,7 @@ public static class SqliteBackup
     /// are the same twice in a row (the double collect of Afek et al., 1993), so the server never waits.
     /// </summary>
     /// <param name="paths">Lists the journals; new ones may appear.</param>
-    /// <returns>The number of the next group, by path.</returns>
+    /// <returns>By path: the number of the next group, or the position of the shared tables.</returns>
     /// <exception cref="JournalStoreException">
     /// A journal cannot be read, or the journals never stopped changing.
     /// </exception>
@@ -81,7 +81,7 @@ public static class SqliteBackup
             for (var attempt = 0; attempt < AttemptsMax; attempt++)
             {
                 var before = ends;
-                ends = open.ToDictionary(one => one.Key, one => NextGroup(one.Value));
+                ends = open.ToDictionary(one => one.Key, one => EndOf(one.Value));
                 if (!ends.SequenceEqual(before))
                     continue;
                 // SQLite would delete the write-ahead log of an emptied file.
@@ -151,6 +151,11 @@ public static class SqliteBackup
 
     private static long NextGroup(Database database) =>
         HasTables(database) ? database.Scalar("SELECT max(number) FROM groups") + 1 : 1;
+
+    private static long EndOf(Database database) =>
+        Path.GetFileName(database.Path) == SqliteSharedStore.FileName
+            ? database.Scalar(SqliteSharedStore.PositionSql)
+            : NextGroup(database);
 
     private static bool Rewind(Database database, long from)
     {

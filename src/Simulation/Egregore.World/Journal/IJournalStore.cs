@@ -21,6 +21,15 @@ public interface IJournalStore : IDisposable
     void Append(ulong group, ReadOnlySpan<byte> bytes);
 
     /// <summary>
+    /// Starts to append a group in one commit with those of other worlds. It does not block. Any thread.
+    /// </summary>
+    /// <param name="group">As for <see cref="Append"/>.</param>
+    /// <param name="bytes">They stay unchanged until <paramref name="done"/> is called.</param>
+    /// <param name="done">Gets whether the group is durable. If not, use <see cref="Append"/>.</param>
+    /// <returns>False if the store has no such commits.</returns>
+    bool TryBeginAppend(ulong group, ReadOnlyMemory<byte> bytes, Action<bool> done) => false;
+
+    /// <summary>
     /// Reads groups with this number and above, in order, up to the end or to the first unreadable group.
     /// </summary>
     /// <exception cref="JournalStoreException">The store cannot be read beyond this point.

@@ -14,7 +14,6 @@ public sealed class JournalGroup
 {
     private byte[] _bytes = new byte[4 * 1024];
     private int _length = JournalFormat.GroupHeaderBytes;
-    private int _lastRecordAt;
     private int _lastChangesAt;
     private int _recordsEnd = JournalFormat.GroupHeaderBytes;
     private int _sharedEnd = JournalFormat.GroupHeaderBytes;
@@ -142,13 +141,6 @@ public sealed class JournalGroup
         }
     }
 
-    /// <summary>Removes the record that was just added.</summary>
-    internal void RemoveLast()
-    {
-        _length = _recordsEnd = _lastRecordAt;
-        Transactions--;
-    }
-
     /// <summary>The records that the journal of the shared tables has no copy of.</summary>
     internal ReadOnlySpan<byte> UnsharedRecords => _bytes.AsSpan(_sharedEnd.._recordsEnd);
 
@@ -161,7 +153,6 @@ public sealed class JournalGroup
             FirstTransaction = transaction;
         }
         _version = Math.Max(_version, version);
-        _lastRecordAt = _length;
         _length = _recordsEnd = end;
     }
 

@@ -34,7 +34,7 @@ internal sealed class ReadLog
     }
 
     /// <summary>The reads of one table. Call it before the table is read or written.</summary>
-    public TableReads<TRow, TKey> Of<TRow, TKey>(Table<TRow, TKey> table, OrderedMap<TKey, TRow> rows)
+    public TableReads<TRow, TKey> Of<TRow, TKey>(Table<TRow, TKey> table, OrderedMap<TKey, TRow> rows, int count)
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey>
     {
@@ -44,7 +44,7 @@ internal sealed class ReadLog
         }
         if (reads.CountBefore is null)
         {
-            reads.CountBefore = rows.Count;
+            reads.CountBefore = count;
             _open.Add(reads);
         }
         return (TableReads<TRow, TKey>)reads;

@@ -223,7 +223,8 @@ internal sealed class SchemaComparison(
     private int Rows(uint table)
     {
         NeedsRows = true;
-        return loaded?.Db.FindDurable(table)?.Count ?? loaded?.Retained.Find(table)?.Rows.Count ?? 0;
+        var count = loaded?.Db.FindDurable(table)?.Count ?? loaded?.Retained.Find(table)?.Rows.Count ?? 0;
+        return count + (loaded?.Unloaded.GetValueOrDefault(table) ?? 0);
     }
 
     private IEnumerable<ScheduledCall> Calls()

@@ -144,7 +144,6 @@ public sealed class SnapshotJob
                 break;
             }
         }
-        // The empty group before a migration tells other nodes that follow this journal about it.
         store.CompleteSnapshot(Number, KeepsFallback ? keepFrom : Number - 1, keepFrom);
         return false;
     }

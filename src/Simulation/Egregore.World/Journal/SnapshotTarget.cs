@@ -50,6 +50,9 @@ internal sealed class SnapshotTarget
     /// </summary>
     public List<SchemaStep> Mismatches { get; } = [];
 
+    /// <summary>For the shared tables: the number of each table's rows that stay in the store, by its id.</summary>
+    public Dictionary<uint, int> Unloaded { get; } = [];
+
     public IEnumerable<SessionState> Sessions => _sessions.Values.OrderBy(session => session.Id);
 
     public void Add(SessionState session) => _sessions[session.Id] = session;
@@ -102,6 +105,15 @@ internal sealed class SnapshotTarget
             Mismatches.Add(new SchemaStep(SchemaStepKind.Refuse, table, text));
         }
     }
+
+    /// <summary>Adds the mismatches that no step explains, since a step has the better advice.</summary>
+    public SchemaPlan Complete(SchemaPlan plan) =>
+        new([
+            .. plan.Steps,
+            .. Mismatches.Where(misfit =>
+                !plan.Steps.Any(step => step.Kind == SchemaStepKind.Refuse && step.Table == misfit.Table)
+            ),
+        ]);
 
     /// <summary>Applies a transaction without running its reducer.</summary>
     public void Apply(in RecordView record)

@@ -8,52 +8,46 @@ namespace Egregore.World.Shared;
 /// </summary>
 internal interface ISharedTables
 {
+    /// <summary>Whether the last transaction has opened a shared table.</summary>
+    bool WasUsed { get; }
+
     /// <summary>Called before a reducer runs.</summary>
-    /// <param name="mayLag">Whether it may miss the newest changes by other nodes, unless it writes.</param>
+    /// <param name="mayLag">Whether a rejection counts although it may have missed another node's change.</param>
     void Begin(bool mayLag);
 
     /// <summary>The shared rows. They stay locked, in an open transaction, until <see cref="End"/>.</summary>
-    Database Open();
+    Database Open(TableDefinition table);
 
     /// <summary>Lets a room that was loaded from a save change a module's table, which pays nothing out.</summary>
     void AllowInCopy(Type row);
 
-    /// <summary>Checks what the reducer has written, and returns whether it has written anything.</summary>
+    /// <summary>Throws if the reducer has asked for rows that are not in memory. Its result is then void.</summary>
+    void ThrowIfIncomplete();
+
+    /// <summary>Checks what the reducer has written, and returns whether its transaction needs a record.</summary>
     /// <exception cref="ReducerRejectedException">A bound is exceeded.</exception>
     bool Prepare();
 
-    /// <summary>Stores the changes, together with the world's records that are not durable yet.</summary>
+    /// <summary>Queues the changes for the store, together with the world's records that are not durable yet.</summary>
     /// <param name="writing">The group that the world's journal is writing, or null.</param>
     /// <param name="open">The group that ends with the record of this transaction.</param>
-    /// <exception cref="SharedTablesException">Nothing was stored.</exception>
     void Commit(JournalGroup? writing, JournalGroup open);
+
+    /// <summary>The outcome of a transaction that has thrown, if the shared tables are the cause; else null.</summary>
+    CallOutcome? OutcomeOf(Exception exception);
+
+    /// <summary>Blocks until a waiting transaction may run again. Returns false unless the world may block.</summary>
+    bool TryBlock();
 
     /// <summary>Undoes what was not committed, and releases the lock. It may be called twice.</summary>
     void End();
 
     /// <summary>Brings the mirror up to date, between two transactions.</summary>
-    /// <exception cref="JournalStoreException">The world must stop, and recover from its journal.</exception>
     void Update();
 
     /// <summary>Called before the world undoes all transactions that are not durable.</summary>
     /// <exception cref="JournalStoreException">
-    /// One of them has changed shared rows, so the world must stop instead.
+    /// One of them has changed shared rows for good, so the world must stop instead.
     /// </exception>
     void Undo();
-
-    /// <summary>Copies all shared rows of a table, in the order of their keys.</summary>
-    object[] Rows(TableDefinition table);
-
-    /// <summary>Reads shared rows between transactions. It may miss the newest changes by other nodes.</summary>
-    T Read<T>(Func<Database, T> read);
-}
-
-/// <summary>A transaction could not store its changes of shared rows, and has no effect.</summary>
-/// <param name="message">The message for the caller.</param>
-/// <param name="mayRetry">Whether another node wrote first, so that the reducer should run again at once.</param>
-#pragma warning disable CA1032, CA1064 // It never leaves the engine.
-internal sealed class SharedTablesException(string message, bool mayRetry) : Exception(message)
-#pragma warning restore CA1032, CA1064
-{
-    public bool MayRetry { get; } = mayRetry;
 }

@@ -6,7 +6,7 @@ namespace Egregore.World;
 
 /// <summary>
 /// Runs the reducers that no client calls: scheduled calls, game loops and hooks. No client would retry them, so they
-/// wait here, in order, while shared rows cannot be stored. Those that exceed their budget are throttled.
+/// wait here, in order, while their shared rows are unavailable. Those that exceed their budget are throttled.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CallScheduler : ISimulationHost
@@ -22,6 +22,9 @@ public sealed class CallScheduler : ISimulationHost
     private readonly Dictionary<ReducerDefinition, Loop> _loops = [];
     private readonly Queue<(ReducerCall Call, PeerId Sender)> _postponed = new();
     private readonly Dictionary<PeerId, int> _postponedBySender = [];
+
+    // Hooks and loops that have used shared rows, until they are durable. They run again if they are undone.
+    private readonly Queue<(ulong Transaction, ReducerCall Call, PeerId Sender)> _undurable = new();
     private readonly StepThrottle _throttle = new();
     private int _callsLeft;
 
@@ -58,10 +61,24 @@ public sealed class CallScheduler : ISimulationHost
     internal bool HasPostponed(PeerId player) => _postponedBySender.ContainsKey(player);
 
     /// <summary>Runs a hook now or later, but always after the earlier hooks of its player.</summary>
-    internal void RunHook(ReducerCall call, PeerId player, long nowMs)
+    public void RunHook(ReducerCall call, PeerId player, long nowMs)
     {
-        if (HasPostponed(player) || _transactor.Run(call, player, nowMs).Code == RefusalCode.StorageUnavailable)
+        if (HasPostponed(player) || Run(call, player, nowMs).Code == RefusalCode.StorageUnavailable)
             TryPostpone(call, player);
+    }
+
+    /// <summary>Puts the hooks that were undone ahead of those that are still postponed.</summary>
+    internal void OnUndone()
+    {
+        ForgetDurable();
+        var later = _postponed.ToArray();
+        _postponed.Clear();
+        while (_undurable.TryDequeue(out var undone))
+        {
+            if (TryPostpone(undone.Call, undone.Sender))
+                SetPostponed(undone.Call, true);
+        }
+        Array.ForEach(later, _postponed.Enqueue);
     }
 
     /// <summary>Reports the calls that are still postponed when the world stops.</summary>
@@ -86,7 +103,7 @@ public sealed class CallScheduler : ISimulationHost
             var outcome = _transactor.Execute(
                 new(RecordKind.Scheduled, reducer, arguments) { Scheduled = id, ArgumentBytes = call.Arguments.Span }
             );
-            // The call could not store its shared rows. It stays first in the queue, and the next tick tries again.
+            // Its shared rows are unavailable. It stays first in the queue, and the next tick tries again.
             if (outcome.Code == RefusalCode.StorageUnavailable)
                 _callsLeft = 0;
             if (outcome.Code is RefusalCode.None or RefusalCode.StorageUnavailable)
@@ -114,6 +131,7 @@ public sealed class CallScheduler : ISimulationHost
                 IsQuiet = isQuiet,
             }
         );
+        Remember(outcome, loop.Call, default);
         // A loop that exceeds its budget skips runs, so that it cannot occupy the thread.
         loop.PausedUntilMs = _transactor.PenaltyMs == 0 ? 0 : dueMs + _transactor.PenaltyMs;
         if (outcome.Code == RefusalCode.StorageUnavailable)
@@ -126,6 +144,37 @@ public sealed class CallScheduler : ISimulationHost
             loop.QuietUntilMs = dueMs + LoopReportEveryMs;
             if (outcome.Code == RefusalCode.Rejected)
                 _output.ReducerRejected(reducer.Title, outcome.Text);
+        }
+    }
+
+    private CallOutcome Run(ReducerCall call, PeerId sender, long nowMs)
+    {
+        var outcome = _transactor.Run(call, sender, nowMs);
+        Remember(outcome, call, sender);
+        return outcome;
+    }
+
+    private void Remember(in CallOutcome outcome, ReducerCall call, PeerId sender)
+    {
+        if (outcome.Code == RefusalCode.None && _transactor.Db.Shared?.WasUsed == true)
+            _undurable.Enqueue((outcome.Transaction, call, sender));
+        ForgetDurable();
+    }
+
+    private void ForgetDurable()
+    {
+        while (_undurable.TryPeek(out var first) && first.Transaction <= _transactor.DurableTransaction)
+            _undurable.Dequeue();
+    }
+
+    private void SetPostponed(ReducerCall call, bool isPostponed)
+    {
+        if (
+            _transactor.Definition.FindReducer(call.Reducer) is { } reducer
+            && _loops.TryGetValue(reducer, out var loop)
+        )
+        {
+            loop.IsPostponed = isPostponed;
         }
     }
 
@@ -145,14 +194,13 @@ public sealed class CallScheduler : ISimulationHost
     {
         for (var i = 0; i < CallsPerTickMax && !_transactor.Journal.IsBehind && _postponed.TryPeek(out var first); i++)
         {
-            var outcome = _transactor.Run(first.Call, first.Sender, _transactor.HostTimeMs);
+            var outcome = Run(first.Call, first.Sender, _transactor.HostTimeMs);
             if (outcome.Code == RefusalCode.StorageUnavailable)
                 return;
             _postponed.Dequeue();
             if (--_postponedBySender[first.Sender] == 0)
                 _postponedBySender.Remove(first.Sender);
-            foreach (var (reducer, loop) in _loops)
-                loop.IsPostponed &= reducer.Name != first.Call.Reducer;
+            SetPostponed(first.Call, false);
             if (outcome.Code == RefusalCode.Rejected)
                 _output.ReducerRejected(first.Call.Reducer, outcome.Text);
         }

@@ -25,23 +25,24 @@ public sealed class ClientCalls
     public long Repeated { get; private set; }
 
     /// <summary>Runs a <c>CallRequest</c>. A request that was answered before gets the same answer again.</summary>
-    public void Submit(ulong session, ReadOnlySpan<byte> actionRequest, long nowMs)
+    /// <returns>False if it has to wait for shared rows. It has no answer yet, so submit it again then.</returns>
+    public bool Submit(ulong session, ReadOnlySpan<byte> actionRequest, long nowMs)
     {
         _transactor.Scheduler.RunDue(nowMs);
         if (_transactor.Sessions.FindOpen(session) is not { } state)
         {
             Refuse(session, 0, RefusalCode.Unauthenticated, "no such session");
-            return;
+            return true;
         }
         var error = CallRequestView.TryRead(actionRequest, out var view);
         if (error != VerifyError.None || view.Request == 0)
         {
             var reason = error == VerifyError.None ? "request numbers start at 1" : $"malformed call: {error}";
             Refuse(session, 0, RefusalCode.Malformed, reason);
-            return;
+            return true;
         }
         if (TryRepeat(state, view.Request))
-            return;
+            return true;
         var reducer = FindReducer(view.ReducerUtf8);
         // These refusals depend only on the request, so they are sent at once and are not remembered.
         if (Check(reducer, view.Arguments, out var arguments) is var (code, text))
@@ -49,7 +50,8 @@ public sealed class ClientCalls
         else if (state.Throttle.IsClosed(_transactor.WorldTimeMs))
             Decline(session, view.Request, RefusalCode.RateLimited, TooManySteps);
         else
-            Run(state, view, reducer!, arguments!);
+            return TryRun(state, view, reducer!, arguments!);
+        return true;
     }
 
     /// <summary>Refuses a request that the host does not let run. One that ran before keeps its first answer.</summary>
@@ -95,7 +97,7 @@ public sealed class ClientCalls
     internal void OnUndone(in PendingAnswer pending, string reason) =>
         Refuse(pending.Session.Id, pending.Answer.Request, RefusalCode.StorageUnavailable, reason);
 
-    private void Run(SessionState state, in CallRequestView view, ReducerDefinition reducer, object arguments)
+    private bool TryRun(SessionState state, in CallRequestView view, ReducerDefinition reducer, object arguments)
     {
         var previous = state.Request;
         var outcome = _transactor.Execute(
@@ -108,8 +110,10 @@ public sealed class ClientCalls
             }
         );
         Charge(state);
+        if (outcome.IsWaiting)
+            return false;
         if (outcome.Code != RefusalCode.None && _transactor.Zone?.TryRedirect(state, view.Request) == true)
-            return;
+            return true;
         var context = _transactor.Context;
         if (context.HitAfterMs is not null || context.CouldKnow is not null)
             _output.Noted(state.Id, context.HitAfterMs, context.CouldKnow);
@@ -123,10 +127,11 @@ public sealed class ClientCalls
         if (group is not null)
         {
             group.Answers.Add(new PendingAnswer(state, RecordKind.Action, previous, answer));
-            return;
+            return true;
         }
         state.Feed.Answered |= answer.Transaction != 0;
         Send(state.Id, answer);
+        return true;
     }
 
     private void Charge(SessionState state)

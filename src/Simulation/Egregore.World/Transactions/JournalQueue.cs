@@ -106,6 +106,7 @@ public sealed class JournalQueue
         Undone += (long)(_transactor.Transaction - DurableTransaction);
         _transactor.Simulation.Transaction = DurableTransaction;
         _transactor.Zone?.OnUndone();
+        _transactor.Scheduler.OnUndone();
         _transactor.Replicator.OnUndone();
         _snapshot?.AbandonAfter(DurableTransaction);
         PendingAnswer[] pendings = [.. group.Answers, .. _open.Answers];
@@ -167,8 +168,8 @@ public sealed class JournalQueue
             else
                 heldBytes += ChangeWriter.Write(change, _scratch.GetSpan(ChangeWriter.SizeMax(change)));
         }
-        var changesSharedRows = _db.Shared?.Prepare() == true;
-        if (!changesSharedRows && !needsRecord)
+        var awaitsSharedRows = _db.Shared?.Prepare() == true;
+        if (!awaitsSharedRows && !needsRecord)
         {
             _hasSkippedTransactions = true;
             return heldBytes;
@@ -191,16 +192,8 @@ public sealed class JournalQueue
             States = context.AskedStates,
         };
         _open.Add(record, _db.Changes);
-        try
-        {
-            if (changesSharedRows)
-                _db.Shared!.Commit(_writing, _open);
-        }
-        catch
-        {
-            _open.RemoveLast();
-            throw;
-        }
+        if (awaitsSharedRows)
+            _db.Shared!.Commit(_writing, _open);
         return heldBytes;
     }
 

@@ -2,7 +2,6 @@ using System.ComponentModel;
 using Egregore.Wire;
 using Egregore.World.Feeds;
 using Egregore.World.Journal;
-using Egregore.World.Shared;
 using Egregore.World.Zones;
 
 namespace Egregore.World;
@@ -201,13 +200,15 @@ public sealed class Transactor
         try
         {
             Db.Reads = _reads.Begin();
-            Db.Shared?.Begin(mayLag: call.DueMs is not null);
+            Db.Shared?.Begin(mayLag: call.DueMs is not null || Context.IsRebuild);
+            _random.Resume(call);
             value = Simulation.Begin(
                 new Invocation(call.Reducer, call.Arguments, call.Sender)
                 {
                     Scheduled = call.Kind == RecordKind.Scheduled ? call.Scheduled : null,
                 }
             );
+            Db.Shared?.ThrowIfIncomplete();
             if (value.Length > ReturnValueBytesMax)
             {
                 throw new ReducerRejectedException(
@@ -224,11 +225,12 @@ public sealed class Transactor
             }
             heldBytes = Journal.Prepare(call, _reads, _random) + value.Length;
         }
-        catch (SharedTablesException failure)
+        catch (Exception exception) when (Db.Shared?.OutcomeOf(exception) is { } refusal)
         {
             Simulation.Rollback();
-            Db.Shared!.End();
-            return failure.MayRetry ? Execute(call) : new(RefusalCode.StorageUnavailable, failure.Message, 0);
+            Db.Shared.End();
+            _random.Defer(call);
+            return refusal.IsWaiting && Db.Shared.TryBlock() ? Execute(call) : refusal;
         }
         catch (ReducerRejectedException rejection)
         {

@@ -11,12 +11,12 @@ namespace Egregore.Bench.Games;
 
 /// <summary>
 /// A leaderboard of a million players on SQLite, after a restart. Each sample changes a random player's score in a
-/// reducer, and then asks for that player's rank twice: as a reducer does, and as a page does.
+/// reducer, and then asks for that player's rank twice: as a reducer does, and as a page does. The times include
+/// loading the rows.
 /// </summary>
 internal static partial class RankCost
 {
     private const int Entries = 1_000_000;
-    private const int RowsPerCommit = 4_000;
     private const int SamplesPerRun = 1_000;
 
     // Many players have the same score, as in a real game.
@@ -40,16 +40,21 @@ internal static partial class RankCost
         var random = new Random(1);
         var players = new PeerId[Entries];
         Fill(folder, players, random);
-        var (bytes, started) = (GC.GetTotalMemory(forceFullCollection: true), Stopwatch.GetTimestamp());
         using var thread = new LoopThread("shared tables");
-        using var shared = Create(folder, thread);
+        var (options, log) = (new AuthorityOptions(), NullLogger.Instance);
+        using var shared = new SharedData(
+            new Ladder(),
+            new SqliteSharedStore(folder),
+            options,
+            TimeProvider.System,
+            thread,
+            log
+        );
         shared.Open();
-        var loadSeconds = Stopwatch.GetElapsedTime(started).TotalSeconds;
-        context.Log($"loaded in {loadSeconds:0.0} s, {(GC.GetTotalMemory(true) - bytes) / Entries} bytes per entry");
 
         using var store = new SqliteJournalStore(Path.Combine(folder, "room.db"));
         var transactor = WorldRecovery.Open(WorldDefinition.Of(new Ladder()), store).Transactor;
-        _ = new SharedLink(shared, transactor, "room", store, new SharedOptions());
+        var link = new SharedLink(shared, transactor, "room", store, new SharedOptions()) { MayBlock = true };
         List<double> ranks = [],
             commits = [];
         for (var run = -1; run < context.Repeats; run++)
@@ -82,6 +87,8 @@ internal static partial class RankCost
             var player = players[random.Next(Entries)];
             var (began, rankCall) = (Stopwatch.GetTimestamp(), Ladder.Calls.Rank());
             var write = transactor.Run(Ladder.Calls.Set(random.Next(ScoreMax)), player, 0);
+            while (link.IsPending(link.Awaited))
+                shared.Sync.Exchange();
             var committed = Stopwatch.GetTimestamp();
             var rank = rankCall.Read(transactor.Run(rankCall, player, 0).Value);
             var view = new LeaderboardView
@@ -91,8 +98,7 @@ internal static partial class RankCost
                 Top = 10,
                 Around = 2,
             };
-            lock (shared.Gate)
-                view = LeaderboardHost.Read(shared, view);
+            view = shared.Read(_ => LeaderboardHost.Read(shared.Rows, view));
             var rankMs = Stopwatch.GetElapsedTime(committed).TotalMilliseconds;
             var group = transactor.Journal.TakeGroup()!;
             store.Append(group.Number, group.Bytes.Span);
@@ -105,30 +111,12 @@ internal static partial class RankCost
 
     private static void Fill(string folder, PeerId[] players, Random random)
     {
-        using var thread = new LoopThread("shared tables");
-        using var shared = Create(folder, thread);
-        foreach (var some in Enumerable.Range(0, Entries).Chunk(RowsPerCommit))
-        {
-            shared.Change(db =>
-            {
-                foreach (var i in some)
-                {
-                    players[i] = new PeerId((ulong)random.NextInt64(), (ulong)random.NextInt64());
-                    db.Table<Ladder.Standing, PeerId>().Insert(new(players[i], random.Next(ScoreMax)));
-                }
-            });
-        }
+        for (var i = 0; i < Entries; i++)
+            players[i] = new PeerId((ulong)random.NextInt64(), (ulong)random.NextInt64());
+        using var store = new SqliteSharedStore(folder);
+        var rows = players.Order().Select(player => new Ladder.Standing(player, random.Next(ScoreMax)));
+        StoredRows.Fill(new Ladder(), store, ("standings", rows));
     }
-
-    private static SharedData Create(string folder, LoopThread thread) =>
-        new(
-            new Ladder(),
-            new SqliteJournalStore(Path.Combine(folder, "shared.db")),
-            new AuthorityOptions(),
-            TimeProvider.System,
-            thread,
-            NullLogger.Instance
-        );
 
     internal sealed partial class Ladder : Game
     {

@@ -23,12 +23,19 @@ public sealed class ClusterArea : IBenchArea
     // Time to open connections and prepare statements.
     private const int WarmSeconds = 1;
 
+    private enum Part
+    {
+        Accounts,
+        Commits,
+        Worlds,
+    }
+
     /// <inheritdoc/>
     public string Name => "cluster";
 
     /// <inheritdoc/>
     public AreaHelp Help =>
-        new("the capacity and failover time of a cluster on PostgreSQL", "postgresql, Linux", Seconds: 325);
+        new("the capacity and failover time of a cluster on PostgreSQL", "postgresql, Linux", Seconds: 540);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(
@@ -38,6 +45,13 @@ public sealed class ClusterArea : IBenchArea
     {
         if (!Postgres.IsInstalled)
             throw new BenchException("PostgreSQL was not found; get it: apt-get install postgresql");
+        var parts = context.Parts<Part>();
+        foreach (var measure in parts.Contains(Part.Accounts) ? await AccountLoads.RunAsync(context, cancellation) : [])
+            yield return measure;
+        if (parts.Contains(Part.Commits))
+            yield return await ClusterLoads.CommitsAsync(context, cancellation);
+        if (!parts.Contains(Part.Worlds))
+            yield break;
         using var postgres = new Postgres();
         var options = new ClusterOptions { Database = postgres.Database, NodeUrl = "http://bench" };
         var (data, _, _) = await ClusterDatabase.OpenAsync(options, seed: null, cancellation).ConfigureAwait(false);

@@ -25,8 +25,10 @@ internal static class ClusterLoads
     private const int SettleSeconds = 1;
     private const double NodeBytes = 1024 * 1024 * 1024;
 
-    // More sessions than the benchmark opens. A node's default is 1,024.
-    private static readonly string[] s_sessions = ["--sessions", "8192"];
+    private const int BusyRooms = 1_000;
+
+    // More sessions than the benchmark opens; a node's default is 1,024. Players are silent until all have joined.
+    private static readonly string[] s_sessions = ["--sessions", "8192", "--set", "SilenceSeconds=600"];
 
     /// <summary>Runs all measures in sequence, and stops all processes after each.</summary>
     public static async IAsyncEnumerable<Measure> RunAsync(
@@ -47,6 +49,30 @@ internal static class ClusterLoads
         }
 
         yield return await SessionsAsync(context, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// The database's commits while many rooms write, with the database so near that it limits nothing.
+    /// </summary>
+    public static async Task<Measure> CommitsAsync(BenchContext context, CancellationToken cancellation)
+    {
+        using var postgres = new Postgres();
+        await using var node = await StartAsync(postgres, 1, cancellation);
+        using var crowd = new PlayerCrowd();
+        string[] rooms = [.. Enumerable.Range(0, context.Scaled(BusyRooms)).Select(room => $"/ws/bench-{room}")];
+        await crowd.JoinAsync(node.Urls, rooms, playersEach: 1, cancellation);
+        var use = () => Used(node, postgres);
+        await WindowAsync(crowd, use, context.Scaled(OneWorldWarmSeconds), cancellation);
+        var windows = new List<Window>();
+        for (var i = 0; i < context.Repeats; i++)
+            windows.Add(await WindowAsync(crowd, use, WindowSeconds, cancellation));
+        return Measure.Alone(
+            "cluster.commits",
+            "commits/s",
+            Figure.Of(windows.Select(window => window.Commits)),
+            $"{rooms.Length} rooms on one node, each with one call at a time: "
+                + $"{Sampling.Middle(windows.Select(window => window.PerSecond)):0} calls/s; {Describe(windows)}"
+        );
     }
 
     private static async Task<Measure> ActionsAsync(
@@ -181,7 +207,7 @@ internal static class ClusterLoads
             waits[(int)(0.99 * (waits.Length - 1))],
             (after.Nodes - before.Nodes) / took,
             (after.Database - before.Database) / took,
-            (after.Groups - before.Groups) / took,
+            (after.Commits - before.Commits) / took,
             (Environment.CpuUsage.TotalTime - clients).TotalSeconds / took
         );
     }
@@ -189,9 +215,9 @@ internal static class ClusterLoads
     /// <summary>Describes the resource use, so that a reader can identify the bottleneck.</summary>
     private static string Describe(List<Window> windows)
     {
-        var groups = Middle(window => window.Groups);
+        var commits = Middle(window => window.Commits);
         return $"99 % answered within {Middle(window => window.P99Ms):0} ms"
-            + (groups > 0 ? $", {groups:0} commits/s" : "")
+            + (commits > 0 ? $", {commits:0} commits/s" : "")
             + $"; CPU s/s: servers {Middle(window => window.Nodes):0.00}, PostgreSQL "
             + $"{Middle(window => window.Database):0.00}, clients {Middle(window => window.Clients):0.00}, of "
             + $"{Environment.ProcessorCount} cores";
@@ -203,34 +229,33 @@ internal static class ClusterLoads
         new(
             nodes.CpuSeconds(),
             postgres.ProcessIds().Sum(process => ChildProcess.CpuSecondsOf(process) ?? 0),
-            Groups(postgres)
+            Commits(postgres)
         );
 
-    /// <summary>The number of transaction groups that all worlds have written, from their sequence numbers.</summary>
-    private static double Groups(Postgres postgres)
+    /// <summary>The number of the database's transactions that have written something.</summary>
+    private static double Commits(Postgres postgres)
     {
         using var connection = new NpgsqlConnection(postgres.Database);
         connection.Open();
         using var command = new NpgsqlCommand(
-            "SELECT coalesce(sum(last), 0)::float8 FROM (SELECT max(number) AS last FROM journal_group GROUP BY world)"
-                + " AS worlds",
+            "SELECT pg_snapshot_xmax(pg_current_snapshot())::text::float8",
             connection
         );
         return (double)command.ExecuteScalar()!;
     }
 
-    /// <summary>CPU time so far, in seconds, and groups written.</summary>
-    private readonly record struct Use(double Nodes, double Database, double Groups);
+    /// <summary>CPU time so far, in seconds, and commits.</summary>
+    private readonly record struct Use(double Nodes, double Database, double Commits);
 
     /// <summary>
-    /// The calls, CPU seconds and groups written per second, and the 99th percentile of the response time.
+    /// The calls, CPU seconds and commits per second, and the 99th percentile of the response time.
     /// </summary>
     private sealed record Window(
         double PerSecond,
         double P99Ms,
         double Nodes,
         double Database,
-        double Groups,
+        double Commits,
         double Clients
     );
 }

@@ -32,7 +32,7 @@ public sealed class PlayArea : IBenchArea
     )
     {
         await LossyLink.RequireAsync(cancellation).ConfigureAwait(false);
-        foreach (var part in context.PlayPart is { } only ? [only] : Enum.GetValues<PlayPart>())
+        foreach (var part in context.Parts<PlayPart>())
         {
             var measures = part switch
             {

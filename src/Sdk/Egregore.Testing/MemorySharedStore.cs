@@ -1,0 +1,84 @@
+using Egregore.Authority.Shared;
+using Egregore.World.Journal;
+
+namespace Egregore.Testing;
+
+/// <summary>The shared tables of a virtual server, in memory.</summary>
+/// <param name="isFull">Whether writes fail now.</param>
+/// <param name="perform">Receives each write, and performs it unless the test injects a fault.</param>
+internal sealed class MemorySharedStore(Func<bool> isFull, Action<Action> perform) : ISharedStore
+{
+    private readonly SortedSet<SharedEntry> _entries = new(
+        Comparer<SharedEntry>.Create((x, y) => EntryKeys.Comparer.Compare(x.Key, y.Key))
+    );
+
+    public bool IsCluster => false;
+
+    /// <summary>The end of the log, of which it keeps nothing else.</summary>
+    public long Position { get; private set; }
+
+    public int Count => _entries.Count;
+
+    /// <summary>The journal of an earlier version, or null.</summary>
+    public IJournalStore? OldJournal { get; set; }
+
+    /// <summary>Whether reads fail, as while a database is down.</summary>
+    public bool IsDown { get; set; }
+
+    public SharedReply Exchange(SharedRequest request)
+    {
+        if (IsDown)
+            throw new JournalStoreException("the virtual database is down");
+        if (request.Write is { } write && write.Record.Position == Position)
+            Rewrite(write.Record, [], write.Entries);
+        // If a test has dropped the write, the server is about to be killed, and must not notice.
+        return new SharedReply(request.Write?.Record.End ?? Position, [], [.. request.Ranges.Select(Read)])
+        {
+            IsStored = request.Write is not null,
+        };
+    }
+
+    public void Rewrite(LogRecord record, IEnumerable<KeyRange> deleted, IEnumerable<SharedEntry> added)
+    {
+        if (isFull())
+            throw new JournalStoreException("the virtual disk is full", damaged: false, full: true, new IOException());
+        try
+        {
+            perform(Write);
+        }
+        catch (JournalStoreException exception) when (!exception.Full)
+        {
+            throw new JournalStoreException(exception.Message, exception) { IsTaken = true };
+        }
+
+        void Write()
+        {
+            _entries.ExceptWith([.. deleted.SelectMany(Read)]);
+            foreach (var entry in added)
+            {
+                _entries.Remove(entry);
+                if (entry.Value is not null)
+                    _entries.Add(entry);
+            }
+
+            Position = record.End;
+        }
+    }
+
+    public IJournalStore? OpenOldJournal() => OldJournal;
+
+    public void DeleteOldJournal() => OldJournal = null;
+
+    public void Dispose() { }
+
+    private List<SharedEntry> Read(KeyRange range)
+    {
+        var view = _entries.GetViewBetween(new(range.From, null), new(range.To, null));
+        return
+        [
+            .. (range.IsReversed ? view.Reverse() : view)
+                .Where(entry => !EntryKeys.Comparer.Equals(entry.Key, range.To))
+                .Take(range.CountMax),
+        ];
+    }
+}

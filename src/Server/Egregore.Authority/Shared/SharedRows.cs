@@ -1,0 +1,189 @@
+using System.Buffers.Binary;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Journal;
+
+namespace Egregore.Authority.Shared;
+
+/// <summary>
+/// The shared tables as this node knows them, with its changes that are not durable yet. Tables that
+/// <see cref="TableDefinition.LoadsOnDemand">load on demand</see> read from the cache; the others are in memory as a
+/// whole. Guarded by <see cref="SharedData.Gate"/>.
+/// </summary>
+internal sealed class SharedRows
+{
+    // What a part of a save takes beside its bytes: the row, its key and its index entries.
+    private const int SavePartBytesEstimate = 512;
+
+    private readonly Table[] _onDemand;
+
+    // By ordinal: the last commit of this node that has changed a table, and the number of its changes.
+    private readonly SharedCommit?[] _writtenBy;
+    private readonly long[] _versions;
+    private volatile SharedChanges _newest = new([], null);
+
+    public SharedRows(WorldDefinition definition, int rowsMax)
+    {
+        Db = new Database(definition) { SharedRowsMax = rowsMax };
+        var stored = Db.Tables.ToArray().Where(table => SharedSchema.IsStored(table.Definition)).ToArray();
+        _onDemand = Array.FindAll(stored, table => table.Definition.LoadsOnDemand);
+        Resident = [.. stored.Except(_onDemand)];
+        foreach (var table in _onDemand)
+            table.Source = new OnDemandTable(table, Cache, () => ++LastStamp);
+        (_writtenBy, _versions) = (new SharedCommit?[Db.Tables.Length], new long[Db.Tables.Length]);
+    }
+
+    public Database Db { get; }
+
+    public EntryCache Cache { get; } = new();
+
+    /// <summary>The tables that are in memory as a whole.</summary>
+    public Table[] Resident { get; }
+
+    /// <summary>The last changes. Each world's mirror follows the links from here, without the lock.</summary>
+    public SharedChanges Newest => _newest;
+
+    /// <summary>
+    /// The last stamp of a ranking. The store's position stays above it, so stamps grow on all nodes.
+    /// </summary>
+    public long LastStamp { get; set; }
+
+    public Table<RankedName, PeerId> Names => Db.Table<RankedName, PeerId>();
+
+    public bool HasChanges => Db.Changes.Count > 0 || Cache.Writes.Any();
+
+    public static long SaveBytesOf(object? row) => row is SavePart part ? part.Bytes.Length + SavePartBytesEstimate : 0;
+
+    /// <summary>The commit that has to be durable before anybody learns what a table holds now; null if none.</summary>
+    public SharedCommit? PendingCommitOf(TableDefinition table) =>
+        _writtenBy[table.Ordinal] is { State: CommitState.Pending } commit ? commit : null;
+
+    /// <summary>Changes whenever a table does.</summary>
+    public long VersionOf(TableDefinition table) => _versions[table.Ordinal];
+
+    public void Begin(long nowMs)
+    {
+        Cache.NowMs = nowMs;
+        Cache.Begin();
+        Db.Begin();
+    }
+
+    /// <summary>Counts the saves of the open transaction. Returns false if all saves would exceed a size.</summary>
+    public bool TryCountSaves(long bytesMax)
+    {
+        var growth = Db.Changes.Sum(change => SaveBytesOf(change.After) - SaveBytesOf(change.Before));
+        if (growth == 0)
+            return true;
+        var before = Cache.Find(EntryKeys.SaveBytes)?.Value;
+        var bytes = growth + (before is null ? 0 : BinaryPrimitives.ReadInt64BigEndian(before));
+        Cache.Write(new EntryChange(EntryKeys.SaveBytes, before, EntryKeys.Number((ulong)bytes)));
+        return growth < 0 || bytes <= bytesMax;
+    }
+
+    /// <summary>Keeps the open transaction's changes, and adds them to a commit.</summary>
+    public void Commit(SharedCommit commit)
+    {
+        foreach (var change in Cache.Writes)
+            commit.Add(change);
+        foreach (var (table, before, after) in Db.Changes)
+        {
+            _writtenBy[table.Definition.Ordinal] = commit;
+            if (table.Source is null)
+                commit.Add(new EntryChange(StoredRow.KeyOf(table, before ?? after!), Encode(before), Encode(after)));
+
+            byte[]? Encode(object? row) => row is null ? null : StoredRow.Encode(table, row);
+        }
+
+        Publish(Db.Changes, commit);
+        Db.Changes.Clear();
+        Cache.Begin();
+    }
+
+    /// <summary>Ends the open transaction, and undoes what was not committed.</summary>
+    public void End()
+    {
+        Db.Reads = null;
+        Db.Rollback();
+        Cache.Rollback();
+        foreach (var table in _onDemand)
+            table.Unload();
+    }
+
+    /// <summary>Takes over another node's commit.</summary>
+    /// <exception cref="JournalStoreException">A row is damaged.</exception>
+    public void Follow(IEnumerable<EntryChange> changes) => Publish(Apply(changes), commit: null);
+
+    /// <summary>Reverts a commit of this node. Only worlds that depend on it have mirrored it.</summary>
+    public void Undo(SharedCommit commit)
+    {
+        foreach (var change in Apply(commit.Changes.Select(change => change.Inverse)))
+            _versions[change.Table.Definition.Ordinal]++;
+    }
+
+    /// <summary>Forgets everything, and starts again from the rows of the <see cref="Resident"/> tables.</summary>
+    /// <exception cref="JournalStoreException">A row is damaged.</exception>
+    public void Reset(IReadOnlyList<List<SharedEntry>> rows)
+    {
+        Cache.Clear();
+        foreach (var (table, entries) in Resident.Zip(rows))
+        {
+            table.DeleteAll();
+            entries.ForEach(entry => table.Put(StoredRow.Decode(table, entry.Value!)));
+        }
+
+        for (var i = 0; i < _versions.Length; i++)
+            _versions[i]++;
+        _newest = _newest.Next = new SharedChanges([], null) { IsReset = true };
+    }
+
+    private List<RowChange> Apply(IEnumerable<EntryChange> changes)
+    {
+        List<RowChange> rows = [];
+        foreach (var (key, before, after) in changes)
+        {
+            Cache.Update(key, after);
+            // Another version of the game may have more tables.
+            if (EntryKeys.TableOfRow(key) is not { } id || Db.FindDurable(id) is not { } table)
+                continue;
+            var change = new RowChange(table, Decode(before), Decode(after));
+            rows.Add(change);
+            if (table.Source is null && change.After is not null)
+                table.Put(change.After);
+            else if (table.Source is null && change.Before is not null)
+                table.Drop(change.Before);
+
+            object? Decode(byte[]? value) => value is null ? null : StoredRow.Decode(table, value);
+        }
+
+        return rows;
+    }
+
+    private void Publish(List<RowChange> changes, SharedCommit? commit)
+    {
+        foreach (var change in changes)
+            _versions[change.Table.Definition.Ordinal]++;
+        if (changes.FindAll(static change => change.Table.Definition.Mirroring != Mirroring.None) is [_, ..] mirrored)
+            _newest = _newest.Next = new SharedChanges(mirrored, commit);
+    }
+}
+
+/// <summary>The row changes of one transaction. It is collected once all worlds have passed it.</summary>
+/// <param name="changes">Those that worlds mirror.</param>
+/// <param name="commit">The commit that stores them; null if they come from the store.</param>
+internal sealed class SharedChanges(List<RowChange> changes, SharedCommit? commit)
+{
+    private volatile SharedChanges? _next;
+
+    public List<RowChange> Changes => changes;
+
+    public SharedCommit? Commit => commit;
+
+    /// <summary>Whether changes were missed before this point, so that mirrors have to load their rows again.</summary>
+    public bool IsReset { get; init; }
+
+    public SharedChanges? Next
+    {
+        get => _next;
+        set => _next = value;
+    }
+}

@@ -1,0 +1,295 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Journal;
+
+namespace Egregore.Authority.Shared;
+
+/// <summary>
+/// Compares the stored shared tables with this version of the game, and migrates them. It loads a whole table that
+/// loads on demand only if its rows have to be converted, or its indexes rebuilt.
+/// </summary>
+internal sealed class SharedSchema
+{
+    private const int PageRows = 10_000;
+
+    // These rows show whether a table's keys still fit.
+    private const int SampleRows = 64;
+
+    private const int LeaseMs = 30_000;
+    private const int LeaseRequestsMax = 10_000;
+
+    // Stamps are positions, and have to exceed those that were imported from a journal.
+    private const long FirstPosition = 1L << 32;
+
+    private readonly WorldDefinition _definition;
+    private readonly ISharedStore _store;
+    private readonly Dictionary<uint, string> _layouts = [];
+    private readonly Dictionary<byte[], long[]> _stamps = new(EntryKeys.Comparer);
+
+    // The tables whose entries are replaced, by the ids under which they are stored.
+    private readonly Dictionary<uint, TableDefinition> _rebuilt = [];
+    private readonly SnapshotTarget _loaded;
+    private readonly byte[]? _stored;
+    private readonly int _leaseMs;
+    private long _position;
+
+    private SharedSchema(WorldDefinition definition, ISharedStore store, int leaseMs, bool loadsRows = true)
+    {
+        (_definition, _store, _leaseMs) = (definition, store, leaseMs);
+        Entry = _stored = Read([EntryKeys.Under(EntryKeys.Schema)])[0].FirstOrDefault().Value;
+        _loaded =
+            _stored is not null ? Load(_stored, loadsRows)
+            : loadsRows ? LoadOldJournal()
+            : new SnapshotTarget(definition, [], dropRemovedTables: false);
+    }
+
+    public SchemaPlan Plan { get; private set; } = new([]);
+
+    /// <summary>Where the imported journal of an earlier version was damaged, or null.</summary>
+    public JournalDamage? Damage { get; private set; }
+
+    /// <summary>The stored schema's entry, as this version has found or written it.</summary>
+    public byte[]? Entry { get; private set; }
+
+    /// <summary>Whether this version can use the entries as they are.</summary>
+    public bool Fits => !Plan.IsRefused && _rebuilt.Count == 0;
+
+    /// <summary>The definition in which exactly the shared tables are durable.</summary>
+    /// <param name="game">An instance that no world uses.</param>
+    /// <param name="seed">The worlds' seed.</param>
+    public static WorldDefinition Define(Game game, ulong seed = 0) =>
+        WorldDefinition.Create(
+            game.Name,
+            game.Version,
+            world =>
+            {
+                game.Define(world);
+                world.IsSharedJournal = true;
+            },
+            new WorldOptions { Seed = seed }
+        );
+
+    /// <summary>Whether a version of the game has stored shared tables.</summary>
+    /// <exception cref="JournalStoreException">The store cannot be read.</exception>
+    public static bool IsIn(ISharedStore store)
+    {
+        using var journal = store.OpenOldJournal();
+        return journal is not null || store.Exchange(new SharedRequest([])).Position > 0;
+    }
+
+    /// <summary>Finds out what <see cref="Migrate"/> would do, and changes nothing.</summary>
+    /// <exception cref="JournalStoreException">The store cannot be read.</exception>
+    public static SharedSchema Preview(WorldDefinition definition, ISharedStore store) => new(definition, store, 0);
+
+    /// <summary>Makes the store fit this version. Other nodes cannot write meanwhile.</summary>
+    /// <exception cref="SchemaRefusedException">This version cannot migrate the rows. Nothing was changed.</exception>
+    /// <exception cref="JournalStoreException">The store cannot be used.</exception>
+    public static SharedSchema Migrate(WorldDefinition definition, ISharedStore store, long nowMs)
+    {
+        // A usual start does not hold up the other nodes.
+        var stored = new SharedSchema(definition, store, leaseMs: 0, loadsRows: false);
+        if (stored._stored is not null && stored.Describe().SequenceEqual(stored._stored))
+            return Preview(definition, store).Accepted();
+        for (var requests = 0; !store.Exchange(new SharedRequest([]) { LeaseMs = LeaseMs }).HasLease; requests++)
+        {
+            if (requests == LeaseRequestsMax)
+                throw new JournalStoreException("another node is still migrating the shared tables");
+        }
+
+        try
+        {
+            var schema = new SharedSchema(definition, store, LeaseMs).Accepted();
+            schema.Write(nowMs);
+            return schema;
+        }
+        finally
+        {
+            store.Exchange(new SharedRequest([]));
+        }
+    }
+
+    /// <summary>Whether a table has entries of its own. The other durable ones exist only for old journals.</summary>
+    public static bool IsStored(TableDefinition table) => table.IsShared || table.LoadsOnDemand;
+
+    private static string LayoutOf(TableDefinition table) => table.LoadsOnDemand ? $"on demand;{table.Selectors}" : "";
+
+    private SharedSchema Accepted() =>
+        Plan.IsRefused
+            ? throw new SchemaRefusedException($"In the shared tables: {Plan.ToException("its world").Message}")
+            : this;
+
+    private void Write(long nowMs)
+    {
+        var change = new EntryChange(EntryKeys.Schema, _stored, Entry = Describe());
+        var record = new ChangeLog(nowMs, [], [change]).ToRecord(_position, FirstPosition);
+        SharedEntry schema = new(change.Key, change.After);
+        if (_stored is null || _rebuilt.Count > 0)
+        {
+            var ids = _rebuilt.Keys.Union(_rebuilt.Values.Select(table => table.Id));
+            var deleted = ids.Select(EntryKeys.Of).Append(EntryKeys.Schema).Select(key => EntryKeys.Under(key));
+            var added = _rebuilt.SelectMany(table => EntriesOf(table.Key, table.Value)).Append(schema);
+            _store.Rewrite(record, deleted, _stored is null ? added.Concat(ImportedEntries()) : added);
+            if (_stored is null && Damage is null)
+                _store.DeleteOldJournal();
+        }
+        else if (!EntryKeys.Comparer.Equals(change.Before, change.After))
+        {
+            if (!_store.Exchange(new SharedRequest([]) { Write = new(record, [schema], []) }).IsStored)
+                throw new JournalStoreException("another node has changed the shared tables meanwhile");
+        }
+    }
+
+    /// <summary>The schema's entry: the header of a snapshot, and then each table's layout.</summary>
+    private byte[] Describe()
+    {
+        SnapshotJob.OfRows(_definition, [], _loaded.Retained, 0, 0).Next(out var header);
+        var writer = new PartWriter();
+        writer.UInt32((uint)header.Length);
+        writer.Raw(header.Span);
+        foreach (var table in _definition.DurableTables)
+            _layouts[table.Id] = LayoutOf(table);
+        foreach (var (id, layout) in _layouts.OrderBy(table => table.Key))
+        {
+            writer.UInt32(id);
+            writer.Text(layout);
+        }
+
+        return writer.Written.ToArray();
+    }
+
+    private SnapshotTarget Load(byte[] schema, bool loadsRows)
+    {
+        var reader = new PartReader(schema);
+        if (!SnapshotReader.TryReadHeader(reader.Raw(reader.UInt32()), out var header))
+            throw StoredRow.Damaged("the schema");
+        while (!reader.IsEnd)
+            _layouts[reader.UInt32()] = reader.Text();
+        var migration = new WorldMigration(header!, _definition);
+        var loaded = new SnapshotTarget(_definition, header!.Tables, dropRemovedTables: false, migration);
+        foreach (var pair in migration.Tables.Where(pair => IsStored(pair.Table)))
+        {
+            // The key counters move with a renamed table.
+            var isCounters = migration.Tables.Exists(other => other.IsRenamed && other.Table.Counters == pair.Table);
+            if (pair.IsNeeded || isCounters || _layouts.GetValueOrDefault(pair.Stored.Id) != LayoutOf(pair.Table))
+                _rebuilt[pair.Stored.Id] = pair.Table;
+        }
+
+        if (!loadsRows)
+            return loaded;
+        var counts = Read([
+            .. header.Tables.Select(table => EntryKeys.Under(EntryKeys.Of(table.Id, EntryKeys.RowCount))),
+        ]);
+        foreach (var (table, entry) in header.Tables.Zip(counts))
+        {
+            var count = OnDemandTable.ReadCount(entry.FirstOrDefault().Value);
+            loaded.Unloaded[table.Id] = _rebuilt.ContainsKey(table.Id) ? 0 : Math.Max(0, count - SampleRows);
+        }
+
+        var ranges = header
+            .Tables.Select(table =>
+                EntryKeys.Under(
+                    EntryKeys.Of(table.Id, EntryKeys.Row),
+                    loaded.Unloaded[table.Id] > 0 ? SampleRows : PageRows
+                )
+            )
+            .ToArray();
+        foreach (var (table, range, page) in header.Tables.Zip(ranges, Read(ranges)))
+            LoadRows(table.Id, range, page, loaded);
+
+        migration.Apply(loaded);
+        Plan = loaded.Complete(new SchemaComparison(header, migration, _definition, false, loaded).Run());
+        return loaded;
+    }
+
+    private void LoadRows(uint table, KeyRange range, List<SharedEntry> page, SnapshotTarget loaded)
+    {
+        while (true)
+        {
+            foreach (var (key, value) in page)
+            {
+                var stored = new StoredRow(value!);
+                loaded.Apply(table, stored.Key, stored.Row, delete: false);
+                if (!stored.Stamps.IsEmpty)
+                    _stamps[key] = [.. stored.Stamps];
+            }
+
+            if (page.Count < PageRows)
+                return;
+            page = Read([range with { From = [.. page[^1].Key, 0] }])[0];
+        }
+    }
+
+    private IReadOnlyList<List<SharedEntry>> Read(KeyRange[] ranges)
+    {
+        var reply = _store.Exchange(new SharedRequest(ranges) { LeaseMs = _leaseMs });
+        if (_leaseMs > 0 && !reply.HasLease)
+            throw new JournalStoreException("the migration of the shared tables was too slow; stop the other nodes");
+        _position = reply.Position;
+        return reply.Entries;
+    }
+
+    private IEnumerable<SharedEntry> EntriesOf(uint storedId, TableDefinition definition)
+    {
+        var table = _loaded.Db.Find(definition.Id)!;
+        return definition.LoadsOnDemand
+            ? new OnDemandTable(table, new EntryCache(), () => 0).Build(table.Objects, StampsOf)
+            : table.Objects.Select(row => new SharedEntry(StoredRow.KeyOf(table, row), StoredRow.Encode(table, row)));
+
+        long[] StampsOf(object row) =>
+            _stored is null
+                ? [.. definition.Rankings.Select(field => ImportedStamp(table, field, row))]
+                : _stamps.GetValueOrDefault(StoredRow.KeyOf(storedId, table.KeyBytes(row)), []);
+    }
+
+    /// <summary>Loads the journal of an earlier version, or nothing if the store is new.</summary>
+    private SnapshotTarget LoadOldJournal()
+    {
+        foreach (var table in _definition.DurableTables.Where(IsStored))
+            _rebuilt[table.Id] = table;
+        using var journal = _store.OpenOldJournal();
+        if (journal is null)
+            return new SnapshotTarget(_definition, [], dropRemovedTables: false);
+        var loading = new WorldRecovery.Loading(_definition, journal, new RecoveryOptions());
+        loading.Run();
+        (Plan, Damage) = (loading.Plan, loading.Damage);
+        return loading.Target;
+    }
+
+    /// <summary>What an old journal has besides the game's rows.</summary>
+    private IEnumerable<SharedEntry> ImportedEntries()
+    {
+        foreach (var removed in _loaded.Retained.Tables)
+        {
+            foreach (var (hex, row) in removed.Rows)
+            {
+                var key = Convert.FromHexString(hex);
+                yield return new SharedEntry(StoredRow.KeyOf(removed.Table.Id, key), StoredRow.Encode(key, [], row));
+            }
+        }
+
+        foreach (var world in _loaded.Db.Table<PendingRecords, ulong>().Rows.GroupBy(pending => pending.World))
+        {
+            byte[] records = [.. world.SelectMany(pending => pending.Records.ToArray())];
+            yield return WorldRecords.EntryOf(world.Key, position: 0, world.First().Group, records);
+        }
+
+        var saveBytes = _loaded.Db.Find(Saves.TableName)?.Objects.Sum(SharedRows.SaveBytesOf) ?? 0;
+        yield return new SharedEntry(EntryKeys.SaveBytes, EntryKeys.Number((ulong)saveBytes));
+    }
+
+    /// <summary>An old journal has each stamp under a hash of the table, the field, the score and the key.</summary>
+    private long ImportedStamp(Table table, World.Shared.RankDefinition field, object row)
+    {
+        var bytes = _loaded.Db.Scratch;
+        bytes.Clear();
+        bytes.UInt32(table.Definition.Id);
+        bytes.Text(field.Name);
+        bytes.Text(field.GroupOf(row));
+        bytes.Int64(BitConverter.DoubleToInt64Bits(field.OrderOf(row)));
+        bytes.Raw(table.KeyBytes(row));
+        var id = BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(bytes.Written.Span));
+        return _loaded.Db.Table<RankStamp, ulong>().Find(id)?.Number ?? 0;
+    }
+}

@@ -1,0 +1,188 @@
+using Egregore.Authority.Shared;
+using Egregore.World.Journal;
+
+namespace Egregore.Storage.Sqlite;
+
+/// <summary>The shared tables of one server, in an SQLite file. Its first write creates the file.</summary>
+/// <remarks>Not locked: the lock of the main world's journal keeps other processes out.</remarks>
+/// <param name="folder">The folder of the file.</param>
+/// <param name="isReadOnly">Whether it only reads, so that a server may be running.</param>
+internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) : ISharedStore
+{
+    public const string FileName = "tables.db";
+
+    /// <summary>The end of the log.</summary>
+    public const string PositionSql = "SELECT next FROM log ORDER BY start DESC LIMIT 1";
+
+    private const string OldJournalName = "world.db";
+    private const int FormatVersion = 1;
+    private const int CacheKiB = 16 * 1024;
+    private const string Ranges = "SELECT key, value FROM entries WHERE key >= ?1 AND key < ?2 ORDER BY key";
+
+    private readonly string _path = Path.GetFullPath(Path.Combine(folder, FileName));
+    private Database? _connection;
+
+    public bool IsCluster => false;
+
+    private string OldJournal => Path.Combine(folder, OldJournalName);
+
+    public static bool HasOldJournal(string folder) =>
+        File.Exists(Path.Combine(folder, OldJournalName))
+        || new FileInfo(Path.Combine(folder, OldJournalName + ".lock")) is { Exists: true, Length: > 0 };
+
+    public static JournalStoreException Emptied(string path) =>
+        new(
+            $"{path} is missing or empty, but it had data. Restore a backup. To begin with empty shared tables, "
+                + "delete its folder.",
+            damaged: true,
+            full: false,
+            new InvalidDataException()
+        );
+
+    public SharedReply Exchange(SharedRequest request)
+    {
+        if (Connect(creates: request.Write is not null) is not { } connection)
+            return new SharedReply(0, [], [.. request.Ranges.Select(_ => new List<SharedEntry>())]);
+        try
+        {
+            // A commit whose outcome was unknown may be there already.
+            if (request.Write is { } write && connection.Scalar(PositionSql) == write.Record.Position)
+                Commit(connection, write.Record, write.Entries, write.Record.Position - ISharedStore.LogLengthMax);
+            var log = connection
+                .Query(
+                    "SELECT * FROM log WHERE start >= ?1 ORDER BY start",
+                    request.Write?.Record.End ?? request.Position
+                )
+                .Select(row => new LogRecord(row.GetInt64(0), row.GetInt64(1), (byte[])row[2]));
+            var entries = request.Ranges.Select(range => Read(connection, range));
+            var position = connection.Scalar(PositionSql);
+            return new SharedReply(position, [.. log], [.. entries])
+            {
+                IsStored = position == request.Write?.Record.End,
+            };
+        }
+        catch (JournalStoreException exception) when (!exception.Full)
+        {
+            Dispose();
+            throw new JournalStoreException(exception.Message, exception.Damaged, false, exception) { IsTaken = true };
+        }
+    }
+
+    public void Rewrite(LogRecord record, IEnumerable<KeyRange> deleted, IEnumerable<SharedEntry> added) =>
+        Commit(Connect(creates: true)!, record, added, keepsLogFrom: record.Position, deleted);
+
+    /// <summary>Returns to an earlier position. No server may have the file open.</summary>
+    public void Rewind(SharedCut cut)
+    {
+        if (Connect(creates: false) is not { } connection)
+            return;
+        connection.Transaction(() =>
+        {
+            cut.Entries.ForEach(entry => Write(connection, entry));
+            connection.Execute("DELETE FROM log WHERE start >= ?1", cut.Position);
+        });
+    }
+
+    public IJournalStore? OpenOldJournal() =>
+        HasOldJournal(folder)
+            ? new SqliteJournalStore(
+                OldJournal,
+                new() { Access = isReadOnly ? JournalAccess.Read : JournalAccess.Write }
+            )
+            : null;
+
+    public void DeleteOldJournal() => Array.ForEach(Directory.GetFiles(folder, OldJournalName + "*"), File.Delete);
+
+    public void Dispose()
+    {
+        _connection?.Dispose();
+        _connection = null;
+    }
+
+    private static List<SharedEntry> Read(Database connection, KeyRange range) =>
+        [
+            .. connection
+                .Query(
+                    range.IsReversed ? Ranges + " DESC LIMIT ?3" : Ranges + " LIMIT ?3",
+                    range.From,
+                    range.To,
+                    range.CountMax
+                )
+                .Select(row => new SharedEntry((byte[])row[0], (byte[])row[1])),
+        ];
+
+    private static void Commit(
+        Database connection,
+        LogRecord record,
+        IEnumerable<SharedEntry> entries,
+        long keepsLogFrom,
+        IEnumerable<KeyRange>? deleted = null
+    ) =>
+        connection.Transaction(() =>
+        {
+            foreach (var range in deleted ?? [])
+                connection.Execute("DELETE FROM entries WHERE key >= ?1 AND key < ?2", range.From, range.To);
+            foreach (var entry in entries)
+                Write(connection, entry);
+            connection.Execute("INSERT INTO log VALUES (?1, ?2, ?3)", record.Position, record.End, record.Bytes);
+            connection.Execute("DELETE FROM log WHERE start < ?1", keepsLogFrom);
+        });
+
+    private static void Write(Database connection, SharedEntry entry)
+    {
+        if (entry.Value is null)
+            connection.Execute("DELETE FROM entries WHERE key = ?1", entry.Key);
+        else
+            connection.Execute("INSERT OR REPLACE INTO entries VALUES (?1, ?2)", entry.Key, entry.Value);
+    }
+
+    /// <summary>Null if the file does not exist, and is not to be created.</summary>
+    private Database? Connect(bool creates)
+    {
+        if (_connection is not null)
+            return _connection;
+        // SQLite would take it for a new file, and delete its write-ahead log.
+        if (SqliteJournalStore.IsEmptied(_path))
+            throw Emptied(_path);
+        if (!creates && !File.Exists(_path))
+            return null;
+        if (!isReadOnly)
+            PrivateFolder.Create(folder);
+        var connection = new Database(_path, isReadOnly);
+        try
+        {
+            var version = connection.Scalar("PRAGMA user_version");
+            if (version > FormatVersion)
+                throw JournalFormat.Newer();
+            if (!isReadOnly)
+                Prepare(connection, isNew: version == 0);
+            // It shows that there was data, if the file is lost.
+            if (!isReadOnly && !File.Exists(_path + ".lock"))
+                File.WriteAllText(_path + ".lock", "1");
+            return _connection = connection;
+        }
+        catch (Exception exception)
+        {
+            connection.Dispose();
+            if (exception is IOException)
+                throw new JournalStoreException(exception.Message, exception);
+            throw;
+        }
+    }
+
+    private static void Prepare(Database connection, bool isNew)
+    {
+        connection.Execute($"PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA cache_size = -{CacheKiB}");
+        if (!isNew)
+            return;
+        connection.Execute(
+            $"""
+            BEGIN;
+            CREATE TABLE entries (key BLOB PRIMARY KEY, value BLOB NOT NULL) STRICT, WITHOUT ROWID;
+            CREATE TABLE log (start INTEGER PRIMARY KEY, next INTEGER NOT NULL, bytes BLOB NOT NULL) STRICT;
+            PRAGMA user_version = {FormatVersion};
+            COMMIT
+            """
+        );
+    }
+}
