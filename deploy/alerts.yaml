@@ -9,6 +9,14 @@ groups:
         expr: histogram_quantile(0.99, sum by (le) (rate(egregore_tick_duration_milliseconds_bucket[5m]))) > 50
         for: 5m
         annotations: { summary: The 99th percentile of tick duration is above 50 ms }
+      - alert: RoomIsBusy
+        expr: egregore_rooms_busiest_percent > 80
+        for: 5m
+        annotations: { summary: One world uses most of a core. Sort the console's rooms by CPU }
+      - alert: ErrorsAreLogged
+        expr: sum by (instance) (rate(egregore_errors_total[5m])) > 0.1
+        for: 5m
+        annotations: { summary: The server keeps logging errors. Sort the console's rooms by errors }
       - alert: DiskIsSlow
         expr: histogram_quantile(0.99, sum by (le) (rate(egregore_journal_commit_milliseconds_bucket[5m]))) > 250
         for: 5m
@@ -24,4 +32,4 @@ groups:
       - alert: PaymentsNeedAttention
         expr: egregore_payments_alerts > 0
         for: 15m
-        annotations: { summary: Payments have an open alert. The dashboard and the log say which }
+        annotations: { summary: Payments have an open alert. The console and the log say which }

@@ -8,7 +8,9 @@ name: egregore
 x-node: &node
   image: world
   restart: always
-  stop_grace_period: 30s
+  # A stopping node finishes its matches first, for up to DrainMinutes. `docker compose kill -s TERM` does not wait.
+  stop_signal: SIGUSR1
+  stop_grace_period: 31m
   depends_on:
     db: { condition: service_healthy }
   environment:

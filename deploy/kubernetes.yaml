@@ -21,8 +21,8 @@ spec:
     metadata:
       labels: { app: world }
     spec:
-      # Covers the preStop pause and the server's shutdown timeout of 30 s.
-      terminationGracePeriodSeconds: 40
+      # Covers DrainMinutes and the server's shutdown timeout of 30 s.
+      terminationGracePeriodSeconds: 1860
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
@@ -67,8 +67,9 @@ spec:
             periodSeconds: 10
             failureThreshold: 6
           lifecycle:
-            # The ingress controller takes a moment to stop routing requests to this node.
-            preStop: { exec: { command: [sleep, '5'] } }
+            # The ingress controller takes a moment to stop routing requests to this node. Then the node drains: it
+            # finishes its matches and exits, which also ends this command.
+            preStop: { exec: { command: [bash, -c, 'sleep 5 && kill -USR1 1 && sleep 1830'] } }
           resources:
             requests: { cpu: '1', memory: 1Gi }
           volumeMounts:
@@ -179,6 +180,7 @@ spec:
   ingress:
     - ports: [{ port: http }]
       from: [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: ingress-nginx } } }]
-    - ports: [{ port: nodes }]
+    # During a deploy, nodes also fetch pages from each other.
+    - ports: [{ port: nodes }, { port: http }]
       from: [{ podSelector: { matchLabels: { app: world } } }]
     - ports: [{ port: udp, protocol: UDP }]

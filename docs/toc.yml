@@ -99,6 +99,10 @@
       href: guides/aspnet.md
     - name: Run in production
       href: guides/operations.md
+    - name: Deploy a new version
+      href: guides/deploys.md
+    - name: The console
+      href: guides/console.md
     - name: Run a cluster
       href: guides/cluster.md
     - name: Lend a machine

@@ -71,8 +71,7 @@ type Entries = Record<string, string>;
 
 const ENGINE: Entries = {
   appeal: 'appeal.html',
-  dashboard: 'dashboard.html',
-  inspect: 'inspect.html',
+  console: 'console.html',
 };
 
 /**
@@ -109,6 +108,8 @@ export default defineConfig(({ mode }) => {
       emptyOutDir: true,
       rolldownOptions: {
         input: Object.fromEntries(Object.entries(entries).map(([name, file]) => [name, path(`${root}/${file}`)])),
+        // SWR marks its files for React's server components, which the console does not use.
+        onLog: (level, log, write) => void (log.code === 'MODULE_LEVEL_DIRECTIVE' || write(level, log)),
         preserveEntrySignatures: 'exports-only',
         output: {
           entryFileNames: ({ name }) => (entries[name]?.endsWith('.ts') ? `${name}.js` : 'assets/[name]-[hash].js'),

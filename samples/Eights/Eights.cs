@@ -142,6 +142,13 @@ public sealed partial class Eights : Game
     [Reducer]
     private void Draw(ReducerContext ctx) => Move(ctx, RequireTurn(ctx), null, default);
 
+    /// <summary>The turn's timer has paused while the server was down, so its deadline moves too.</summary>
+    protected override void OnOutage(ReducerContext ctx, long durationMs)
+    {
+        if (Running is { } round)
+            Rounds.Put(round with { EndsAtMs = round.EndsAtMs + durationMs });
+    }
+
     /// <summary>Moves for a bot, or for a player whose time is up. It keeps its 8s for last.</summary>
     [Reducer(Internal = true)]
     private void TimeUp(ReducerContext ctx)

@@ -17,7 +17,8 @@ public partial class VoxelArenaGame
     private const int StoneSoldMax = 10;
     private const int CropsToSave = 12;
 
-    private enum Ware
+    /// <summary>What the village sells.</summary>
+    public enum Ware
     {
         Pickaxe,
         Sword,
@@ -171,20 +172,35 @@ public partial class VoxelArenaGame
                 RaiseFence(ctx, plot);
         }
 
-        Save(
-            buyer with
-            {
-                Gold = Math.Max(0, buyer.Gold - price),
-                HasPickaxe = buyer.HasPickaxe || ware == Ware.Pickaxe,
-                HasSword = buyer.HasSword || ware == Ware.Sword,
-                HasArmour = buyer.HasArmour || ware == Ware.Armour,
-                HasBlade = buyer.HasBlade || ware == Ware.Blade,
-                HasHelped = buyer.HasHelped || ware is Ware.Guard or Ware.Fences,
-                Bread = buyer.Bread + (ware == Ware.Bread ? 1 : 0),
-            }
-        );
+        buyer = buyer with
+        {
+            Gold = Math.Max(0, buyer.Gold - price),
+            HasHelped = buyer.HasHelped || ware is Ware.Guard or Ware.Fences,
+        };
+        Save(With(buyer, ware));
         Notify(ctx, ctx.Sender, CueKind.Bought, "");
     }
+
+    /// <summary>For operators: gives a player a ware for free. The console offers it on the player's page.</summary>
+    [Reducer(Internal = true)]
+    private void Grant(ReducerContext ctx, PeerId player, Ware ware)
+    {
+        if (!Players.Contains(player))
+            throw ctx.Reject("That player has never been in this world.");
+        if (ware is Ware.Guard or Ware.Fences)
+            throw ctx.Reject("That belongs to the village, not to a player.");
+        Save(With(AdventurerOf(player), ware));
+    }
+
+    private static Adventurer With(Adventurer player, Ware ware) =>
+        player with
+        {
+            HasPickaxe = player.HasPickaxe || ware == Ware.Pickaxe,
+            HasSword = player.HasSword || ware == Ware.Sword,
+            HasArmour = player.HasArmour || ware == Ware.Armour,
+            HasBlade = player.HasBlade || ware == Ware.Blade,
+            Bread = player.Bread + (ware == Ware.Bread ? 1 : 0),
+        };
 
     /// <summary>The stone that the smith would buy now: one load a day, and none that a quest needs.</summary>
     [YarnFunction]

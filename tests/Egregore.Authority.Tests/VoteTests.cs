@@ -33,6 +33,12 @@ public sealed class VoteTests
         Assert.Equal([IncidentType.Seen, IncidentType.Corrected], steps.Select(step => step.Type));
         Assert.Contains("1 of 2 nearby players", steps[0].Text, StringComparison.Ordinal);
         Assert.Null(world.Reputation().PenaltyOf(ada.Id, world.NowMs));
+
+        var suspects = world.Server!.World("").Suspects;
+        var suspect = Assert.Single(suspects.Recent(world.NowMs));
+        Assert.Equal([SuspectStage.Detected, SuspectStage.Outvoted], suspect.Stages);
+        Assert.Equal([$"{eve.Id}"], suspect.Accusers);
+        Assert.Empty(suspects.Recent(world.NowMs + 300_000));
     }
 
     [Theory]

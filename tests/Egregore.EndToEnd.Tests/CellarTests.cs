@@ -68,23 +68,25 @@ public sealed class CellarTests(BrowserFixture browser) : IClassFixture<BrowserF
         var room = await CommandAsync(server, "load", file);
         await JoinAsync(ada, $"name: 'Ada', room: '{room}'");
 
-        await using var maker = await browser.VisitAsync($"{server.Address}/inspect?room={room}{server.KeyFragment}");
+        await using var maker = await browser.VisitAsync(
+            $"{server.Address}/console#/rooms/{room}/rows{server.KeyFragment}"
+        );
         var page = maker.Page;
         await page.SetViewportSizeAsync(1280, 720);
-        await page.GetByLabel("Reducer", new() { Exact = true }).SelectOptionAsync("hold");
-        await page.GetByLabel("card").FillAsync("two of hearts");
+        await page.GetByLabel("Reducer").SelectOptionAsync("hold");
+        await page.Locator("#call [name=card]").FillAsync("two of hearts");
         await page.Keyboard.PressAsync("Enter");
-        await page.GetByRole(AriaRole.Link, new() { Name = "hands" }).ClickAsync();
-        await Assertions.Expect(page.Locator("#rows-note")).ToHaveTextAsync("2 rows");
+        await page.GetByLabel("Table").SelectOptionAsync("hands");
+        await Assertions.Expect(page.Locator("#rows-note")).ToContainTextAsync("2 of 2 rows");
         await page.GetByLabel("View as").SelectOptionAsync(new SelectOptionValue { Label = "Ada" });
-        await Assertions.Expect(page.Locator("#rows-note")).ToHaveTextAsync("1 row; 1 hidden from Ada");
+        await Assertions.Expect(page.Locator("#rows-note")).ToContainTextAsync("1 of 2 rows");
         await Assertions.Expect(page.Locator("#rows tbody")).ToHaveTextAsync("Adaace of spades");
 
-        await page.GetByLabel("Reducer", new() { Exact = true }).SelectOptionAsync("cut");
-        await page.Locator("#arguments input").FillAsync("1");
+        await page.GetByLabel("Reducer").SelectOptionAsync("cut");
+        await page.Locator("#call input").FillAsync("1");
         await page.Keyboard.PressAsync("Enter");
-        await Assertions.Expect(page.Locator("#history samp")).ToHaveTextAsync("→ true");
-        await maker.ScreenshotAsync("inspect-as-a-player");
+        await Assertions.Expect(page.Locator("#call")).ToContainTextAsync("Cut has run. It returned true.");
+        await maker.ScreenshotAsync("console-as-a-player");
         Assert.Empty(maker.Errors);
     }
 

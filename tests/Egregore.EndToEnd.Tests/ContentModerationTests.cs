@@ -5,7 +5,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>The operator's queue on the dashboard, and its routes.</summary>
+/// <summary>The operator's queue on the console, and its routes.</summary>
 [Trait("Suite", "Full")]
 public sealed class ContentModerationTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
@@ -21,17 +21,17 @@ public sealed class ContentModerationTests(BrowserFixture browser) : IClassFixtu
         await library.GetByLabel("Why are you reporting it?").FillAsync("<b>Stolen</b>");
         await PressAsync(library, "Send the report");
 
-        await using var host = await browser.VisitAsync($"{server.Address}/dashboard#key={server.Key.Trim()}");
+        await using var host = await browser.VisitAsync($"{server.Address}/console#/modules#key={server.Key.Trim()}");
         host.Page.Dialog += (_, dialog) => _ = dialog.AcceptAsync();
-        var dashboard = host.Page.Locator("body");
-        await PressAsync(dashboard, "Show reports and new assets");
-        await Expect(dashboard).ToContainTextAsync("Reported: <b>Stolen</b>");
-        await PressAsync(dashboard, "Dismiss reports");
-        await Expect(dashboard).ToContainTextAsync("Reported: 0 of 1.");
+        var console = host.Page.Locator("body");
+        await PressAsync(console, "Show reports and new assets");
+        await Expect(console).ToContainTextAsync("Reported: <b>Stolen</b>");
+        await PressAsync(console, "Dismiss reports");
+        await Expect(console).ToContainTextAsync("Reported: 0 of 1.");
         await Expect(library.Locator("h3")).ToHaveCountAsync(1);
 
-        await PressAsync(dashboard, "Take down");
-        await Expect(dashboard).ToContainTextAsync("Reported: 0 of 0.");
+        await PressAsync(console, "Take down");
+        await Expect(console).ToContainTextAsync("Reported: 0 of 0.");
         await bob.UntilAsync("document.querySelector('#library h3') === null");
         Assert.Empty(bob.Errors.Concat(host.Errors));
     }

@@ -12,13 +12,13 @@ namespace Egregore.EndToEnd.Tests;
 public sealed partial class DialogGuideTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     [Fact]
-    public async Task The_smith_trades_by_keyboard_and_touch_and_the_dashboard_shows_her_memory()
+    public async Task The_smith_trades_by_keyboard_and_touch_and_the_console_shows_her_memory()
     {
         using var maker = new Maker();
         await WriteGameAsync(maker);
         using var model = new FakeModel { Answer = """{"say": "Short of <b>gold</b>?", "choice": 1}""" };
         using var server = maker.Start("run", "--", "--url", maker.Address, "--npc-model", $"{model.Address}");
-        await server.WaitForOutputAsync("/inspect#key=");
+        await server.WaitForOutputAsync("/console#key=");
 
         await using (var ada = await OpenAsync($"{maker.Address}/#Ada", isPhone: false))
         {
@@ -53,20 +53,20 @@ public sealed partial class DialogGuideTests(BrowserFixture browser) : IClassFix
 
         using var http = new HttpClient { BaseAddress = new Uri(maker.Address) };
         Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync("api/npcs/minds")).StatusCode);
-        await using var dashboard = await browser.VisitAsync($"{maker.Address}/dashboard");
-        var panel = dashboard.Page.Locator("[data-module=npcs]");
-        await Expect(dashboard.Page.Locator("#unlock-why")).ToContainTextAsync("The dashboard is for operators.");
-        await dashboard.ScreenshotAsync("dashboard-locked");
-        await dashboard
-            .Page.Locator("#unlock input")
-            .FillAsync(Regex.Match(server.Output, @"/inspect#key=([\w-]+)").Groups[1].Value);
-        await dashboard.Page.Keyboard.PressAsync("Enter");
+        await using var console = await browser.VisitAsync($"{maker.Address}/console#/modules");
+        var panel = console.Page.Locator("[data-module=npcs]");
+        await Expect(console.Page.Locator("h1")).ToHaveTextAsync("Sign in to the console");
+        await console.ScreenshotAsync("console-locked");
+        await console
+            .Page.GetByLabel("API key")
+            .FillAsync(Regex.Match(server.Output, @"/console#key=([\w-]+)").Groups[1].Value);
+        await console.Page.Keyboard.PressAsync("Enter");
         await Expect(panel.Locator("tbody tr"))
             .ToHaveTextAsync([
                 new Regex(@"Mirasmithtend the forge.*serverAda robbed me \(-40\)"),
                 new Regex(@"Osksmith.*Ada robbed Mira \(-20, a rumour\)"),
             ]);
-        await dashboard.ScreenshotAsync("dashboard-npcs", "[data-module=npcs]");
+        await console.ScreenshotAsync("console-npcs", "[data-module=npcs]");
 
         await AssertSecretsStayAsync(maker);
     }

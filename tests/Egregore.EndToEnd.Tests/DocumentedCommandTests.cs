@@ -23,6 +23,12 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
     private static readonly Dictionary<string, ShortRun> Runs = new()
     {
         ["accounts grant"] = new("--url URL --data DATA", Game: Accounts, Says: "has no account"),
+        ["announce"] = new("--url URL --data DATA"),
+        ["audit"] = new("--url URL --data DATA"),
+        ["history"] = new("--url URL --data DATA"),
+        ["players find"] = new("--url URL --data DATA"),
+        ["rooms list"] = new("--url URL --data DATA"),
+        ["status"] = new("--url URL --data DATA"),
         ["backup"] = new("--data DATA", Bare: "NEW"),
         // Whole areas take a quarter of an hour in all, so the others stop after their first measure.
         ["bench cluster"] = new("--repeats 1 --quick"),
@@ -59,6 +65,9 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
         // These need resources that the test lacks, so they only have to parse.
         ["bench preferences"] = new(OnlyParses: true), // MovieLens' data.
         ["call"] = new("--url URL --data DATA", Bare: "grant", OnlyParses: true), // Reducers of the guides' games.
+        ["drain"] = new("--url URL --data DATA", OnlyParses: true), // A cluster.
+        ["players"] = new("--url URL --data DATA", OnlyParses: true), // A player.
+        ["rooms"] = new("--url URL --data DATA", OnlyParses: true), // A room.
         ["load"] = new("--url URL --data DATA", OnlyParses: true), // A saved room.
         ["save"] = new("--url URL --data DATA", OnlyParses: true), // A room.
         ["export"] = new("--out NEW", Game: "Missing", OnlyParses: true), // Minutes of Native AOT.

@@ -4,7 +4,7 @@ using Microsoft.Playwright;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>
-/// Helpers that run in a page's background: a player's, and the four of the dashboard's demonstration.
+/// Helpers that run in a page's background: a player's, and the four of the console's demonstration.
 /// </summary>
 [Trait("Suite", "Full")]
 public sealed class HelpingTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
@@ -73,26 +73,30 @@ public sealed class HelpingTests(BrowserFixture browser) : IClassFixture<Browser
     }
 
     [Fact]
-    public async Task The_dashboards_blast_moves_away_from_a_machine_with_other_load()
+    public async Task The_consoles_blast_moves_away_from_a_machine_with_other_load()
     {
         using var server = await ServerProcess.StartAsync();
-        await using var dashboard = await browser.VisitAsync(server.Address + "/dashboard" + server.KeyFragment);
+        await using var console = await browser.VisitAsync(server.Address + "/console#/modules" + server.KeyFragment);
         const string rows = "[...document.querySelectorAll('#demo-machines li')].map(row => row.dataset)";
-        await dashboard.Page.ClickAsync("#demo-start");
-        await dashboard.UntilAsync($"{server.WorkScript}.then(work => work.stats.parked === 4)");
-        await dashboard.Page.ClickAsync("#demo-blast");
-        await dashboard.UntilAsync($"{rows}.every(row => row.tasks > 0)");
+        await console.Page.ClickAsync("#demo-start");
+        await console.UntilAsync($"{server.WorkScript}.then(work => work.stats.parked === 4)");
+        await console.Page.ClickAsync("#demo-blast");
+        await console.UntilAsync($"{rows}.every(row => row.tasks > 0)");
+        await console.UntilAsync(
+            "new Set([...document.querySelectorAll('#demo-rubble figure')]"
+                + ".map(pile => getComputedStyle(pile).color)).size > 2"
+        );
 
-        await dashboard.Page.GetByLabel("Other load of the High-end PC").FillAsync("90");
-        await dashboard.UntilAsync($"{rows}[0].load === '0.90'");
-        var before = await dashboard.EvaluateAsync<JsonElement>($"{rows}.map(row => +row.tasks)");
-        await dashboard.UntilAsync($"{rows}[1].tasks > {before[1]}");
-        await dashboard.ScreenshotAsync("load-balancing", "#demo");
-        Assert.Equal(before[0].GetInt32(), await dashboard.EvaluateAsync<int>($"+{rows}[0].tasks"));
+        await console.Page.GetByLabel("Other load of the High-end PC").FillAsync("90");
+        await console.UntilAsync($"{rows}[0].load === '0.90'");
+        var before = await console.EvaluateAsync<JsonElement>($"{rows}.map(row => +row.tasks)");
+        await console.UntilAsync($"{rows}[1].tasks > {before[1]}");
+        await console.ScreenshotAsync("load-balancing", "#demo");
+        Assert.Equal(before[0].GetInt32(), await console.EvaluateAsync<int>($"+{rows}[0].tasks"));
 
-        await dashboard.Page.ClickAsync("#demo-start");
-        await dashboard.UntilAsync($"{server.WorkScript}.then(({{ helpers: all }}) => all.length === 0)");
-        Assert.Empty(dashboard.Errors);
+        await console.Page.ClickAsync("#demo-start");
+        await console.UntilAsync($"{server.WorkScript}.then(({{ helpers: all }}) => all.length === 0)");
+        Assert.Empty(console.Errors);
     }
 
     private static string Authorized(ServerProcess server) =>

@@ -94,8 +94,7 @@ public sealed class HostingTests(BrowserFixture browser) : IClassFixture<Browser
         foreach (
             var (page, apiPath) in new[]
             {
-                ("inspect", "api/inspect"),
-                ("dashboard", "api/stream"),
+                ("console#key=none", "api/console/me"),
                 ("lend", "api/world"),
                 ("appeal", "api/penalty"),
                 ("studio", "where"),

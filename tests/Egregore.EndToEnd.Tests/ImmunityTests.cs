@@ -9,7 +9,7 @@ namespace Egregore.EndToEnd.Tests;
 [Collection(nameof(Alone))] // Pages that lag are drawn from the server's snapshots.
 public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
-    private const string Incidents = "section:has(#incidents)";
+    private const string Incidents = "main";
 
     /// <summary>Speeds up the clock as a speed hack does, and leaves the page and its rules unchanged.</summary>
     internal const string SpeedHack = """
@@ -31,7 +31,8 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         using var http = server.NewOperator();
         await using var ada = await browser.OpenAsync(server.Address, "Ada", drawn: Player.TakesScreenshots);
         await using var bob = await browser.OpenAsync(server.Address, "Bob");
-        await using var host = await browser.VisitAsync(server.Address + "/dashboard" + server.KeyFragment);
+        await using var host = await browser.VisitAsync(server.Address + "/console" + server.KeyFragment);
+        await host.Page.SetViewportSizeAsync(1280, 720);
         using var bot = CommandProcess.Bots(server.Address, "--count", "1", "--cheat", "speed", "--walk-only");
         foreach (var player in (Player[])[ada, bob])
         {
@@ -42,6 +43,15 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         await ShowAsync(ada, "2-corrected-softly");
 
         var steps = await UntilAsync(http, "Removed");
+        // The first page shows it without scrolling.
+        await Assertions.Expect(host.Page.Locator("#mesh .node.removed")).ToBeInViewportAsync();
+        await Assertions
+            .Expect(host.Page.Locator("#suspects .reached"))
+            .ToContainTextAsync(["Detected by", "Outvoted", "Isolated", "Removed"]);
+        Assert.NotEqual(0, await host.Page.Locator("#mesh .link.vote").CountAsync());
+        await host.ScreenshotAsync("immunity-3-mesh");
+        await server.WaitForOutputAsync("(Bot 1): Isolated: inputs faster than the tick rate");
+        await host.Page.GetByRole(AriaRole.Link, new() { Name = "Anti-cheat" }).ClickAsync();
         foreach (var step in (string[])["corrected", "penalty", "removed"])
         {
             await Assertions.Expect(host.Page.Locator($"#incidents .{step}").First).ToBeVisibleAsync();
@@ -72,7 +82,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         await using var ada = await browser.OpenAsync(server.Address, "Ada");
         await using var bob = await browser.OpenAsync(server.Address, "Bob");
         await using var dora = await browser.OpenAsync(server.Address, "Dora", SpeedHack);
-        await using var host = await browser.VisitAsync(server.Address + "/dashboard" + server.KeyFragment);
+        await using var host = await browser.VisitAsync(server.Address + "/console#/anti-cheat" + server.KeyFragment);
         Player[] honest = [ada, bob];
 
         // As long as nobody cheats, nobody is accused.
@@ -149,7 +159,6 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         await player.Page.GetByRole(AriaRole.Button, new() { Name = "Send the appeal" }).ClickAsync();
         await Assertions.Expect(player.Page.GetByRole(AriaRole.Status)).ToContainTextAsync("has not reviewed");
 
-        await host.Page.GetByRole(AriaRole.Button, new() { Name = "Show appeals" }).ClickAsync();
         await Assertions.Expect(host.Page.Locator("#appeals blockquote")).ToHaveTextAsync(AppealText);
         await host.ScreenshotAsync("immunity-6-appeals", Incidents);
         await host.Page.GetByRole(AriaRole.Button, new() { Name = "Lift the penalty" }).ClickAsync();

@@ -42,7 +42,7 @@ public sealed partial class ModuleGuideTests(BrowserFixture browser) : IClassFix
 
     private async Task UseAsync(MakerCommand server, string address)
     {
-        await server.WaitForOutputAsync("/inspect#key=");
+        await server.WaitForOutputAsync("/console#key=");
         await using var ada = await OpenAsync($"{address}/guest-book?room=red");
         await using var bob = await OpenAsync($"{address}/guest-book?room=red");
         await ada.Page.FillAsync("#note", "Hello");
@@ -53,12 +53,12 @@ public sealed partial class ModuleGuideTests(BrowserFixture browser) : IClassFix
 
         using var http = new HttpClient { BaseAddress = new Uri(address) };
         Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync("api/guest-book?room=red")).StatusCode);
-        var key = Regex.Match(server.Output, @"/inspect#key=([\w-]+)").Groups[1].Value;
+        var key = Regex.Match(server.Output, @"/console#key=([\w-]+)").Groups[1].Value;
         http.DefaultRequestHeaders.Authorization = new("Bearer", key);
         Assert.Equal(["Hello"], (await http.GetFromJsonAsync<string[]>("api/guest-book?room=red"))!);
         Assert.Empty((await http.GetFromJsonAsync<string[]>("api/guest-book"))!);
-        var reports = await http.GetFromJsonAsync<JsonElement>("api/inspect/modules/all?room=red");
-        Assert.Equal(1, reports.GetProperty("guest-book").GetProperty("rings").GetInt32());
+        var reports = await http.GetFromJsonAsync<JsonElement>("api/console/rooms/red/modules");
+        Assert.Equal(1, reports.GetProperty("reports").GetProperty("guest-book").GetProperty("rings").GetInt32());
     }
 
     private async Task<Player> OpenAsync(string address)

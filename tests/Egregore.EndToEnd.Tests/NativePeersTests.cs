@@ -11,7 +11,7 @@ public sealed class NativePeersTests(BrowserFixture browser) : IClassFixture<Bro
     private const int Pages = 2;
 
     [Fact]
-    public async Task Two_pages_and_ten_bots_are_all_linked_directly_and_the_dashboard_shows_it()
+    public async Task Two_pages_and_ten_bots_are_all_linked_directly_and_the_console_shows_it()
     {
         using var server = await ServerProcess.StartAsync();
         await using var ada = await browser.OpenAsync(server.Address, "Ada");
@@ -59,14 +59,13 @@ public sealed class NativePeersTests(BrowserFixture browser) : IClassFixture<Bro
             );
         }
 
-        var dashboard = await bob.Page.Context.NewPageAsync();
-        await dashboard.GotoAsync(server.Address + "/dashboard" + server.KeyFragment);
-        await dashboard.WaitForFunctionAsync(
-            $"() => document.getElementById('links-count')?.textContent === '{Links}'",
+        var console = await bob.Page.Context.NewPageAsync();
+        await console.GotoAsync(server.Address + "/console" + server.KeyFragment);
+        await console.WaitForFunctionAsync(
+            $"() => document.getElementById('links-count')?.textContent === '{Links} direct'",
             null,
             new() { Timeout = 30_000 }
         );
-        Assert.StartsWith("median", await dashboard.TextContentAsync("#links-note") ?? "", StringComparison.Ordinal);
         Assert.Empty(ada.Errors);
         Assert.Empty(bob.Errors);
     }

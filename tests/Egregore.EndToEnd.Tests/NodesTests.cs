@@ -38,21 +38,21 @@ public sealed class NodesTests(BrowserFixture browser) : IClassFixture<BrowserFi
         }
 
         await CoinRushPlayer.MovesAsync(bob, ada, "Bob");
-        await using var dashboard = await browser.VisitAsync($"{left.Url}/dashboard{left.KeyFragment}");
-        await dashboard.UntilAsync("document.querySelector('#moves td:nth-child(2)')?.innerText === 'main world'");
-        var node = $"/{left.Address.Authority}.*up.*1.*2$/m";
-        await dashboard.UntilAsync($"{node}.test(document.querySelector('#nodes').innerText)");
-        Assert.All([ada, bob, dashboard], player => Assert.Empty(player.Errors));
+        await using var console = await browser.VisitAsync($"{left.Url}/console{left.KeyFragment}");
+        await console.UntilAsync("document.querySelector('#moves td:nth-child(2)')?.innerText === 'Main world'");
+        var node = $"/{left.Address.Authority}.*up.*\\t0\\t2\\t/";
+        await console.UntilAsync($"{node}.test(document.querySelector('#nodes').innerText)");
+        Assert.All([ada, bob, console], player => Assert.Empty(player.Errors));
 
-        await dashboard.Page.GetByText("Orleans' dashboard").ClickAsync();
-        await dashboard.UntilAsync("/active silos\\s+1\\b/i.test(document.body.innerText)");
-        await dashboard.ScreenshotAsync("orleans");
+        await console.Page.GetByText("Orleans' dashboard").ClickAsync();
+        await console.UntilAsync("/active silos\\s+1\\b/i.test(document.body.innerText)");
+        await console.ScreenshotAsync("orleans");
         using var stranger = await http.GetAsync(new Uri($"{left.Url}/orleans/DashboardCounters"));
         Assert.Equal(System.Net.HttpStatusCode.Unauthorized, stranger.StatusCode);
     }
 
     [Fact]
-    public async Task A_page_of_a_new_node_waits_until_its_world_has_the_new_rules_too()
+    public async Task A_page_of_a_new_node_plays_by_the_rules_of_its_world()
     {
         using var postgres = new Postgres();
         var game = ServerProcess.Game("CoinRush");
@@ -65,10 +65,15 @@ public sealed class NodesTests(BrowserFixture browser) : IClassFixture<BrowserFi
         using var upgraded = await Node.StartAsync(postgres.Database, next);
 
         await using var ada = await browser.PlayAsync(upgraded.Url, "Ada");
-        await ada.UntilAsync($"performance.getEntriesByName('{old.Url}/_egregore/game.json').length >= 2");
-        old.Stop();
         await ada.UntilAsync(CoinRushPlayer.IsLive);
-        Assert.Equal("navigate", await ada.EvaluateAsync<string>("performance.getEntriesByType('navigation')[0].type"));
+        await ada.UntilAsync(RunsVersionOf(old));
+        old.Stop();
+        await ada.UntilAsync(RunsVersionOf(upgraded));
+        await ada.UntilAsync(CoinRushPlayer.IsLive);
+
+        static string RunsVersionOf(Node node) =>
+            $"fetch('{node.Url}/_egregore/game.json?own').then((answer) => answer.json())"
+            + ".then(({ hash }) => document.cookie.includes(hash))";
     }
 
     private sealed record Placement(string Node);

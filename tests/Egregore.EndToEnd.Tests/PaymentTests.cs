@@ -124,7 +124,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         var reference = (await buyer.Page.GetByText("By bank. Reference: ").InnerTextAsync()).Split(' ')[^1];
 
         await using var admin = await browser.VisitAsync(
-            $"{server.Address}/dashboard{server.KeyFragment}",
+            $"{server.Address}/console#/modules{server.KeyFragment}",
             isPhone: true
         );
         admin.Page.Dialog += async (_, dialog) =>
@@ -140,7 +140,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Bought500");
         await PressAsync(admin, "Freeze");
         await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Unfreeze");
-        await admin.ScreenshotAsync("dashboard-manual", "[data-module=payments]");
+        await admin.ScreenshotAsync("console-manual", "[data-module=payments]");
         await PressAsync(buyer, "Buy for 50 credits", "Buy now");
         await Expect(buyer.Page.Locator("#message")).ToContainTextAsync("Your wallet is frozen");
         await PressAsync(admin, "Pause payments");
@@ -152,7 +152,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         Assert.True(blocked.Ok);
         await PressAsync(admin, "Book a lost payout");
         await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Bought0");
-        await admin.ScreenshotAsync("dashboard-paused", "[data-module=payments]");
+        await admin.ScreenshotAsync("console-paused", "[data-module=payments]");
         await PressAsync(admin, "Resume payments");
         await Expect(admin.Page.GetByText("Payments are paused")).ToHaveCountAsync(0);
     }
@@ -169,7 +169,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await UntilAsync(server, "SELECT COUNT(*) FROM payment_freeze");
         SkipHoldingPeriod(server);
 
-        await using var admin = await browser.VisitAsync($"{server.Address}/dashboard{server.KeyFragment}");
+        await using var admin = await browser.VisitAsync($"{server.Address}/console#/modules{server.KeyFragment}");
         var question = "";
         admin.Page.Dialog += async (_, dialog) =>
         {
@@ -177,7 +177,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
             await dialog.AcceptAsync();
         };
         await Expect(admin.Page.GetByText("Orders in doubt")).ToBeVisibleAsync();
-        await admin.ScreenshotAsync("dashboard-fraud", "[data-module=payments]");
+        await admin.ScreenshotAsync("console-fraud", "[data-module=payments]");
         await PressAsync(admin, "Release");
         await Expect(admin.Page.GetByText("Orders in doubt")).ToHaveCountAsync(0);
         Assert.Equal("Released", Query(server, "SELECT state FROM payment_order"));
@@ -206,7 +206,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await creator.Page.GetByLabel("Bank account or wallet address").FillAsync("DE00 1234");
         await creator.Page.Keyboard.PressAsync("Enter");
 
-        await using var admin = await browser.VisitAsync($"{server.Address}/dashboard{server.KeyFragment}");
+        await using var admin = await browser.VisitAsync($"{server.Address}/console#/modules{server.KeyFragment}");
         admin.Page.Dialog += async (_, dialog) => await dialog.AcceptAsync("Our note");
         foreach (var (decision, state) in new[] { ("Decline", "Failed"), ("Sent", "Paid") })
         {
@@ -215,7 +215,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
             await admin.Page.ReloadAsync();
             await Expect(admin.Page.GetByText("$1.40 to DE00 1234")).ToBeVisibleAsync();
             await Expect(admin.Page.GetByText("Do not send it before")).ToBeVisibleAsync();
-            await admin.ScreenshotAsync("dashboard-payout", "[data-module=payments]");
+            await admin.ScreenshotAsync("console-payout", "[data-module=payments]");
             await PressAsync(admin, "Pause payments");
             await Expect(admin.Page.GetByText("Do not send it.")).ToBeVisibleAsync();
             await PressAsync(admin, "Resume payments");
@@ -245,7 +245,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await using var buyer = await SignUpAsync(SiteOf(server));
         await PressAsync(buyer, "Buy credits");
         await Expect(buyer.Page.GetByText("By bank. Reference: ")).ToBeVisibleAsync();
-        await using var admin = await browser.VisitAsync($"{server.Address}/dashboard{server.KeyFragment}");
+        await using var admin = await browser.VisitAsync($"{server.Address}/console#/modules{server.KeyFragment}");
         admin.Page.Dialog += async (_, dialog) => await dialog.AcceptAsync("500");
         await PressAsync(admin, "Received");
         await Expect(buyer.Page.Locator("#balance")).ToHaveTextAsync("500");
@@ -327,7 +327,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
             """
         );
 
-        await using var admin = await browser.VisitAsync($"{server.Address}/dashboard{server.KeyFragment}");
+        await using var admin = await browser.VisitAsync($"{server.Address}/console#/modules{server.KeyFragment}");
         admin.Page.Dialog += async (_, dialog) => await dialog.AcceptAsync();
         await PressAsync(admin, decision);
         await Expect(admin.Page.GetByText("Contest prizes")).ToHaveCountAsync(0);
@@ -430,13 +430,13 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
 
     private async Task CheckBooksAsync(ServerProcess server)
     {
-        await using var admin = await browser.VisitAsync($"{server.Address}/dashboard{server.KeyFragment}");
+        await using var admin = await browser.VisitAsync($"{server.Address}/console#/modules{server.KeyFragment}");
         await admin.Page.SetViewportSizeAsync(1_200, 800);
         await PressAsync(admin, "Reconcile now");
         var panel = admin.Page.Locator("[data-module=payments]");
         await Expect(panel).ToContainTextAsync(new Regex(@"Players’ debts\$4.50.*Fees\$1.94.*DisputesLost"));
         await Expect(panel).Not.ToContainTextAsync("Mismatches");
-        await admin.ScreenshotAsync("dashboard-doubt", "[data-module=payments]");
+        await admin.ScreenshotAsync("console-doubt", "[data-module=payments]");
         admin.Page.Dialog += async (_, dialog) => await dialog.AcceptAsync("7");
         await PressAsync(admin, "Repay");
         await Expect(panel).ToContainTextAsync("Players’ debts$4.01");
@@ -447,7 +447,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Debt340");
         await PressAsync(admin, "Grant credits");
         await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Granted7");
-        await admin.ScreenshotAsync("dashboard-payments", "[data-module=payments]");
+        await admin.ScreenshotAsync("console-payments", "[data-module=payments]");
         Assert.Contains("\"problems\":[]", await ReadAsync(server, "payments/verify"));
         Assert.Contains(",Provider,usd-test,500,500\r\n", await ReadAsync(server, "payments/ledger.csv"));
     }

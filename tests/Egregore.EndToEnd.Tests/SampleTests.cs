@@ -76,7 +76,9 @@ public sealed class SampleTests(BrowserFixture browser) : IClassFixture<BrowserF
 
     private static async Task<long> PhysicsAsync(HttpClient http, string room, string name)
     {
-        var reports = await http.GetFromJsonAsync<JsonElement>($"api/inspect/modules/all?room={room}");
-        return reports.GetProperty("physics").GetProperty(name).GetInt64();
+        var reports = await http.GetFromJsonAsync<JsonElement>(
+            $"api/console/rooms/{(room == "" ? "(main)" : room)}/modules"
+        );
+        return reports.GetProperty("reports").GetProperty("physics").GetProperty(name).GetInt64();
     }
 }

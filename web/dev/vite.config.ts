@@ -1,16 +1,17 @@
 import { defineConfig } from 'vite';
-import { developmentStream } from './stream.ts';
 
-// Serves the pages with a fake stream, for development without a server: `npm run dev`.
+// Serves the pages with hot reloading, and passes their requests on to the server of `./run`: `npm run dev`.
 export default defineConfig({
   appType: 'mpa',
   root: new URL('..', import.meta.url).pathname,
+  // Tests answer these requests themselves.
+  server: process.env['VITEST']
+    ? {}
+    : { proxy: { '^/(api|where|kernels|work|ws)(/|$)': { target: 'http://127.0.0.1:5170', ws: true } } },
   plugins: [
     {
-      name: 'development-stream',
+      name: 'panels',
       configureServer: ({ middlewares }) => {
-        middlewares.use('/api/stream', developmentStream);
-        middlewares.use('/api/panels', (_, response) => response.end('["helpers","physics"]'));
         middlewares.use((request, _, next) => {
           request.url = request.url!.replace(/^\/modules\/(\w+)\/panel\.js/, '/src/modules/$1/panel.ts');
           next();

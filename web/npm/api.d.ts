@@ -121,6 +121,12 @@ export function load(
 export function join(options?: JoinOptions): Promise<World>;
 
 /**
+ * A page reloads itself when its world runs a new version of the game. After that, this returns the options with which
+ * to join the same world under the same name, so that the page can skip its title screen. Otherwise it returns null.
+ */
+export function resumed(): Pick<JoinOptions, 'name' | 'room' | 'spectate' | 'hideAddress' | 'options'> | null;
+
+/**
  * Finds a player by id, or resolves to null if the player is not on the server. `room` is a public room's name, empty
  * in the main world, and null in a private room or a match.
  */
@@ -396,8 +402,9 @@ export interface Members {
   meet(code: Uint8Array): boolean;
   onStatus(listener: (change: StatusChange) => void): () => void;
   /**
-   * Calls back with notices for the player: the server has refused something other than a call, such as too many
-   * messages, or the browser cannot store data. Earlier notices are delivered too.
+   * Calls back with notices for the player: an operator's announcement, the server's refusal of something other than
+   * a call, or that the browser cannot store data. Earlier notices are delivered too. Without a listener, an
+   * announcement appears in a banner.
    */
   onNotice(listener: (text: string) => void): () => void;
   /** The names of the game's modules. */

@@ -47,6 +47,14 @@ export async function join(options) {
   return (await clientOf(options?.server)).join(options);
 }
 
+export function resumed() {
+  try {
+    return JSON.parse(sessionStorage.getItem('egregore.resumed'));
+  } catch {
+    return null;
+  }
+}
+
 export async function listSaves(options) {
   return (await clientOf(options?.server)).listSaves(options);
 }

@@ -2,10 +2,9 @@ import type { Browser, Page } from 'playwright-core';
 import { createServer, type ViteDevServer } from 'vite';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { launch } from '../dev/browser';
-import { reportAt } from '../dev/stream';
 import type {} from '../dev/edge';
 
-// Tests in a real browser: the edge modules that need one, and the dashboard.
+// Tests in a real browser: the edge modules that need one.
 let server: ViteDevServer;
 let browser: Browser;
 let address: string;
@@ -96,35 +95,6 @@ describe('the edge in a browser', () => {
     expect(['host', 'prflx']).toContain(seen.stats[0]!.localType);
     expect(seen.stats[0]!.bytesSent).toBeGreaterThan(0);
     await page.context().close();
-  });
-});
-
-describe('the dashboard', () => {
-  it('draws the stream, sorts sessions, and says when the stream is lost', TIMEOUT, async () => {
-    const context = await browser.newContext({ viewport: { width: 1200, height: 900 } });
-    const page = await context.newPage();
-    page.on('pageerror', (error) => errors.push(error.message));
-    // Each connection gets one report and reconnects at once, until the test cuts the stream. If the stream ended by
-    // itself, a slow machine could miss it.
-    let isCut = false;
-    await page.route('**/api/stream', (route) =>
-      isCut
-        ? route.abort()
-        : route.fulfill({
-            contentType: 'text/event-stream',
-            body: `retry: 100\nevent: report\ndata: ${JSON.stringify(reportAt(30))}\n\n`,
-          }),
-    );
-    await page.goto(`${address}/dashboard.html`);
-    await page.waitForFunction(() => document.querySelectorAll('#mesh .node').length > 5);
-    await page.waitForFunction(() => document.querySelector('#status')!.textContent === 'Live');
-    expect(await page.locator('#mesh .link.direct').count()).toBeGreaterThan(3);
-    await page.click('#sessions button[data-key="direct"]');
-    expect(await page.getAttribute('#sessions th[aria-sort]', 'aria-sort')).toBe('descending');
-    isCut = true;
-    await page.waitForFunction(() => document.documentElement.dataset['stream'] === 'lost');
-    expect(await page.textContent('#status')).toContain('Stream lost');
-    await context.close();
   });
 });
 

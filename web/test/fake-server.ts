@@ -8,7 +8,7 @@ export const game = { ...conversations.game, ...empty, runtime: 'never', still: 
 
 /** The JSON for a request's path. */
 export function answerTo(path: string): object {
-  if (path.endsWith('game.json')) return game;
+  if (path.includes('game.json')) return game;
   return path.startsWith('/where') ? { nodes: [] } : { challenge: 'AAAA', ticket: 'ticket' };
 }
 

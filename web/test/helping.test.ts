@@ -145,7 +145,7 @@ describe('the device', () => {
   });
 });
 
-describe("the dashboard's machines", () => {
+describe("the console's machines", () => {
   it('stay below their limit with any other load, also with a task always waiting', () => {
     for (let percent = 0; percent <= 90; percent += 5) {
       const { share, isPaused } = throttleOf(MACHINES[3]!, percent / 100);

@@ -54,7 +54,7 @@ describe('the development server', () => {
 
     expect(await text('/?room=red')).toContain('/@vite/client');
     expect(await text('/main.js')).toContain('the page');
-    for (const path of ['/egregore.js', '/_egregore/game.json', '/where/red', '/assets/a.css', '/inspect.html', '/any'])
+    for (const path of ['/egregore.js', '/_egregore/game.json', '/where/red', '/assets/a.css', '/console.html', '/any'])
       expect(await text(path)).toBe(`GET ${host}${path}`);
     expect(await text('/api/rooms', { method: 'POST', body: '{}' })).toBe(`POST ${host}/api/rooms`);
   });

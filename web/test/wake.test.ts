@@ -31,10 +31,19 @@ function create(ticket: () => Promise<string>) {
   return { connection, sockets, run };
 }
 
+test('a page connects within half a second of the return of its server', async () => {
+  const ticket = vi.fn((): Promise<string> => Promise.reject(new Error('offline')));
+  const { sockets, run } = create(ticket);
+  await run(60_000);
+  ticket.mockResolvedValue('ticket');
+  await run(600);
+  expect(sockets).toHaveLength(1);
+});
+
 test('a page that wakes does not wait for the end of its backoff', async () => {
   const ticket = vi.fn(() => Promise.reject(new Error('offline')));
   const { connection, run } = create(ticket);
-  await run(9_000);
+  await run(609_000);
   ticket.mockClear();
   await run(1_000);
   expect(ticket).not.toHaveBeenCalled();

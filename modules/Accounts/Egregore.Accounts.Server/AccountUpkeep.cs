@@ -64,7 +64,7 @@ internal sealed partial class AccountUpkeep(
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         Task.WhenAll(
-            store.Database.IsPostgres ? RepeatAsync(1_000, store.FollowAsync, stoppingToken) : Task.CompletedTask,
+            RepeatAsync(1_000, store.FollowAsync, stoppingToken),
             RepeatAsync(EraseAfterMs, EraseAsync, stoppingToken),
             RepeatAsync(PurgeEveryMs, () => store.Database.WriteAsync(Purge), stoppingToken)
         );

@@ -99,6 +99,8 @@ public static class EgregoreCluster
         services.AddSingleton<IFatalErrorHandler, DeadNode>();
         services.AddHostedService<WarmUp>();
         services.AddSingleton<RoomUpkeep>();
+        services.AddSingleton<NodeRoster>();
+        services.AddSingleton<WorldMover>();
         services.AddHostedService<NodeUpkeep>();
     }
 
@@ -128,6 +130,9 @@ public static class EgregoreCluster
         var directory = new WorldDirectory(data);
         silo.Services.AddSingleton(directory);
         silo.AddGrainDirectory(WorldDirectory.Name, (_, _) => directory);
-        silo.AddPlacementDirector<WorldPlacementStrategy>(_ => new WorldPlacement(directory));
+        silo.AddPlacementDirector<WorldPlacementStrategy>(s => new WorldPlacement(
+            directory,
+            s.GetRequiredService<NodeRoster>()
+        ));
     }
 }

@@ -10,6 +10,7 @@ internal sealed partial class NodeUpkeep(
     ClusterLogins logins,
     ReputationSharer reputation,
     RoomUpkeep rooms,
+    WorldMover mover,
     TimeProvider time,
     ILogger<NodeUpkeep> log
 ) : BackgroundService
@@ -32,6 +33,7 @@ internal sealed partial class NodeUpkeep(
             ),
             RepeatAsync("reporting to the lobby", SecondMs, LogLevel.Debug, rooms.ReportAsync),
             RepeatAsync("waking rooms", SecondMs, LogLevel.Warning, rooms.WakeAsync),
+            RepeatAsync("moving worlds", SecondMs, LogLevel.Warning, mover.MoveAsync),
             RepeatAsync("deleting old rooms", 60 * SecondMs, LogLevel.Warning, rooms.ExpireAsync)
         );
         await ShareAllAsync();

@@ -35,7 +35,7 @@ public static class ContentRules
             : null;
     }
 
-    /// <summary>Counts a play of an asset for the dashboard. It waits for the disk, so call it once a room.</summary>
+    /// <summary>Counts a play of an asset for the console. It waits for the disk, so call it once a room.</summary>
     public static void CountPlay(this ReducerContext ctx, string id)
     {
         var plays = ctx.Db.Table<ContentPlay, ulong>();

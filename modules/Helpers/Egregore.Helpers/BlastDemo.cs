@@ -6,7 +6,7 @@ using Egregore.Work;
 namespace Egregore.Helpers;
 
 /// <summary>
-/// The load of the dashboard's demonstration: piles of rubble that are blasted apart again and again. Each frame of
+/// The load of the console's demonstration: piles of rubble that are blasted apart again and again. Each frame of
 /// each pile is a real task of the physics kernel. The piles belong to no world, so it works in any game.
 /// </summary>
 internal sealed class BlastDemo(WorkHost work, TimeProvider time)
@@ -25,7 +25,11 @@ internal sealed class BlastDemo(WorkHost work, TimeProvider time)
     private static readonly PhysicsBox[] Ground = [new(-64, -2, -64, 64, 0, 64)];
 
     private readonly KernelHash _kernel = KernelModules.HashOf(PhysicsTask.KernelName);
+    private readonly BlastPile?[] _piles = new BlastPile?[Piles];
     private int _isRunning;
+
+    /// <summary>The latest frame of each pile.</summary>
+    public BlastPile[] Scene => Array.ConvertAll(_piles, pile => pile ?? new BlastPile(null, []));
 
     /// <returns>Null if another blast is running.</returns>
     public async Task<BlastResult?> RunAsync(CancellationToken cancel)
@@ -73,9 +77,18 @@ internal sealed class BlastDemo(WorkHost work, TimeProvider time)
                 byServer++;
             else
                 byHelpers++;
+            _piles[pile] = new BlastPile(result.Helper?.ToString(), Array.ConvertAll(bodies, PoseOf));
             frame++;
         } while (time.GetElapsedTime(started).TotalSeconds < Seconds && await frames.WaitForNextTickAsync(cancel));
         return new BlastResult(byHelpers, byServer, failed);
+    }
+
+    private static float[] PoseOf(PhysicsBody body)
+    {
+        var (at, turn) = (body.Position, body.Rotation);
+        return Array.ConvertAll([at.X, at.Y, at.Z, turn.X, turn.Y, turn.Z, turn.W], value =>
+            float.IsFinite(value) ? MathF.Round(value, 2) : 0
+        );
     }
 
     private static byte[] Explode(PhysicsBody[] bodies, float strength)
@@ -113,6 +126,11 @@ internal sealed class BlastDemo(WorkHost work, TimeProvider time)
         return true;
     }
 }
+
+/// <summary>One frame of a pile.</summary>
+/// <param name="Helper">The id of the helper that has computed it; null for the server.</param>
+/// <param name="Bodies">Each body's position and quaternion, as seven numbers.</param>
+internal sealed record BlastPile(string? Helper, float[][] Bodies);
 
 /// <summary>The tasks of a blast, by who computed them.</summary>
 internal sealed record BlastResult(int ByHelpers, int ByServer, int Failed);

@@ -67,6 +67,9 @@ internal static class WorkApi
             .MapGet("/work", (WorkReporter reporter) => reporter.Report())
             .WithSummary("The helpers of this node, and their work");
         reports
+            .MapGet("/demo/blast", (BlastDemo demo) => demo.Scene)
+            .WithSummary("The bodies of the demonstration, and the helper that has computed each pile");
+        reports
             .MapGet("/ledger.csv", (WorkHost host) =>
                 Results.Text(host.Read((_, _) => host.Credits.ToCsv()), "text/csv")
             )
@@ -98,7 +101,7 @@ internal static class WorkApi
         keyed
             .MapPost("/demo/blast", BlastAsync)
             .AddEndpointFilter(RequireSandboxAsync)
-            .WithSummary("Load the helpers with the physics of a blast, for the dashboard's demonstration")
+            .WithSummary("Load the helpers with the physics of a blast, for the console's demonstration")
             .Produces<BlastResult>()
             .ProducesProblem(Status409Conflict);
     }

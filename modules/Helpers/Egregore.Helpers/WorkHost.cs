@@ -4,6 +4,7 @@ using Egregore.Sandbox;
 using Egregore.Server;
 using Egregore.Server.Hosting;
 using Egregore.Server.Identity;
+using Egregore.Server.Nodes;
 using Egregore.Server.Seams;
 using Egregore.Tasks;
 using Egregore.Wire;
@@ -37,6 +38,8 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
     private readonly KernelSandbox _sandbox;
     private readonly KernelThreads _threads;
     private readonly ReputationStore _store;
+    private readonly NodeDrain _drain;
+    private readonly string _folder;
     private readonly HashSet<HelperSession> _unflushed = [];
     private readonly AutoResetEvent _wake = new(false);
     private readonly long _startTimestamp;
@@ -50,6 +53,7 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
         HelpersOptions options,
         TimeProvider time,
         IHostApplicationLifetime lifetime,
+        NodeDrain drain,
         ILogger<WorkHost> log,
         IHelperPayroll? payroll = null
     )
@@ -79,16 +83,7 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
             () => Read((work, nowUs) => StandingFile.Write(work, Credits, nowUs, NowMs * 1_000)),
             log
         );
-        try
-        {
-            _store.Load(bytes => Read((work, nowUs) => StandingFile.Read(bytes, work, Credits, nowUs, NowMs * 1_000)));
-            Earnings?.CarryOver(server.DataFolder);
-        }
-        catch (EgregoreEnvironmentException)
-        {
-            Dispose();
-            throw;
-        }
+        (_drain, _folder) = (drain, server.DataFolder);
     }
 
     public KernelLibrary Library { get; }
@@ -112,6 +107,10 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
+        // Not earlier, because the previous version writes the file until it has been taken over.
+        _store.Load(bytes => Read((work, nowUs) => StandingFile.Read(bytes, work, Credits, nowUs, NowMs * 1_000)));
+        Earnings?.CarryOver(_folder);
+        _drain.Started.Register(_store.Stop);
         new Thread(RunClock) { IsBackground = true, Name = "work" }.Start();
         new Thread(Library.WarmUp) { IsBackground = true, Priority = ThreadPriority.BelowNormal }.Start();
         _store.Start();
@@ -223,7 +222,7 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
     /// <summary>Call it under the lock.</summary>
     public void FlushLater(HelperSession session) => _unflushed.Add(session);
 
-    /// <summary>Remembers a refusal for the dashboard. Call it under the lock.</summary>
+    /// <summary>Remembers a refusal for the console. Call it under the lock.</summary>
     public void RecordRefusal(HelperSession session, KernelHash kernel, string verdict, string reason)
     {
         if (Refusals.Count == RefusalsMax)

@@ -1,6 +1,6 @@
 namespace Egregore.Helpers;
 
-/// <summary>Helpers and their work, as the dashboard shows them. It contains no address, ticket or key.</summary>
+/// <summary>Helpers and their work, as the console shows them. It contains no address, ticket or key.</summary>
 /// <param name="Enabled">Whether helpers may connect.</param>
 /// <param name="Stats">Totals since the server's start, and current rates.</param>
 /// <param name="Kernels">The tasks of each kernel.</param>

@@ -45,7 +45,7 @@ internal static class HostSockets
         };
         link.Closed += () => outbox.Writer.TryComplete();
         pool.Add(link);
-        var stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        var stopping = services.GetRequiredService<Egregore.Server.Nodes.NodeDrain>().StartedOrStopping;
         using var end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
         try
         {

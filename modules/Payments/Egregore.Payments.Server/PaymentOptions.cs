@@ -91,12 +91,12 @@ public sealed record PaymentOptions : IValidatableObject
     [Range(0, 1e9)]
     public double HelperCoreHourPay { get; init; } = 0.4;
 
-    /// <summary>What a cloud core costs for an hour, in credits. The dashboard compares with it.</summary>
+    /// <summary>What a cloud core costs for an hour, in credits. The console compares with it.</summary>
     [Range(0, 10_000.0)]
     public double CloudCoreHourPrice { get; init; } = 2.1;
 
     /// <summary>
-    /// Pauses payments at the start, until you resume them on the dashboard. Set it for the first start after a restore
+    /// Pauses payments at the start, until you resume them in the console. Set it for the first start after a restore
     /// from a disk snapshot or PostgreSQL's archive, which the server cannot detect.
     /// </summary>
     public bool StartPaused { get; init; }

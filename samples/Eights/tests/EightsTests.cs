@@ -114,6 +114,20 @@ public sealed class EightsTests
     }
 
     [Fact]
+    public void The_turn_timer_pauses_while_the_server_is_down()
+    {
+        Deal(new Rules(TurnSeconds: 20));
+        var turn = Round.Turn;
+
+        _world.Restart(downSeconds: 60);
+        _world.Advance(seconds: 15);
+        Assert.Equal(turn, Round.Turn);
+
+        _world.Advance(seconds: 6);
+        Assert.NotEqual(turn, Round.Turn);
+    }
+
+    [Fact]
     public void A_bot_finishes_the_round_for_a_player_who_leaves()
     {
         var players = Deal();

@@ -1,4 +1,4 @@
-import { join } from './egregore.js';
+import { join, resumed } from './egregore.js';
 import { listen } from './input.js';
 import { Pitch } from './pitch.js';
 import { Replays } from './replays.js';
@@ -21,7 +21,7 @@ const { name, way } = await askPlayer();
 announce('Finding a match…', Infinity);
 const world = await join({
   name,
-  ...(query.has('room') ? {} : { [way]: true }),
+  ...(resumed() ?? (query.has('room') ? {} : { [way]: true })),
   // A link to a moment of a match joins as a spectator.
   spectate: query.has('at'),
   hideAddress: !$('#direct').checked,
@@ -98,7 +98,9 @@ function showPanels() {
 
 /** Somebody who reloads the page goes straight back in. */
 async function askPlayer() {
-  const known = query.has('at') ? 'Guest' : (query.get('name') ?? (query.has('room') && session.playerName));
+  const known = query.has('at')
+    ? 'Guest'
+    : (resumed()?.name ?? query.get('name') ?? (query.has('room') && session.playerName));
   if (known) return { name: (session.playerName = known), way: 'match' };
   const [lobby, field] = [$('#lobby'), $('[name=name]')];
   field.value = local.playerName ?? '';

@@ -1,4 +1,4 @@
-import { join, load } from './egregore.js';
+import { join, load, resumed } from './egregore.js';
 import { readInput } from './input.js';
 import { offerRooms, pickedRoom } from './rooms.js';
 import { play } from './sound.js';
@@ -31,7 +31,7 @@ const poseOf = (seat) => poses.get(seat) ?? poses.set(seat, { angle: seat * Math
 
 async function enter() {
   load().catch(() => {}); // join reports the error
-  let name = new URLSearchParams(location.search).get('name');
+  let name = resumed()?.name ?? new URLSearchParams(location.search).get('name');
   for (;;) {
     name ??= await new Promise((resolve) => {
       $('#start').onsubmit = (event) => {
@@ -41,7 +41,7 @@ async function enter() {
     });
     try {
       $('#status').textContent = 'Joining…';
-      const joined = await join({ name, ...pickedRoom() }).catch((error) => {
+      const joined = await join(resumed() ?? { name, ...pickedRoom() }).catch((error) => {
         if (error.code !== 'rejected' || pickedRoom().create) throw error;
         return join({ name, match: true }); // the main arena is full
       });

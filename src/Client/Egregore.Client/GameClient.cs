@@ -92,6 +92,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         ClientCore.IceServersReceived += _host.UseIce;
         ClientCore.Cache.Settled = Settled;
         ClientCore.RefusedByServer += refusal => NoticeReceived?.Invoke(refusal.Text);
+        ClientCore.Announced += text => NoticeReceived?.Invoke(text);
         ClientCore.ChatReceived += (speaker, text) => Said?.Invoke(speaker, text);
         _loop = new PlayerLoop(ClientCore, game);
         ClientCore.Events.Received += (_, value, _) => _events.Enqueue((value, false));
@@ -166,12 +167,15 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         try
         {
             var login = new ServerLogin(http);
-            var seed = await login.SeedAsync(limit.Token);
+            var seed = await ServerLogin.AwaitMoveAsync(() => login.SeedAsync(limit.Token), limit.Token);
             var playerKey = hasAccounts ? await login.PlayerKeyAsync(key, options.Token, limit.Token) : key.PublicKey;
             // Only the game's own timeout ends a search for a match.
             if (options.Room?.Source == RoomChoice.RoomSource.Match)
                 limit.CancelAfter(Timeout.Infinite);
-            var room = await login.ChooseRoomAsync(key, game, options, limit.Token);
+            var room = await ServerLogin.AwaitMoveAsync(
+                () => login.ChooseRoomAsync(key, game, options, limit.Token),
+                limit.Token
+            );
             limit.CancelAfter(JoinTimeoutMs);
             client = new GameClient(
                 server,

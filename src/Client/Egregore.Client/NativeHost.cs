@@ -34,6 +34,9 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
     // After a live session ends, the world may continue on another node, so the first retry delay is short.
     private const int RetryFirstMs = 100;
     private const int RetryMaxMs = 2_000;
+
+    /// <summary>Short enough for players to be back within a second of the server's return.</summary>
+    private const int OutageRetryMs = 500;
     private const int ConnectMsMax = 3_000;
     private const int LoginMsMax = 5_000;
     private const int GoodbyeMsMax = 1_000;
@@ -99,7 +102,7 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
     /// <summary>Logs in and opens the socket.</summary>
     /// <exception cref="HttpRequestException">The server is unreachable or refused the login.</exception>
     public async Task ConnectAsync(long nowMs, CancellationToken cancel) =>
-        OnSocketOpened(await OpenAsync(cancel), nowMs);
+        OnSocketOpened(await ServerLogin.AwaitMoveAsync(() => OpenAsync(cancel), cancel), nowMs);
 
     /// <summary>Delivers received messages to the client core, and sends its queued messages in one batch.</summary>
     public void Pump(long nowMs)
@@ -160,7 +163,12 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
         else
         {
             ClientCore.ServerUnreachable(FinalRefusal(_reconnecting.Exception?.InnerException));
-            _retryMs = Math.Min(2 * _retryMs, RetryMaxMs);
+            var isLimited =
+                _reconnecting.Exception?.InnerException is HttpRequestException
+                {
+                    StatusCode: HttpStatusCode.TooManyRequests
+                };
+            _retryMs = Math.Min(2 * _retryMs, isLimited ? RetryMaxMs : OutageRetryMs);
             _retryAtMs = ClientCore.ConnectionState == ConnectionState.Refused ? 0 : nowMs + _retryMs;
         }
 

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -21,6 +22,8 @@ public sealed class ServerLogin(HttpClient http)
     private const int NodesMax = 16;
     private const int RetryMs = 2_000;
     private const int RetriesMax = 15;
+    private const int MoveRetryMs = 250;
+    private const int MoveAttemptsMax = 40;
     private const int TimeoutMs = 20_000;
 
     private Uri _node = Folder(http.BaseAddress!);
@@ -58,10 +61,27 @@ public sealed class ServerLogin(HttpClient http)
                 continue;
             var (node, placement) = await first;
             await answered.CancelAsync();
-            _node = placement.Node ?? node;
+            _node = placement.Node is null ? node : new Uri(node, placement.Node);
             // Earlier nodes stay in the list: one that is down now may be the only one that is up next time.
             _nodes = [.. placement.Nodes.Prepend(Folder(http.BaseAddress!)).Concat(_nodes).Distinct().Take(NodesMax)];
             return SocketAt(_node, path);
+        }
+    }
+
+    /// <summary>Repeats a step of joining while its world moves to another node or version, for some seconds.</summary>
+    internal static async Task<T> AwaitMoveAsync<T>(Func<Task<T>> step, CancellationToken cancel)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await step();
+            }
+            catch (HttpRequestException e)
+                when (e.StatusCode == HttpStatusCode.MisdirectedRequest && attempt < MoveAttemptsMax)
+            {
+                await Task.Delay(MoveRetryMs, cancel);
+            }
         }
     }
 
@@ -91,7 +111,7 @@ public sealed class ServerLogin(HttpClient http)
     {
         var address = new UriBuilder(socket) { Scheme = socket.Scheme == "wss" ? "https" : "http" };
         using var reply = await http.GetAsync(address.Uri, cancel);
-        return reply.IsSuccessStatusCode || reply.StatusCode == System.Net.HttpStatusCode.UpgradeRequired
+        return reply.IsSuccessStatusCode || reply.StatusCode == HttpStatusCode.UpgradeRequired
             ? new HttpRequestException($"the server answers, but WebSockets to {socket} do not get through to it")
             : await FailureAsync(reply, cancel);
     }
@@ -194,6 +214,11 @@ public sealed class ServerLogin(HttpClient http)
                     return room;
                 failures = 0;
             }
+            // A server that has just taken over does not know the tickets of its predecessor.
+            catch (HttpRequestException e) when (e.StatusCode == HttpStatusCode.Unauthorized && failures == 0)
+            {
+                failures++;
+            }
             catch (Exception e) when (IsOutage(e) && !cancel.IsCancellationRequested && ++failures <= RetriesMax)
             {
                 await Task.Delay(RetryMs, cancel);
@@ -203,7 +228,7 @@ public sealed class ServerLogin(HttpClient http)
         static bool IsOutage(Exception e) =>
             e
                 is OperationCanceledException
-                    or HttpRequestException { StatusCode: null or >= System.Net.HttpStatusCode.BadGateway };
+                    or HttpRequestException { StatusCode: null or >= HttpStatusCode.BadGateway };
     }
 
     internal async Task<IReadOnlyList<SavedRoom>> SavesAsync(EcdsaP256 key, CancellationToken cancel)

@@ -94,6 +94,9 @@ public sealed class ClientCore
     /// <summary>Raised when the server refuses a message that is not a reducer call.</summary>
     public event Action<Refusal>? RefusedByServer;
 
+    /// <summary>An operator has sent the player an announcement.</summary>
+    public event Action<string>? Announced;
+
     /// <summary>
     /// Raised with each chat message, including this player's: the sender, and the text without control characters.
     /// The text is untrusted, so never show it as markup.
@@ -517,6 +520,8 @@ public sealed class ClientCore
         _wantedReplaySeconds = null;
         ReplayReceived?.Invoke(file);
     }
+
+    internal void RaiseAnnounced(string text) => Announced?.Invoke(text);
 
     internal void RaiseRefused(Refusal refusal) => RefusedByServer?.Invoke(refusal);
 

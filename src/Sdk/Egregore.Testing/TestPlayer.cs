@@ -47,6 +47,7 @@ public sealed partial class TestPlayer
             (replica.ChecksDeterminism, replica.Differed) = (world.Options.ChecksDeterminism, OnDesync);
         ClientCore.ChatReceived += (speaker, text) => Collect(_chat, (speaker, text));
         ClientCore.RefusedByServer += refusal => Collect(_notices, refusal.Text);
+        ClientCore.Announced += text => Collect(_notices, text);
         world.Clock.After(0, _frame = Frame);
     }
 

@@ -3,6 +3,8 @@ namespace Egregore;
 // Saved rooms.
 public abstract partial class Game
 {
+    private bool? _handlesOutage;
+
     /// <summary>
     /// How many slots each player has for <see cref="Saves.Save"/>, 0 to 100. A game with zones cannot have slots.
     /// Default 0.
@@ -28,4 +30,15 @@ public abstract partial class Game
     /// <see cref="Saves.AllowSharedChanges"/>.
     /// </summary>
     protected virtual void OnLoad(ReducerContext ctx, SavedRoom save) { }
+
+    /// <summary>
+    /// Runs as a reducer when a world that had players opens again after a restart, a failover or a deploy. Scheduled
+    /// calls that were due within ten minutes of the outage's start have been postponed by its length, except in a game
+    /// with zones. Use it to postpone the deadlines in your rows as well.
+    /// </summary>
+    /// <param name="ctx">The reducer's context. It has no sender.</param>
+    /// <param name="durationMs">The outage's length in milliseconds. After a crash, it is up to 20 s too long.</param>
+    protected virtual void OnOutage(ReducerContext ctx, long durationMs) { }
+
+    internal bool HandlesOutage => _handlesOutage ??= IsOverridden((Action<ReducerContext, long>)OnOutage);
 }

@@ -186,7 +186,11 @@ public abstract partial class Game
         DefineRoom(world);
         DefineMatches(world);
         if (!OperatingSystem.IsBrowser())
+        {
             Saves.Register(world, this, OnLoad);
+            Outages.Register(world, OnOutage);
+        }
+
         AreaHooks.Register(world, Areas, (ctx, area, isExit) =>
         {
             if (isExit)

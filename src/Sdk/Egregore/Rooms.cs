@@ -1,3 +1,4 @@
+using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore;
@@ -9,6 +10,7 @@ public static class Rooms
     internal const string TableName = "kept_room";
 
     private const string LockReducerName = "keep_match";
+    private const string CloseName = "$close";
     private const string ReopenName = "$reopen";
 
     /// <summary>
@@ -45,8 +47,16 @@ public static class Rooms
         world.Table<KeptRoom, int>(TableName, room => room.Id).Hidden();
         world.SystemTable("$creation", static (RoomCreation _) => 0);
         world.Reducer<KeptMatch>(LockReducerName, (ctx, match) => Put(ctx, (RoomLock)match.State)).Internal();
+        world.Lifecycle<KeptRoom>(CloseName, (ctx, room) =>
+        {
+            ctx.CloseRoom(room.Reason);
+            return null;
+        });
         world.Lifecycle(ReopenName, ctx => Change(ctx, room => room with { IsClosed = false, Reason = "" }));
     }
+
+    /// <summary>The call with which an operator closes a room.</summary>
+    internal static ReducerCall CloseCall(string reason) => new(CloseName, new KeptRoom { Reason = reason }.ToArray());
 
     internal static RoomLock LockOf(Database world) => (RoomLock)(world.Table<KeptMatch, int>().Find(0)?.State ?? 0);
 

@@ -114,7 +114,7 @@ public static class Sanctions
         $"You are banned for {Duration(ban.Until - nowMs)}: {ban.Reason}";
 
     /// <summary>Formats a duration, rounded up, in the unit that a player would use.</summary>
-    private static string Duration(long ms) =>
+    internal static string Duration(long ms) =>
         ((ms + 59_999) / 60_000) switch
         {
             var minutes and < 2 * 60 => $"{minutes} min",

@@ -3,6 +3,7 @@ using Egregore.Authority.Identity;
 using Egregore.Authority.Links;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
 using Egregore.Authority.Zones;
 using Egregore.Wire;
 using Egregore.World;
@@ -37,6 +38,10 @@ internal sealed record AuthorityServices(
 )
 {
     public RelayMonitor Relays { get; } = new();
+
+    public ActivityBuffer Activity { get; } = new();
+
+    public OperatorSanctions Sanctions { get; } = new();
 
     public AddressBudgets Budgets { get; } = new(Options, Slots, Time);
 

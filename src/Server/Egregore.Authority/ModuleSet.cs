@@ -50,7 +50,7 @@ internal sealed class ModuleSet(WorldLog log)
         return null;
     }
 
-    /// <summary>Dashboard reports by name. If a module has two, the host's is <c>NAME-server</c>.</summary>
+    /// <summary>Console reports by name. If a module has two, the host's is <c>NAME-server</c>.</summary>
     public Dictionary<string, JsonElement> Reports(IReadOnlyList<HostReport> ofHost, int players, long nowMs)
     {
         var reports = new Dictionary<string, JsonElement>();

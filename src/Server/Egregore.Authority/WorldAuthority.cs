@@ -31,6 +31,9 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     /// <summary>The interval at which positions are stored, and so the most movement that a crash can lose.</summary>
     public const int StorePositionsSeconds = 10;
 
+    /// <summary>Names the main world among the rooms. No room can have this name.</summary>
+    public const string MainName = "(main)";
+
     /// <summary>The grace period of a dropped player, unless the game sets its own.</summary>
     public const int GraceSecondsDefault = 30;
 
@@ -47,6 +50,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     private readonly bool _opensOnDemand;
     private long _tick;
     private long _tickBefore;
+    private ulong _heartbeatGroup;
     private bool _isResting;
 
     // The tick's rows were not durable when it sent its deltas.
@@ -70,12 +74,14 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         SpectatorsMax = setup.Room is null && setup.Definition.ZoneCells > 0 ? 0 : Game.SpectatorsMax;
         _opensOnDemand = setup.ReachableSinceMs is not null;
         Log = new WorldLog(setup.Log, _time);
+        (Meter, Suspects) = (new WorldMeter(this, services.Activity), new Suspects(Log));
         Sessions = new SessionTable(options);
         Sender = new SessionSender(options, options.SessionsMax + SpectatorsMax, Log, _time);
         Links = new LinkHost(LinkHost.PolicyOf(Game, setup.Definition, options), Sessions, Random);
         Modules = new ModuleSet(Log);
         _queue = new CommandQueue(CommandsMax, services.Budgets);
         Transactor = Recover(setup, out var shared);
+        var downSinceMs = Transactor.WorldTimeMs;
         (Shared, Waiting) = (shared, new WaitingCalls(_time));
         Transactor.Db.PseudonymOf = player => services.Trust.PseudonymOf(player, setup.Definition.Options.Room);
         Transactor.Journal.BeforeGroup = () =>
@@ -85,7 +91,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         };
         var zone = ZoneId.TryParse(Name, out var named) ? named : default;
         Room = new RoomState(Game, Transactor, isZone: zone != default);
-        Chat = new ChatHost(options, Sessions, Transactor, Game.FiltersChat, _time);
+        Chat = new ChatHost(options, Sessions, Transactor, services.Sanctions, Game.FiltersChat, _time);
         if (setup.Room is { } room)
         {
             var idleSeconds = Game.RoomIdleSeconds;
@@ -96,7 +102,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Status = new RoomStatus(Transactor.Simulation, Room, Sessions, _pace);
         Accounts = new AccountSync(this, services.Accounts);
         Admission = new Admission(this, options, services, isMatch: setup.Room?.IsMatch == true);
-        Departures = new Departures(this, options);
+        Departures = new Departures(this, options, services.Sanctions);
         Commands = new CommandRunner(this, _queue, services.Budgets, _time);
         Requests = new HostRequests(this, CommandsMax);
         if (setup.ReachableSinceMs is { } sinceMs)
@@ -115,7 +121,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         if (Definition.Motion is IMotion rules)
         {
             Motion = new MotionHost(this, Game, rules, options, (uint)Random.Next(int.MaxValue));
-            Moderation = new Moderation(Transactor, Sessions, services.Reputation, Motion);
+            Moderation = new Moderation(Transactor, Sessions, services.Reputation, Motion, Suspects);
             Transactor.Context.Kicked = Moderation.Kick;
         }
 
@@ -147,7 +153,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
                 );
             }
 
-            StartRoom(NowMs);
+            StartRoom(downSinceMs, NowMs);
             Shared?.MayBlock = false;
             Refresh();
         }
@@ -174,6 +180,9 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     /// <summary>The name of the world, the room or the zone.</summary>
     public string Name => _options.World;
 
+    /// <summary>Its name for operators, which tells the main world from a room of the same name.</summary>
+    public string RoomName => _opensOnDemand ? Name : MainName;
+
     /// <summary>How many times per second it sends deltas and snapshots.</summary>
     public int SendRateHz { get; }
 
@@ -185,6 +194,10 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     public RandomSource Random { get; }
 
     public WorldLog Log { get; }
+
+    public WorldMeter Meter { get; }
+
+    public Suspects Suspects { get; }
 
     public Transactor Transactor { get; }
 
@@ -239,7 +252,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     /// <summary>Null if the world is not divided into zones.</summary>
     public ZoneHost? Zone { get; }
 
-    /// <summary>Null for a room: only the main world is reported.</summary>
+    /// <summary>Null for a room: only the main world has detailed statistics.</summary>
     public WorldStatistics? Statistics { get; }
 
     public LoadStep Step => Zone?.Load.Shedder.Step ?? LoadStep.Normal;
@@ -300,6 +313,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Effects?.Settle(nowMs);
         RunTicks(nowMs);
         StorePositions();
+        Outages.Heartbeat(Game, Transactor, nowMs);
         Motion?.Ticks.Rollback?.Store();
     }
 
@@ -332,11 +346,17 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         }
 
         if (IsDue(StorePositionsSeconds * _options.TickRateHz))
+        {
             StorePositions();
+            if (Transactor.Journal.NextGroup == _heartbeatGroup)
+                Outages.Heartbeat(Game, Transactor, nowMs);
+            _heartbeatGroup = Transactor.Journal.NextGroup;
+        }
 
         var elapsed = _time.GetElapsedTime(started).TotalMilliseconds;
         ServerMeter.TickMs.Record(elapsed);
-        Statistics?.TickDone(elapsed);
+        Meter.TickDone(elapsed);
+        Statistics?.TickDone();
         if (!IsDue(_options.TickRateHz))
             return;
         Motion?.Ticks.Rollback?.Store();
@@ -419,13 +439,14 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
             WorldRecovery.Open(setup.Definition, setup.Store, new Output(this), options, recovery);
     }
 
-    private void StartRoom(long nowMs)
+    private void StartRoom(long downSinceMs, long nowMs)
     {
         Status.Start(isRoom: Seats is not null, nowMs);
         if (SpectatorsMax > 0)
             Transactor.Replicator.CameraOf = peer => Sessions.Find(peer)?.Camera;
         Admission.RebuildRows(nowMs);
         Motion?.Ticks.Rollback?.Recover((IMotion)Definition.Motion!, nowMs);
+        Outages.End(Game, Transactor, downSinceMs, nowMs);
         // A restart has dropped everybody.
         Departures.ReportPresence(nowMs);
         Seats?.Update(nowMs);
@@ -507,7 +528,11 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Shared?.Stop();
     }
 
-    private void Refresh() => Statistics?.Refresh(_queue.Count, _relays.Percent, NowMs);
+    private void Refresh()
+    {
+        Meter.Measure(NowMs);
+        Statistics?.Refresh(_queue.Count, _relays.Percent, NowMs);
+    }
 
     private sealed class Output(WorldAuthority world) : ITransactorOutput
     {

@@ -36,11 +36,11 @@ internal sealed record WorldSetup(
     /// </summary>
     public long? ReachableSinceMs { get; init; }
 
-    /// <summary>The dashboard reports of the host's modules. Null: the world collects no statistics.</summary>
+    /// <summary>The console reports of the host's modules. Null: the world collects no statistics.</summary>
     public IReadOnlyList<HostReport>? HostReports { get; init; }
 }
 
-/// <summary>The dashboard report of one of the host's modules.</summary>
+/// <summary>The console report of one of the host's modules.</summary>
 /// <param name="Name">The module's name.</param>
 /// <param name="Create">Given the number of players and the time, returns the report or null.</param>
 internal sealed record HostReport(string Name, Func<int, long, object?> Create);

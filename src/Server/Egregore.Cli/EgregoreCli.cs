@@ -68,6 +68,7 @@ public static class EgregoreCli
         [
             new BotsCommand(),
             new CallCommand(),
+            .. ConsoleCommands.All(),
             new BackupCommand(),
             new RestoreCommand(),
             SaveCommands.Save(),

@@ -6,7 +6,10 @@ using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
 using Egregore.Server.Api;
 using Egregore.Server.Hosting;
+using Egregore.Server.Nodes;
+using Egregore.Server.Operations;
 using Egregore.Server.Security;
+using Egregore.Server.Telemetry;
 using Egregore.Server.Transport;
 using Egregore.World;
 using Egregore.World.Journal;
@@ -26,11 +29,12 @@ namespace Egregore.Server;
 public sealed class EgregoreServer : IAsyncDisposable
 {
     private readonly WebApplication _app;
+    private readonly Succession? _succession;
     private bool _isAbandoned;
 
     private EgregoreServer(WebApplication app)
     {
-        _app = app;
+        (_app, _succession) = (app, app.Services.GetService<Succession>());
         var addresses = app
             .Services.GetRequiredService<IServer>()
             .Features.GetRequiredFeature<IServerAddressesFeature>()
@@ -39,6 +43,7 @@ public sealed class EgregoreServer : IAsyncDisposable
                     .Replace("//[::]", "//127.0.0.1", StringComparison.Ordinal)
                     .Replace("//0.0.0.0", "//127.0.0.1", StringComparison.Ordinal)
             ))
+            .Where(address => address.Port != _succession?.Port)
             .ToLookup(address => address.Scheme);
         Address = addresses[Uri.UriSchemeHttp].Concat(addresses[Uri.UriSchemeHttps]).First();
         LanAddresses =
@@ -87,41 +92,42 @@ public sealed class EgregoreServer : IAsyncDisposable
             builder
                 .Logging.AddSimpleConsole(console => console.SingleLine = true)
                 .AddFilter("Microsoft", LogLevel.Warning)
+                .AddFilter("Yarp", LogLevel.Error)
                 // A startup failure is reported as the exception's one-line message, not as a stack trace in the log.
                 .AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.None);
+            FoldedLog.WrapConsole(builder.Services);
         }
         // Kestrel takes the transport that was registered last: ours before its own, and the caller's before ours.
         if (PollTransport.IsSupported)
             builder.Services.AddSingleton<IConnectionListenerFactory, PollTransport>();
         configure?.Invoke(builder.Services);
         builder.Services.AddEgregore(game, options);
+        builder.Services.AddSingleton<HttpConnections>();
         builder.WebHost.UseKestrelCore();
+        if (!builder.Services.Any(service => service.ServiceType == typeof(INodes)))
+            AddSuccession(builder.Services);
         builder.WebHost.ConfigureKestrel(kestrel => Configure(kestrel, options));
         var app = builder.Build();
+        var succession = app.Services.GetService<Succession>();
         try
         {
-            var isAlone = app.Services.GetRequiredService<MainWorld>().IsAlone;
-            // Takes the data folder's lock.
-            if (isAlone)
-                app.Services.GetRequiredService<IJournalStore>();
-            app.MapEgregore();
-            // Opening the world migrates its data, and the previous version may not start after that. So everything
-            // else that can fail comes first. Listening comes last: a server that cannot store data must not accept
-            // players.
-            if (isAlone)
+            if (succession is not null)
             {
-                app.Services.GetRequiredService<ApiKeyring>();
-                app.Services.GetRequiredService<IServer>();
-                ProbePorts(options);
-                app.Services.GetRequiredService<WorldAuthority>();
+                succession.CreateFolder();
+                app.Use(succession.ServeAsync);
             }
 
+            app.MapEgregore();
+            if (succession is not null)
+                await OpenDataAsync(app.Services, succession, options);
             await app.StartAsync(cancellationToken);
+            NotifySystemd();
             return new EgregoreServer(app);
         }
         catch (Exception e)
         {
             await app.DisposeAsync();
+            succession?.Unregister();
             if (Translate(e, options) is { } line)
                 throw new EgregoreEnvironmentException(line, e);
             throw;
@@ -180,6 +186,67 @@ public sealed class EgregoreServer : IAsyncDisposable
             return;
         await _app.StopAsync();
         await _app.DisposeAsync();
+        _succession?.Unregister();
+    }
+
+    private static void AddSuccession(IServiceCollection services)
+    {
+        var transport = services.Last(service => service.ServiceType == typeof(IConnectionListenerFactory));
+        services.AddSingleton(transport.ImplementationType!);
+        services.AddSingleton(s =>
+            ActivatorUtilities.CreateInstance<Listeners>(s, s.GetRequiredService(transport.ImplementationType!))
+        );
+        services.AddSingleton<IConnectionListenerFactory>(s => s.GetRequiredService<Listeners>());
+        services.AddSingleton<Succession>();
+        services.AddHostedService(s => s.GetRequiredService<Succession>());
+    }
+
+    /// <summary>
+    /// Opens a single server's main world. That migrates its data, and the previous version may not start after that.
+    /// So everything else that can fail comes first. Listening comes later: a server that cannot store data must not
+    /// accept players.
+    /// </summary>
+    private static async Task OpenDataAsync(IServiceProvider services, Succession succession, ServerOptions options)
+    {
+        services.GetRequiredService<ApiKeyring>();
+        services.GetRequiredService<ConsoleDatabase>();
+        services.GetRequiredService<IServer>();
+        await succession.BeginAsync(inherited =>
+        {
+            ProbePorts(options, inherited);
+            WorldStorage.CheckRunning(services);
+        });
+        try
+        {
+            // Takes the data folder's lock.
+            services.GetRequiredService<IJournalStore>();
+        }
+        catch (JournalStoreException e) when (succession.Predecessors is not [])
+        {
+            throw new EgregoreEnvironmentException($"another version is taking over at the same time: {e.Message}", e);
+        }
+
+        if (succession.Predecessors is [])
+            ProbePorts(options, inherited: []);
+        else
+            services.GetRequiredService<SharedHost>().JoinSharing();
+        services.GetRequiredService<WorldAuthority>();
+    }
+
+    /// <summary>Lets <c>systemctl start</c> wait for the server, and fail if it is refused. See sd_notify(3).</summary>
+    private static void NotifySystemd()
+    {
+        if (Environment.GetEnvironmentVariable("NOTIFY_SOCKET") is not { Length: > 0 } path)
+            return;
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+        try
+        {
+            socket.SendTo("READY=1"u8, new UnixDomainSocketEndPoint(path[0] == '@' ? $"\0{path[1..]}" : path));
+        }
+        catch (SocketException)
+        {
+            // The variable was meant for a parent process.
+        }
     }
 
     private static void Configure(KestrelServerOptions kestrel, ServerOptions options)
@@ -195,13 +262,16 @@ public sealed class EgregoreServer : IAsyncDisposable
         // A message must fit with its frame's header.
         kestrel.Limits.MaxRequestBufferSize = Math.Max(128 * 1024, 2 * options.MessageBytesMax);
         // Players, helpers and HTTP requests have separate connection slots, so none can crowd out the others.
-        var connections = new HttpConnections(options, kestrel.ApplicationServices.GetRequiredService<RateLimits>());
+        var connections = kestrel.ApplicationServices.GetRequiredService<HttpConnections>();
         kestrel.ConfigureEndpointDefaults(endpoint =>
         {
             // A WebSocket takes over its whole connection, which is possible only with HTTP/1.1.
             endpoint.Protocols = HttpProtocols.Http1;
             endpoint.Use(connections.Bound);
         });
+        // The private port has to be the first one.
+        if (kestrel.ApplicationServices.GetService<Succession>() is not null)
+            kestrel.Listen(IPAddress.Loopback, 0);
         if (options.LanPort is { } lanPort)
         {
             var certificate = kestrel.ApplicationServices.GetRequiredService<LanCertificate>();
@@ -241,7 +311,9 @@ public sealed class EgregoreServer : IAsyncDisposable
     }
 
     /// <summary>Fails as listening would, if a port is taken or not allowed.</summary>
-    private static void ProbePorts(ServerOptions options)
+    /// <param name="options">The server's options.</param>
+    /// <param name="inherited">The ports that a predecessor will release.</param>
+    private static void ProbePorts(ServerOptions options, int[] inherited)
     {
         var url = new Uri(options.Url);
         Probe(IPAddress.TryParse(url.Host.Trim('[', ']'), out var address) ? address : IPAddress.Loopback, url.Port);
@@ -257,6 +329,8 @@ public sealed class EgregoreServer : IAsyncDisposable
             }
             catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
             {
+                if (inherited.Contains(port))
+                    return;
                 throw new EgregoreEnvironmentException(
                     AddressInUseText(port == url.Port ? options.Url : $"port {port}"),
                     e

@@ -11,6 +11,7 @@ using Egregore.Server.Api;
 using Egregore.Server.Hosting;
 using Egregore.Server.Identity;
 using Egregore.Server.Nodes;
+using Egregore.Server.Operations;
 using Egregore.Server.Options;
 using Egregore.Server.Pages;
 using Egregore.Server.Rooms;
@@ -81,6 +82,16 @@ public static class EgregoreServices
             s.GetRequiredService<TimeProvider>(),
             s.GetRequiredService<ILogger<CertificateFile>>()
         ));
+        services.TryAddSingleton(s => new NodeDrain(
+            s.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping
+        ));
+        services.TryAddSingleton(s => new SecurityHeaders(
+            s.GetRequiredService<ServerOptions>(),
+            s.GetRequiredService<ServerModules>(),
+            isAlone: s.GetService<INodes>() is null
+        ));
+        services.AddHttpForwarder();
+        services.TryAddSingleton<NodeProxy>();
         services.TryAddSingleton<ApiKeyring>();
         services.TryAddSingleton<AuditLog>();
         services.TryAddSingleton<ReputationService>();
@@ -105,7 +116,8 @@ public static class EgregoreServices
             new(
                 s.GetRequiredService<WorldCalls>(),
                 s.GetRequiredService<SharedHost>(),
-                s.GetRequiredService<RoomSaves>()
+                s.GetRequiredService<RoomSaves>(),
+                s.GetRequiredService<PlayerDirectory>()
             )
         );
         // Before the worlds: hosted services stop in reverse order, so a module outlives the worlds that use it.
@@ -114,6 +126,7 @@ public static class EgregoreServices
         foreach (var module in modules)
             module.ConfigureServices(services);
         services.AddHostedService<ReputationPersistence>();
+        services.AddConsole();
         services.TryAddSingleton<MainWorld>();
         services.AddHostedService(s => s.GetRequiredService<MainWorld>());
         services.TryAddSingleton<RoomWaker>();
@@ -169,7 +182,7 @@ public static class EgregoreServices
 
         var pages = app.Services.GetRequiredService<PageFiles>();
         var main = app.Services.GetRequiredService<MainWorld>();
-        var headers = new SecurityHeaders(options, app.Services.GetRequiredService<ServerModules>(), main.IsAlone);
+        var headers = app.Services.GetRequiredService<SecurityHeaders>();
         app.Use(
             (context, next) =>
             {
@@ -193,8 +206,8 @@ public static class EgregoreServices
         app.UseResponseCompression();
         app.Use(app.Services.GetRequiredService<RateLimits>().LimitAsync);
         CrossOrigin.Use(app);
-        if (app.Services.GetService<INodes>() is { } nodes)
-            NodeApi.Use(app, nodes);
+        app.Use(app.Services.GetRequiredService<NodeProxy>().ForwardAsync);
+        NodeApi.Use(app, app.Services.GetService<INodes>());
         app.Use(
             async (context, next) =>
             {
@@ -224,7 +237,7 @@ public static class EgregoreServices
         RoomApi.Map(app, api);
         MatchApi.Map(api);
         SaveApi.Map(api);
-        InspectApi.Map(app, api);
+        ConsoleApi.Map(api);
         HealthApi.Map(app);
         NodeApi.Map(app);
         OpenApi.Map(app);

@@ -1,3 +1,4 @@
+using Egregore.Server.Operations;
 using Egregore.World.Journal;
 
 namespace Egregore.Server;
@@ -18,14 +19,15 @@ public sealed partial class EgregoreWorlds
         );
 
     /// <summary>
-    /// Deletes a player's rows of all account-scoped tables, and its name on leaderboards. It completes when that is
-    /// durable, and may be repeated. Rooms keep their own rows.
+    /// Deletes a player's rows of all account-scoped tables, and its name on leaderboards and in the console. It
+    /// completes when that is durable, and may be repeated. Rooms keep their own rows.
     /// </summary>
     /// <exception cref="InvalidOperationException">The shared tables cannot be written at the moment.</exception>
     public Task DeleteAccountRowsAsync(PeerId player) =>
         OffThreadAsync(() =>
         {
             _shared.Data?.Delete(player);
+            _players.DeleteAsync(player).GetAwaiter().GetResult();
             return true;
         });
 
@@ -35,7 +37,7 @@ public sealed partial class EgregoreWorlds
         {
             return await Task.Run(run);
         }
-        catch (JournalStoreException exception)
+        catch (Exception exception) when (exception is JournalStoreException || ConsoleDatabase.IsOutage(exception))
         {
             throw new InvalidOperationException($"The shared tables are unavailable: {exception.Message}", exception);
         }

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Egregore.Server.Hosting;
+using Egregore.Server.Operations;
 using Egregore.Server.Rooms;
 using Egregore.Wire;
 using Egregore.World;
@@ -22,9 +23,10 @@ public sealed partial class EgregoreWorlds
     private readonly WorldCalls _calls;
     private readonly SharedHost _shared;
     private readonly RoomSaves _saves;
+    private readonly PlayerDirectory _players;
 
-    internal EgregoreWorlds(WorldCalls calls, SharedHost shared, RoomSaves saves) =>
-        (_calls, _shared, _saves) = (calls, shared, saves);
+    internal EgregoreWorlds(WorldCalls calls, SharedHost shared, RoomSaves saves, PlayerDirectory players) =>
+        (_calls, _shared, _saves, _players) = (calls, shared, saves, players);
 
     /// <summary>
     /// Runs a reducer as the server, and completes when its transaction is durable. <c>ctx.Sender</c> identifies no

@@ -20,7 +20,7 @@ namespace Egregore.Server;
 public abstract class ServerModule
 {
     /// <summary>
-    /// The name of its report on the dashboard. Default: the class's name in lower case, without a final <c>Server</c>.
+    /// The name of its report in the console. Default: the class's name in lower case, without a final <c>Server</c>.
     /// If a world part reports under the same name, <c>-server</c> is appended to this one.
     /// </summary>
     public virtual string Name => Game.Lower(GetType().Name, suffix: "Server");
@@ -83,11 +83,11 @@ public abstract class ServerModule
     public virtual void Map(IEndpointRouteBuilder routes) { }
 
     /// <summary>
-    /// Returns metrics for the dashboard, as an object that serializes to JSON, or null. Called once a second on the
-    /// main world's thread while the dashboard is open. Every API key with the role auditor can read it.
+    /// Returns metrics for the console, as an object that serializes to JSON, or null. Called once a second on the
+    /// main world's thread while the console is open. Every API key with the role auditor can read it.
     /// </summary>
     /// <remarks>
-    /// The dashboard lists the report's values. To draw them yourself, add <c>modules/NAME/panel.js</c> to
+    /// The console lists the report's values. To draw them yourself, add <c>modules/NAME/panel.js</c> to
     /// <see cref="Pages"/>: a JavaScript module that exports <c>render(element, report, world)</c>.
     /// </remarks>
     /// <param name="services">The host's services.</param>

@@ -67,6 +67,19 @@ public sealed record ServerOptions : AuthorityOptions
     public string JournalPath => Path.Combine(DataFolder, "world.db");
 
     /// <summary>
+    /// Whether to replace a server that is using <see cref="DataFolder"/>. That server hands over its ports and its
+    /// main world, finishes its running rooms, and exits. An application of your own ignores it.
+    /// </summary>
+    public bool TakeOver { get; init; }
+
+    /// <summary>
+    /// How long a draining server waits for its rooms to end, in minutes. The remaining rooms then move, as after a
+    /// restart.
+    /// </summary>
+    [Range(0, 1_440)]
+    public int DrainMinutes { get; init; } = 30;
+
+    /// <summary>
     /// Other origins whose pages may load the client and join (CORS), each <c>SCHEME://HOST[:PORT]</c>, such as
     /// <c>https://play.example</c> or <c>capacitor://localhost</c>. The server also answers to their host names. The
     /// origin <c>null</c> allows sandboxed frames, and therefore any site.

@@ -29,13 +29,13 @@ public sealed class FailoverTests(Postgres postgres, ITestOutputHelper output) :
         var waits = new List<(string Loss, double Seconds)>();
         for (var round = 0; round < rounds; round++)
         {
+            await trial.SpreadAsync();
             var (loss, secondsMax, seconds) = (round % 10) switch
             {
                 0 => ("database killed", DatabaseSecondsMax, await trial.LoseDatabaseAsync(postgres.Kill)),
                 1 => ("database stopped", DatabaseSecondsMax, await trial.LoseDatabaseAsync(postgres.Stop)),
                 < 6 => ("killed", KilledSecondsMax, await trial.ReplaceAsync(node => node.Kill())),
                 6 => ("hung", HungSecondsMax, await trial.ReplaceAsync(node => node.Pause())),
-                // A rolling upgrade, as docs/guides/operations.md describes it.
                 _ => (
                     "stopped",
                     StoppedSecondsMax,

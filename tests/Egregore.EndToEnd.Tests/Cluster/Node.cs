@@ -8,15 +8,22 @@ namespace Egregore.Cluster.Tests;
 /// <summary>A node in a separate process: <c>egregore serve --cluster</c>.</summary>
 internal sealed class Node : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("egregore-node-").FullName;
+    private readonly string _folder;
+    private readonly string[] _more;
+    private readonly bool _ownsFolder;
     private readonly StringBuilder _log = new();
     private readonly string[] _arguments;
     private Process _process = null!;
     private bool _isPaused;
 
-    private Node(string? database, string game, string[] more)
+    private Node(int port, string? folder, string? database, string game, string[] more)
     {
-        Address = new Uri($"http://127.0.0.1:{Postgres.FreePort()}");
+        (_folder, _ownsFolder, _more) = (
+            folder ?? Directory.CreateTempSubdirectory("egregore-node-").FullName,
+            folder is null,
+            more
+        );
+        Address = new Uri($"http://127.0.0.1:{port}");
         _arguments =
         [
             Path.Combine(AppContext.BaseDirectory, "Egregore.Tools.dll"),
@@ -48,6 +55,8 @@ internal sealed class Node : IDisposable
 
     public bool HasEnded => _process.HasExited;
 
+    public int ExitCode => _process.ExitCode;
+
     /// <summary>Whether the node has exited or is paused.</summary>
     public bool IsDown => HasEnded || _isPaused;
 
@@ -63,11 +72,30 @@ internal sealed class Node : IDisposable
     /// <param name="database">The cluster's connection string; null for a standalone server on SQLite.</param>
     /// <param name="game">The game's library.</param>
     /// <param name="more">Extra command-line arguments.</param>
-    public static async Task<Node> StartAsync(string? database, string game, params string[] more)
+    public static Task<Node> StartAsync(string? database, string game, params string[] more) =>
+        StartAsync(Postgres.FreePort(), database, game, more);
+
+    /// <summary>Starts a node on a given port.</summary>
+    public static async Task<Node> StartAsync(int port, string? database, string game, params string[] more)
     {
-        var node = new Node(database, game, more);
+        var node = new Node(port, folder: null, database, game, more);
         await node.StartAsync();
         return node;
+    }
+
+    /// <summary>Starts another version of a standalone server, which takes over its port and its data folder.</summary>
+    public async Task<Node> ReplaceAsync(string game)
+    {
+        var node = new Node(Address.Port, _folder, database: null, game, [.. _more.Union(["--take-over"])]);
+        await node.StartAsync();
+        return node;
+    }
+
+    /// <summary>Waits up to 30 s for a text in its log.</summary>
+    public async Task WaitForLogAsync(string text)
+    {
+        for (var clock = Stopwatch.StartNew(); !Log.Contains(text, StringComparison.Ordinal); await Task.Delay(50))
+            Assert.True(clock.Elapsed.TotalSeconds < 30, $"its log lacks '{text}':\n{Log}");
     }
 
     /// <summary>Starts a node in the test's own process.</summary>
@@ -141,6 +169,9 @@ internal sealed class Node : IDisposable
     /// <summary>Sends SIGTERM, for a graceful shutdown.</summary>
     public void Stop() => Signal("TERM");
 
+    /// <summary>Sends SIGUSR1, so the node finishes its rooms first.</summary>
+    public void Drain() => Signal("USR1");
+
     /// <summary>Sends SIGSTOP, so the node hangs with its sockets open.</summary>
     public void Pause()
     {
@@ -158,7 +189,8 @@ internal sealed class Node : IDisposable
         if (!_process.HasExited)
             Kill();
         _process.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        if (_ownsFolder)
+            Directory.Delete(_folder, recursive: true);
     }
 
     private void Signal(string name)

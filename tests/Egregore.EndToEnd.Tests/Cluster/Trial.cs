@@ -140,6 +140,26 @@ internal sealed class Trial : IAsyncDisposable
         return seconds;
     }
 
+    /// <summary>
+    /// Plays until no node has more than its share of the worlds, as happens soon after one has joined.
+    /// </summary>
+    public Task SpreadAsync()
+    {
+        return PlayUntilAsync(WaitAsync());
+
+        async Task WaitAsync()
+        {
+            for (var evenSeconds = 0; evenSeconds < 2; await Task.Delay(1_000))
+            {
+                var owners = await OwnersAsync();
+                var share = Math.Ceiling((double)owners.Count / Nodes.Count(node => !node.IsDown));
+                evenSeconds = owners.Values.CountBy(owner => owner.Node).All(node => node.Value <= share)
+                    ? evenSeconds + 1
+                    : 0;
+            }
+        }
+    }
+
     /// <summary>Resumes a hung node, which learns that it was declared dead and exits.</summary>
     private async Task ResumeAsync(Node hung)
     {

@@ -34,6 +34,42 @@ public sealed class UpgradeTests(Postgres postgres, ITestOutputHelper output) : 
         await trial.CheckAsync(restored);
     }
 
+    [Fact]
+    public async Task A_signalled_node_gives_its_zones_away_at_once_and_keeps_its_rooms_while_they_have_players()
+    {
+        using var own = new Postgres();
+        string?[] worlds = [null, .. Enumerable.Range(1, 8).Select(i => $"room-{i}")];
+        await using var trial = await Trial.StartAsync(own, output, worlds, 1, pauseMs: 200);
+        await trial.SpreadAsync();
+        using var http = new HttpClient { BaseAddress = trial.Nodes[0].Address };
+        var before = await Task.WhenAll(worlds.Select(WhereAsync));
+        var node = trial.Nodes.Single(node => node.Url == before[0]);
+        var kept = worlds.Where((world, i) => world is not null && before[i] == node.Url).ToArray();
+        Assert.NotEmpty(kept);
+
+        node.Drain();
+        await trial.PlayUntilAsync(node.WaitForLogAsync("draining"));
+
+        var asked = Task.WhenAll(
+            Enumerable.Range(0, 6).Select(i => $"new-{i}").Append(null).Concat(kept).Select(WhereAsync)
+        );
+        await trial.PlayUntilAsync(asked);
+        Assert.DoesNotContain(node.Url, (await asked)[..7]);
+        Assert.All((await asked)[7..], url => Assert.Equal(node.Url, url));
+        using var health = await http.GetAsync($"{node.Url}/health/ready");
+        Assert.Equal(System.Net.HttpStatusCode.ServiceUnavailable, health.StatusCode);
+        var others = trial.Nodes.Where(other => other != node).Select(other => other.Url);
+        Assert.Contains(
+            "No node would be left",
+            await Node.RunAsync(["drain", .. others, "--url", node.Url], node.Key),
+            StringComparison.Ordinal
+        );
+        await trial.CheckAsync();
+
+        async Task<string> WhereAsync(string? world) =>
+            (string)System.Text.Json.Nodes.JsonNode.Parse(await http.GetStringAsync($"/where/{world}"))!["node"]!;
+    }
+
     private static async Task BackUpAndRestoreAsync(NpgsqlConnectionStringBuilder database)
     {
         var folder = Directory.CreateTempSubdirectory("egregore-dump-");

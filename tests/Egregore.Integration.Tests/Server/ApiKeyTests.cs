@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Http.Json;
 using Egregore.Server.Access;
 using Egregore.Server.Tests.Support;
 
@@ -60,7 +61,7 @@ public sealed class ApiKeyTests
     [InlineData("ada=short", "24 to 256")]
     [InlineData(
         "ada:king=a-secret-of-24-characters",
-        "role; the roles are host, auditor, publisher, worker, caller and webhook"
+        "role; the roles are host, auditor, moderator, publisher, worker, caller, webhook"
     )]
     [InlineData("a-secret-in-base64-on-its-own==", "24 to 256")]
     [InlineData("bob:host a-secret-in-base64-here=", "unknown role")]
@@ -89,24 +90,21 @@ public sealed class ApiKeyTests
         foreach (var path in new[] { "/api/ledger.csv", Module, "/api/audit", "/api/ledger.csv?again" })
             await RequestAsync(server, path, Secret(2));
 
-        using var request = new HttpRequestMessage(HttpMethod.Get, "/api/audit");
-        request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", Secret(1));
-        using var answer = await server.Http.SendAsync(request);
-        var lines = (await answer.Content.ReadAsStringAsync()).Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        Assert.Collection(
-            lines,
-            line => Assert.Contains("\"who\":\"ada\"", line, StringComparison.Ordinal),
-            line =>
-                Assert.EndsWith(
-                    "\"who\":\"eve\",\"from\":\"127.0.0.1\",\"what\":\"GET /api/ledger.csv\",\"allowed\":true}",
-                    line,
-                    StringComparison.Ordinal
-                ),
-            line => Assert.DoesNotContain("who", line, StringComparison.Ordinal),
-            line => Assert.EndsWith("\"allowed\":false}", line, StringComparison.Ordinal),
-            line => Assert.Contains("GET /api/audit", line, StringComparison.Ordinal)
+        server.Http.DefaultRequestHeaders.Authorization = new("Bearer", Secret(1));
+        var refusals = (await server.Http.GetFromJsonAsync<AuditEntry[]>("/api/audit"))!;
+        var reads = (await server.Http.GetFromJsonAsync<AuditEntry[]>("/api/audit?reads=true"))!;
+        Assert.Equal(
+            [
+                ("", "DELETE /api/kernels/{hash}", 401),
+                ("", "GET /api/ledger.csv", 401),
+                ("ada", "GET /api/ledger.csv", 403),
+            ],
+            refusals.Select(entry => (entry.Who, entry.What, (int)entry.Status))
         );
-        Assert.DoesNotContain(lines, line => Secrets.Any(letter => line.Contains(letter + letter + letter)));
+        Assert.Equal(
+            [("eve", "127.0.0.1", "GET /api/audit"), ("eve", "127.0.0.1", "GET /api/ledger.csv")],
+            reads.Select(entry => (entry.Who, entry.From, entry.What))
+        );
     }
 
     private static string Secret(int i) => string.Concat(Enumerable.Repeat(Secrets[i], 24));

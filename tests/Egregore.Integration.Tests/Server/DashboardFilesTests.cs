@@ -41,6 +41,7 @@ public sealed partial class DashboardFilesTests
             instrument.Name.Replace('.', '_')
             + unit switch
             {
+                "s" => "_seconds",
                 "ms" => "_milliseconds",
                 "%" => "_percent",
                 "By" => "_bytes",
@@ -50,7 +51,7 @@ public sealed partial class DashboardFilesTests
             };
         return instrument switch
         {
-            Counter<long> => [name + "_total"],
+            Counter<long> or ObservableCounter<long> or ObservableCounter<double> => [name + "_total"],
             Histogram<double> => [name + "_bucket"],
             _ => [name],
         };

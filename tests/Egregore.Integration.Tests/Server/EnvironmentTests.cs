@@ -25,7 +25,7 @@ public sealed class EnvironmentTests
         var error = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() =>
             TestServer.StartAsync(folder: Path.Combine(file, "data"))
         );
-        Assert.Contains("world.db", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"{Path.Combine(file, "data")} cannot be written: ", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

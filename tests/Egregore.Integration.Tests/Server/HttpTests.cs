@@ -69,7 +69,7 @@ public sealed class HttpTests
     }
 
     [Fact]
-    public async Task The_dashboards_data_is_there_and_holds_no_secret()
+    public async Task The_consoles_data_is_there_and_holds_no_secret()
     {
         await using var server = await TestServer.StartAsync();
         await using var client = await TestClient.JoinAsync(server, name: "somebody");
@@ -204,7 +204,7 @@ public sealed class HttpTests
         Directory.CreateDirectory(Path.Combine(folder.Path, "pages", "assets"));
         Directory.CreateDirectory(Path.Combine(folder.Path, "browser"));
         await File.WriteAllTextAsync(Path.Combine(folder.Path, "pages", "index.html"), "<!doctype html>game");
-        await File.WriteAllTextAsync(Path.Combine(folder.Path, "pages", "dashboard.html"), "<!doctype html>dashboard");
+        await File.WriteAllTextAsync(Path.Combine(folder.Path, "pages", "console.html"), "<!doctype html>console");
         await File.WriteAllTextAsync(
             Path.Combine(folder.Path, "pages", "assets", "index-Ab3_-9xY.js"),
             new string('x', 5000)
@@ -224,7 +224,7 @@ public sealed class HttpTests
             }
         );
         Assert.Equal("<!doctype html>game", await server.Http.GetStringAsync("/"));
-        Assert.Equal("<!doctype html>dashboard", await server.Http.GetStringAsync("/dashboard"));
+        Assert.Equal("<!doctype html>console", await server.Http.GetStringAsync("/console"));
         using var wasm = new HttpRequestMessage(HttpMethod.Get, "/_egregore/dotnet.native.01234abxyz.wasm");
         wasm.Headers.AcceptEncoding.ParseAdd("gzip, br");
         using var compressed = await server.Http.SendAsync(wasm);

@@ -3,7 +3,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Egregore.Server.Access;
-using Egregore.Server.Api;
+using Egregore.Server.Operations;
 using Egregore.Server.Tests.Support;
 using Egregore.Wire;
 using Microsoft.AspNetCore.Routing;
@@ -14,6 +14,7 @@ namespace Egregore.Server.Tests;
 /// <summary>Only a game's developers can inspect all of its rows.</summary>
 public sealed partial class InspectTests
 {
+    private const string Main = "/api/console/rooms/(main)";
     private const string Secret = "a-secret-of-24-characters";
 
     [Fact]
@@ -26,22 +27,22 @@ public sealed partial class InspectTests
         await bob.SendCallAsync(1, "set_mark", new SetMark { Id = 7, Text = "in blue" }.ToArray());
         Assert.Equal(RefusalCode.None, (await bob.ReceiveAsync(Kind.CallResult)).As<CallResult>().Code);
 
-        var world = (await server.Http.GetFromJsonAsync<InspectedWorld>("/api/inspect"))!;
+        var world = (await server.Http.GetFromJsonAsync<RoomDetails>(Main))!;
         Assert.Equal("Ada", Assert.Single(world.Players).Name);
         Assert.Equal(["marks by id: 0", "secrets by id: 0, private"], world.Tables.Take(2).Select(Text));
         Assert.Equal(["id", "text"], world.Tables[0].Columns);
-        var names = await server.Http.GetFromJsonAsync<JsonElement>("/api/inspect/kept_names");
+        var names = await server.Http.GetFromJsonAsync<JsonElement>(Main + "/tables/kept_names");
         Assert.Equal(ada.Key.Id.ToString(), Assert.Single(names.EnumerateArray()).GetProperty("player").GetString());
 
-        var room = (await server.Http.GetFromJsonAsync<InspectedWorld>("/api/inspect?room=blue"))!;
+        var room = (await server.Http.GetFromJsonAsync<RoomDetails>("/api/console/rooms/blue"))!;
         Assert.Equal("Bob", Assert.Single(room.Players).Name);
         Assert.Equal("marks by id: 1", Text(room.Tables[0]));
         Assert.Equal(
             """[{"id":7,"text":"in blue"}]""",
-            await server.Http.GetStringAsync("/api/inspect/marks?room=blue")
+            await server.Http.GetStringAsync("/api/console/rooms/blue/tables/marks")
         );
-        Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(server, "/api/inspect?room=red"));
-        Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(server, "/api/inspect/other"));
+        Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(server, "/api/console/rooms/red"));
+        Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(server, Main + "/tables/other"));
     }
 
     [Theory]
@@ -58,7 +59,7 @@ public sealed partial class InspectTests
     public async Task Others_need_an_api_key(string header, string value)
     {
         await using var server = await StartAsync();
-        foreach (var path in new[] { "/api/inspect", "/api/inspect/secrets", "/api/audit", "/api/appeals" })
+        foreach (var path in new[] { Main, Main + "/tables/secrets", "/api/audit", "/api/appeals" })
         {
             var from = header == "Authorization" ? ("Host", "localhost") : (header, value);
             Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(server, path, from, (header, value)));
@@ -88,11 +89,11 @@ public sealed partial class InspectTests
         var paths = server
             .Server.Services.GetRequiredService<EndpointDataSource>()
             .Endpoints.OfType<RouteEndpoint>()
-            .Select(endpoint => endpoint.RoutePattern.RawText!.Replace("{table}", "hands"))
+            .Select(endpoint => endpoint.RoutePattern.RawText!.Replace("{room}/tables/{table}", "(main)/tables/hands"))
             .Select(path => Regex.Replace(path, "{.*?}", ada.Key.Id.ToString()))
             .Where(path => path != "/api/stream")
             .ToArray();
-        Assert.Contains("/api/inspect/hands", paths);
+        Assert.Contains(Main + "/tables/hands", paths);
         foreach (var path in paths)
         {
             using var answer = await server.Http.GetAsync(path);
@@ -100,7 +101,7 @@ public sealed partial class InspectTests
         }
 
         server.Http.DefaultRequestHeaders.Authorization = new("Bearer", Secret);
-        Assert.Contains(Card, await server.Http.GetStringAsync("/api/inspect/hands"));
+        Assert.Contains(Card, await server.Http.GetStringAsync(Main + "/tables/hands"));
     }
 
     [Fact]
@@ -123,14 +124,14 @@ public sealed partial class InspectTests
         Assert.Equal([0, 2], await CardsAsync(ada.Key.Id));
         Assert.Equal([1], await CardsAsync(bob.Key.Id));
         Assert.Empty(await CardsAsync(new PeerId(1, 1)));
-        var world = (await server.Http.GetFromJsonAsync<InspectedWorld>($"/api/inspect?as={ada.Key.Id}"))!;
+        var world = (await server.Http.GetFromJsonAsync<RoomDetails>($"{Main}?as={ada.Key.Id}"))!;
         Assert.Equal(
             [("hands", true, 3, 2), ("seats", false, 3, 0)],
             world.Tables.Take(2).Select(table => (table.Name, table.HasHiddenRows, table.Rows, table.Visible!.Value))
         );
 
         async Task<IEnumerable<int>> CardsAsync(PeerId viewer) =>
-            (await server.Http.GetFromJsonAsync<JsonElement[]>($"/api/inspect/hands?as={viewer}"))!
+            (await server.Http.GetFromJsonAsync<JsonElement[]>($"{Main}/tables/hands?as={viewer}"))!
                 .Select(row => row.GetProperty("card").GetInt32())
                 .Order();
     }
@@ -172,6 +173,6 @@ public sealed partial class InspectTests
         return answer.StatusCode;
     }
 
-    private static string Text(InspectedTable table) =>
+    private static string Text(TableInfo table) =>
         $"{table.Name} by {table.Key}: {table.Rows}{(table.IsPrivate ? ", private" : "")}";
 }

@@ -26,9 +26,14 @@ public sealed class ModulePagesTests
             o => o with { GamePagesFolder = pages.Path },
             game: new BarGame()
         );
-        Assert.DoesNotContain("bar", (await server.Operator.GetFromJsonAsync<string[]>("api/panels"))!);
+        Assert.DoesNotContain("bar", await PanelsAsync());
         var folder = Directory.CreateDirectory(Path.Combine(pages.Path, "modules", "bar"));
         await File.WriteAllTextAsync(Path.Combine(folder.FullName, "panel.js"), "export function render() {}");
-        Assert.Contains("bar", (await server.Operator.GetFromJsonAsync<string[]>("api/panels"))!);
+        Assert.Contains("bar", await PanelsAsync());
+
+        async Task<IReadOnlyList<string>> PanelsAsync() =>
+            (
+                await server.Operator.GetFromJsonAsync<Operations.ModuleReports>("api/console/rooms/(main)/modules")
+            )!.Panels;
     }
 }

@@ -62,7 +62,7 @@ public sealed class OriginTests
     }
 
     [Fact]
-    public async Task Options_widen_the_policy_of_the_game_but_not_of_the_dashboard()
+    public async Task Options_widen_the_policy_of_the_game_but_not_of_the_console()
     {
         await using var server = await TestServer.StartAsync(o =>
             o with
@@ -78,8 +78,8 @@ public sealed class OriginTests
         Assert.Contains("frame-src https://ads.example", policy);
         Assert.False(game.Headers.Contains("X-Frame-Options"));
 
-        using var dashboard = await server.Http.GetAsync("/dashboard");
-        policy = Assert.Single(dashboard.Headers.GetValues("Content-Security-Policy")).Split("; ");
+        using var console = await server.Http.GetAsync("/console");
+        policy = Assert.Single(console.Headers.GetValues("Content-Security-Policy")).Split("; ");
         Assert.Contains("frame-ancestors 'none'", policy);
         Assert.Contains("img-src 'self' data: blob:", policy);
     }

@@ -1,5 +1,7 @@
+using Egregore.Server.Rooms;
 using Egregore.Server.Tests.Support;
 using Egregore.World;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;
 
@@ -50,6 +52,30 @@ public sealed class RoomSchemaTests
         );
         Assert.Matches("its world, nor these rooms .*: blue, red\\. ", refusal.Message);
         Assert.Single(refusal.Message.Split('\n'), line => line.StartsWith("  marks:", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_restart_opens_no_sleeping_room_and_finds_each_one_at_once()
+    {
+        const int Rooms = 1_500;
+        using var folder = new TestFolder();
+        for (var start = 0; start < 2; start++)
+        {
+            await using var server = await TestServer.StartAsync(folder: folder.Path, game: new MarkGame());
+            await using var ada = await TestClient.JoinAsync(server, path: "/ws/blue");
+            await ada.MarkAsync(1, "kept");
+        }
+
+        // The check would log each of these journals as unreadable.
+        for (var i = 0; i < Rooms; i++)
+            await File.WriteAllTextAsync($"{Directory.CreateDirectory($"{folder.Path}/rooms/room-{i}")}/world.db", "x");
+        using var log = new TestLog();
+        await using var restarted = await TestServer.StartAsync(folder: folder.Path, game: new MarkGame(), log: log);
+
+        var rooms = restarted.Server.Services.GetRequiredService<GameRooms>();
+        for (var i = 0; i < Rooms; i++)
+            Assert.Equal(RoomRefusal.None, rooms.Find($"room-{i}", "", out _, creates: false));
+        Assert.Empty(log.Lines);
     }
 
     private static string[] Journals(TestFolder folder) =>

@@ -32,7 +32,15 @@ public sealed class RouteTests
     [Fact]
     public async Task Only_the_players_routes_answer_without_an_API_key_and_each_role_opens_only_its_own()
     {
-        ApiRoles[] roles = [ApiRoles.Auditor, ApiRoles.Publisher, ApiRoles.Worker, ApiRoles.Caller, ApiRoles.Webhook];
+        ApiRoles[] roles =
+        [
+            ApiRoles.Auditor,
+            ApiRoles.Moderator,
+            ApiRoles.Publisher,
+            ApiRoles.Worker,
+            ApiRoles.Caller,
+            ApiRoles.Webhook,
+        ];
         await using var server = await ServerRoute.StartServerAsync(options =>
             options with
             {
@@ -52,6 +60,23 @@ public sealed class RouteTests
         Assert.Equal(
             "POST /api/kernels, DELETE /api/kernels/{hash}, POST /api/tasks, POST /api/demo/blast",
             await ListAsync(ApiRoles.Publisher)
+        );
+        Assert.Equal(
+            [
+                "DELETE /api/console/players/{player}/ban",
+                "DELETE /api/console/players/{player}/mute",
+                "POST /api/appeals/{player}",
+                "POST /api/console/announcements",
+                "POST /api/console/players/{player}/kick",
+                "POST /api/console/rooms/{room}/close",
+                "POST /api/console/rooms/{room}/wake",
+                "PUT /api/console/players/{player}/ban",
+                "PUT /api/console/players/{player}/mute",
+            ],
+            (await OpenAsync(keyed, SecretOf(ApiRoles.Moderator)))
+                .Where(route => route.Method != HttpMethod.Get)
+                .Select(route => $"{route}")
+                .Order(StringComparer.Ordinal)
         );
         Assert.Equal("GET /api/npcs/trusted-host", await ListAsync(ApiRoles.Worker));
         Assert.Equal("POST /api/call/{reducer}", await ListAsync(ApiRoles.Caller));

@@ -1,7 +1,7 @@
 let banner: HTMLElement | null = null;
 
 /** Shows the connection status at the bottom of a page that has no status display of its own. Empty text hides it. */
-export function showBanner(text: string): void {
+export function showBanner(text: string, forMs?: number): void {
   if (!text || !globalThis.document) {
     banner?.remove();
     banner = null;
@@ -23,4 +23,5 @@ export function showBanner(text: string): void {
     zIndex: '2147483647',
   });
   banner.textContent = text;
+  if (forMs) setTimeout(() => banner?.textContent === text && showBanner(''), forMs);
 }

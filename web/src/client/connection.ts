@@ -1,4 +1,5 @@
 import { readRefusal, type Refusal } from '../edge/away';
+import { fromUtf8 } from '../edge/bytes';
 import { clockNow } from '../edge/clock';
 import { closeDeadConnections } from '../edge/http';
 import { Refused } from '../edge/session';
@@ -9,6 +10,10 @@ import type { Core, Identity } from './core';
 
 const RETRY_MS_FIRST = 500;
 const RETRY_MS_MAX = 8_000;
+/** While the server is away, the page retries this often, so that it is back within a second of the server's return. */
+const OUTAGE_RETRY_MS = 500;
+/** After an outage has lasted this long, the page backs off, to save the battery. */
+const OUTAGE_MS_MAX = 600_000;
 /** The handshake's timeout, because a server that hangs still accepts connections. */
 const HANDSHAKE_MS_MAX = 5_000;
 /** A session must last this long to reset the reconnect delay. */
@@ -55,6 +60,7 @@ export class Connection {
   retryAtMs = 1;
   /** Called after the core has received rows. */
   onDelta = () => {};
+  onAnnouncement = (_: string) => {};
   readonly #identity: Identity;
   readonly #login: Login;
   readonly #core: () => Core;
@@ -64,6 +70,7 @@ export class Connection {
   #lastRefusal: Refusal | null = null;
   #retryMs = RETRY_MS_FIRST;
   #dialedMs = Infinity;
+  #downSinceMs = clockNow();
   #attempt = 0;
   #probeEndsMs = Infinity;
 
@@ -149,6 +156,7 @@ export class Connection {
     if (header.kind === Kind.Pong || header.kind === Kind.Welcome) this.#probeEndsMs = Infinity;
     if (header.kind === Kind.Welcome) [this.state, this.refusal] = ['live', null];
     if (header.kind === Kind.Handoff) this.#onHandoff(wire.Handoff.read(payload));
+    else if (header.kind === Kind.Announcement) this.onAnnouncement(fromUtf8(payload));
     else if (header.kind !== Kind.Refusal || !this.#onRefusal(wire.Refusal.read(payload)))
       this.#core().receive(envelope, bytes);
     if (header.kind === Kind.Delta) this.onDelta();
@@ -172,11 +180,18 @@ export class Connection {
   #fail(refusal: Refusal | null): void {
     const wasLive = this.state === 'live';
     if (wasLive && clockNow() - this.#dialedMs > STEADY_MS) this.#retryMs = RETRY_MS_FIRST;
+    if (wasLive) this.#downSinceMs = clockNow();
     this.drop();
     // A server that has announced its stop is not expected to answer.
     if (refusal || this.refusal?.code !== RefusalCode.Stopping) this.refusal = refusal;
     if (refusal && (wasLive ? ENDS_SESSION : FINAL).includes(refusal.code)) this.stop();
     else if (this.#handoff) void this.#connect();
+    else if (
+      !wasLive &&
+      (refusal?.errorCode ?? 'unreachable') === 'unreachable' &&
+      clockNow() - this.#downSinceMs < OUTAGE_MS_MAX
+    )
+      this.retryAtMs = clockNow() + OUTAGE_RETRY_MS * (0.5 + Math.random() / 2);
     else {
       this.retryAtMs = clockNow() + this.#retryMs;
       this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);

@@ -4,19 +4,21 @@ import { Refused, request, sessionAddress, sessionFind, sessionTicket } from '..
 import { RefusalCode } from '../wire/egregore_generated';
 import type { Login } from './connection';
 import type { GameDescription } from './description';
+import { pinBuild } from './resume';
 
 /** For this long after loading has begun, a login reuses the description and ticket fetched then. */
 const FRESH_MS = 2_000;
 /** If the page still runs this long after it asked for a reload, the reload was cancelled. */
 const RELOAD_MS_MAX = 30_000;
 
+const DESCRIPTION = '/_egregore/game.json';
 const UPGRADING = 'the server is being upgraded, and this world still runs a different version from this page';
 
 let early: { isAlone: Promise<boolean>; ticket: Promise<string>; atMs: number } | null = null;
 
 /** Fetches a node's game description. The default node is the server that served this page. */
 export function describe(node = '', init: SendOptions = {}): Promise<GameDescription> {
-  return request<GameDescription>('/_egregore/game.json', { cache: 'no-cache', ...init }, node);
+  return request<GameDescription>(DESCRIPTION, { cache: 'no-cache', ...init }, node);
 }
 
 /** Logs in while the game's description loads. Except in a cluster, that saves three round trips. */
@@ -30,10 +32,15 @@ export function logInEarly(hasKey: Promise<unknown>): void {
 }
 
 /**
- * If the server comes back with another game, the page reloads. While `wouldLoseState` is true, the login is refused
- * instead, so that the page can tell its player first.
+ * If the world runs another version of the game, the page calls `onReload`, and reloads with that version's files.
+ * While `wouldLoseState` is true, the login is refused instead, so that the page can tell its player first.
  */
-export function pageLogin({ hash, modules }: GameDescription, wouldLoseState: () => boolean): Login {
+export function pageLogin(
+  { hash, modules }: GameDescription,
+  wouldLoseState: () => boolean,
+  onReload: () => void,
+): Login {
+  pinBuild(hash);
   return {
     address: (path) => sessionAddress(path),
     async ticket(path, onFound) {
@@ -48,14 +55,16 @@ export function pageLogin({ hash, modules }: GameDescription, wouldLoseState: ()
       // itself.
       await sessionFind(path);
       const ticket = await sessionTicket();
-      const game = await describe(sessionAddress('/')).catch((error: unknown) => {
+      const game = await request<GameDescription>(`${DESCRIPTION}?own`, {}).catch((error: unknown) => {
         if (error instanceof Refused && error.errorCode !== 'rate-limited') return null;
         throw error;
       });
       if (!game || game.hash === hash) return ticket;
-      // During a rolling upgrade, this page's node may still serve the old rules, and the page would reload for ever.
+      pinBuild(game.hash);
+      // Without cookies, the page may get another version's files again, and would reload for ever.
       if ((await describe()).hash !== game.hash) throw new Refused(RefusalCode.Overloaded, UPGRADING, 'unreachable');
       if (!wouldLoseState()) {
+        onReload();
         location.reload();
         await sleep(RELOAD_MS_MAX);
       }

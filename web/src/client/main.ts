@@ -6,6 +6,7 @@ import { cryptoStart, playerKey } from '../edge/crypto';
 import { EgregoreError, isTransient, type ErrorCode } from '../edge/errors';
 import {
   sessionFindPlayer,
+  sessionLeave,
   sessionRoom,
   sessionSeat,
   sessionUse,
@@ -22,12 +23,14 @@ import { matchSearch, type Party } from './matches';
 import { playerId } from './players';
 import { Progress } from './progress';
 import { pollRooms, roomSource, writeRoomOptions, type ListedRoom } from './rooms';
+import { setResumed } from './resume';
 import { dotnet, loadRuntime } from './runtime';
 import { fetchSaveFile, fetchSaves, loadSave, type SavedRoom } from './saves';
 import { connectScript, lacksScript } from './scripts';
 import { SIGN_IN_REDIRECT, restoreQuery, tabValue } from '../edge/store';
 import { enterWorld, type EnterOptions, type World } from './world';
 
+export { resumed } from './resume';
 export type { Player } from './players';
 export type { Module } from './module';
 export type { World } from './world';
@@ -199,6 +202,7 @@ async function joinSerialized(options: JoinOptions, progress: Progress): Promise
   const entered = Promise.race([enter(options, progress), progress.timeout]).catch((cause: unknown) => {
     const error = startError(cause);
     if (joined?.world === entered) forget(error.code);
+    setResumed(null);
     if (error.code === 'room-not-found' || error.code === 'bad-room-name') invited = null;
     throw error;
   });
@@ -341,7 +345,11 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   const identity = { game, self, name, room: room?.room ?? null, isSpectator: options.spectate ?? false, roomOptions };
   const runtime = runtimeOf(game, options);
   const entered = await enterWorld(identity, {
-    login: pageLogin(game, () => !!world?.tellsLoss),
+    login: pageLogin(
+      game,
+      () => !!world?.tellsLoss,
+      () => setResumed({ name, room: room?.room, spectate: options.spectate, hideAddress, options: options.options }),
+    ),
     run: runInPage,
     runtime: runtime === 'never' ? undefined : dotnet.loaded,
     loadRuntime: () => sleep(FIRST_FRAMES_MS).then(() => loadRuntime(game)),
@@ -358,6 +366,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
     },
   });
   world = entered;
+  setResumed(null);
   player = entered.self;
   if (runtime === 'later') entered.loadRuntime().catch((error) => entered.status === 'refused' || console.warn(error));
   return entered;
@@ -399,6 +408,7 @@ function forget(reason: ErrorCode): void {
   const old = world;
   joined = world = null;
   old?.leave();
+  sessionLeave();
 }
 
 /**

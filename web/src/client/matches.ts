@@ -1,6 +1,7 @@
 import { startError } from '../edge/away';
 import { toBase64Url } from '../edge/bytes';
-import { request, sessionFind, sessionTicket } from '../edge/session';
+import { Refused, request, sessionFind, sessionTicket } from '../edge/session';
+import { RefusalCode } from '../wire/egregore_generated';
 import type { Progress } from './progress';
 
 /** The server answers after 15 s at the latest. */
@@ -25,7 +26,7 @@ export function matchSearch(options: Uint8Array, party: Party | undefined, progr
   progress.tell(SEARCHING);
   return async () => {
     progress.begin(SEARCHING);
-    for (;;) {
+    for (let wasRefused = false; ;) {
       signal.throwIfAborted();
       try {
         // The queue is on the node of the main world.
@@ -38,10 +39,14 @@ export function matchSearch(options: Uint8Array, party: Party | undefined, progr
           timeoutMs: POLL_MS_MAX,
         });
         if (room) return room;
+        wasRefused = false;
         progress.tell(reason ? `${SEARCHING} ${reason}` : SEARCHING);
       } catch (error) {
         signal.throwIfAborted();
-        throw startError(error);
+        // A server that has just taken over does not know the tickets of its predecessor.
+        if (wasRefused || !(error instanceof Refused && error.code === RefusalCode.Unauthenticated))
+          throw startError(error);
+        wasRefused = true;
       }
     }
   };

@@ -42,7 +42,8 @@ async function enter(server: string, options: ConnectOptions, progress: Progress
   const login: Login = {
     address: (path) => sessionAddress(path, node),
     async ticket(path) {
-      node = (await request<{ node?: string }>(path.replace('/ws', '/where'), {}, server)).node ?? server;
+      const found = await request<{ node?: string }>(path.replace('/ws', '/where'), {}, server);
+      node = new URL(found.node ?? '.', sessionAddress('/', server)).href;
       return sessionTicketFor(key, (bytes) => signWith(keys, bytes), node);
     },
   };

@@ -30,6 +30,8 @@ const FAILED_STEPS_MAX = 5;
 const REFUSALS_MAX = 3;
 /** The notices that are buffered until a listener is added. */
 const NOTICES_MAX = 8;
+/** How long a page without a listener for notices shows an announcement. */
+const ANNOUNCEMENT_MS = 15_000;
 
 export type Status = 'live' | 'connecting' | 'refused';
 
@@ -218,6 +220,8 @@ export class World {
     const connection = (this.#connection = new Connection(identity, options.login, () => this.#cores.current));
     this.#cores = new Cores(identity, this.#host(game), connection.socket, options.runtime);
     // `join` resolves before the next frame, so that the page can draw in it.
+    connection.onAnnouncement = (text) =>
+      this.#listeners.notice.size > 0 ? this.#notice(text) : showBanner(text, ANNOUNCEMENT_MS);
     connection.onDelta = () => void (this.#entering && !this.hasRuntime && this.#step());
     connection.step(clockNow());
     this.#stopLoop = options.run({
@@ -440,8 +444,9 @@ export class World {
   }
 
   /**
-   * Calls back with notices for the player: the server has refused something other than a call, such as too many
-   * messages, or the browser cannot store data. Earlier notices are delivered too.
+   * Calls back with notices for the player: an operator's announcement, the server's refusal of something other than
+   * a call, or that the browser cannot store data. Earlier notices are delivered too. Without a listener, an
+   * announcement appears in a banner.
    */
   onNotice(listener: (text: string) => void): () => void {
     const stop = this.#listen('notice', listener);

@@ -70,10 +70,15 @@ export async function sessionFind(socket: string): Promise<void> {
   const route = await Promise.any(nodes.map(queryNode)).catch((error: AggregateError) => {
     throw error.errors[0];
   });
-  node = route.node ?? route.at;
+  node = route.node ? new URL(route.node, sessionAddress('/', route.at)).href : route.at;
   const others = route.nodes.filter((other) => other !== homeAddress());
   // Keep the earlier nodes: one that is down now may be the only one that is up next time.
   nodes = [...new Set(['', ...others, ...nodes])].slice(0, NODES_MAX);
+}
+
+/** Call it when a world has ended. Its server may be draining, and then starts no other. */
+export function sessionLeave(): void {
+  if (node.startsWith(homeAddress())) node = '';
 }
 
 /**
@@ -189,6 +194,8 @@ export async function request<T>(path: string, init: SendOptions & { isFile?: bo
     if (init.isFile && response.ok) return (await response.blob()) as T;
     text = await response.text();
   } catch {
+    // The node may have exited for good.
+    if (at === node && !init.signal?.aborted) node = '';
     throw unreachable();
   }
   const { ok, status } = response;
@@ -197,7 +204,10 @@ export async function request<T>(path: string, init: SendOptions & { isFile?: bo
   // RFC 9457 problem details. An error without them comes from a proxy, or from a route that the server does not have.
   const { detail, code } = (body ?? {}) as { detail?: unknown; code?: ErrorCode };
   const refusal = CODE_OF_STATUS[status] ?? RefusalCode.Malformed;
-  if (code === 'unreachable' || (status >= 500 && typeof detail !== 'string')) throw unreachable();
+  if (code === 'unreachable' || (status >= 500 && typeof detail !== 'string')) {
+    if (at === node) node = '';
+    throw unreachable();
+  }
   if (typeof detail === 'string') throw new Refused(refusal, detail, code);
   if (status === 429) throw new Refused(refusal, 'too many requests');
   const description = ok ? 'something other than JSON' : `status ${status}`;

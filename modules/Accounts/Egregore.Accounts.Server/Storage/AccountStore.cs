@@ -122,7 +122,7 @@ internal sealed partial class AccountStore(SqlDatabase database, ILogger<Account
         var changed = await database.WriteAsync(sql =>
         {
             var players = change(sql);
-            foreach (var player in database.IsPostgres ? players.Distinct() : [])
+            foreach (var player in players.Distinct())
             {
                 sql.Run(
                     $"""
@@ -138,7 +138,7 @@ internal sealed partial class AccountStore(SqlDatabase database, ILogger<Account
         return changed;
     }
 
-    /// <summary>Forwards other nodes' changes to this node's worlds.</summary>
+    /// <summary>Forwards the changes of other nodes, or of a draining version, to this one's worlds.</summary>
     public async Task FollowAsync()
     {
         var changes = await database.ReadAsync(sql =>

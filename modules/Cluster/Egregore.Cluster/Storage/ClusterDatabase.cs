@@ -9,13 +9,13 @@ namespace Egregore.Cluster.Storage;
 internal static class ClusterDatabase
 {
     /// <summary>The script <c>schema-N.sql</c> upgrades version N - 1 to N.</summary>
-    private const int SchemaVersion = 8;
+    private const int SchemaVersion = 9;
 
     /// <summary>Serializes the upgrades of nodes that start at the same time.</summary>
     private const long SchemaLock = 0x4547_5245_474f_5245;
 
     /// <summary>The operator's connection string can override these.</summary>
-    private const string Defaults = "Timeout=5;Command Timeout=5;Maximum Pool Size=40;";
+    private const string Defaults = "Timeout=5;Command Timeout=5;Maximum Pool Size=20;";
 
     /// <summary>Connects, and creates or upgrades the tables.</summary>
     /// <param name="options">Supplies the connection string.</param>

@@ -3,7 +3,7 @@ using Npgsql;
 
 namespace Egregore.Cluster.Storage;
 
-/// <summary>Reads the nodes, the running worlds and their recent moves from the database, for the dashboard.</summary>
+/// <summary>Reads the nodes, the running worlds and their recent moves from the database, for the console.</summary>
 internal static class ClusterReport
 {
     private const int WorldsMax = 1_000;
@@ -11,7 +11,8 @@ internal static class ClusterReport
 
     // Each node's latest incarnation. The states are Orleans' SiloStatus, in which 6 is dead.
     private const string Nodes = """
-        SELECT DISTINCT ON (silo_name) silo_name, status, started, alive FROM cluster_silo
+        SELECT DISTINCT ON (silo_name) silo_name, status, s.started, alive, coalesce(build, ''), draining IS TRUE
+        FROM cluster_silo AS s LEFT JOIN node ON url = silo_name
         WHERE status <> 6 OR alive > now() - interval '1 day' ORDER BY silo_name, generation DESC
         """;
 
@@ -29,7 +30,14 @@ internal static class ClusterReport
         CancellationToken cancel
     )
     {
-        var nodes = await data.QueryAsync<(string Url, int Status, DateTime Since, DateTime Seen)>(Nodes, null, cancel);
+        var nodes = await data.QueryAsync<(
+            string Url,
+            int Status,
+            DateTime Since,
+            DateTime Seen,
+            string Build,
+            bool Drains
+        )>(Nodes, null, cancel);
         var worlds = await data.QueryAsync<(string Name, string Node, long Epoch, DateTime At)>(Worlds, null, cancel);
         var moves = await data.QueryAsync<(string World, string From, string To, DateTime At)>(
             Moves,
@@ -41,7 +49,13 @@ internal static class ClusterReport
             let players = playersByWorld.GetValueOrDefault(world.Name)
             select new NodeWorld(NameOf(world.Name), world.Node, world.Epoch, Ms(world.At), players);
         return new(
-            nodes.ConvertAll(node => new NodeInfo(node.Url, StateOf(node.Status), Ms(node.Since), Ms(node.Seen))),
+            nodes.ConvertAll(node => new NodeInfo(
+                node.Url,
+                StateOf(node.Status, node.Drains),
+                Ms(node.Since),
+                Ms(node.Seen),
+                node.Build
+            )),
             [
                 .. busiest
                     .OrderByDescending(one => one.Players)
@@ -56,10 +70,10 @@ internal static class ClusterReport
 
     private static string NameOf(string world) => world == HostedWorlds.Main ? "" : world;
 
-    private static string StateOf(int status) =>
+    private static string StateOf(int status, bool drains) =>
         (SiloStatus)status switch
         {
-            SiloStatus.Active => "up",
+            SiloStatus.Active => drains ? "draining" : "up",
             SiloStatus.Dead => "ended",
             SiloStatus.Created or SiloStatus.Joining => "starting",
             _ => "stopping",

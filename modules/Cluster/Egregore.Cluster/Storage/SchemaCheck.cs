@@ -27,10 +27,13 @@ internal sealed class SchemaCheck(WorldDefinition definition, NpgsqlDataSource d
             SELECT name FROM world WHERE epoch > 0 AND name NOT LIKE 'm-%'
             ORDER BY name = @Main DESC, taken DESC LIMIT 4
             """;
+        // In Orleans' SiloStatus, 3 is active.
+        const string Running = "SELECT 1 FROM cluster_silo WHERE status = 3 AND alive > now() - interval '1 minute'";
+        var isInUse = await data.QueryAsync<int>(Running, null, cancel) is not [];
         foreach (var world in await data.QueryAsync<string>(Samples, new { HostedWorlds.Main }, cancel))
         {
             using var store = PgJournalStore.OpenToRead(data, world);
-            if (SchemaPlan.Preview(definition, store) is { IsRefused: true } plan)
+            if (SchemaPlan.Preview(definition, store, isInUse: isInUse) is { IsRefused: true } plan)
                 throw plan.ToException($"the cluster's world {world}");
         }
     }

@@ -21,6 +21,7 @@ internal sealed class ClusterNodes(
     IGrainFactory grains,
     IClusterMembershipService membership,
     CrashDetector crashes,
+    NodeRoster roster,
     NpgsqlDataSource data,
     GroupCommitter committer,
     NewRooms rooms,
@@ -160,6 +161,18 @@ internal sealed class ClusterNodes(
                     server.RoomsPerAddressMax
                 ),
             cancel
+        );
+
+    public string? FindBuild(string build) => roster.Active.FirstOrDefault(node => node.Build == build)?.Address;
+
+    public Task DrainAsync(IReadOnlyList<string> urls) => roster.DrainAsync(urls);
+
+    public Task<(string Node, byte[]? Reply)[]> AskAllAsync(byte[] request) =>
+        Task.WhenAll(
+            Members
+                .Where(member => member.Status == SiloStatus.Active)
+                .OrderBy(member => member.Name, StringComparer.Ordinal)
+                .Select(member => ConsoleGrain.AskAsync(grains, member, request))
         );
 
     public Task<long> RotateKeyAsync() => logins.RotateAsync();

@@ -21,6 +21,7 @@ namespace Egregore.Cluster.Worlds;
 internal sealed partial class WarmUp(
     SchemaCheck schema,
     ClusterLogins logins,
+    NodeRoster roster,
     HostedWorlds worlds,
     NpgsqlDataSource data,
     IServer web,
@@ -36,6 +37,7 @@ internal sealed partial class WarmUp(
         {
             await schema.RunAsync(cancellationToken);
             await logins.RefreshAsync();
+            await roster.RegisterAsync(worlds.Build);
         }
         catch (NpgsqlException e)
         {

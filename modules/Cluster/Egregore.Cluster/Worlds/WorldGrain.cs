@@ -19,6 +19,7 @@ internal sealed partial class WorldGrain(
     IClusterMembershipService membership,
     ILocalSiloDetails here,
     WorldDirectory directory,
+    NodeRoster roster,
     ClusterOptions options,
     ILogger<WorldGrain> log
 ) : Grain, IWorldGrain, IGrainMigrationParticipant
@@ -108,13 +109,13 @@ internal sealed partial class WorldGrain(
     /// <summary>Chooses among the other nodes, so that this node's worlds spread over them.</summary>
     private async Task<SiloAddress?> NextNodeAsync()
     {
-        var others = membership
+        var active = membership
             .CurrentSnapshot.Members.Values.Where(member =>
                 member.Status == SiloStatus.Active && !member.SiloAddress.Equals(here.SiloAddress)
             )
             .Select(member => member.SiloAddress)
-            .Except(_passedBy)
-            .ToArray();
+            .Except(_passedBy);
+        var others = await roster.ServingAsync(active);
         return others.Length == 0
             ? null
             : WorldPlacement.Choose(this.GetGrainId(), others, await directory.CountAsync());

@@ -7,7 +7,7 @@ namespace Egregore.Cluster.Worlds;
 /// Starts a world on a node that has less than its share in the directory. Orleans' own placement uses periodic
 /// statistics, and so gave all worlds of a failed node to an old node while a new one had none.
 /// </summary>
-internal sealed class WorldPlacement(WorldDirectory directory) : IPlacementDirector
+internal sealed class WorldPlacement(WorldDirectory directory, NodeRoster roster) : IPlacementDirector
 {
     public async Task<SiloAddress> OnAddActivation(
         PlacementStrategy strategy,
@@ -15,9 +15,12 @@ internal sealed class WorldPlacement(WorldDirectory directory) : IPlacementDirec
         IPlacementContext context
     )
     {
-        var nodes = context.GetCompatibleSilos(target);
+        var (serving, counts) = (roster.ServingAsync(context.GetCompatibleSilos(target)), directory.CountAsync());
+        await Task.WhenAll(serving, counts);
+        if (await serving is not [_, ..] nodes)
+            throw new InvalidOperationException("all nodes are draining");
         return IPlacementDirector.GetPlacementHint(target.RequestContextData, nodes)
-            ?? Choose(target.GrainIdentity, nodes, await directory.CountAsync());
+            ?? Choose(target.GrainIdentity, nodes, await counts);
     }
 
     /// <summary>

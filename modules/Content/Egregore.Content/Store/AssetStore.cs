@@ -81,7 +81,7 @@ internal sealed class AssetStore(IWorldHost world, ContentOptions options)
 }
 
 /// <summary>
-/// The dashboard's metrics. The first two count since the world has opened; the others are the game's.
+/// The console's metrics. The first two count since the world has opened; the others are the game's.
 /// </summary>
 internal sealed record ContentCounts(
     int Submitted,

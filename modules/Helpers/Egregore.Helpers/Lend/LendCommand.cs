@@ -47,7 +47,7 @@ internal sealed class LendCommand : Command
         _cores = Add("--cores", "Number of workers, 1 to 64; by default half of the processors", half, 1, 64);
         _memory = Add("--memory", "Megabytes for all workers together; at least 96 for each", 1_024, 1, 1 << 24);
         _share = Add("--share", "Percent of the time that a worker computes, 10 to 100", 100, 10, 100);
-        _name = Add<string?>("--name", "The name on the server's dashboard, at most 32 characters");
+        _name = Add<string?>("--name", "The name in the server's console, at most 32 characters");
         _tier = Add<HelperTier>("--tier", "peer (the default), or cloud for machines with an API key");
         _apiKey = Add<string?>("--api-key", $"The API key; other users can see it here, so prefer {KeyVariable}");
         _busy = Add("--busy", "Pause while other programs use more than this percentage of the CPU", 60, 1, 100);

@@ -100,6 +100,9 @@ public sealed record Settlement(
     long ElapsedUs
 )
 {
+    /// <summary>The owner of the helper that has computed it; null if the server has, or if it failed.</summary>
+    public PeerId? Helper { get; init; }
+
     /// <summary>Whether it is the task's last settlement.</summary>
     public bool IsFinal => Outcome != TaskOutcome.Provisional;
 

@@ -1,4 +1,13 @@
-import { helping, join, load, type Input as Held, type Player, type StatusChange, type World } from '/egregore.js';
+import {
+  helping,
+  join,
+  load,
+  resumed,
+  type Input as Held,
+  type Player,
+  type StatusChange,
+  type World,
+} from '/egregore.js';
 import { Photos, Scenery } from '/modules/photos.js';
 import { showAccount } from './account';
 import { besideFace } from './aim';
@@ -57,7 +66,7 @@ export async function startGame(): Promise<void> {
   loaded.catch(() => {});
   // If the server is unreachable, the links to the account's page remain.
   showAccount().catch(() => {});
-  const name = await screens.waitForEntry(loaded, new URLSearchParams(location.search).get('walk'));
+  const name = await screens.waitForEntry(loaded, resumed()?.name ?? new URLSearchParams(location.search).get('walk'));
   const input = new Input(element('world'), settings);
   element('hud').hidden = false;
   screens.attach(input);

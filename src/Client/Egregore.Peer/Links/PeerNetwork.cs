@@ -11,8 +11,11 @@ namespace Egregore.Peer;
 /// </summary>
 internal sealed class PeerNetwork : IMeshHost
 {
-    /// <summary>The interval between two reports of the links, for the server's dashboard.</summary>
+    /// <summary>The interval between two reports of the links, for the server's console.</summary>
     private const int ReportMs = 30_000;
+
+    /// <summary>The first report has no links yet, so the second one follows sooner.</summary>
+    private const int SecondReportMs = 5_000;
 
     // In a rollback room, offers to a player who cannot link would otherwise keep the server busy.
     private const int RollbackRetryMsMax = 120_000;
@@ -22,6 +25,7 @@ internal sealed class PeerNetwork : IMeshHost
     private readonly HostCrypto _crypto;
     private readonly NeighbourTable _neighbours;
     private long _reportedMs;
+    private long _reportDueMs;
 
     public PeerNetwork(
         ClientContext context,
@@ -106,9 +110,10 @@ internal sealed class PeerNetwork : IMeshHost
     /// <summary>Tells the server which links are open, how they perform, and whose inputs have had faults.</summary>
     public void ReportLinksIfDue(Func<PeerId, bool> hasFaults)
     {
-        if (!Permissions.HasMesh || _context.NowMs - _reportedMs < ReportMs)
+        if (!Permissions.HasMesh || _context.NowMs < _reportDueMs)
             return;
         var seconds = (_context.NowMs - _reportedMs) / 1_000.0;
+        _reportDueMs = _context.NowMs + (_reportDueMs == 0 ? SecondReportMs : ReportMs);
         _reportedMs = _context.NowMs;
         var links = new MeshLink[Mesh.LinkCount];
         for (var i = 0; i < links.Length; i++)

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using Egregore.Wire;
 
 namespace Egregore.Peer;
@@ -92,6 +93,9 @@ internal sealed class ServerMessages(ClientCore client)
                 return true;
             case Kind.Refusal when Refusal.TryRead(payload, out var refusal) == Ok:
                 ReceiveRefusal(refusal!);
+                return true;
+            case Kind.Announcement:
+                client.RaiseAnnounced(Encoding.UTF8.GetString(payload));
                 return true;
             case Kind.Handoff when Handoff.TryRead(payload, out var handoff) == Ok:
                 client.Server.OnHandoff(handoff!);

@@ -16,7 +16,7 @@ internal enum IncidentBasis : byte
     Conviction,
 }
 
-/// <summary>The timeline of one player's suspected offence, for the dashboard.</summary>
+/// <summary>The timeline of one player's suspected offence, for the console.</summary>
 internal sealed class Incident(int id, PeerId peer, string name)
 {
     private const int StepsMax = 40;

@@ -8,7 +8,7 @@ namespace Egregore.Authority.Sessions;
 
 /// <summary>
 /// The immune system's records for all worlds of a server: reputations, votes, penalties, appeals, and the incidents
-/// that the dashboard shows. Thread-safe.
+/// that the console shows. Thread-safe.
 /// </summary>
 internal sealed partial class ReputationService : IReputationLog
 {
@@ -43,10 +43,12 @@ internal sealed partial class ReputationService : IReputationLog
     }
 
     /// <summary>The signed inputs of an incident, as the neighbour sent them; null: there are none.</summary>
-    public byte[]? EvidenceOf(int incident)
+    /// <param name="incident">Its id.</param>
+    /// <param name="player">If not null, the incident must be this player's: each node has its own ids.</param>
+    public byte[]? EvidenceOf(int incident, string? player = null)
     {
         lock (_lock)
-            return _incidents.Find(one => one.Id == incident)?.Evidence;
+            return _incidents.Find(one => one.Id == incident && (player is null || player == $"{one.Peer}"))?.Evidence;
     }
 
     /// <summary>
@@ -208,13 +210,9 @@ internal sealed partial class ReputationService : IReputationLog
         OnUrgentChange(incident.Peer);
         if (penalty == last)
             return penalty;
-        var after = _reputations.WeightOf(incident.Peer, nowMs);
-        incident.Add(
-            TypeOf(penalty),
-            $"{TextOf(penalty.Step)}: {reason}. The player's voting weight fell from {Percent(before / 1e6)} to "
-                + Percent(after / 1e6),
-            nowMs
-        );
+        var (from, to) = (Percent(before / 1e6), Percent(_reputations.WeightOf(incident.Peer, nowMs) / 1e6));
+        var weight = from == to ? "" : $". The player's voting weight fell from {from} to {to}";
+        incident.Add(TypeOf(penalty), $"{TextOf(penalty.Step)}: {reason}{weight}", nowMs);
         return penalty;
     }
 
@@ -244,7 +242,7 @@ internal sealed partial class ReputationService : IReputationLog
     private static string Percent(double share) =>
         (100 * share).ToString(share is > 0 and < 0.01 ? "0.##" : "0", CultureInfo.InvariantCulture) + " %";
 
-    private static string TextOf(Offence offence) =>
+    public static string TextOf(Offence offence) =>
         offence switch
         {
             Offence.Movement => "illegal movement",

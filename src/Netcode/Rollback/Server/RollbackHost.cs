@@ -179,6 +179,14 @@ internal sealed class RollbackHost
         session.Inputs!.Viewer = new RollbackViewer(Recorder.Tick, nowMs);
     }
 
+    /// <summary>The stored match as a replay file; empty if there is none.</summary>
+    public byte[] ReadReplay()
+    {
+        var file = new PartWriter();
+        _journal.TryWriteReplay(uint.MaxValue, untilMs: null, file);
+        return file.Written.ToArray();
+    }
+
     private void SendReplay(Session session, uint seconds, long nowMs)
     {
         _message.Clear();

@@ -40,10 +40,9 @@ public abstract class WorldModule
     public virtual void PlayerLeft(PeerId player) { }
 
     /// <summary>
-    /// Returns metrics for the dashboard, as an object that serializes to JSON, or null. Called at most once a second,
-    /// and only while the dashboard is open. The dashboard is public, so include no secrets. The object is serialized
-    /// at once, on the world's thread. If that or this method throws, the report is left out. The dashboard shows the
-    /// main world; <c>/api/inspect/modules/all?room=NAME</c> has the reports of a room.
+    /// Returns metrics for the console, as an object that serializes to JSON, or null. Called at most once a second,
+    /// and only while the console shows it. Every API key with the role auditor can read it. The object is serialized
+    /// at once, on the world's thread. If that or this method throws, the report is left out.
     /// </summary>
     public virtual object? Report(long nowMs) => null;
 

@@ -99,9 +99,9 @@ internal sealed class AccountSync(WorldAuthority world, AccountDirectory? accoun
                 session.Login = login;
                 Restore(session, world.NowMs);
             }
-            else if (code == RefusalCode.Removed && world.Moderation is { } moderation)
+            else if (code == RefusalCode.Removed)
             {
-                moderation.Kick(session.Peer, text);
+                world.Departures.Kick(session.Peer, text, world.NowMs);
             }
             else
             {

@@ -31,6 +31,7 @@ internal sealed class WorldLoop : IDisposable
     private long _snapshotDueBytes;
     private long _iterationSinceMs;
     private bool _isStarted;
+    private bool _isDisposed;
     private volatile bool _stop;
 
     /// <param name="transactor">Used on the world's scheduler only, from now on.</param>
@@ -68,6 +69,9 @@ internal sealed class WorldLoop : IDisposable
     public JournalStatistics Statistics => _writer.Statistics;
 
     public TickClock Clock { get; }
+
+    /// <summary>The total duration of its iterations. The world's thread only.</summary>
+    internal TimeSpan Busy { get; private set; }
 
     /// <summary>As <see cref="IScheduledLoop.TakeLoadPercent"/>. The world's thread only.</summary>
     internal int TakeLoadPercent() => _loop.TakeLoadPercent();
@@ -110,6 +114,8 @@ internal sealed class WorldLoop : IDisposable
     /// <summary>Stops the loop. All accepted work is then durable or refused.</summary>
     public void Dispose()
     {
+        if (Interlocked.Exchange(ref _isDisposed, true))
+            return;
         Stop();
         _writer.Dispose();
         _ownedScheduler?.Dispose();
@@ -118,6 +124,7 @@ internal sealed class WorldLoop : IDisposable
     private void Iterate()
     {
         Volatile.Write(ref _iterationSinceMs, _time.NowMs());
+        var started = _time.GetTimestamp();
         try
         {
             if (_stop)
@@ -151,6 +158,7 @@ internal sealed class WorldLoop : IDisposable
         }
         finally
         {
+            Busy += _time.GetElapsedTime(started);
             Volatile.Write(ref _iterationSinceMs, 0);
         }
     }

@@ -61,6 +61,9 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
     /// <summary>Its key in its world's <see cref="SessionTable"/>.</summary>
     public long Number { get; set; }
 
+    /// <summary>The traffic that its world's <see cref="WorldMeter"/> has counted.</summary>
+    public Traffic Measured { get; set; }
+
     public long OpenedMs { get; } = nowMs;
 
     public long LastReceivedMs { get; set; } = nowMs;

@@ -217,6 +217,7 @@ internal sealed class Admission(
         session.DetachedMs = 0;
         session.ActiveMs = now;
         world.Status.OnJoin(now);
+        services.Activity.AddVisit(session, world.RoomName, now);
         session.IsOpen = true;
         session.IsThin = hello.IsThin;
         connection.Allowance = session.Allowance ??= _sessions.FindAllowance(peer) ?? connection.Allowance;
@@ -288,7 +289,7 @@ internal sealed class Admission(
     private (RefusalCode, string)? RefusalOf(VerifiedHello greeting, string address, bool hasSession, long nowMs)
     {
         var (peer, hello) = (greeting.Peer, greeting.Hello);
-        if (Sanctions.FindBan(_transactor, peer) is { } ban)
+        if ((services.Sanctions.FindBan(peer, nowMs) ?? Sanctions.FindBan(_transactor, peer)) is { } ban)
             return (RefusalCode.Removed, ban);
         if (_room.ClosedBecause is { } reason)
             return (RefusalCode.RoomClosed, reason);

@@ -14,6 +14,7 @@ internal sealed class ChatHost(
     AuthorityOptions options,
     SessionTable sessions,
     Transactor transactor,
+    OperatorSanctions sanctions,
     bool isFiltered,
     TimeProvider time
 )
@@ -52,7 +53,7 @@ internal sealed class ChatHost(
 
     public void OnChat(WorldAuthority world, Session sender, ReadOnlySpan<byte> text)
     {
-        if (Sanctions.FindMute(transactor, sender.Peer) is { } mute)
+        if ((sanctions.FindMute(sender.Peer, world.NowMs) ?? Sanctions.FindMute(transactor, sender.Peer)) is { } mute)
         {
             Refuse(sender, mute);
             return;

@@ -9,7 +9,7 @@ namespace Egregore.Authority.Sessions;
 /// Handles every way in which a session loses its connection or ends: drops, goodbyes, timeouts, kicks, handoffs and
 /// the end of the room. The game is notified once of each drop and return, even across restarts.
 /// </summary>
-internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
+internal sealed class Departures(WorldAuthority world, AuthorityOptions options, OperatorSanctions sanctions)
 {
     // A player who crosses a border has not dropped, unless its client takes longer than this to follow.
     private const int HandoffMs = 5_000;
@@ -126,7 +126,9 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         }
     }
 
-    /// <summary>Ends what has waited too long: hellos, silent connections, and sessions that nobody resumed.</summary>
+    /// <summary>
+    /// Ends late hellos, silent connections, sessions that nobody resumed, and those of banned players.
+    /// </summary>
     public void Sweep(long nowMs)
     {
         foreach (var connection in _sessions.Connections)
@@ -141,9 +143,20 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         {
             if (session.DetachedMs != 0 && nowMs - session.DetachedMs > world.GraceMs)
                 Remove(session);
+            else if (sanctions.FindBan(session.Peer, nowMs) is { } ban)
+                Kick(session.Peer, ban, nowMs);
         }
 
         ReportPresence(nowMs);
+    }
+
+    /// <summary>Removes a player on behalf of the host. Call it between two transactions.</summary>
+    public void Kick(PeerId player, string reason, long nowMs)
+    {
+        if (world.Moderation is { } moderation)
+            moderation.Kick(player, reason);
+        else
+            End(player, RefusalCode.Removed, reason, nowMs);
     }
 
     public void RemoveKicked(long nowMs)

@@ -16,7 +16,8 @@ internal sealed class Moderation(
     Transactor transactor,
     SessionTable sessions,
     ReputationService reputation,
-    MotionHost movement
+    MotionHost movement,
+    Suspects suspects
 )
 {
     private const int IntervalMs = 2_000;
@@ -63,8 +64,13 @@ internal sealed class Moderation(
             return;
         }
 
+        var offence = ReputationService.TextOf((Offence)vote.Offence);
+        // A person's report is no detection, and its author stays anonymous.
+        if (vote.Offence != (byte)Offence.Reported)
+            suspects.Advance(accused, SuspectStage.Detected, $"{voter.Name} observed {offence}", nowMs, voter);
         if (!round.IsSeconded)
             return;
+        suspects.Advance(accused, SuspectStage.Outvoted, $"its neighbours agree on {offence}", nowMs);
         accused.SuspectedUntilMs = nowMs + SuspectedMs;
         reputation.Corrected(accused.Peer, nowMs);
         Enforce(accused, nowMs);
@@ -134,11 +140,16 @@ internal sealed class Moderation(
         if (session.SanctionedUntilMs != penalty.UntilMs)
         {
             session.SanctionedUntilMs = penalty.UntilMs;
+            suspects.Advance(session, SuspectStage.Isolated, penalty.Reason, nowMs);
             Sanctions.Announce(transactor, session.Peer, new Sanction((int)penalty.Step + 1, penalty.Reason), nowMs);
         }
 
         if (reputation.TextFor(session.Peer, nowMs) is { } text)
+        {
+            suspects.Advance(session, SuspectStage.Removed, penalty.Reason, nowMs);
             Kick(session.Peer, text);
+        }
+
         return true;
     }
 

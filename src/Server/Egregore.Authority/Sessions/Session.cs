@@ -36,7 +36,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
         set => _connection = value;
     }
 
-    /// <summary>Links as the peer reported them last; shown on the dashboard.</summary>
+    /// <summary>Links as the peer reported them last; shown in the console.</summary>
     public MeshLink[] Links { get; set; } = [];
 
     /// <summary>Round trip to the server as the peer measured it, milliseconds; 0: not yet. For display only.</summary>
@@ -66,6 +66,9 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
 
     /// <summary>When its client last joined, moved, called or chatted.</summary>
     public long ActiveMs { get; set; }
+
+    /// <summary>When it was last recorded for the player directory.</summary>
+    public long VisitRecordedMs { get; set; }
 
     /// <summary>Deltas that did not fit the send queue; null: there are none.</summary>
     public DeltaBacklog? Backlog { get; set; }

@@ -83,7 +83,7 @@ internal sealed partial class SharedSync
     )
     {
         (_gate, _rows, _store, _pollMs, _time, _log) = (gate, rows, store, pollMs, time, log);
-        (_startedAt, _lease) = (time.GetTimestamp(), store.IsCluster ? Lease.None : Lease.Held);
+        _startedAt = time.GetTimestamp();
         _loop = scheduler.Add(Iterate, WaitMs);
     }
 
@@ -159,7 +159,7 @@ internal sealed partial class SharedSync
     /// <exception cref="JournalStoreException">They cannot be loaded.</exception>
     public void Start(byte[]? schema)
     {
-        _schema = schema;
+        (_schema, _lease) = (schema, _store.IsCluster ? Lease.None : Lease.Held);
         lock (_exchanging)
             Reload();
         _loop.Join();

@@ -105,60 +105,89 @@ internal static class ServerMeter
 
     public static readonly ObservableGauge<long> Sessions = Meter.CreateObservableGauge(
         "egregore.sessions",
-        () => Gauge(s => s.Sessions),
+        () => Gauge(node => node.Load.Players),
         "{session}",
-        "Sessions, including those waiting to be resumed"
+        "Sessions in all worlds, including those waiting to be resumed"
     );
     public static readonly ObservableGauge<long> Connections = Meter.CreateObservableGauge(
         "egregore.connections",
-        () => Gauge(s => s.Connections),
+        () => Gauge(node => node.Load.Connections),
         "{connection}",
         "WebSockets"
     );
     public static readonly ObservableGauge<long> Bodies = Meter.CreateObservableGauge(
         "egregore.bodies",
-        () => Gauge(s => s.Bodies),
+        () => Gauge(node => node.Load.Bodies),
         "{body}",
         "Avatars in interest management"
     );
     public static readonly ObservableGauge<long> MessagesIn = Meter.CreateObservableGauge(
         "egregore.messages.in",
-        () => Gauge(s => (long)s.MessagesInPerSecond),
+        () => Gauge(node => (long)node.Load.MessagesInPerSecond),
         "{message}/s",
         "Messages per second from clients"
     );
     public static readonly ObservableGauge<long> MessagesOut = Meter.CreateObservableGauge(
         "egregore.messages.out",
-        () => Gauge(s => (long)s.MessagesOutPerSecond),
+        () => Gauge(node => (long)node.Load.MessagesOutPerSecond),
         "{message}/s",
         "Messages per second to clients"
     );
     public static readonly ObservableGauge<long> BytesIn = Meter.CreateObservableGauge(
         "egregore.bytes.in",
-        () => Gauge(s => (long)s.BytesInPerSecond),
+        () => Gauge(node => (long)node.Load.BytesInPerSecond),
         "By/s",
         "Bytes per second from clients"
     );
     public static readonly ObservableGauge<long> BytesOut = Meter.CreateObservableGauge(
         "egregore.bytes.out",
-        () => Gauge(s => (long)s.BytesOutPerSecond),
+        () => Gauge(node => (long)node.Load.BytesOutPerSecond),
         "By/s",
         "Bytes per second to clients"
     );
     public static readonly ObservableGauge<long> Relayed = Meter.CreateObservableGauge(
         "egregore.relayed",
-        () => Gauge(s => s.RelayedPercent),
+        () => Gauge(node => node.RelayedPercent),
         "%",
         "The share of the traffic between players that the server relays"
     );
-    public static readonly ObservableGauge<long> JournalBytes = Meter.CreateObservableGauge(
-        "egregore.journal.bytes",
-        () => Gauge(s => s.JournalBytes),
+    public static readonly ObservableGauge<long> Rooms = Meter.CreateObservableGauge(
+        "egregore.rooms",
+        () => Gauge(node => node.Rooms),
+        "{room}",
+        "Rooms and zones that run"
+    );
+    public static readonly ObservableGauge<long> BusiestRoom = Meter.CreateObservableGauge(
+        "egregore.rooms.busiest",
+        () => Gauge(node => (long)node.BusiestCpuPercent),
+        "%",
+        "The CPU use of the busiest world, in percent of a core"
+    );
+    public static readonly ObservableGauge<long> Memory = Meter.CreateObservableGauge(
+        "egregore.memory",
+        () => Gauge(node => node.MemoryBytes),
         "By",
-        "Bytes written to the journal since start"
+        "The process's working set"
+    );
+    public static readonly ObservableCounter<double> CpuSeconds = Meter.CreateObservableCounter(
+        "egregore.cpu",
+        () => Environment.CpuUsage.TotalTime.TotalSeconds,
+        "s",
+        "The process's CPU time"
+    );
+    public static readonly ObservableCounter<long> Errors = Meter.CreateObservableCounter(
+        "egregore.errors",
+        () => Gauge(node => node.Errors),
+        "{error}",
+        "Errors in the log"
+    );
+    public static readonly Counter<long> JournalBytes = Meter.CreateCounter<long>(
+        "egregore.journal.written",
+        "By",
+        "Bytes written to the journals of all worlds"
     );
 
-    private static volatile WorldStatistics? _s_statistics;
+    private static volatile Func<NodeLoad>? _s_readLoad;
 
     private static readonly KeyValuePair<string, object?>[] Codes =
     [
@@ -198,9 +227,8 @@ internal static class ServerMeter
         activity?.SetEndTime((commit.StartedAt + commit.Elapsed).UtcDateTime);
     }
 
-    /// <summary>Binds the gauges to a world. The last call in a process wins.</summary>
-    public static void Observe(WorldStatistics statistics) => _s_statistics = statistics;
+    /// <summary>Binds the gauges to a server. The last call in a process wins.</summary>
+    public static void Observe(Func<NodeLoad> readLoad) => _s_readLoad = readLoad;
 
-    private static long Gauge(Func<WorldStats, long> read) =>
-        _s_statistics is { HasBegun: true } statistics ? read(statistics.Latest.Stats) : 0;
+    private static long Gauge(Func<NodeLoad, long> read) => _s_readLoad is { } readLoad ? read(readLoad()) : 0;
 }

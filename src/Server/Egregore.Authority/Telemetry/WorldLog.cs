@@ -10,6 +10,7 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
     private TokenBucket _rejectionLines = new(1, 10, 0);
     private TokenBucket _moduleLines = new(1, 10, 0);
     private TokenBucket _lostLines = new(1, 100, 0);
+    private TokenBucket _suspectLines = new(1, 20, 0);
     private int _rejectionsUnlogged;
     private readonly Dictionary<string, long> _warnedMs = [];
 
@@ -51,6 +52,23 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
         LogRejected(reducer, GameLogWriter.Clean(reason, lengthMax: 500), _rejectionsUnlogged);
         _rejectionsUnlogged = 0;
     }
+
+    public void SuspectAdvanced(PeerId player, string name, SuspectStage stage, string reason)
+    {
+        if (_suspectLines.TryTake(1, time.NowMs()))
+        {
+            LogSuspect(
+                stage < SuspectStage.Isolated ? LogLevel.Information : LogLevel.Warning,
+                player,
+                name,
+                stage,
+                reason
+            );
+        }
+    }
+
+    [LoggerMessage(Message = "anti-cheat: player {Player} ({Name}): {Stage}: {Reason}")]
+    private partial void LogSuspect(LogLevel level, PeerId player, string name, SuspectStage stage, string reason);
 
     public void TickUsedSecret(string secret, long nowMs)
     {

@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Egregore.Authority.Telemetry;
 
 /// <summary>
-/// What the dashboard and <c>/api</c> show, taken once a second. Holds no address, ticket or session number.
+/// What the console and <c>/api</c> show, taken once a second. Holds no address, ticket or session number.
 /// </summary>
 /// <param name="World">The world's description.</param>
 /// <param name="Stats">Metrics of the last second.</param>

@@ -20,19 +20,13 @@ internal sealed class WorldStatistics
     private readonly WorldInfo _world;
     private readonly Func<long, IReadOnlyDictionary<string, JsonElement>> _modules;
     private readonly ReputationService _reputation;
-    private readonly Dictionary<Connection, Totals> _before = [];
     private volatile WorldReport? _latest;
     private volatile bool _isLatestFull;
     private int _fullReportsLeft = 1;
     private TaskCompletionSource<WorldReport> _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Totals _total;
-    private Totals _totalBefore;
     private long _startMs;
     private long _lastMs;
     private long _lastTick;
-    private int _ticks;
-    private double _tickMsSum;
-    private double _tickMsMax;
     private double _tickLateMsMax;
     private long _callsBefore;
 
@@ -54,7 +48,6 @@ internal sealed class WorldStatistics
             [.. game.Tables.Select(table => table.Name)],
             [.. game.Reducers.Where(reducer => !reducer.IsInternal).Select(reducer => reducer.Name)]
         );
-        ServerMeter.Observe(this);
     }
 
     /// <summary>Reducer calls since the start.</summary>
@@ -84,20 +77,14 @@ internal sealed class WorldStatistics
         return Volatile.Read(ref _next).Task.WaitAsync(cancel);
     }
 
-    public void TickDone(double milliseconds)
-    {
-        _ticks++;
-        _tickLateMsMax = Math.Max(_tickLateMsMax, _authority.Loop.Clock.LateMs);
-        _tickMsSum += milliseconds;
-        _tickMsMax = Math.Max(_tickMsMax, milliseconds);
-    }
+    public void TickDone() => _tickLateMsMax = Math.Max(_tickLateMsMax, _authority.Loop.Clock.LateMs);
 
     public void Refresh(int commands, int relayedPercent, long nowMs)
     {
         var (loop, sessions, motion) = (_authority.Loop, _authority.Sessions, _authority.Motion);
         _startMs = _startMs == 0 ? nowMs : _startMs;
         var journal = loop.Statistics;
-        Count(sessions);
+        var (load, usage) = (_authority.Meter.Load, _authority.Meter.LastUsage);
         var seconds = Math.Max(0.001, (nowMs - _lastMs) / 1000.0);
         var stats = new WorldStats(
             nowMs,
@@ -105,16 +92,16 @@ internal sealed class WorldStatistics
             loop.Clock.Tick,
             (loop.Clock.Tick - _lastTick) / seconds,
             loop.Clock.Skipped,
-            _ticks == 0 ? 0 : _tickMsSum / _ticks,
-            _tickMsMax,
+            usage.TickMs / Math.Max(1, usage.Ticks),
+            usage.TickMsMax,
             _tickLateMsMax,
             sessions.Count,
             sessions.ConnectionCount,
             motion?.Bodies ?? 0,
-            (_total.MessagesIn - _totalBefore.MessagesIn) / seconds,
-            (_total.MessagesOut - _totalBefore.MessagesOut) / seconds,
-            (_total.BytesIn - _totalBefore.BytesIn) / seconds,
-            (_total.BytesOut - _totalBefore.BytesOut) / seconds,
+            load.MessagesInPerSecond,
+            load.MessagesOutPerSecond,
+            load.BytesInPerSecond,
+            load.BytesOutPerSecond,
             (Calls - _callsBefore) / seconds,
             _authority.Transactor.Simulation.Steps,
             motion?.Ticks.Corrections ?? 0,
@@ -149,36 +136,14 @@ internal sealed class WorldStatistics
             _reputation.Incidents,
             _authority.Zone?.Load.Zones ?? []
         );
-        _totalBefore = _total;
         _callsBefore = Calls;
         _lastMs = nowMs;
         _lastTick = loop.Clock.Tick;
-        _ticks = 0;
-        _tickMsSum = 0;
-        _tickMsMax = 0;
         _tickLateMsMax = 0;
         _latest = report;
         _isLatestFull = isFull;
         if (isFull)
             Interlocked.Exchange(ref _next, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult(report);
-    }
-
-    /// <summary>
-    /// Adds the growth of each connection's counters, since a closed connection takes its totals with it.
-    /// </summary>
-    private void Count(SessionTable sessions)
-    {
-        var seen = new HashSet<Connection>();
-        foreach (var connection in sessions.Connections)
-        {
-            seen.Add(connection);
-            var now = Totals.Of(connection);
-            _total += now - _before.GetValueOrDefault(connection);
-            _before[connection] = now;
-        }
-
-        foreach (var closed in _before.Keys.Where(connection => !seen.Contains(connection)).ToArray())
-            _before.Remove(closed);
     }
 
     public static SessionInfo Describe(Session session, MotionHost? motion)
@@ -187,7 +152,7 @@ internal sealed class WorldStatistics
             y = 0,
             z = 0;
         var hasPosition = !session.IsSpectator && motion?.TryPosition(session, out x, out y, out z) == true;
-        var totals = session.Connection is { } connection ? Totals.Of(connection) : default;
+        var totals = session.Connection is { } connection ? Traffic.Of(connection) : default;
         return new SessionInfo(
             session.Peer.ToString(),
             session.Name,
@@ -203,32 +168,5 @@ internal sealed class WorldStatistics
             totals.BytesOut,
             session.Corrections
         );
-    }
-
-    private readonly record struct Totals(long MessagesIn, long MessagesOut, long BytesIn, long BytesOut)
-    {
-        public static Totals operator +(Totals a, Totals b) =>
-            new(
-                a.MessagesIn + b.MessagesIn,
-                a.MessagesOut + b.MessagesOut,
-                a.BytesIn + b.BytesIn,
-                a.BytesOut + b.BytesOut
-            );
-
-        public static Totals operator -(Totals a, Totals b) =>
-            new(
-                a.MessagesIn - b.MessagesIn,
-                a.MessagesOut - b.MessagesOut,
-                a.BytesIn - b.BytesIn,
-                a.BytesOut - b.BytesOut
-            );
-
-        public static Totals Of(Connection connection) =>
-            new(
-                connection.MessagesReceived,
-                connection.MessagesSent,
-                connection.BytesReceived + (connection.Datagrams?.BytesReceived ?? 0),
-                connection.BytesSent + (connection.Datagrams?.BytesSent ?? 0)
-            );
     }
 }

@@ -5,7 +5,7 @@ namespace Egregore.Authority.Zones;
 
 /// <summary>
 /// Feeds a zone's <see cref="LoadShedder"/> and makes its steps visible: in the log, in a meter, and to the main world,
-/// which collects all zones for the dashboard.
+/// which collects all zones for the console.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
 internal sealed partial class ZoneLoad(LoadShedder shedder, ZoneMap map, ZoneMessenger mail, ILogger log)

@@ -32,7 +32,7 @@ internal sealed class ReplayCommand : Command
     };
     private readonly Option<string?> _incident = new("--incident")
     {
-        Description = "Verify an incident's evidence file from the dashboard instead",
+        Description = "Verify an incident's evidence file from the console instead",
     };
     private readonly Option<bool> _json = new("--json") { Description = "One JSON line for each journal" };
 

@@ -91,7 +91,7 @@ internal sealed class ServeCommand : Command
             server,
             options,
             hasPasskeys,
-            inside: operatorKey is null ? "inspect" : $"inspect#key={operatorKey.Secret}"
+            inside: operatorKey is null ? "console" : $"console#key={operatorKey.Secret}"
         );
         await server.WaitForShutdownAsync(cancel);
         return ExitCodes.Success;

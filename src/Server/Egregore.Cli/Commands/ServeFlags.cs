@@ -21,6 +21,12 @@ internal static class ServeFlags
         new("--certificate", "CertificateFile", "Serve HTTPS with this PEM or PFX file"),
         Lan,
         new("--data", "DataFolder", "The folder for journals and keys"),
+        new(
+            "--take-over",
+            "TakeOver",
+            "Replace the server that uses the data folder, and let its matches finish",
+            "true"
+        ),
         new("--world", "World", "The world's name"),
         new("--no-direct-links", "DirectLinks", "Send all movement through the server", "false"),
         new("--seed", "Seed", "The seed for a new world's procedural terrain"),

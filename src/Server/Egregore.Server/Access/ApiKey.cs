@@ -11,6 +11,20 @@ public sealed record ApiKey(string Name, string Secret, ApiRoles Roles = ApiRole
     /// <summary>The maximum number of keys on a server.</summary>
     public const int CountMax = 256;
 
+    private static readonly OrderedDictionary<string, ApiRoles> RolesByName = new()
+    {
+        ["host"] = ApiRoles.Host,
+        ["auditor"] = ApiRoles.Auditor,
+        ["moderator"] = ApiRoles.Moderator,
+        ["publisher"] = ApiRoles.Publisher,
+        ["worker"] = ApiRoles.Worker,
+        ["caller"] = ApiRoles.Caller,
+        ["webhook"] = ApiRoles.Webhook,
+    };
+
+    /// <summary>The names of its roles, and of those that they include.</summary>
+    internal IEnumerable<string> RoleNames => RolesByName.Keys.Where(name => Roles.HasFlag(RolesByName[name]));
+
     /// <summary>Returns only the name, so that the secret never reaches a log.</summary>
     public override string ToString() => Name;
 
@@ -43,18 +57,11 @@ public sealed record ApiKey(string Name, string Secret, ApiRoles Roles = ApiRole
         var roles = ApiRoles.None;
         foreach (var word in text.Split('+'))
         {
-            roles |= word switch
-            {
-                "host" => ApiRoles.Host,
-                "auditor" => ApiRoles.Auditor,
-                "publisher" => ApiRoles.Publisher,
-                "worker" => ApiRoles.Worker,
-                "caller" => ApiRoles.Caller,
-                "webhook" => ApiRoles.Webhook,
-                _ => throw new EgregoreEnvironmentException(
-                    "an API key has an unknown role; the roles are host, auditor, publisher, worker, caller and webhook"
-                ),
-            };
+            roles |= RolesByName.TryGetValue(word, out var role)
+                ? role
+                : throw new EgregoreEnvironmentException(
+                    $"an API key has an unknown role; the roles are {string.Join(", ", RolesByName.Keys)}"
+                );
         }
 
         return roles;

@@ -29,25 +29,45 @@ public static class ApiKeyed
             // First, so that a cost which the route states takes precedence.
             endpoint.Metadata.Insert(0, new RouteCost(Cost));
             var handle = endpoint.RequestDelegate!;
-            var endpointName = endpoint.DisplayName ?? "";
-            endpoint.RequestDelegate = context =>
+            var method = endpoint.Metadata.OfType<HttpMethodMetadata>().FirstOrDefault()?.HttpMethods[0];
+            var endpointName = $"{method} {(endpoint as RouteEndpointBuilder)?.RoutePattern.RawText}";
+            endpoint.RequestDelegate = async context =>
             {
-                var services = context.RequestServices;
-                var key = services.GetRequiredService<ApiKeyring>().Find(KeyOf(context.Request, role, takesCookie));
-                var isAllowed = key is not null && key.Roles.HasFlag(role);
-                services
-                    .GetRequiredService<AuditLog>()
-                    .Record(
-                        key?.Name,
-                        context.Connection.RemoteIpAddress?.ToString() ?? "",
-                        // The path of an unauthorized request is untrusted, so it is not logged.
-                        isAllowed ? $"{context.Request.Method} {context.Request.Path}" : endpointName,
-                        isAllowed
-                    );
+                var (services, request) = (context.RequestServices, context.Request);
+                var key = services.GetRequiredService<ApiKeyring>().Find(KeyOf(request, role, takesCookie));
+                var (audit, from) = (services.GetRequiredService<AuditLog>(), $"{context.Connection.RemoteIpAddress}");
                 context.Features.Set(key);
-                return isAllowed ? handle(context) : RefuseAsync(context, key, role);
+                if (key is null || !key.Roles.HasFlag(role))
+                {
+                    // The path of an unauthorized request is untrusted, so it is not logged.
+                    audit.Record(key?.Name, from, endpointName, RefusalStatus(key));
+                    await RefuseAsync(context, key, role);
+                    return;
+                }
+
+                var (what, status) = ($"{request.Method} {request.Path}", StatusCodes.Status500InternalServerError);
+                var isRead = HttpMethods.IsGet(request.Method);
+                if (isRead)
+                    audit.Record(key.Name, from, what, status: 0);
+                try
+                {
+                    await handle(context);
+                    status = context.Response.StatusCode;
+                }
+                finally
+                {
+                    if (!isRead)
+                        audit.Record(key.Name, from, what, status, context.Features.Get<AuditDetail>()?.Text ?? "");
+                }
             };
         });
+
+    /// <summary>Adds the reason or the arguments of an action to its entry in the audit log.</summary>
+    internal static void Audit(this HttpContext context, string detail) =>
+        context.Features.Set(new AuditDetail(detail));
+
+    internal static int RefusalStatus(ApiKey? key) =>
+        key is null ? StatusCodes.Status401Unauthorized : StatusCodes.Status403Forbidden;
 
     private static Task RefuseAsync(HttpContext context, ApiKey? key, ApiRoles role)
     {
@@ -59,7 +79,7 @@ public static class ApiKeyed
                     ? $"The API key of {key.Name} lacks the required role {role}."
                     : "This needs an API key: send Authorization: Bearer KEY, or add #key=KEY to a page's address. "
                         + "Keys come from the options ApiKeys and ApiKeysFile. Without any, 'serve' prints a link.",
-                statusCode: key is null ? StatusCodes.Status401Unauthorized : StatusCodes.Status403Forbidden
+                statusCode: RefusalStatus(key)
             )
             .ExecuteAsync(context);
     }
@@ -74,4 +94,6 @@ public static class ApiKeyed
             : acceptsCookie && HttpMethods.IsGet(request.Method) ? request.Cookies["egregore-key"]
             : null;
     }
+
+    private sealed record AuditDetail(string Text);
 }

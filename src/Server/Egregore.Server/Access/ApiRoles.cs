@@ -7,7 +7,7 @@ public enum ApiRoles : byte
     /// <summary>No permissions.</summary>
     None = 0,
 
-    /// <summary>Read hidden and private rows, nodes, the ledger, and the audit log.</summary>
+    /// <summary>Read the console, hidden and private rows, the ledger, and the audit log.</summary>
     Auditor = 1,
 
     /// <summary>Upload and withdraw kernels, and submit tasks.</summary>
@@ -22,6 +22,9 @@ public enum ApiRoles : byte
     /// <summary>Call the reducers that the game offers as webhooks, with <c>POST /api/hooks/NAME</c>.</summary>
     Webhook = 16,
 
+    /// <summary>As an auditor, and also kick, mute, ban, announce, close rooms and decide appeals.</summary>
+    Moderator = 32 | Auditor,
+
     /// <summary>All roles.</summary>
-    Host = Auditor | Publisher | Worker | Caller | Webhook,
+    Host = Moderator | Publisher | Worker | Caller | Webhook,
 }

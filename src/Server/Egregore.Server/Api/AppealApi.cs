@@ -34,7 +34,7 @@ internal static class AppealApi
             .WithSummary("Lifts or upholds the penalty that a player has appealed against")
             .Produces(StatusCodes.Status204NoContent)
             .ProducesProblem(StatusCodes.Status404NotFound)
-            .RequireApiKey(ApiRoles.Host);
+            .RequireApiKey(ApiRoles.Moderator);
     }
 
     private static async Task<IResult> PostPenaltyAsync(
@@ -58,12 +58,16 @@ internal static class AppealApi
     private static IResult Decide(
         string player,
         AppealDecision decision,
+        HttpContext context,
         ReputationService reputation,
         TimeProvider time
-    ) =>
-        PeerId.TryParse(player, out var peer) && reputation.TryDecide(peer, decision.IsGranted, MsOf(time))
+    )
+    {
+        context.Audit(decision.IsGranted ? "penalty lifted" : "penalty upheld");
+        return PeerId.TryParse(player, out var peer) && reputation.TryDecide(peer, decision.IsGranted, MsOf(time))
             ? TypedResults.NoContent()
             : Problem(StatusCodes.Status404NotFound, "This player has no open appeal.");
+    }
 
     private static IResult Problem(int status, string text) => Results.Problem(text, statusCode: status);
 

@@ -35,6 +35,8 @@ internal sealed class CallApi(WorldDefinition game, WorldCalls calls, ServerOpti
                 .RequireApiKey(role);
     }
 
+    public IEnumerable<ReducerInfo> Describe() => _reducers.Value.Select(reducer => reducer.Describe());
+
     private async Task<IResult> CallAsync(HttpRequest request, string name, string? room, bool creates, bool isWebhook)
     {
         var offered = _reducers.Value.Where(one => one.IsWebhook || !isWebhook).ToArray();
@@ -47,6 +49,9 @@ internal sealed class CallApi(WorldDefinition game, WorldCalls calls, ServerOpti
 
         if (await ReadAsync(request) is not { } body)
             return Problem(413, "too-large", $"The body is limited to {options.CallBytesMax} bytes (CallBytesMax).");
+        // A webhook's body is another service's data, and may hold its secrets.
+        if (!isWebhook)
+            request.HttpContext.Audit(string.IsNullOrEmpty(room) ? body : $"in {room}: {body}");
         ReducerCall call;
         Func<ReadOnlyMemory<byte>, object?>? read;
         try

@@ -1,6 +1,7 @@
 using Egregore.Authority;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Hosting;
+using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;
 
 namespace Egregore.Server.Api;
@@ -20,11 +21,18 @@ internal static class HealthApi
             .Produces<HealthResponse>(StatusCodes.Status503ServiceUnavailable);
     }
 
-    private static IResult Ready(MainWorld main, WorldWatchdog watchdog, RoomRetention rooms, TimeProvider time)
+    private static IResult Ready(
+        MainWorld main,
+        WorldWatchdog watchdog,
+        RoomRetention rooms,
+        NodeDrain drain,
+        TimeProvider time
+    )
     {
         var statistics = main.World?.Statistics;
         var status =
             watchdog.Check() is { } problem ? problem
+            : drain.IsDraining ? "draining"
             // Another node runs the main world; this node serves players of other worlds.
             : statistics is null && !main.IsAlone ? "ok"
             : statistics is not { HasBegun: true } ? "starting"

@@ -4,6 +4,19 @@ using Egregore.World;
 
 namespace Egregore.Server.Api;
 
+/// <summary>A reducer that an operator can call.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="IsInternal">Whether players cannot call it.</param>
+/// <param name="Parameters">Its parameters.</param>
+internal sealed record ReducerInfo(string Name, bool IsInternal, IReadOnlyList<ReducerParameter> Parameters);
+
+/// <summary>A parameter of a reducer.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Type">Its type in C#, such as <c>Int32</c>, <c>PeerId?</c> or <c>String[]</c>.</param>
+/// <param name="IsOptional">Whether it has a default value.</param>
+/// <param name="Choices">The values of an enum.</param>
+internal sealed record ReducerParameter(string Name, string Type, bool IsOptional, IReadOnlyList<string>? Choices);
+
 /// <summary>A reducer of the game or of a module, for callers that send and receive JSON.</summary>
 /// <param name="definition">The reducer.</param>
 /// <param name="factory">Its method in the generated class <c>Calls</c>.</param>
@@ -34,6 +47,18 @@ internal sealed class JsonReducer(ReducerDefinition definition, MethodInfo facto
     public static bool IsSameName(string one, string other) =>
         one.Replace("_", "", StringComparison.Ordinal)
             .Equals(other.Replace("_", "", StringComparison.Ordinal), StringComparison.OrdinalIgnoreCase);
+
+    public ReducerInfo Describe() =>
+        new(
+            Name,
+            definition.IsInternal,
+            [
+                .. from one in _parameters
+                let type = Nullable.GetUnderlyingType(one.ParameterType) ?? one.ParameterType
+                let choices = type.IsEnum ? Enum.GetNames(type) : null
+                select new ReducerParameter(one.Name!, TypeName(one.ParameterType), one.HasDefaultValue, choices),
+            ]
+        );
 
     /// <summary>Encodes a call.</summary>
     /// <param name="members">The arguments by name.</param>

@@ -17,7 +17,7 @@ internal static class OpenApi
                     document.Info.Title = "Egregore";
                     document.Info.Version = "1";
                     document.Info.Description =
-                        "Logins and dashboard data. The game protocol uses FlatBuffers on /ws "
+                        "Logins and console data. The game protocol uses FlatBuffers on /ws "
                         + "(docs/reference/wire.md).";
                     return Task.CompletedTask;
                 }

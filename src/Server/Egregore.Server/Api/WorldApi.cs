@@ -1,16 +1,15 @@
 using System.Text.Json;
-using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
 using Egregore.Server.Nodes;
-using Egregore.Server.Pages;
+using Egregore.Server.Operations;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.Options;
 
 namespace Egregore.Server.Api;
 
 /// <summary>
-/// The dashboard's routes: sessions, the mesh and metrics, as single responses or as a stream. Only the world's
+/// The main world's routes: sessions, the mesh and metrics, as single responses or as a stream. Only the world's
 /// description is public.
 /// </summary>
 internal static class WorldApi
@@ -43,19 +42,17 @@ internal static class WorldApi
                 TypedResults.Ok((await statistics.FullReportAsync(cancel)).Modules)
             )
             .WithSummary("The report of each module that has one");
-        world
-            .MapGet("/panels", async (WorldStatistics statistics, PageFiles pages, CancellationToken cancel) =>
-                TypedResults.Ok((await statistics.FullReportAsync(cancel)).Modules.Keys.Where(pages.HasPanel))
-            )
-            .WithSummary("The modules whose report has a dashboard panel, /modules/NAME/panel.js");
-        world
-            .MapGet("/incidents", (ReputationService reputation) => TypedResults.Ok(reputation.Incidents))
-            .WithSummary("Suspected rule violations, newest first");
-        world
+        var incidents = api.MapGroup("/incidents").WithTags("world");
+        incidents.RequireApiKey(ApiRoles.Auditor);
+        incidents
+            .MapGet("", (NodeRequests nodes) => nodes.GatherAsync<IncidentInfo>(new(NodeOperation.Incidents)))
+            .WithSummary("Suspected rule violations, each node's newest first");
+        incidents
             .MapGet(
-                "/incidents/{id:int}/evidence",
-                Results<FileContentHttpResult, NotFound> (int id, ReputationService reputation) =>
-                    reputation.EvidenceOf(id) is { } evidence
+                "/{id:int}/evidence",
+                async Task<Results<FileContentHttpResult, NotFound>> (int id, string? player, NodeRequests nodes) =>
+                    await nodes.AskAsync<byte[]>(new(NodeOperation.Evidence) { Number = id, Player = player })
+                        is ([var evidence, ..], _)
                         ? TypedResults.File(evidence, "application/octet-stream", $"incident-{id}.accusation")
                         : TypedResults.NotFound()
             )

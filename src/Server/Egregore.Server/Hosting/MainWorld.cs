@@ -1,5 +1,6 @@
 using Egregore.Authority;
 using Egregore.Server.Nodes;
+using Egregore.World.Journal;
 
 namespace Egregore.Server.Hosting;
 
@@ -7,7 +8,7 @@ namespace Egregore.Server.Hosting;
 /// Starts and stops the main world with its application or, in a cluster, when it is assigned to this node.
 /// Stopping begins before the web server stops, so that it need not wait for sessions.
 /// </summary>
-/// <remarks>It starts only once. A process that loses the main world ends.</remarks>
+/// <remarks>It starts only once. A process that loses the main world ends, at once or after a drain.</remarks>
 internal sealed class MainWorld(IServiceProvider services, IHostApplicationLifetime lifetime, INodes? nodes = null)
     : IHostedService
 {
@@ -26,6 +27,8 @@ internal sealed class MainWorld(IServiceProvider services, IHostApplicationLifet
         {
             if (_world is not null)
                 return;
+            if (services.GetRequiredService<NodeDrain>().IsDraining)
+                throw new InvalidOperationException("this node is draining");
             var world = services.GetRequiredService<WorldAuthority>();
             lifetime.ApplicationStopping.Register(world.Loop.BeginStop);
             world.Faulted += _ =>
@@ -35,6 +38,18 @@ internal sealed class MainWorld(IServiceProvider services, IHostApplicationLifet
             };
             world.Loop.Start();
             _world = world;
+        }
+    }
+
+    /// <summary>Stops the world, and releases its journal.</summary>
+    public void Release()
+    {
+        lock (_gate)
+        {
+            _world?.Dispose();
+            if (IsAlone)
+                services.GetRequiredService<IJournalStore>().Dispose();
+            _world = null;
         }
     }
 

@@ -1,4 +1,5 @@
 using Egregore.Authority.Sessions;
+using Egregore.Server.Nodes;
 
 namespace Egregore.Server.Hosting;
 
@@ -13,7 +14,9 @@ internal sealed class ReputationPersistence : IHostedService, IDisposable
     public ReputationPersistence(
         ServerOptions options,
         ReputationService reputation,
-        ILogger<ReputationPersistence> log
+        NodeDrain drain,
+        ILogger<ReputationPersistence> log,
+        INodes? nodes = null
     )
     {
         _reputation = reputation;
@@ -35,6 +38,15 @@ internal sealed class ReputationPersistence : IHostedService, IDisposable
             _store.Dispose();
             throw;
         }
+
+        drain.Started.Register(() =>
+        {
+            // This starts to collect the later changes, for a successor. A cluster's node always collects them.
+            if (nodes is null)
+                reputation.ExportChanges(all: false);
+            reputation.MarkGrowthUnsaved();
+            _store.Stop();
+        });
     }
 
     public Task StartAsync(CancellationToken cancellationToken)

@@ -24,6 +24,7 @@ public sealed partial class ReputationStore : IDisposable
     private readonly ManualResetEventSlim _stop = new(false, spinCount: 0);
     private readonly Thread _thread;
     private ulong _storedVersion;
+    private bool _isLoaded;
     private bool _failed;
 
     /// <param name="folder">The journal's folder, whose lock keeps other processes out.</param>
@@ -79,19 +80,27 @@ public sealed partial class ReputationStore : IDisposable
             throw Refused(e.Damaged ? "it is damaged" : e.Message, e);
         }
 
-        _storedVersion = _version();
+        (_storedVersion, _isLoaded) = (_version(), true);
     }
 
     /// <summary>Starts the periodic writes.</summary>
     public void Start() => _thread.Start();
 
-    public void Dispose()
+    /// <summary>Writes the snapshot for the last time, so that another process may take the file over.</summary>
+    public void Stop()
     {
+        if (_stop.IsSet)
+            return;
         _stop.Set();
         if (_thread.IsAlive)
             _thread.Join();
-        else
+        else if (_isLoaded)
             Persist();
+    }
+
+    public void Dispose()
+    {
+        Stop();
         _store.Dispose();
         _stop.Dispose();
     }

@@ -1,4 +1,5 @@
 using Egregore.Authority.Shared;
+using Egregore.Server.Nodes;
 using Egregore.Storage.Sqlite;
 using Egregore.World;
 
@@ -11,6 +12,8 @@ internal sealed class SharedHost : IDisposable
     public const string Folder = "shared";
 
     private readonly LoopThread? _thread;
+    private readonly SqliteSharedStore? _file;
+    private bool _hasSuccessor;
 
     public SharedHost(
         Game game,
@@ -19,10 +22,11 @@ internal sealed class SharedHost : IDisposable
         TimeProvider time,
         ILoggerFactory logs,
         IHostApplicationLifetime lifetime,
+        NodeDrain drain,
         ISharedStore? cluster = null
     )
     {
-        var store = cluster ?? new SqliteSharedStore(FolderIn(options.DataFolder));
+        var store = cluster ?? (_file = new SqliteSharedStore(FolderIn(options.DataFolder)));
         // Rows that an earlier version has stored are checked, also if this version has no shared table.
         if (!SharedData.IsUsedBy(definition) && !SharedSchema.IsIn(store))
         {
@@ -35,7 +39,9 @@ internal sealed class SharedHost : IDisposable
         Data = new SharedData(instance, store, options, time, _thread, logs.CreateLogger("Egregore.Server"));
         Data.Sync.Ended += () =>
         {
-            Environment.ExitCode = 70;
+            // A draining server is not to be restarted.
+            if (!drain.IsDraining)
+                Environment.ExitCode = 70;
             lifetime.StopApplication();
         };
     }
@@ -47,6 +53,26 @@ internal sealed class SharedHost : IDisposable
 
     /// <param name="world">The name of a room or a zone; empty for the main world.</param>
     public (SharedData, string)? For(string world) => Data is null ? null : (Data, world);
+
+    /// <summary>Takes turns with the predecessors. Call it before the tables are opened.</summary>
+    public void JoinSharing() => _file!.IsCluster = true;
+
+    /// <summary>From now on, a single server takes turns with its successor.</summary>
+    public void BeginSharing()
+    {
+        lock (_file!)
+            _file.IsCluster = _hasSuccessor = true;
+        Data?.Sync.Exchange();
+    }
+
+    /// <summary>Reads what the last predecessor has written before it exited.</summary>
+    public void EndSharing()
+    {
+        Data?.Sync.Exchange();
+        // A successor may have come meanwhile.
+        lock (_file!)
+            _file.IsCluster = _hasSuccessor;
+    }
 
     public void Dispose()
     {

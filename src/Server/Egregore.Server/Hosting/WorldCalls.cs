@@ -10,6 +10,7 @@ internal sealed class WorldCalls(
     MainWorld main,
     GameRooms rooms,
     TimeProvider time,
+    Succession? succession = null,
     SharedRooms? shared = null,
     INodes? nodes = null
 )
@@ -28,6 +29,9 @@ internal sealed class WorldCalls(
     /// <exception cref="TimeoutException">The world is stuck. The call may still run.</exception>
     public async Task<CallOutcome> CallAsync(ReducerCall call, string? room, bool creates)
     {
+        var world = string.IsNullOrEmpty(room) ? HostedWorlds.Main : GameRooms.Normalize(room);
+        if (succession?.OwnerOf(world) is { } port)
+            return Decode(await succession.CallAsync(port, world, call, creates));
         if (nodes is null)
         {
             if (!creates)
@@ -35,7 +39,6 @@ internal sealed class WorldCalls(
             return await RunAsync(Find(room, writes: true), call);
         }
 
-        var world = string.IsNullOrEmpty(room) ? HostedWorlds.Main : GameRooms.Normalize(room);
         if (!string.IsNullOrEmpty(room))
         {
             var refusal = await shared!.CheckAsync(world, EgregoreWorlds.Address, CancellationToken.None, creates);
@@ -43,23 +46,37 @@ internal sealed class WorldCalls(
                 throw ErrorOf(refusal);
         }
 
-        var reply = await nodes.CallAsync(world, call.Reducer, call.Arguments.ToArray());
-        _ = CallResult.TryRead(reply, out var result);
-        return new CallOutcome(result!.Code, result.Text, result.Transaction) { Value = result.Value };
+        return Decode(await nodes.CallAsync(world, call.Reducer, call.Arguments.ToArray()));
+    }
+
+    /// <summary>Starts a room that exists, on any node.</summary>
+    /// <exception cref="RoomNotFoundException">There is no such room.</exception>
+    public async Task WakeAsync(string room)
+    {
+        if (nodes is null)
+        {
+            Find(room, writes: false);
+            return;
+        }
+
+        var refusal = await shared!.CheckAsync(room, EgregoreWorlds.Address, CancellationToken.None, creates: false);
+        if (refusal != RoomRefusal.None)
+            throw ErrorOf(refusal);
+        await nodes.FindAsync(room, CancellationToken.None);
     }
 
     /// <summary>The other end of <see cref="INodes.CallAsync"/>.</summary>
-    public static async Task<byte[]> AnswerAsync(WorldAuthority world, ReducerCall call)
-    {
-        var outcome = await RunAsync(world, call);
-        return new CallResult
+    public static async Task<byte[]> AnswerAsync(WorldAuthority world, ReducerCall call) =>
+        Encode(await RunAsync(world, call));
+
+    public static byte[] Encode(CallOutcome outcome) =>
+        new CallResult
         {
             Code = outcome.Code,
             Text = outcome.Text,
             Transaction = outcome.Transaction,
             Value = outcome.Value,
         }.ToArray();
-    }
 
     /// <exception cref="TimeoutException">The world is stuck.</exception>
     public static Task<CallOutcome> AwaitAsync(Action<Action<CallOutcome>> start)
@@ -87,6 +104,12 @@ internal sealed class WorldCalls(
         }
 
         throw ErrorOf(refusal == RoomRefusal.None ? RoomRefusal.Unavailable : refusal);
+    }
+
+    private static CallOutcome Decode(byte[] reply)
+    {
+        _ = CallResult.TryRead(reply, out var result);
+        return new CallOutcome(result!.Code, result.Text, result.Transaction) { Value = result.Value };
     }
 
     private static Exception ErrorOf(RoomRefusal refusal)

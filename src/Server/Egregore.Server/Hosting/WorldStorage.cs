@@ -1,4 +1,5 @@
 using Egregore.Authority;
+using Egregore.Authority.Shared;
 using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;
 using Egregore.Storage.Sqlite;
@@ -16,6 +17,21 @@ internal static class WorldStorage
             new SqliteJournalOptions { JournalSizeBytesMax = options.JournalBytesMax }
         );
 
+    /// <summary>Checks that this version can read a data folder that another server is using.</summary>
+    /// <exception cref="SchemaRefusedException">It cannot migrate a world or the shared tables.</exception>
+    public static void CheckRunning(IServiceProvider services)
+    {
+        var options = services.GetRequiredService<ServerOptions>();
+        var definition = services.GetRequiredService<WorldDefinition>();
+        using var main = new SqliteJournalStore(options.JournalPath, new() { Access = JournalAccess.Read });
+        RoomSchemas.Check(definition, main, JournalAccess.Read, services);
+        if (SchemaPlan.Preview(definition, main, isInUse: true) is { IsRefused: true } plan)
+            throw plan.ToException("its world");
+        using var tables = new SqliteSharedStore(SharedHost.FolderIn(options.DataFolder), isReadOnly: true);
+        var game = (Game)Activator.CreateInstance(services.GetRequiredService<Game>().GetType())!;
+        SharedSchema.Preview(SharedSchema.Define(game, options.Seed), tables, isInUse: true).Accepted();
+    }
+
     public static WorldAuthority OpenWorld(IServiceProvider services)
     {
         var options = services.GetRequiredService<ServerOptions>();
@@ -26,9 +42,10 @@ internal static class WorldStorage
         var log = services.GetRequiredService<ILoggerFactory>().CreateLogger("Egregore.Server");
         // Before the main world adopts the new schema: after a refusal, the previous version must still start.
         var shared = services.GetRequiredService<SharedHost>();
-        if (services.GetService<INodes>() is null)
+        // A takeover has checked already.
+        if (services.GetService<INodes>() is null && services.GetService<Succession>()?.Predecessors is null or [])
         {
-            RoomSchemas.Check(definition, store, options, log);
+            RoomSchemas.Check(definition, store, JournalAccess.ReadOffline, services);
             // The shared tables adopt the new schema first.
             if (shared.Data is not null && SchemaPlan.Preview(definition, store) is { IsRefused: true } plan)
                 throw plan.ToException("its world");

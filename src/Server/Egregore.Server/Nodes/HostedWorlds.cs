@@ -1,20 +1,26 @@
 using Egregore.Authority.Sessions;
 using Egregore.Server.Hosting;
+using Egregore.Server.Pages;
 using Egregore.Server.Rooms;
 using Egregore.Wire;
 
 namespace Egregore.Server.Nodes;
 
 /// <summary>The worlds that this node runs, as directed by <see cref="INodes"/>. Any thread.</summary>
-public sealed class HostedWorlds
+public sealed partial class HostedWorlds
 {
     /// <summary>Names the main world; no room can have this name.</summary>
-    public const string Main = "(main)";
+    public const string Main = Authority.WorldAuthority.MainName;
+
+    private const int DrainPollMs = 500;
 
     private readonly IServiceProvider _services;
     private readonly MainWorld _main;
     private readonly GameRooms _rooms;
     private readonly IHostApplicationLifetime _lifetime;
+    private readonly NodeDrain _drain;
+    private readonly Lazy<Task> _released;
+    private readonly Lazy<Task> _exited;
 
     internal HostedWorlds(IServiceProvider services)
     {
@@ -22,18 +28,40 @@ public sealed class HostedWorlds
         _main = services.GetRequiredService<MainWorld>();
         _rooms = services.GetRequiredService<GameRooms>();
         _lifetime = services.GetRequiredService<IHostApplicationLifetime>();
+        _drain = services.GetRequiredService<NodeDrain>();
+        (_released, _exited) = (new(() => Task.Run(Release)), new(ExitWhenEmptyAsync));
     }
+
+    /// <summary>
+    /// Identifies this node's version: a hash of the game's assemblies, of its pages, and of the engine.
+    /// </summary>
+    public string Build => _services.GetRequiredService<GameFiles>().Build;
+
+    /// <summary>
+    /// Begins the <see cref="NodeDrain"/>, unless it has begun. Completes when the main world, the zones, the
+    /// persistent rooms and the empty rooms have stopped, so that other nodes may run them.
+    /// </summary>
+    public Task DrainAsync() => _released.Value;
+
+    /// <summary>
+    /// After <see cref="DrainAsync"/>: stops the application when its last room has ended, or after
+    /// <see cref="ServerOptions.DrainMinutes"/>.
+    /// </summary>
+    public void ExitWhenEmpty() => _ = _exited.Value;
+
+    /// <summary>The rooms and zones that can move to another node without ending a round.</summary>
+    public IEnumerable<string> Movable() => _rooms.Movable();
 
     /// <summary>
     /// Opens a world's journal and starts the world in it. Does nothing if the world is already running.
     /// </summary>
     /// <exception cref="World.Journal.JournalStoreException">Its journal cannot be opened.</exception>
     /// <exception cref="InvalidOperationException">
-    /// This node is stopping, so another node has to run the world.
+    /// This node is stopping or draining, so another node has to run the world.
     /// </exception>
     public void Start(string world)
     {
-        if (IsStopping)
+        if (IsStopping || _drain.IsDraining)
             throw new InvalidOperationException("this node is stopping");
         if (world == Main)
             _main.Start();
@@ -130,4 +158,27 @@ public sealed class HostedWorlds
         waker.Wake(room, reachableSinceMs: 0, _ => { }).Dispose();
         return room;
     }
+
+    private void Release()
+    {
+        _drain.Begin();
+        Parallel.Invoke(_main.Release, _rooms.ReleaseIdle);
+        var (log, rooms) = (_services.GetRequiredService<ILogger<NodeDrain>>(), _rooms.AwakeCount);
+        LogDraining(log, rooms);
+    }
+
+    private async Task ExitWhenEmptyAsync()
+    {
+        var time = _services.GetRequiredService<TimeProvider>();
+        var deadline = time.GetUtcNow().AddMinutes(_services.GetRequiredService<ServerOptions>().DrainMinutes);
+        do await Task.Delay(DrainPollMs);
+        while (!IsStopping && _rooms.AwakeCount > 0 && time.GetUtcNow() < deadline);
+        _lifetime.StopApplication();
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "draining: this server starts no more rooms, and exits when its rooms have ended (running: {Rooms})"
+    )]
+    private static partial void LogDraining(ILogger log, int rooms);
 }

@@ -57,6 +57,19 @@ public interface INodes
     /// <summary>Nodes, worlds and moves, for the operator.</summary>
     Task<NodesReport> LookAsync(CancellationToken cancel);
 
+    /// <summary>The address at which this node reaches a running node of a version; null if there is none.</summary>
+    /// <param name="build">A <see cref="HostedWorlds.Build"/>. It is untrusted.</param>
+    string? FindBuild(string build);
+
+    /// <summary>Makes nodes drain. Each begins within a second; see <see cref="NodeDrain"/>.</summary>
+    /// <param name="urls">The nodes' addresses, as players reach them.</param>
+    /// <exception cref="System.Data.Common.DbException">The database does not answer.</exception>
+    Task DrainAsync(IReadOnlyList<string> urls);
+
+    /// <summary>Passes a request of the console to each node's <see cref="Operations.NodeAgent"/>.</summary>
+    /// <returns>Each node's address, and its reply; null if it has failed or has not answered in time.</returns>
+    Task<(string Node, byte[]? Reply)[]> AskAllAsync(byte[] request);
+
     /// <summary>Replaces the login key on all nodes.</summary>
     /// <returns>The Unix time at which the new key starts, in milliseconds.</returns>
     /// <exception cref="System.Data.Common.DbException">The database does not answer.</exception>

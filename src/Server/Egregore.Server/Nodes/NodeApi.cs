@@ -10,13 +10,24 @@ using Microsoft.AspNetCore.Http.HttpResults;
 namespace Egregore.Server.Nodes;
 
 /// <summary>Where a world runs.</summary>
-/// <param name="Node">Address of its node; null on a single server.</param>
+/// <param name="Node">
+/// Address of its node. On a single server it is null, or during a takeover relative to the server's address.
+/// </param>
 /// <param name="Nodes">All nodes that are up; any of them can be asked.</param>
 internal sealed record WorldLocation(Uri? Node, IReadOnlyList<Uri> Nodes);
 
 /// <summary>A rotation of the cluster's login key.</summary>
 /// <param name="StartsMs">The Unix time from which the nodes use the new key, in milliseconds.</param>
 internal sealed record KeyRotation(long StartsMs);
+
+/// <summary>The nodes to drain.</summary>
+/// <param name="Nodes">Their addresses, as players reach them.</param>
+/// <param name="Old">Whether to drain all nodes whose version differs from that of the node that started last.</param>
+internal sealed record DrainRequest(string[]? Nodes = null, bool Old = false);
+
+/// <summary>The nodes that drain because of a request.</summary>
+/// <param name="Nodes">Their addresses.</param>
+internal sealed record DrainReply(string[] Nodes);
 
 /// <summary>Marks an endpoint that only the main world's node can serve.</summary>
 internal sealed record MainWorldOnly;
@@ -33,6 +44,14 @@ internal static class NodeApi
         where.AddEndpointFilter(AnswerOutageAsync).AddEndpointFilter(SecurityHeaders.ReduceToJson);
         where.MapGet("", (HttpContext context, CancellationToken cancel) => FindAsync(null, context, cancel));
         where.MapGet("/{room}", FindAsync);
+        app.MapPost("/api/nodes/drain", DrainAsync)
+            .WithTags("world")
+            .WithSummary("Makes nodes of a cluster finish their running rooms, start no others, and exit")
+            .Produces<DrainReply>()
+            .ProducesProblem(StatusCodes.Status404NotFound)
+            .ProducesProblem(StatusCodes.Status409Conflict)
+            .AddEndpointFilter(AnswerOutageAsync)
+            .RequireApiKey(ApiRoles.Host);
         if (app.ServiceProvider.GetService<INodes>() is { } nodes)
         {
             var report = app.MapGet("/api/nodes", (CancellationToken cancel) => nodes.LookAsync(cancel))
@@ -53,7 +72,7 @@ internal static class NodeApi
     }
 
     /// <summary>Redirects requests for the main world to its node.</summary>
-    public static void Use(WebApplication app, INodes nodes)
+    public static void Use(WebApplication app, INodes? nodes)
     {
         var main = app.Services.GetRequiredService<MainWorld>();
         app.Use(
@@ -61,6 +80,12 @@ internal static class NodeApi
             {
                 if (main.World is null && context.GetEndpoint()?.Metadata.GetMetadata<MainWorldOnly>() is not null)
                 {
+                    if (nodes is null)
+                    {
+                        await Elsewhere().ExecuteAsync(context);
+                        return;
+                    }
+
                     var node = await nodes.FindAsync(HostedWorlds.Main, context.RequestAborted);
                     if (main.World is null)
                     {
@@ -91,7 +116,7 @@ internal static class NodeApi
     private static async Task<IResult> FindAsync(string? room, HttpContext context, CancellationToken cancel)
     {
         if (context.RequestServices.GetService<INodes>() is not { } nodes)
-            return TypedResults.Ok(new WorldLocation(null, []));
+            return await FindAloneAsync(room, context);
         var rooms = context.RequestServices.GetRequiredService<SharedRooms>();
         var address = RateLimits.AddressOf(context);
         if (room is not null)
@@ -111,6 +136,61 @@ internal static class NodeApi
 
         var node = await nodes.FindAsync(room ?? HostedWorlds.Main, cancel);
         return TypedResults.Ok(new WorldLocation(node, nodes.All));
+    }
+
+    private static async Task<IResult> FindAloneAsync(string? room, HttpContext context)
+    {
+        if (context.RequestServices.GetService<Succession>() is not { Predecessors.Count: > 0 } succession)
+            return TypedResults.Ok(new WorldLocation(null, []));
+        var (name, rooms) = (GameRooms.Normalize(room ?? ""), context.RequestServices.GetRequiredService<GameRooms>());
+        var predecessor = succession.Running(name);
+        // The answer tells whether a code is right.
+        var refusal = await RoomApi.LookUpAsync(name, context, () =>
+            Task.FromResult(predecessor is null ? rooms.Find(name, "", out _, creates: false) : RoomRefusal.None)
+        );
+        return refusal == RoomRefusal.RateLimited
+            ? RoomApi.Refuse(refusal)
+            : TypedResults.Ok(
+                new WorldLocation(
+                    predecessor is null ? new("./", UriKind.Relative) : NodeProxy.AddressOf(predecessor),
+                    []
+                )
+            );
+    }
+
+    private static async Task<IResult> DrainAsync(DrainRequest request, HttpContext context, CancellationToken cancel)
+    {
+        if (context.RequestServices.GetService<INodes>() is not { } nodes)
+        {
+            return Refuse(
+                StatusCodes.Status409Conflict,
+                "This is a single server. To replace it, start the new version with --take-over."
+            );
+        }
+
+        var all = (await nodes.LookAsync(cancel)).Nodes.Where(node => node.State is "up" or "draining").ToList();
+        var named = (request.Nodes ?? []).Select(url => url?.TrimEnd('/')).ToHashSet();
+        if (named.Except(all.Select(node => node.Url)).Any() || (named.Count == 0 && !request.Old))
+        {
+            var known = string.Join(", ", all.Select(node => node.Url));
+            return Refuse(StatusCodes.Status404NotFound, $"Name some of the running nodes: {known}.");
+        }
+
+        var newest = all.Where(node => node.State == "up").MaxBy(node => node.SinceMs)?.Version;
+        var chosen = all.FindAll(node => named.Contains(node.Url) || (request.Old && node.Version != newest));
+        if (!all.Except(chosen).Any(node => node.State == "up"))
+        {
+            return Refuse(
+                StatusCodes.Status409Conflict,
+                "No node would be left for new rooms. Start another one first."
+            );
+        }
+        string[] urls = [.. chosen.Select(node => node.Url)];
+        context.Audit(string.Join(", ", urls));
+        await nodes.DrainAsync(urls);
+        return TypedResults.Ok(new DrainReply(urls));
+
+        static IResult Refuse(int status, string reason) => TypedResults.Problem(reason, statusCode: status);
     }
 
     /// <summary>

@@ -1,6 +1,6 @@
 namespace Egregore.Server.Nodes;
 
-/// <summary>Where the worlds of a cluster run, for the dashboard.</summary>
+/// <summary>Where the worlds of a cluster run, for the console.</summary>
 /// <param name="Nodes">Nodes that are up, and those that stopped in the last day.</param>
 /// <param name="Worlds">Worlds that run, those with most players first; at most 1,000.</param>
 /// <param name="Moves">The latest moves of worlds between nodes, newest first; at most 50.</param>
@@ -12,10 +12,11 @@ public sealed record NodesReport(
 
 /// <summary>A node.</summary>
 /// <param name="Url">Its address, as players reach it.</param>
-/// <param name="State">Up, starting, stopping or ended.</param>
+/// <param name="State">Up, starting, draining, stopping or ended.</param>
 /// <param name="SinceMs">When it was started.</param>
 /// <param name="SeenMs">The time of its last heartbeat.</param>
-public sealed record NodeInfo(string Url, string State, long SinceMs, long SeenMs);
+/// <param name="Version">The <see cref="HostedWorlds.Build"/> that it runs; empty if unknown.</param>
+public sealed record NodeInfo(string Url, string State, long SinceMs, long SeenMs, string Version);
 
 /// <summary>A world that runs.</summary>
 /// <param name="Name">Its name; empty: the main world.</param>

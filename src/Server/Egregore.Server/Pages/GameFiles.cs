@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using Egregore.World;
 
@@ -15,6 +16,8 @@ internal sealed class GameFiles
     /// <summary>The path at which the description is served.</summary>
     public const string Description = "/_egregore/game.json";
     private const string AssembliesPrefix = "/_egregore/game/";
+    private const int HashedPagesMax = 100_000;
+    private const int HashedBytesMax = 16 << 20;
 
     internal static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
@@ -44,6 +47,7 @@ internal sealed class GameFiles
         var published = Path.Combine(options.GamePagesFolder, "_egregore");
         if (IsIn(published, assembly, originals, options.BrowserFolder))
             RuntimeFolder = published;
+        Build = HashOf(Hashes.GetValue(assembly, _ => HashOf(originals)), options.GamePagesFolder);
         var description = GameDescription.Of(
             game,
             world,
@@ -51,7 +55,7 @@ internal sealed class GameFiles
             [],
             [],
             [.. modules.Select(module => module.Name)],
-            Hashes.GetValue(assembly, _ => HashOf(originals))
+            Build
         );
         // Stripping waits for the first page, so that it does not delay the start or a failover.
         _files = new(() => BrowserAssembly.Collect(assembly, static _ => true));
@@ -77,6 +81,9 @@ internal sealed class GameFiles
     /// </summary>
     public string? RuntimeFolder { get; }
 
+    /// <summary>Identifies this version: a hash of the game's assemblies, of its pages, and of the engine.</summary>
+    public string Build { get; }
+
     /// <summary>The description.</summary>
     public byte[] DescriptionJson => _description.Value;
 
@@ -85,6 +92,24 @@ internal sealed class GameFiles
         path.StartsWith(AssembliesPrefix, StringComparison.Ordinal)
             ? _files.Value.Find(file => file.Name == path[AssembliesPrefix.Length..])
             : null;
+
+    /// <summary>Pictures, sounds and models count only by their names and sizes, since they can be large.</summary>
+    private static string HashOf(string assemblies, string pages)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        hash.AppendData(Encoding.UTF8.GetBytes($"{assemblies} {typeof(GameFiles).Module.ModuleVersionId}"));
+        var files = Directory.Exists(pages)
+            ? new DirectoryInfo(pages).EnumerateFiles("*", new EnumerationOptions { RecurseSubdirectories = true })
+            : [];
+        foreach (var file in files.Take(HashedPagesMax).OrderBy(file => file.FullName, StringComparer.Ordinal))
+        {
+            hash.AppendData(Encoding.UTF8.GetBytes($"{Path.GetRelativePath(pages, file.FullName)} {file.Length}\n"));
+            if (file is { Extension: ".html" or ".js" or ".mjs" or ".css" or ".json", Length: < HashedBytesMax })
+                hash.AppendData(File.ReadAllBytes(file.FullName));
+        }
+
+        return Convert.ToHexStringLower(hash.GetHashAndReset().AsSpan(0, 8));
+    }
 
     private static string HashOf(FileInfo[] files)
     {

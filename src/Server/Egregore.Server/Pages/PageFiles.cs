@@ -53,7 +53,7 @@ internal sealed partial class PageFiles : IDisposable
         var path = context.Request.Path.Value ?? "/";
         if (!HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method))
             return false;
-        if (path is "/" or "/appeal" or "/dashboard" or "/inspect" || _modules.GetFileInfo(path + ".html").Exists)
+        if (path is "/" or "/appeal" or "/console" || _modules.GetFileInfo(path + ".html").Exists)
         {
             await ServePageAsync(context, path == "/" ? "/index.html" : path + ".html");
             return true;
@@ -106,6 +106,11 @@ internal sealed partial class PageFiles : IDisposable
         await ServeAsync(context, provider, name, file);
         return true;
     }
+
+    /// <summary>
+    /// Whether the engine has a file whose name is a hash of its content, so that it fits every version.
+    /// </summary>
+    public bool HasHashed(string path) => PageHash().IsMatch(path) && _pages?.GetFileInfo(path).Exists == true;
 
     public bool HasPanel(string module) =>
         new IFileProvider?[] { _gamePages, _modules }.Any(pages =>

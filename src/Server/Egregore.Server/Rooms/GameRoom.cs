@@ -89,6 +89,16 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     /// <summary>The ids of the players who have a seat.</summary>
     public PeerId[] Peers => Volatile.Read(ref _awake) is { } awake ? Seats?.Players ?? awake.Sessions.Peers : [];
 
+    /// <summary>Whether it is a zone, or the game keeps it for good. Nobody can wait for such a world to end.</summary>
+    public bool IsPersistent => World is { Zone: not null } or { Status.IsPersistent: true };
+
+    /// <summary>Whether a move to another node costs its players only a short pause, and ends no round.</summary>
+    public bool IsMovable =>
+        IsPersistent
+        || (!GameRooms.IsForMatch(Name) && World is { Definition: { IsRollback: false, HasNonDurableTables: false } });
+
+    private bool MayWake => waker.IsAlone && !waker.IsDraining;
+
     /// <summary>Wakes it if it sleeps, for a player who is about to enter.</summary>
     /// <exception cref="JournalStoreException">Its journal cannot be opened.</exception>
     /// <exception cref="SchemaRefusedException">This version of the game cannot migrate its rows.</exception>
@@ -100,6 +110,8 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
             _emptySinceMs = nowMs;
             if (_awake is not null)
                 return;
+            if (waker.IsDraining)
+                throw new EgregoreEnvironmentException("this server is draining");
             try
             {
                 _awake = waker.Wake(Name, _reachableSinceMs, seats => _seats = seats);
@@ -149,7 +161,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     {
         lock (_gate)
         {
-            if (_hasEnded || (!IsAwake && !waker.IsAlone) || !TryWake(nowMs))
+            if (_hasEnded || (!IsAwake && !MayWake) || !TryWake(nowMs))
                 return null;
             _visitors++;
             return _awake!.World.Router;
@@ -207,7 +219,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
                 return true;
             StopIfFaulted(nowMs);
             // In a cluster, the database has the alarms, since any node may run the room next.
-            if (waker.IsAlone && _awake is null && AlarmMs <= nowMs + WakeEarlyMs && !TryWake(nowMs))
+            if (MayWake && _awake is null && AlarmMs <= nowMs + WakeEarlyMs && !TryWake(nowMs))
                 AlarmMs = nowMs + WakeRetryMs;
             // Dropped players learn in this time that it is closed, and their attempts do not extend it.
             _closedMs ??= World is { Status.IsClosed: true } ? nowMs : null;
@@ -250,7 +262,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
         }
     }
 
-    /// <summary>Stops the room gracefully, because the server stops.</summary>
+    /// <summary>Stops the room gracefully, because the server stops or the room moves.</summary>
     public void Stop()
     {
         lock (_gate)

@@ -1,8 +1,10 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Egregore.Authority;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Server.Api;
+using Egregore.Server.Nodes;
 using Egregore.Wire;
 using Egregore.World.Journal;
 using Egregore.World.Zones;
@@ -54,7 +56,8 @@ internal sealed partial class GameRooms(
     ServerOptions options,
     TimeProvider time,
     IHostApplicationLifetime lifetime,
-    ILogger<GameRooms> log
+    ILogger<GameRooms> log,
+    Succession? succession = null
 ) : BackgroundService
 {
     public const int NameMax = 32;
@@ -62,6 +65,9 @@ internal sealed partial class GameRooms(
     private const string MatchPrefix = RoomSetup.MatchPrefix;
     private const string PublicPrefix = "r-";
     private const int CodeLength = 10;
+
+    /// <summary>Further stored rooms load in the background, or when a player asks for them.</summary>
+    private const int LoadedAtStartMax = 500;
     private static readonly TimeSpan SweepEvery = TimeSpan.FromSeconds(1),
         IdleSweepEvery = TimeSpan.FromSeconds(5);
 
@@ -70,9 +76,11 @@ internal sealed partial class GameRooms(
     private const string CodeLetters = CodeDigits + "abcdefghjkmnpqrstuvwxyz";
 
     private readonly Lock _gate = new();
+    private readonly Lock _sweeping = new();
     private TaskCompletionSource _swept = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SortedDictionary<string, GameRoom> _rooms = new(StringComparer.Ordinal);
-    private readonly Queue<GameRoom> _interrupted = [];
+    private readonly ConcurrentQueue<GameRoom> _interrupted = [];
+    private ConcurrentQueue<string> _unloaded = [];
     private readonly AddressSlots _slots = new(options.RoomsMax, perAddressMax: 0);
 
     // Matches end by themselves, and have a quota of their own.
@@ -97,7 +105,7 @@ internal sealed partial class GameRooms(
             return
             [
                 .. _rooms
-                    .Values.Where(room => room.IsAwake && IsListed(room.Name))
+                    .Values.Where(room => room.IsAwake && IsListed(room.Name) && !waker.IsDraining)
                     .Select(room => (room.Name, room.Seats))
                     .Where(room => room.Seats is { Players.Length: > 0, Listing: not null })
                     .GroupBy(
@@ -141,7 +149,7 @@ internal sealed partial class GameRooms(
             return [.. _rooms.Values.Select(room => room.World).OfType<WorldAuthority>()];
     }
 
-    /// <summary>The seats of all matches that run.</summary>
+    /// <summary>The seats of all matches that run. While the server drains, they have no vacancies.</summary>
     public IReadOnlyList<(string Room, Occupancy Seats)> Matches()
     {
         lock (_gate)
@@ -150,7 +158,7 @@ internal sealed partial class GameRooms(
             [
                 .. _rooms
                     .Values.Where(room => IsForMatch(room.Name) && room.IsAwake)
-                    .Select(room => (room.Name, room.Seats!)),
+                    .Select(room => (room.Name, waker.IsDraining ? room.Seats! with { Vacancy = null } : room.Seats!)),
             ];
         }
     }
@@ -169,11 +177,14 @@ internal sealed partial class GameRooms(
             return RoomRefusal.NotOffered;
         if (!IsName(name))
             return RoomRefusal.BadName;
+        // A player who was told that a stored room does not exist would give up.
+        if (!_unloaded.IsEmpty && !RunsOnPredecessor(name))
+            Load(name);
         lock (_gate)
         {
             if (_rooms.TryGetValue(name, out room))
                 return RoomRefusal.None;
-            if (!waker.IsAlone)
+            if (!waker.IsAlone || waker.IsDraining || RunsOnPredecessor(name))
                 return RoomRefusal.Elsewhere;
             return IsReservedName(name) || !creates ? RoomRefusal.Unknown : Add(name, address, out room);
         }
@@ -214,8 +225,39 @@ internal sealed partial class GameRooms(
     {
         GameRoom? room;
         lock (_gate)
-            room = Forget(name);
+            room = _rooms.GetValueOrDefault(name);
+        // It is forgotten last, because its next host opens its journal then.
         room?.Stop();
+        lock (_gate)
+        {
+            if (room is not null && _rooms.GetValueOrDefault(name) == room && !room.IsAwake)
+                Forget(name);
+        }
+    }
+
+    /// <summary>All rooms that no other process may open, with their players.</summary>
+    public IReadOnlyList<(string Room, PeerId[] Players)> Held() =>
+        [.. Snapshot().Select(room => (room.Name, room.Peers))];
+
+    /// <summary>The rooms and zones that can move to another node without ending a round.</summary>
+    public IEnumerable<string> Movable() => Snapshot().Where(room => room.IsMovable).Select(room => room.Name);
+
+    /// <summary>Whether the version that this server has taken over from still runs a room.</summary>
+    public bool RunsOnPredecessor(string name) => succession?.Running(name) is not null;
+
+    /// <summary>Loads rooms that a predecessor has released, unless it has deleted them.</summary>
+    public void Adopt(IEnumerable<string> names)
+    {
+        foreach (var name in names)
+            Load(name);
+    }
+
+    /// <summary>When the server begins to drain: releases all rooms but those whose players are in a round.</summary>
+    public void ReleaseIdle()
+    {
+        lock (_sweeping)
+            Parallel.ForEach(Snapshot().Where(room => room.IsPersistent), room => Stop(room.Name));
+        Sweep();
     }
 
     /// <summary>A new room, named by <see cref="NewName"/>.</summary>
@@ -223,7 +265,11 @@ internal sealed partial class GameRooms(
     {
         room = null;
         lock (_gate)
-            return PlayersMax == 0 ? RoomRefusal.NotOffered : Add(name, address, out room);
+        {
+            return PlayersMax == 0 ? RoomRefusal.NotOffered
+                : waker.IsDraining ? RoomRefusal.Elsewhere
+                : Add(name, address, out room);
+        }
     }
 
     /// <summary>Wakes a room of a single server. False: there is none, or the log says why it cannot run.</summary>
@@ -275,19 +321,20 @@ internal sealed partial class GameRooms(
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        // Before the server listens: a player who was told that a stored room does not exist would give up.
-        if (PlayersMax > 0 && waker.IsAlone)
-            LoadStored();
+        if (PlayersMax > 0 && waker.IsAlone && Directory.Exists(waker.RoomsFolder))
+        {
+            var folders = new DirectoryInfo(waker.RoomsFolder).EnumerateDirectories();
+            _unloaded = new(folders.Select(folder => folder.Name).Where(name => !RunsOnPredecessor(name)));
+            LoadNext(LoadedAtStartMax, cancellationToken);
+        }
+
         return base.StartAsync(cancellationToken);
     }
 
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         await base.StopAsync(cancellationToken);
-        GameRoom[] rooms;
-        lock (_gate)
-            rooms = [.. _rooms.Values];
-        await Parallel.ForEachAsync(rooms, CancellationToken.None, (room, _) =>
+        await Parallel.ForEachAsync(Snapshot(), CancellationToken.None, (room, _) =>
         {
             room.Stop();
             return ValueTask.CompletedTask;
@@ -320,12 +367,12 @@ internal sealed partial class GameRooms(
             return;
         // The web server stops first, and would wait for the players.
         await using var stopping = lifetime.ApplicationStopping.Register(BeginStop);
-        // As in the main world, time passes in them whether or not a player comes back.
-        while (!stoppingToken.IsCancellationRequested && _interrupted.TryDequeue(out var room))
-            room.TryWake(NowMs);
         using var timer = new PeriodicTimer(SweepEvery, time);
+        LoadNext(int.MaxValue, stoppingToken);
+        WakeInterrupted(stoppingToken);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
+            WakeInterrupted(stoppingToken);
             var period = Sweep() ? SweepEvery : IdleSweepEvery;
             if (timer.Period != period)
                 timer.Period = period;
@@ -411,25 +458,42 @@ internal sealed partial class GameRooms(
         return room;
     }
 
-    /// <summary>Loads the rooms that an earlier run of the server stored.</summary>
-    private void LoadStored()
+    private GameRoom[] Snapshot()
     {
-        if (!Directory.Exists(waker.RoomsFolder))
-            return;
-        foreach (var folder in Directory.EnumerateDirectories(waker.RoomsFolder))
+        lock (_gate)
+            return [.. _rooms.Values];
+    }
+
+    private void LoadNext(int countMax, CancellationToken stop)
+    {
+        for (var i = 0; i < countMax && !stop.IsCancellationRequested && _unloaded.TryPeek(out var name); i++)
         {
-            var name = Path.GetFileName(folder);
-            var creator = Path.Combine(folder, GameRoom.CreatorFile);
-            lock (_gate)
-            {
-                if (!IsName(name) || _rooms.ContainsKey(name))
-                    continue;
-                var room = AddRoom(name, File.Exists(creator) ? File.ReadAllText(creator) : "", UsedMs(folder));
-                (room.AlarmMs, room.Retention) = (waker.ReadAlarm(name), waker.ReadRetention(name));
-                if (room.AlarmMs == 0 || (IsForMatch(name) && room.AlarmMs is null))
-                    _interrupted.Enqueue(room);
-            }
+            Load(name);
+            _unloaded.TryDequeue(out _);
         }
+    }
+
+    /// <summary>Loads a room that an earlier run of the server stored.</summary>
+    private void Load(string name)
+    {
+        var folder = waker.FolderOf(name);
+        var creator = Path.Combine(folder, GameRoom.CreatorFile);
+        lock (_gate)
+        {
+            if (!IsName(name) || _rooms.ContainsKey(name) || waker.IsDraining || !Directory.Exists(folder))
+                return;
+            var room = AddRoom(name, File.Exists(creator) ? File.ReadAllText(creator) : "", UsedMs(folder));
+            (room.AlarmMs, room.Retention) = (waker.ReadAlarm(name), waker.ReadRetention(name));
+            if (room.AlarmMs == 0 || (IsForMatch(name) && room.AlarmMs is null))
+                _interrupted.Enqueue(room);
+        }
+    }
+
+    /// <summary>As in the main world, time passes in these rooms whether or not a player comes back.</summary>
+    private void WakeInterrupted(CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested && !waker.IsDraining && _interrupted.TryDequeue(out var room))
+            room.TryWake(NowMs);
     }
 
     private void BeginStop()
@@ -444,15 +508,20 @@ internal sealed partial class GameRooms(
     /// <returns>Whether there are rooms.</returns>
     private bool Sweep()
     {
-        GameRoom[] rooms;
-        lock (_gate)
-            rooms = [.. _rooms.Values];
+        // A sweep must not touch a room that a drain has released.
+        using var sweeping = _sweeping.EnterScope();
+        var (rooms, isDraining) = (Snapshot(), waker.IsDraining);
         foreach (var room in rooms)
         {
             try
             {
-                if (!room.Rest(options.RoomSleepSeconds * 1000L, retention, NowMs))
+                if (!room.Rest(isDraining ? 0 : options.RoomSleepSeconds * 1000L, retention, NowMs))
+                {
+                    if (isDraining && (!room.IsAwake || room.IsPersistent))
+                        Stop(room.Name);
                     continue;
+                }
+
                 if (room.IsClosed)
                     waker.DeleteShared(room.Name);
                 else if (room.WasUsed && HoursEmpty(room) is > 0 and var hours)

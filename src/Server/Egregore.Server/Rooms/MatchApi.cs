@@ -48,24 +48,24 @@ internal static class MatchApi
         Matchmaker matchmaker,
         MainWorld main,
         TimeProvider time,
-        IHostApplicationLifetime lifetime
+        NodeDrain drain
     )
     {
         var (player, device, refusal) = await logins.RedeemAsync(body.Ticket);
         if (refusal is not null)
             return refusal;
+        if (main.World is not { } world)
+            return NodeApi.Elsewhere();
+        var sanctions = context.RequestServices.GetRequiredService<Authority.AuthorityServices>().Sanctions;
+        if (sanctions.FindBan(player, time.GetUtcNow().ToUnixTimeMilliseconds()) is { } ban)
+            return PlayerLogins.Refuse(StatusCodes.Status403Forbidden, "removed", ban);
         var done = new TaskCompletionSource<MatchResult>(TaskCreationOptions.RunContinuationsAsynchronously);
         var wait = new MatchWait(done.SetResult);
         var address = RateLimits.AddressOf(context);
-        matchmaker.Search(
-            new(player, address, body.Search ?? "", body.Options ?? [], body.Party),
-            device,
-            main.World!,
-            wait
-        );
+        matchmaker.Search(new(player, address, body.Search ?? "", body.Options ?? [], body.Party), device, world, wait);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(
             context.RequestAborted,
-            lifetime.ApplicationStopping
+            drain.StartedOrStopping
         );
         // Waiting players must not use up the connections that others need to log in.
         var slot = context.Features.Get<HttpConnections.Slot>();

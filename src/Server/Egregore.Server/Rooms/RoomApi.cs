@@ -102,7 +102,7 @@ internal static class RoomApi
         var world =
             !PeerId.TryParse(id, out var player) ? null
             : context.RequestServices.GetService<INodes>() is { } nodes ? await nodes.FindPlayerAsync(player, cancel)
-            : here.FindPlayer(player);
+            : here.FindPlayer(player) ?? FindOnPredecessor(context, $"{player}");
         return world switch
         {
             null => TypedResults.Problem("that player is not online", statusCode: StatusCodes.Status404NotFound),
@@ -110,6 +110,12 @@ internal static class RoomApi
             _ => TypedResults.Ok(new PlayerPlace(GameRooms.IsListed(world) ? world : null)),
         };
     }
+
+    private static string? FindOnPredecessor(HttpContext context, string player) =>
+        (context.RequestServices.GetService<Succession>()?.Predecessors ?? [])
+            .SelectMany(predecessor => predecessor.Rooms)
+            .FirstOrDefault(room => room.Value.Contains(player))
+            .Key;
 
     private static async Task<IResult> FindOrCreateAsync(
         RoomRequest request,
@@ -138,7 +144,7 @@ internal static class RoomApi
             if (refusal == RoomRefusal.None && player is { } asker)
             {
                 var isAdmitted = shared is null
-                    ? room!.Seats?.Admits(asker, address, rooms.PlayersMax) != false
+                    ? room?.Seats?.Admits(asker, address, rooms.PlayersMax) != false
                     : await shared.AdmitsAsync(name, asker, cancel);
                 refusal = isAdmitted ? RoomRefusal.None : RoomRefusal.Full;
             }
@@ -154,11 +160,9 @@ internal static class RoomApi
             : Refuse(refusal);
 
         Task<RoomRefusal> FindRoomAsync(string wanted) =>
-            LookUpAsync(wanted, context, async () =>
-                shared is null
-                    ? rooms.Find(wanted, address, out room, creates: !request.Spectate)
-                    : await shared.CheckAsync(wanted, address, cancel, creates: !request.Spectate)
-            );
+            LookUpAsync(wanted, context, async () => rooms.RunsOnPredecessor(wanted) ? RoomRefusal.None
+                : shared is null ? rooms.Find(wanted, address, out room, creates: !request.Spectate)
+                : await shared.CheckAsync(wanted, address, cancel, creates: !request.Spectate));
     }
 
     /// <summary>Looks a room up, and limits the wrong codes that an address tries. Every route has to use it.</summary>
@@ -220,7 +224,8 @@ internal static class RoomApi
             {
                 refusal =
                     found!.IsUnavailable ? RoomRefusal.Unavailable
-                    : rooms.IsAlone ? RoomRefusal.Unknown
+                    : rooms.IsAlone && !context.RequestServices.GetRequiredService<NodeDrain>().IsDraining
+                        ? RoomRefusal.Unknown
                     : RoomRefusal.Elsewhere;
             }
 

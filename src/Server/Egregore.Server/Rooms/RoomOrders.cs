@@ -12,6 +12,7 @@ internal sealed partial class RoomOrders(
     HostedWorlds worlds,
     TimeProvider time,
     ILogger<RoomOrders> log,
+    Succession? succession = null,
     INodes? nodes = null,
     SharedRooms? shared = null
 ) : IMatchHost, IDisposable
@@ -32,9 +33,12 @@ internal sealed partial class RoomOrders(
     {
         try
         {
-            if (nodes is null && !await Task.Run(() => rooms.TryWake(room)))
+            var predecessor = succession?.Running(room);
+            if (nodes is null && predecessor is null && !await Task.Run(() => rooms.TryWake(room)))
                 return Failure("the room cannot be opened; the server's log says why");
-            var reply = await (nodes?.TellAsync(room, order.ToArray()) ?? worlds.TellAsync(room, order.ToArray()));
+            var reply = predecessor is null
+                ? await (nodes?.TellAsync(room, order.ToArray()) ?? worlds.TellAsync(room, order.ToArray()))
+                : await succession!.TellAsync(predecessor.Port, room, order.ToArray());
             return RoomAnswer.TryRead(reply, out var answer) == VerifyError.None
                 ? answer!
                 : Failure("the room's node runs another version");

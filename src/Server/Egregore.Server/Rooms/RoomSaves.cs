@@ -32,7 +32,7 @@ internal sealed partial class RoomSaves(
             && !GameRooms.IsZone(room)
             && (
                 nodes is null
-                    ? rooms.Find(room, "", out _, creates: false) == RoomRefusal.None
+                    ? rooms.Find(room, "", out _, creates: false) == RoomRefusal.None || rooms.RunsOnPredecessor(room)
                     : await nodes.HasJournalAsync(room, cancel)
             );
         if (!exists)

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Egregore.Server.Pages;
 using Egregore.Storage.Sqlite;
 using Egregore.World;
 using Egregore.World.Journal;
@@ -13,12 +14,28 @@ internal static partial class RoomSchemas
 {
     private const int ListedMax = 5;
 
-    /// <summary>Reads only. The caller holds the lock of <paramref name="main"/>, the main world's journal.</summary>
+    /// <summary>In the data folder: the last version that has passed the check.</summary>
+    private const string StampFile = "rooms.checked";
+
+    /// <summary>Changes no journal. A version that has passed the check does not repeat it.</summary>
+    /// <param name="definition">This version of the game.</param>
+    /// <param name="main">The main world's journal.</param>
+    /// <param name="access">Whether another server may be running.</param>
+    /// <param name="services">The host's services.</param>
     /// <exception cref="SchemaRefusedException">This version of the game cannot migrate a room or zone.</exception>
-    public static void Check(WorldDefinition definition, IJournalStore main, ServerOptions options, ILogger log)
+    public static void Check(
+        WorldDefinition definition,
+        IJournalStore main,
+        JournalAccess access,
+        IServiceProvider services
+    )
     {
-        var rooms = Path.Combine(options.DataFolder, "rooms");
-        if (!Directory.Exists(rooms))
+        var options = services.GetRequiredService<ServerOptions>();
+        var log = services.GetRequiredService<ILoggerFactory>().CreateLogger("Egregore.Server");
+        var (rooms, stamp) = (Path.Combine(options.DataFolder, "rooms"), Path.Combine(options.DataFolder, StampFile));
+        var version =
+            $"{services.GetRequiredService<Game>().GetType()} {services.GetRequiredService<GameFiles>().Build}";
+        if (!Directory.Exists(rooms) || (File.Exists(stamp) && File.ReadAllText(stamp) == version))
             return;
         var refused = new List<(string Folder, SchemaPlan Plan)>();
         foreach (var folder in Directory.EnumerateDirectories(rooms).Order(StringComparer.Ordinal))
@@ -28,10 +45,7 @@ internal static partial class RoomSchemas
                 continue;
             try
             {
-                using var store = new SqliteJournalStore(
-                    journal,
-                    new SqliteJournalOptions { Access = JournalAccess.ReadOffline }
-                );
+                using var store = new SqliteJournalStore(journal, new SqliteJournalOptions { Access = access });
                 if (SchemaPlan.Preview(definition, store) is { IsRefused: true } plan)
                     refused.Add((folder, plan));
             }
@@ -43,7 +57,11 @@ internal static partial class RoomSchemas
         }
 
         if (refused.Count == 0)
+        {
+            Remember(stamp, version);
             return;
+        }
+
         var names = string.Join(", ", refused.Take(ListedMax).Select(room => Path.GetFileName(room.Folder)));
         var more = refused.Count > ListedMax ? $" and {refused.Count - ListedMax} more" : "";
         var world = $"these rooms or zones in {rooms}: {names}{more}";
@@ -54,6 +72,18 @@ internal static partial class RoomSchemas
         throw new SchemaPlan([.. steps.DistinctBy(step => (step.Table, Counts().Replace(step.Text, "")))]).ToException(
             world
         );
+    }
+
+    private static void Remember(string stamp, string version)
+    {
+        try
+        {
+            File.WriteAllText(stamp, version);
+        }
+        catch (IOException)
+        {
+            // The disk is full, so the next start checks again.
+        }
     }
 
     [GeneratedRegex(@"\d+ (row|scheduled call)s?")]

@@ -19,6 +19,7 @@ internal sealed partial class RoomWaker(
     AuthorityServices services,
     SharedHost shared,
     ILoggerFactory logs,
+    NodeDrain drain,
     INodes? nodes = null
 ) : IDisposable
 {
@@ -45,6 +46,9 @@ internal sealed partial class RoomWaker(
 
     /// <summary>Whether all rooms run on this node, so that any entering client may wake one.</summary>
     public bool IsAlone => nodes is null;
+
+    /// <summary>Whether this server starts no more rooms.</summary>
+    public bool IsDraining => drain.IsDraining;
 
     /// <summary>The log of a room.</summary>
     public ILogger LogOf(string room) => new RoomLog(logs.CreateLogger("Egregore.Server.Rooms"), room);

@@ -44,7 +44,7 @@ internal static class CrossOrigin
         );
         if (!hasOthers)
             return;
-        // The dashboard of one node reads from the others. Any site can make itself an opaque origin.
+        // The console of one node reads from the others. Any site can make itself an opaque origin.
         app.UseWhen(
             context => IsForPlayers(context) || (hasNodes && context.Request.Headers.Origin != OriginPolicy.Opaque),
             allowed =>

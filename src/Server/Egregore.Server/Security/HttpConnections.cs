@@ -4,6 +4,7 @@ using Egregore.Authority.Telemetry;
 using Egregore.Server.Api;
 using Egregore.Wire;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 
 namespace Egregore.Server.Security;
 
@@ -22,6 +23,7 @@ internal sealed class HttpConnections(ServerOptions options, RateLimits limits)
     private readonly Lock _lock = new();
     private readonly AddressSlots _slots = new(options.HttpConnectionsMax, perAddressMax: 0);
     private readonly Dictionary<string, LinkedList<Slot>> _byAddress = new(StringComparer.Ordinal);
+    private volatile int _keptPort;
 
     /// <summary>Kestrel's connection middleware.</summary>
     public ConnectionDelegate Bound(ConnectionDelegate next) =>
@@ -45,6 +47,15 @@ internal sealed class HttpConnections(ServerOptions options, RateLimits limits)
             }
         };
 
+    /// <summary>Closes the connections to all other ports, each after its current request.</summary>
+    public void CloseAllExcept(int port)
+    {
+        Slot[] slots;
+        lock (_lock)
+            (_keptPort, slots) = (port, [.. _byAddress.Values.SelectMany(own => own)]);
+        Array.ForEach(slots, slot => slot.CloseIfUnbound());
+    }
+
     /// <summary>A proxy opens connections for all its clients, who pay for their requests instead.</summary>
     private bool IsProxy(IPAddress address) =>
         _proxies.KnownProxies.Contains(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address)
@@ -53,6 +64,8 @@ internal sealed class HttpConnections(ServerOptions options, RateLimits limits)
     /// <summary>One connection's slot. It is a feature of the connection, so its requests can reach it.</summary>
     internal sealed class Slot(HttpConnections owner, ConnectionContext connection)
     {
+        private readonly IConnectionLifetimeNotificationFeature? _closing =
+            connection.Features.Get<IConnectionLifetimeNotificationFeature>();
         private LinkedListNode<Slot>? _node;
         private string _address = "";
 
@@ -85,7 +98,15 @@ internal sealed class HttpConnections(ServerOptions options, RateLimits limits)
             }
 
             oldest?.Evict(oldest == this ? RefusalCode.Overloaded : RefusalCode.RateLimited);
+            CloseIfUnbound();
             return oldest != this;
+        }
+
+        /// <summary>See <see cref="CloseAllExcept"/>.</summary>
+        public void CloseIfUnbound()
+        {
+            if (owner._keptPort != 0 && (connection.LocalEndPoint as IPEndPoint)?.Port != owner._keptPort)
+                _closing?.RequestClose();
         }
 
         /// <summary>

@@ -39,7 +39,7 @@ internal sealed class SecurityHeaders
     public SecurityHeaders(ServerOptions options, ServerModules modules, bool isAlone)
     {
         _protectedPages = new(
-            ["inspect", "dashboard", .. modules.SelectMany(module => module.ProtectedPages)],
+            ["console", .. modules.SelectMany(module => module.ProtectedPages)],
             StringComparer.OrdinalIgnoreCase
         );
         _allowsFrames = options.FrameAncestors.Count > 0;
@@ -132,7 +132,8 @@ internal sealed class SecurityHeaders
         return next(call);
     }
 
-    private bool IsProtectedPage(PathString path) =>
+    /// <summary>Whether a path is that of an operator's page, or of a module's protected page.</summary>
+    public bool IsProtectedPage(PathString path) =>
         _protectedPages.Contains(Path.GetFileNameWithoutExtension(path.Value?.TrimEnd('/') ?? ""));
 
     /// <summary>Adds sources to a policy's directives, and the directives that it lacks.</summary>

@@ -89,7 +89,9 @@ public sealed class ModuleSocket
     {
         var key = _services.GetRequiredService<ApiKeyring>().Find(apiKey);
         var isAllowed = key?.Roles.HasFlag(role) == true;
-        _services.GetRequiredService<AuditLog>().Record(key?.Name, Address, purpose, isAllowed);
+        _services
+            .GetRequiredService<AuditLog>()
+            .Record(key?.Name, Address, purpose, isAllowed ? StatusCodes.Status200OK : ApiKeyed.RefusalStatus(key));
         return isAllowed;
     }
 }

@@ -1,5 +1,6 @@
 using Egregore.Authority;
 using Egregore.Authority.Routing;
+using Egregore.Server.Nodes;
 using Egregore.Server.Security;
 using Egregore.Wire;
 
@@ -61,7 +62,7 @@ public static class ModuleSockets
         public Host(IServiceProvider services, SocketBounds bounds, Func<ModuleSocket, ISocketHandler> accept)
         {
             (_services, _accept, _time) = (services, accept, services.GetRequiredService<TimeProvider>());
-            _stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+            _stopping = services.GetRequiredService<NodeDrain>().StartedOrStopping;
             var options = services.GetRequiredService<ServerOptions>();
             Limits = options with
             {

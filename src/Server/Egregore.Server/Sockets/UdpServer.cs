@@ -2,6 +2,7 @@ using System.Net;
 using Egregore.Authority.Links;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Telemetry;
+using Egregore.Server.Nodes;
 using Egregore.WebRtc;
 using Egregore.Wire;
 using Egregore.World;
@@ -18,6 +19,9 @@ namespace Egregore.Server.Sockets;
 /// </remarks>
 internal sealed partial class UdpServer : IDisposable
 {
+    /// <summary>How many versions can have a predictable port at the same time.</summary>
+    private const int PortsMax = 4;
+
     private readonly Lock _lock = new();
     private readonly ServerOptions _options;
     private readonly ILogger _log;
@@ -47,7 +51,7 @@ internal sealed partial class UdpServer : IDisposable
         _announcesStun =
             LinkHost.PolicyOf(game, definition, options) == LinkPolicy.Direct
             && !options.IceServers.Any(url => url.StartsWith("stun", StringComparison.Ordinal));
-        if (options is { Udp: true, UdpPort: { } port } && TryOpen(port) is { } problem)
+        if (options is { Udp: true, UdpPort: { } port } && TryOpenNear(port) is { } problem)
         {
             throw new EgregoreEnvironmentException(
                 $"UDP port {port} cannot be opened: {problem}; choose another with --udp-port"
@@ -61,7 +65,7 @@ internal sealed partial class UdpServer : IDisposable
         // Neither a NAT nor loss lies between a server and a player on its own machine.
         var isRemote = context.Connection.RemoteIpAddress is { } address && !IsLoopback(address);
         if (_options.Udp && isRemote && (_announcesStun || _hasTicks))
-            OpenDefault(context.Connection.LocalPort);
+            OpenDefault(DefaultPortOf(context));
         if (_host is not { } udp || !(isRemote || _options.UdpPort is not null))
             return;
         connection.StunPort = (ushort)(isRemote && _announcesStun ? udp.Port : 0);
@@ -83,15 +87,30 @@ internal sealed partial class UdpServer : IDisposable
     private static bool IsLoopback(IPAddress address) =>
         IPAddress.IsLoopback(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);
 
+    /// <summary>A connection that a successor has forwarded arrives at the private port.</summary>
+    private int DefaultPortOf(HttpContext context) =>
+        context.RequestServices.GetService<Succession>()?.Port == context.Connection.LocalPort
+            ? new Uri(_options.Url).Port
+            : context.Connection.LocalPort;
+
     private void OpenDefault(int port)
     {
         lock (_lock)
         {
-            if (_hasTried || TryOpen(port) is not { } problem)
+            if (_hasTried || TryOpenNear(port) is not { } problem)
                 return;
             TryOpen(0);
             LogOtherPort(_log, port, problem, _host?.Port ?? 0);
         }
+    }
+
+    /// <summary>A draining version keeps its port, so its successor takes one of the following ones.</summary>
+    private string? TryOpenNear(int port)
+    {
+        var problem = TryOpen(port);
+        for (var next = port + 1; problem is not null && _options.TakeOver && next < port + PortsMax; next++)
+            problem = next > ushort.MaxValue ? problem : TryOpen(next);
+        return problem;
     }
 
     /// <summary>Returns null, or the reason why the port cannot be opened.</summary>

@@ -100,9 +100,9 @@ internal sealed class Database : IDisposable
     }
 
     /// <summary>Runs statements in one transaction.</summary>
-    public void Transaction(Action body)
+    public void Transaction(Action body, bool onlyReads = false)
     {
-        using var transaction = Translated(_connection.BeginTransaction);
+        using var transaction = Translated(() => _connection.BeginTransaction(deferred: onlyReads));
         _transaction = transaction;
         try
         {
@@ -142,7 +142,7 @@ internal sealed class Database : IDisposable
     private SqliteCommand Command(string sql, ReadOnlySpan<object> values)
     {
         var command = _connection.CreateCommand();
-        command.CommandText = sql;
+        (command.CommandText, command.Transaction) = (sql, _transaction);
         for (var i = 0; i < values.Length; i++)
         {
             command.Parameters.AddWithValue($"?{i + 1}", values[i]);

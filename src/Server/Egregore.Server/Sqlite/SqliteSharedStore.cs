@@ -4,7 +4,10 @@ using Egregore.World.Journal;
 namespace Egregore.Storage.Sqlite;
 
 /// <summary>The shared tables of one server, in an SQLite file. Its first write creates the file.</summary>
-/// <remarks>Not locked: the lock of the main world's journal keeps other processes out.</remarks>
+/// <remarks>
+/// The lock of the main world's journal keeps other processes out, except during a takeover. The processes then take
+/// turns, as the nodes of a cluster do.
+/// </remarks>
 /// <param name="folder">The folder of the file.</param>
 /// <param name="isReadOnly">Whether it only reads, so that a server may be running.</param>
 internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) : ISharedStore
@@ -16,13 +19,21 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
 
     private const string OldJournalName = "world.db";
     private const int FormatVersion = 1;
+    private const int LeasePollMs = 1;
     private const int CacheKiB = 16 * 1024;
+    private const string StoredSql = "SELECT 1 FROM log WHERE start = ?1 AND bytes = ?2";
     private const string Ranges = "SELECT key, value FROM entries WHERE key >= ?1 AND key < ?2 ORDER BY key";
 
     private readonly string _path = Path.GetFullPath(Path.Combine(folder, FileName));
+    private readonly FileLease _lease = new(Path.Combine(folder, FileName));
     private Database? _connection;
+    private volatile bool _isCluster;
 
-    public bool IsCluster => false;
+    public bool IsCluster
+    {
+        get => _isCluster;
+        set => _isCluster = value;
+    }
 
     private string OldJournal => Path.Combine(folder, OldJournalName);
 
@@ -41,29 +52,28 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
 
     public SharedReply Exchange(SharedRequest request)
     {
-        if (Connect(creates: request.Write is not null) is not { } connection)
-            return new SharedReply(0, [], [.. request.Ranges.Select(_ => new List<SharedEntry>())]);
         try
         {
-            // A commit whose outcome was unknown may be there already.
-            if (request.Write is { } write && connection.Scalar(PositionSql) == write.Record.Position)
-                Commit(connection, write.Record, write.Entries, write.Record.Position - ISharedStore.LogLengthMax);
-            var log = connection
-                .Query(
-                    "SELECT * FROM log WHERE start >= ?1 ORDER BY start",
-                    request.Write?.Record.End ?? request.Position
-                )
-                .Select(row => new LogRecord(row.GetInt64(0), row.GetInt64(1), (byte[])row[2]));
-            var entries = request.Ranges.Select(range => Read(connection, range));
-            var position = connection.Scalar(PositionSql);
-            return new SharedReply(position, [.. log], [.. entries])
+            var isStored = request.Write is { } write && TryAcquire() && TryCommit(write);
+            var hasLease = request.LeaseMs > 0 && TryAcquire();
+            if (request.LeaseMs == 0 || !IsCluster)
+                _lease.Dispose();
+            else if (!hasLease)
+                Thread.Sleep(LeasePollMs);
+            return Read(request) with
             {
-                IsStored = position == request.Write?.Record.End,
+                IsStored = isStored,
+                HasLease = hasLease || !IsCluster,
+                IsContested = hasLease && IsCluster && _lease.IsContested,
             };
         }
-        catch (JournalStoreException exception) when (!exception.Full)
+        catch (IOException exception)
         {
-            Dispose();
+            throw new JournalStoreException(exception.Message, exception) { IsTaken = true };
+        }
+        catch (JournalStoreException exception) when (!exception.Full && _connection is not null)
+        {
+            Close();
             throw new JournalStoreException(exception.Message, exception.Damaged, false, exception) { IsTaken = true };
         }
     }
@@ -94,6 +104,52 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
     public void DeleteOldJournal() => Array.ForEach(Directory.GetFiles(folder, OldJournalName + "*"), File.Delete);
 
     public void Dispose()
+    {
+        Close();
+        _lease.Dispose();
+    }
+
+    private bool TryAcquire()
+    {
+        if (IsCluster && _connection is null)
+            PrivateFolder.Create(folder);
+        return !IsCluster || _lease.TryAcquire();
+    }
+
+    private bool TryCommit(SharedWrite write)
+    {
+        var (connection, record) = (Connect(creates: true)!, write.Record);
+        // A commit whose outcome was unknown may be there already.
+        if (connection.Scalar(PositionSql) != record.Position)
+            return connection.Query(StoredSql, record.Position, record.Bytes).Any();
+        Commit(connection, record, write.Entries, record.Position - ISharedStore.LogLengthMax);
+        return true;
+    }
+
+    private SharedReply Read(SharedRequest request)
+    {
+        var reply = new SharedReply(0, [], [.. request.Ranges.Select(_ => new List<SharedEntry>())]);
+        if (Connect(creates: false) is { } connection)
+            connection.Transaction(() => reply = ReadSnapshot(connection), onlyReads: true);
+        return reply;
+
+        SharedReply ReadSnapshot(Database connection)
+        {
+            var log = connection
+                .Query(
+                    "SELECT * FROM log WHERE start >= ?1 ORDER BY start",
+                    request.Write?.Record.End ?? request.Position
+                )
+                .Select(row => new LogRecord(row.GetInt64(0), row.GetInt64(1), (byte[])row[2]));
+            return new(
+                connection.Scalar(PositionSql),
+                [.. log],
+                [.. request.Ranges.Select(range => Read(connection, range))]
+            );
+        }
+    }
+
+    private void Close()
     {
         _connection?.Dispose();
         _connection = null;

@@ -26,6 +26,9 @@ internal sealed class SchemaComparison(
     /// <summary>After <see cref="Run"/>: whether the plan depends on the world's rows.</summary>
     public bool NeedsRows { get; private set; }
 
+    /// <summary>Whether the stored version still runs, so that a table which is empty now may get rows.</summary>
+    public bool IsInUse { get; init; }
+
     public SchemaPlan Run()
     {
         foreach (var table in definition.DurableTables)
@@ -47,7 +50,7 @@ internal sealed class SchemaComparison(
         if (
             stored.ZoneCells is { } cells
             && cells != definition.ZoneCells
-            && definition.Tables.Any(table => Rows(table.Id) > 0)
+            && definition.Tables.Any(table => HasRows(table.Id))
         )
         {
             Add(
@@ -93,12 +96,12 @@ internal sealed class SchemaComparison(
         {
             _steps.Add(summary);
         }
-        if (StoredTable.PrivacyOf(table) < old.Privacy && !table.IsDeclaredPublic && Rows(table.Id) is > 0 and var rows)
+        if (StoredTable.PrivacyOf(table) < old.Privacy && !table.IsDeclaredPublic && HasRows(table.Id))
         {
             Add(
                 SchemaStepKind.Refuse,
                 table.Name,
-                $"the table was private, and players would now see its {Count(rows, "row")}. "
+                $"the table was private, and players would now see its {RowsText(table.Id, "row")}. "
                     + (
                         !isCSharp ? "Hide it again, or call WasPrivate() on it to allow that"
                         : old.Privacy == 1 ? "Restore its [Owner] or [Visibility], or write [Table(WasPrivate = true)]"
@@ -120,7 +123,7 @@ internal sealed class SchemaComparison(
         {
             return;
         }
-        if (old.Name[0] == '$' || definition.RemovedTables.Contains(old.Name) || Rows(old.Id) == 0)
+        if (old.Name[0] == '$' || definition.RemovedTables.Contains(old.Name) || !HasRows(old.Id))
         {
             Add(SchemaStepKind.KeepTable, old.Name, "was removed from the game; its rows are set aside");
             return;
@@ -137,7 +140,7 @@ internal sealed class SchemaComparison(
             Add(
                 SchemaStepKind.Refuse,
                 old.Name,
-                $"the table has {Count(Rows(old.Id), "stored row")}, and {change}, or "
+                $"the table has {RowsText(old.Id, "stored row")}, and {change}, or "
                     + $"write [RemovedTable(\"{property}\")] on the game's class to set the rows aside"
             );
             return;
@@ -145,7 +148,7 @@ internal sealed class SchemaComparison(
         Add(
             SchemaStepKind.Refuse,
             old.Name,
-            $"the table has {Count(Rows(old.Id), "row")}, and the game no longer has it. "
+            $"the table has {RowsText(old.Id, "row")}, and the game no longer has it. "
                 + (
                     SchemaWording.Of(old.Schema.Name).IsCSharp
                         ? $"If its record was renamed, write [RenamedFrom(\"{property}\")] on the record. To remove "
@@ -219,6 +222,11 @@ internal sealed class SchemaComparison(
             reducer,
             $"reducer {SchemaWording.Pascal(reducer)} has {Count(calls, "scheduled call")}, and {text}"
         );
+
+    private bool HasRows(uint table) => Rows(table) > 0 || IsInUse;
+
+    private string RowsText(uint table, string noun) =>
+        Rows(table) > 0 ? Count(Rows(table), noun) : "future rows from the version that is still running";
 
     private int Rows(uint table)
     {

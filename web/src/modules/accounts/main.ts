@@ -1,5 +1,5 @@
 import type { Account, EgregoreError } from '../../../npm/api';
-import { text } from '../../dashboard/table';
+import { text } from '../../ui/table';
 import { cryptoStart } from '../../edge/crypto';
 import { device } from '../../edge/device';
 import { messageOf } from '../../edge/errors';

@@ -1,4 +1,4 @@
-import { button, h } from '../../dashboard/dom';
+import { button, h } from '../../ui/dom';
 
 export { button, h };
 

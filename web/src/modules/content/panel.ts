@@ -1,7 +1,7 @@
-import { button, h } from '../../dashboard/dom';
-import { fetchAsOperator, storeKey, needsKey } from '../../dashboard/key';
-import { labelledValues } from '../../dashboard/model';
-import { showValues } from '../../dashboard/table';
+import { button, h } from '../../ui/dom';
+import { fetchAsOperator, needsKey } from '../../ui/key';
+import { labelledValues } from '../../ui/format';
+import { showValues } from '../../ui/table';
 import markup from './panel.html?raw';
 
 /** `ModerationApi.Queued`. */
@@ -18,14 +18,12 @@ interface Queued {
 
 let panel: HTMLElement;
 
-/** The dashboard's panel of the content module: its counters and, for operators, the moderation queue. */
+/** The console's panel of the content module: its counters and, for operators, the moderation queue. */
 export function render(element: HTMLElement, report: unknown): void {
   if (!element.firstChild) {
     (panel = element).innerHTML = markup;
     panel.querySelector('form')!.onsubmit = (event) => {
       event.preventDefault();
-      const { value } = panel.querySelector('input')!;
-      if (value) storeKey(value);
       void refresh();
     };
   }
@@ -35,9 +33,8 @@ export function render(element: HTMLElement, report: unknown): void {
 /** Returns null after it has shown why the request failed. */
 async function callApi(path: string, payload?: object): Promise<Response | null> {
   const answer = await fetchAsOperator(`/api/content/${path}`, payload).catch(() => null);
-  panel.querySelector('input')!.hidden = !needsKey(answer);
   if (answer?.ok) return answer;
-  setStatusText(needsKey(answer) ? 'Enter the key from the server’s /inspect link.' : 'The request failed. Try again.');
+  setStatusText(needsKey(answer) ? 'Your API key lacks the role for this.' : 'The request failed. Try again.');
   return null;
 }
 

@@ -1,9 +1,11 @@
-import { fetchAsOperator, storeKey, needsKey } from '../../dashboard/key';
-import { set } from '../../dashboard/table';
+import { fetchAsOperator, needsKey } from '../../ui/key';
+import { set } from '../../ui/table';
 import { sessionAddress, sessionTicketFor } from '../../edge/session';
 import { BackgroundHelper, type Activity, type Login } from './background';
 import { formatPercent } from './format';
 import { MACHINES, RateMeter, throttleOf, type Machine } from './machines';
+import type { WorkReport } from './report';
+import { Rubble } from './rubble';
 
 const SAMPLE_MS = 500;
 /** The chart shows half a minute. */
@@ -65,7 +67,7 @@ class DemoHelper {
   }
 }
 
-/** The dashboard's demonstration of load balancing. Its helpers run in this tab until it is stopped. */
+/** The console's demonstration of load balancing. Its helpers run in this tab until it is stopped. */
 export class Demo {
   private readonly helpers = MACHINES.map((machine) => new DemoHelper(machine));
   private readonly byServer = new RateMeter();
@@ -73,14 +75,17 @@ export class Demo {
   private readonly samples: number[][] = [];
   private readonly timer = setInterval(() => this.drawChart(), SAMPLE_MS);
 
+  private readonly rubble = new Rubble(element('demo-rubble'));
+
   constructor() {
     element('demo-machines').append(...this.helpers.map(({ row }) => row));
-    element('demo-blast').onclick = () => void blast();
+    element('demo-blast').onclick = () => void blast(this.rubble);
   }
 
-  /** Takes the server's count of the tasks that it computed itself. */
-  countServerTasks(total: number): void {
-    this.byServer.add(total, performance.now());
+  /** Takes the helpers' names, and the server's count of the tasks that it computed itself. */
+  update({ helpers, stats }: WorkReport): void {
+    this.rubble.names = new Map(helpers.map(({ peer, name }) => [peer, name]));
+    this.byServer.add(stats.byServer, performance.now());
     set(element('demo-server'), `${this.byServer.perSecond.toFixed(0)} tasks/s`);
   }
 
@@ -90,6 +95,8 @@ export class Demo {
   }
 
   private drawChart(): void {
+    // The helpers go on while the console shows another page.
+    if (!element('demo-chart')) return;
     const { samples } = this;
     samples.push([...this.helpers.map(({ tasks }) => tasks.perSecond), this.byServer.perSecond]);
     if (samples.length > SAMPLES) samples.shift();
@@ -104,21 +111,18 @@ export class Demo {
   }
 }
 
-async function blast(): Promise<void> {
+async function blast(rubble: Rubble): Promise<void> {
   const button = element<HTMLButtonElement>('demo-blast');
   const note = element('demo-note');
   button.disabled = true;
-  set(note, 'The rubble is flying. Move the sliders.');
-  const response = await fetchAsOperator('/api/demo/blast', {}).catch(() => null);
+  set(note, 'Each pile has the colour of the machine that has computed its frame. Move the sliders.');
+  const ended = fetchAsOperator('/api/demo/blast', {}).catch(() => null);
+  void rubble.follow(ended);
+  const response = await ended;
   const body = ((await response?.json().catch(() => null)) ?? {}) as Record<string, number | string | undefined>;
   button.disabled = false;
-  if (needsKey(response)) {
-    set(note, 'A blast needs an API key with the role publisher.');
-    const key = prompt('Paste an API key, or the link with a key that the server printed:');
-    if (!key) return;
-    storeKey(key.replace(/.*#key=/, '').trim());
-    await blast();
-  } else if (!response?.ok) set(note, `No blast: ${body['detail'] ?? 'the server does not answer'}.`);
+  if (needsKey(response)) set(note, 'A blast needs an API key with the role publisher.');
+  else if (!response?.ok) set(note, `No blast: ${body['detail'] ?? 'the server does not answer'}.`);
   else set(note, `${body['byHelpers']} tasks by helpers, ${body['byServer']} by the server, ${body['failed']} failed.`);
 }
 

@@ -1,6 +1,6 @@
 import { describe } from '../../client/login';
-import { counted, formatMoney, type Currency } from '../../dashboard/money';
-import { table, text } from '../../dashboard/table';
+import { counted, formatMoney, type Currency } from '../../ui/money';
+import { table, text } from '../../ui/table';
 import { messageOf } from '../../edge/errors';
 import { post, request, sessionTicket } from '../../edge/session';
 import type { Ledger } from './ledger';

@@ -1,6 +1,6 @@
 import type { Throttle } from './background';
 
-/** A machine of the dashboard's demonstration. */
+/** A machine of the console's demonstration. */
 export interface Machine {
   name: string;
   fuelPerMs: number;

@@ -1,6 +1,5 @@
-import { formatCount, formatCredits, formatDuration, formatMs, formatPeer, formatShare } from '../../dashboard/model';
-import { set, table, text } from '../../dashboard/table';
-import type { WorldReport } from '../../dashboard/types';
+import { formatCount, formatCredits, formatDuration, formatMs, formatPeer, formatShare } from '../../ui/format';
+import { set, table, text, type PanelWorld } from '../../ui/table';
 import type { Demo } from './demo';
 import markup from './panel.html?raw';
 import type { HelperInfo, KernelInfo, WorkRefusal, WorkReport } from './report';
@@ -10,15 +9,15 @@ const REFUSALS_SHOWN = 20;
 
 let demo: Demo | null = null;
 
-/** The dashboard's panel of the helpers module: machines, tasks by kernel, rejected results and costs. */
-export function render(element: HTMLElement, work: WorkReport, world: WorldReport): void {
+/** The console's panel of the helpers module: machines, tasks by kernel, rejected results and costs. */
+export function render(element: HTMLElement, work: WorkReport, world: PanelWorld): void {
   if (!element.firstChild) {
     element.innerHTML = markup;
     document.getElementById('demo-start')!.onclick = () => void toggleDemo();
   }
   document.getElementById('demo')!.hidden = !work.enabled;
-  demo?.countServerTasks(work.stats.byServer);
-  const nowMs = world.stats.timeMs;
+  demo?.update(work);
+  const nowMs = world.timeMs;
   const { stats } = work;
   const answered = stats.byPeers + stats.byOtherPeers + stats.byCloud + stats.byServer;
   text('helpers-count', formatCount(stats.helpers));
@@ -45,12 +44,12 @@ export function render(element: HTMLElement, work: WorkReport, world: WorldRepor
   text(
     'cost-note',
     `on the server alone ${formatCredits(stats.serverPerHour)} · ` +
-      `per player ${formatCredits(stats.paidPerHour / Math.max(1, world.stats.sessions))}`,
+      `per player ${formatCredits(stats.paidPerHour / Math.max(1, world.players))}`,
   );
   text(
     'work-checks',
     [
-      `${formatCount(stats.hedges)} hedges`,
+      `${formatCount(stats.hedges)} backup runs`,
       `${formatCount(stats.audits)} audits`,
       `${formatShare(stats.redundant)} computed twice`,
       `${formatCount(stats.failed)} failed`,
@@ -94,7 +93,7 @@ function helperCells(helper: HelperInfo, nowMs: number): string[] {
     String(helper.slots),
     formatDuration(Math.max(0, (nowMs - helper.sinceMs) / 1000)),
     helper.accepted + helper.wrong === 0 ? 'new' : formatShare(helper.trust),
-    helper.fuelPerUs === 0 ? '–' : `${formatCount(helper.fuelPerUs)} fuel/µs`,
+    helper.fuelPerUs === 0 ? '–' : `${formatCount(helper.fuelPerUs)} million steps/s`,
     helper.latencyMs === 0 ? '–' : `${formatMs(helper.latencyMs)} ± ${formatMs(helper.jitterMs)}`,
     formatCount(helper.accepted),
     formatCount(helper.late),

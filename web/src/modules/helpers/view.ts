@@ -1,5 +1,5 @@
-import { formatBytes, formatCount, formatDuration, formatMs } from '../../dashboard/model';
-import { set, text } from '../../dashboard/table';
+import { formatBytes, formatCount, formatDuration, formatMs } from '../../ui/format';
+import { set, text } from '../../ui/table';
 import { toHex } from '../../edge/bytes';
 import { formatCredits, formatFuel, formatPercent } from './format';
 import type { Ledger, TaskRecord } from './ledger';

@@ -1,6 +1,6 @@
-import { fetchAsOperator, needsKey } from '../../dashboard/key';
-import { formatCount, labelledValues } from '../../dashboard/model';
-import { showValues, table, text } from '../../dashboard/table';
+import { fetchAsOperator, needsKey } from '../../ui/key';
+import { formatCount } from '../../ui/format';
+import { showValues, table, text } from '../../ui/table';
 import markup from './panel.html?raw';
 
 /** The `MindsReport` of Egregore.Npcs. */
@@ -20,13 +20,33 @@ interface MindInfo {
   memories: string[];
 }
 
+/** The report of `NpcWorld`. */
+interface NpcsReport {
+  npcs: number;
+  hosts: number;
+  hosted: number;
+  counters: Record<string, number>;
+}
+
+const COUNTERS = {
+  serverThoughts: 'Decisions by the server',
+  hostThoughts: 'Decisions by other machines',
+  audits: 'Decisions checked',
+  timeouts: 'Decisions timed out',
+  fenced: 'Outdated decisions',
+  dismissed: 'Machines dismissed',
+  refusedCalls: 'Refused calls',
+  serverPaths: 'Paths by the server',
+  helperPaths: 'Paths by helpers',
+};
+
 let form: HTMLFormElement;
 let query = '';
 let isAsking = false;
 let isRefused = false;
 
-/** The dashboard's panel of the NPC module: its counters, and each NPC's goal, plan, host and memory. */
-export function render(element: HTMLElement, report: unknown): void {
+/** The console's panel of the NPC module: its counters, and each NPC's goal, plan, host and memory. */
+export function render(element: HTMLElement, report: NpcsReport): void {
   if (!element.firstChild) {
     element.innerHTML = markup;
     form = element.querySelector('form')!;
@@ -37,8 +57,16 @@ export function render(element: HTMLElement, report: unknown): void {
       void refresh();
     };
   }
-  showValues(document.getElementById('npcs-counts')!, labelledValues(report));
+  showValues(document.getElementById('npcs-counts')!, countsOf(report));
   void refresh();
+}
+
+function countsOf({ npcs, hosts, hosted, counters }: NpcsReport): [string, string][] {
+  return [
+    ['NPCs', formatCount(npcs)],
+    ['On other machines', `${formatCount(hosted)} on ${formatCount(hosts)}`],
+    ...Object.entries(COUNTERS).map(([name, label]): [string, string] => [label, formatCount(counters[name] ?? 0)]),
+  ];
 }
 
 function field(name: string): HTMLInputElement {

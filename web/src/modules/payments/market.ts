@@ -1,6 +1,6 @@
-import { button, h } from '../../dashboard/dom';
-import { counted } from '../../dashboard/money';
-import { text } from '../../dashboard/table';
+import { button, h } from '../../ui/dom';
+import { counted } from '../../ui/money';
+import { text } from '../../ui/table';
 import { fromBase64 } from '../../edge/bytes';
 import { cryptoStart } from '../../edge/crypto';
 import { device } from '../../edge/device';

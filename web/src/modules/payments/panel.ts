@@ -1,6 +1,6 @@
-import { button, h } from '../../dashboard/dom';
-import { fetchAsOperator, hasKey, storeKey, needsKey } from '../../dashboard/key';
-import { formatMoney } from '../../dashboard/money';
+import { button, h } from '../../ui/dom';
+import { fetchAsOperator } from '../../ui/key';
+import { formatMoney } from '../../ui/money';
 import type { Deposit, Order, Overview, Terms, Wallet } from './types';
 import { day, entry, field, statList, inCredits, note, number, warning, type Cell } from './widgets';
 
@@ -13,30 +13,24 @@ const REFRESH_MS = 30_000;
 
 const books = h('div', { className: 'payments' });
 const status = h('p', { role: 'status' });
-const login = field('API key', { type: 'password', autocomplete: 'off' }, 'Show the books', (key) => {
-  storeKey(key);
-  void refresh();
-});
 const lookup = field('A player’s id, or the reference of a deposit', {}, 'Look up', (text) => lookUp(text.trim()));
 const found = h('div', { className: 'payments', id: 'payments-player' });
 let shownId = '';
 let refreshAtMs = 0;
 
-/** The dashboard's panel. It fetches its own data, which is not in the module's report. */
+/** The console's panel. It fetches its own data, which is not in the module's report. */
 export function render(element: HTMLElement): void {
-  if (!element.firstChild) element.append(h('div', { className: 'payments' }, h('div', {}, login), books, status));
-  if (hasKey() && Date.now() >= refreshAtMs && !books.contains(document.activeElement)) void refresh();
+  if (!element.firstChild) element.append(h('div', { className: 'payments' }, books, status));
+  if (Date.now() >= refreshAtMs && !books.contains(document.activeElement)) void refresh();
 }
 
 /** Returns null after it has shown why the request failed. */
 async function callApi(path: string, payload?: object): Promise<Response | null> {
   const answer = await fetchAsOperator(`/api/payments/${path}`, payload).catch(() => null);
-  login.parentElement!.hidden = !needsKey(answer);
-  if (needsKey(answer)) refreshAtMs = Infinity;
   const problem = (answer?.ok ? { detail: '' } : await answer?.json().catch(() => null)) as Problem | null;
   const canForce = problem && ['spent', 'reference', 'unpaid'].includes(problem.code ?? '');
   if (canForce && confirm(`${problem.detail} Force it?`)) return callApi(path, { ...payload, force: true });
-  status.textContent = answer?.status === 401 ? 'That key is not valid.' : (problem?.detail ?? 'No answer.');
+  status.textContent = problem?.detail ?? 'No answer.';
   return answer?.ok ? answer : null;
 }
 

@@ -1,4 +1,4 @@
-import { button, h } from '../../dashboard/dom';
+import { button, h } from '../../ui/dom';
 import type { Device } from '../../edge/device';
 import { messageOf } from '../../edge/errors';
 import type { AccountPage, AccountSection } from '../accounts/section';

@@ -1,5 +1,5 @@
-import { h } from '../../dashboard/dom';
-import { counted, formatMoney } from '../../dashboard/money';
+import { h } from '../../ui/dom';
+import { counted, formatMoney } from '../../ui/money';
 import styles from './payments.css?inline';
 import type { Order, Terms } from './types';
 

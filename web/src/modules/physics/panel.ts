@@ -1,5 +1,5 @@
-import { formatCount, formatMs } from '../../dashboard/model';
-import { showValues } from '../../dashboard/table';
+import { formatCount, formatMs } from '../../ui/format';
+import { showValues } from '../../ui/table';
 
 /** The module's report: modules/Physics/Egregore.Physics.Server/PhysicsInfo.cs. */
 export interface PhysicsInfo {
@@ -16,7 +16,7 @@ export interface PhysicsInfo {
   corrections: number;
 }
 
-/** The dashboard's panel of the physics module. */
+/** The console's panel of the physics module. */
 export function render(element: HTMLElement, physics: PhysicsInfo): void {
   showValues(element, [
     ['Bodies awake', `${formatCount(physics.awake)} in ${formatCount(physics.islands)} islands`],

@@ -272,7 +272,13 @@ internal sealed class Verifier(
     {
         counters.RolledBack += outcome == TaskOutcome.RolledBack ? 1 : 0;
         var elapsedUs = nowUs - task.SubmittedUs;
-        tasks.Report(task, new(outcome, result.Output, result.Fuel, by, result.Level, default, elapsedUs));
+        tasks.Report(
+            task,
+            new(outcome, result.Output, result.Fuel, by, result.Level, default, elapsedUs)
+            {
+                Helper = result.Lease?.Helper.Profile.Owner,
+            }
+        );
     }
 
     private void ReportFailure(TaskEntry task, TaskFailure failure, long nowUs)

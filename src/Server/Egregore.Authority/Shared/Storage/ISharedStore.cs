@@ -15,7 +15,7 @@ public interface ISharedStore : IDisposable
     /// <summary>How far back the log reaches, in positions, which are about bytes.</summary>
     const long LogLengthMax = 128 << 20;
 
-    /// <summary>Whether other nodes use it too. Otherwise, the caller always holds the lease.</summary>
+    /// <summary>Whether other processes use it at the moment. Otherwise, the caller always holds the lease.</summary>
     bool IsCluster { get; }
 
     /// <summary>Commits, renews or releases the lease, and then reads from one snapshot, in one round trip.</summary>

@@ -35,12 +35,18 @@ internal sealed class SharedSchema
     private readonly int _leaseMs;
     private long _position;
 
-    private SharedSchema(WorldDefinition definition, ISharedStore store, int leaseMs, bool loadsRows = true)
+    private SharedSchema(
+        WorldDefinition definition,
+        ISharedStore store,
+        int leaseMs,
+        bool loadsRows = true,
+        bool isInUse = false
+    )
     {
         (_definition, _store, _leaseMs) = (definition, store, leaseMs);
         Entry = _stored = Read([EntryKeys.Under(EntryKeys.Schema)])[0].FirstOrDefault().Value;
         _loaded =
-            _stored is not null ? Load(_stored, loadsRows)
+            _stored is not null ? Load(_stored, loadsRows, isInUse)
             : loadsRows ? LoadOldJournal()
             : new SnapshotTarget(definition, [], dropRemovedTables: false);
     }
@@ -81,7 +87,8 @@ internal sealed class SharedSchema
 
     /// <summary>Finds out what <see cref="Migrate"/> would do, and changes nothing.</summary>
     /// <exception cref="JournalStoreException">The store cannot be read.</exception>
-    public static SharedSchema Preview(WorldDefinition definition, ISharedStore store) => new(definition, store, 0);
+    public static SharedSchema Preview(WorldDefinition definition, ISharedStore store, bool isInUse = false) =>
+        new(definition, store, 0, isInUse: isInUse);
 
     /// <summary>Makes the store fit this version. Other nodes cannot write meanwhile.</summary>
     /// <exception cref="SchemaRefusedException">This version cannot migrate the rows. Nothing was changed.</exception>
@@ -115,7 +122,8 @@ internal sealed class SharedSchema
 
     private static string LayoutOf(TableDefinition table) => table.LoadsOnDemand ? $"on demand;{table.Selectors}" : "";
 
-    private SharedSchema Accepted() =>
+    /// <exception cref="SchemaRefusedException">This version cannot migrate the rows.</exception>
+    public SharedSchema Accepted() =>
         Plan.IsRefused
             ? throw new SchemaRefusedException($"In the shared tables: {Plan.ToException("its world").Message}")
             : this;
@@ -159,7 +167,7 @@ internal sealed class SharedSchema
         return writer.Written.ToArray();
     }
 
-    private SnapshotTarget Load(byte[] schema, bool loadsRows)
+    private SnapshotTarget Load(byte[] schema, bool loadsRows, bool isInUse)
     {
         var reader = new PartReader(schema);
         if (!SnapshotReader.TryReadHeader(reader.Raw(reader.UInt32()), out var header))
@@ -199,7 +207,9 @@ internal sealed class SharedSchema
             LoadRows(table.Id, range, page, loaded);
 
         migration.Apply(loaded);
-        Plan = loaded.Complete(new SchemaComparison(header, migration, _definition, false, loaded).Run());
+        Plan = loaded.Complete(
+            new SchemaComparison(header, migration, _definition, false, loaded) { IsInUse = isInUse }.Run()
+        );
         return loaded;
     }
 

@@ -1,0 +1,175 @@
+using System.Text;
+using System.Text.Json;
+using Egregore.Authority;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
+using Egregore.Server.Hosting;
+using Egregore.Server.Nodes;
+using Egregore.Server.Pages;
+using Egregore.Server.Rooms;
+using Egregore.Wire;
+
+namespace Egregore.Server.Operations;
+
+/// <summary>A player's session in a running world.</summary>
+internal sealed record PlayerLocation(string Player, string Room);
+
+/// <summary>The reports of a world's modules.</summary>
+/// <param name="Reports">By the modules' names.</param>
+/// <param name="Panels">The modules that draw their report with <c>/modules/NAME/panel.js</c>.</param>
+/// <param name="Players">The world's sessions.</param>
+/// <param name="TimeMs">The server's clock.</param>
+internal sealed record ModuleReports(
+    IReadOnlyDictionary<string, JsonElement> Reports,
+    IReadOnlyList<string> Panels,
+    int Players,
+    long TimeMs
+);
+
+/// <summary>Answers the console's requests about the worlds that run on this node. Thread-safe.</summary>
+public sealed class NodeAgent
+{
+    private readonly MainWorld _main;
+    private readonly GameRooms _rooms;
+    private readonly RecentLogs _logs;
+    private readonly AuthorityServices _shared;
+    private readonly IServiceProvider _services;
+    private readonly string _build;
+    private readonly string? _here;
+    private readonly NodeDrain _drain;
+    private readonly Succession? _succession;
+
+    internal NodeAgent(IServiceProvider services)
+    {
+        (_services, _build) = (services, services.GetRequiredService<GameFiles>().Build);
+        _main = services.GetRequiredService<MainWorld>();
+        _rooms = services.GetRequiredService<GameRooms>();
+        _logs = services.GetRequiredService<RecentLogs>();
+        _shared = services.GetRequiredService<AuthorityServices>();
+        _drain = services.GetRequiredService<NodeDrain>();
+        (_here, _succession) = (services.GetService<INodes>()?.Here, services.GetService<Succession>());
+    }
+
+    private string Url => _here ?? (_drain.IsDraining && _succession is { } own ? Succession.NameOf(own.Port) : "");
+
+    private WorldInspector Inspector => _services.GetRequiredService<WorldInspector>();
+
+    /// <summary>The other end of <see cref="INodes.AskAllAsync"/>.</summary>
+    /// <exception cref="TimeoutException">A world is stuck or overloaded.</exception>
+    public async Task<byte[]> AnswerAsync(byte[] request) =>
+        await AnswerAsync(JsonSerializer.Deserialize<NodeRequest>(request)!) is { } answer
+            ? JsonSerializer.SerializeToUtf8Bytes(answer)
+            : [];
+
+    internal NodeLoad Load()
+    {
+        var worlds = Worlds(null);
+        var loads = Array.ConvertAll(worlds, world => world.Meter.Load);
+        return new NodeLoad(
+            Url,
+            WorldLoad.Sum(loads),
+            worlds.Count(world => world.RoomName != HostedWorlds.Main),
+            loads.Select(load => load.CpuPercent).DefaultIfEmpty().Max(),
+            _shared.Relays.Percent,
+            Environment.WorkingSet,
+            _logs.Errors
+        )
+        {
+            Version = _build,
+            State = _drain.IsDraining ? "draining" : "up",
+        };
+    }
+
+    internal async Task<object?> AnswerAsync(NodeRequest request)
+    {
+        var (worlds, reputation) = (Worlds(request.Room), _shared.Reputation);
+        return (request.Operation, worlds.FirstOrDefault()) switch
+        {
+            (NodeOperation.Load, _) => Load(),
+            (NodeOperation.Rooms, _) => Array.ConvertAll(worlds, Summarize),
+            (NodeOperation.Log, _) => _logs.LinesOf(request.Room!),
+            (NodeOperation.Incidents, _) => reputation.Incidents.ToArray(),
+            (NodeOperation.Evidence, _) => reputation.EvidenceOf(request.Number, request.Player),
+            (NodeOperation.Locate, _) => Locate(worlds, request.Players),
+            (NodeOperation.Kick, _) => await KickAsync(worlds, request.Player!, request.Text),
+            (NodeOperation.RefreshSanctions, _) => await RefreshSanctionsAsync(),
+            (_, null) => null,
+            (NodeOperation.Announce, _) => Announce(worlds, request.Text),
+            (NodeOperation.Room, var world) => await Inspector.DescribeAsync(world, Summarize(world), request.Player),
+            (NodeOperation.Rows, var world) => await Inspector.RowsAsync(world, request.Text, request.Player),
+            (NodeOperation.Modules, var world) => await ReportModulesAsync(world),
+            (NodeOperation.Replay, var world) => await world.ReadAsync(_ =>
+                world.Motion?.Ticks.Rollback?.ReadReplay() ?? []
+            ),
+            _ => null,
+        };
+    }
+
+    private static PlayerLocation[] Locate(WorldAuthority[] worlds, string[] players) =>
+        [
+            .. from id in players
+            let player = PeerId.TryParse(id, out var parsed) ? parsed : default
+            from world in worlds
+            where world.Sessions.Find(player) is not null
+            select new PlayerLocation(id, world.RoomName),
+        ];
+
+    private static async Task<PlayerLocation[]> KickAsync(WorldAuthority[] worlds, string id, string reason)
+    {
+        _ = PeerId.TryParse(id, out var player);
+        return await Task.WhenAll(
+            worlds
+                .Where(world => world.Sessions.Find(player) is not null)
+                .Select(world =>
+                    world.ReadAsync(_ =>
+                    {
+                        world.Departures.Kick(player, reason, world.NowMs);
+                        return new PlayerLocation(id, world.RoomName);
+                    })
+                )
+        );
+    }
+
+    /// <summary>Returns the number of recipients. Any thread may send, so a stuck world delays nobody.</summary>
+    private static int Announce(WorldAuthority[] worlds, string text)
+    {
+        var (payload, recipients) = (Encoding.UTF8.GetBytes(text), 0);
+        foreach (var session in worlds.SelectMany(world => world.Sessions.All))
+        {
+            recipients += session.Send(Kind.Announcement, payload) ? 1 : 0;
+            session.Flush();
+        }
+
+        return recipients;
+    }
+
+    /// <summary>One world if it runs here, or all of them.</summary>
+    private WorldAuthority[] Worlds(string? room) =>
+        room is null ? [.. new[] { _main.World }.OfType<WorldAuthority>(), .. _rooms.Worlds()]
+        : (room == HostedWorlds.Main ? _main.World : _rooms.FindWorld(room)) is { } world ? [world]
+        : [];
+
+    private RoomSummary Summarize(WorldAuthority world) =>
+        new(
+            world.RoomName,
+            Url,
+            world.Meter.Load,
+            _logs.ErrorsOf(world.RoomName),
+            world.Suspects.Recent(world.NowMs).Length
+        );
+
+    private async Task<object?> RefreshSanctionsAsync()
+    {
+        await _services.GetRequiredService<SanctionStore>().RefreshAsync();
+        return null;
+    }
+
+    private async Task<ModuleReports> ReportModulesAsync(WorldAuthority world)
+    {
+        var reports = world.Statistics is { } statistics
+            ? (await statistics.FullReportAsync().WaitAsync(TimeSpan.FromMilliseconds(WorldHealth.StuckMs))).Modules
+            : await world.ReadAsync(_ => world.Modules.Reports([], 0, world.NowMs));
+        var pages = _services.GetRequiredService<PageFiles>();
+        return new ModuleReports(reports, [.. reports.Keys.Where(pages.HasPanel)], world.Sessions.Count, world.NowMs);
+    }
+}

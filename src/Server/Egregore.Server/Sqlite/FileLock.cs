@@ -1,0 +1,58 @@
+namespace Egregore.Storage.Sqlite;
+
+/// <summary>Locks between processes. The system releases one when its holder ends, even after SIGKILL.</summary>
+internal static class FileLock
+{
+    /// <summary>Creates the file if it is missing. Returns null if another holder has it.</summary>
+    public static FileStream? TryTake(string path)
+    {
+        try
+        {
+            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 0);
+        }
+        catch (IOException) when (File.Exists(path))
+        {
+            return null;
+        }
+    }
+}
+
+/// <summary>
+/// The write lease of a file that several processes share. A waiting process holds a second lock, the turnstile, so the
+/// holder can see that it waits, and cannot take the lease again before it. Not thread-safe.
+/// </summary>
+internal sealed class FileLease(string path) : IDisposable
+{
+    private FileStream? _lease;
+    private FileStream? _turnstile;
+
+    public bool IsContested
+    {
+        get
+        {
+            using var turnstile = FileLock.TryTake(path + ".turnstile.lock");
+            return turnstile is null;
+        }
+    }
+
+    /// <summary>Returns whether this process holds the lease. If not, it stays in line.</summary>
+    public bool TryAcquire()
+    {
+        if (_lease is not null)
+            return true;
+        _turnstile ??= FileLock.TryTake(path + ".turnstile.lock");
+        if (_turnstile is null || (_lease = FileLock.TryTake(path + ".lease.lock")) is null)
+            return false;
+        _turnstile.Dispose();
+        _turnstile = null;
+        return true;
+    }
+
+    /// <summary>Releases the lease, or leaves the line. It can be acquired again.</summary>
+    public void Dispose()
+    {
+        _lease?.Dispose();
+        _turnstile?.Dispose();
+        (_lease, _turnstile) = (null, null);
+    }
+}
