@@ -437,7 +437,8 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         while (true)
         {
             Update();
-            if (ClientCore.MovedTo is null && ClientCore.ServerRefusal is { } refusal)
+            // A world that is stopping moves to another node or version, and the host reconnects to it.
+            if (ClientCore.MovedTo is null && ClientCore.ServerRefusal is { Code: not RefusalCode.Stopping } refusal)
             {
                 throw new HttpRequestException(
                     refusal.Code == RefusalCode.Internal

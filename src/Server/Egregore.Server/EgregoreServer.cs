@@ -117,7 +117,11 @@ public sealed class EgregoreServer : IAsyncDisposable
                 app.Use(succession.ServeAsync);
             }
 
-            app.MapEgregore();
+            // One waits for the database, and the other for the compiler.
+            await Task.WhenAll(
+                Task.Run(() => app.MapEgregore(), cancellationToken),
+                Task.Run(app.Services.GetRequiredService<ConsoleDatabase>, cancellationToken)
+            );
             if (succession is not null)
                 await OpenDataAsync(app.Services, succession, options);
             await app.StartAsync(cancellationToken);
@@ -209,7 +213,6 @@ public sealed class EgregoreServer : IAsyncDisposable
     private static async Task OpenDataAsync(IServiceProvider services, Succession succession, ServerOptions options)
     {
         services.GetRequiredService<ApiKeyring>();
-        services.GetRequiredService<ConsoleDatabase>();
         services.GetRequiredService<IServer>();
         await succession.BeginAsync(inherited =>
         {

@@ -35,8 +35,7 @@ internal sealed partial class WarmUp(
     {
         try
         {
-            await schema.RunAsync(cancellationToken);
-            await logins.RefreshAsync();
+            await Task.WhenAll(schema.RunAsync(cancellationToken), logins.RefreshAsync());
             await roster.RegisterAsync(worlds.Build);
         }
         catch (NpgsqlException e)

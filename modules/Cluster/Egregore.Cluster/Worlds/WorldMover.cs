@@ -12,7 +12,7 @@ internal sealed class WorldMover : IDisposable
     /// <summary>A node gets worlds from the others at this age, so one that crashes at once disturbs nobody.</summary>
     private const int SpreadFromSeconds = 10;
 
-    /// <summary>Matches come and go, which must not keep the other worlds moving for ever.</summary>
+    /// <summary>A node whose matches alone exceed its share gives up after this time.</summary>
     private const int SpreadUntilSeconds = 300;
 
     private const int MovesPerSecond = 4;
@@ -25,6 +25,10 @@ internal sealed class WorldMover : IDisposable
     private readonly SiloAddress _here;
     private readonly PosixSignalRegistration? _signal;
     private volatile bool _isSignalled;
+    private HashSet<SiloAddress> _silos = [];
+
+    // From when a node joins until this one has only its share, or a node leaves.
+    private bool _isSpreading;
 
     public WorldMover(
         NodeRoster roster,
@@ -49,6 +53,10 @@ internal sealed class WorldMover : IDisposable
         if (_isSignalled && !_roster.IsDraining)
             await _roster.DrainAsync([_nodes.Here]);
         var serving = (await _roster.RefreshAsync()).Where(node => !node.IsDraining).ToList();
+        var silos = serving.Select(node => node.Silo).ToHashSet();
+        // After a failover, only the failed node's worlds move.
+        _isSpreading = !silos.IsSubsetOf(_silos) || (_isSpreading && silos.SetEquals(_silos));
+        _silos = silos;
         if (_roster.IsDraining)
         {
             await _worlds.DrainAsync();
@@ -56,15 +64,16 @@ internal sealed class WorldMover : IDisposable
         }
         // During a deploy, a world would move between versions.
         else if (
-            serving.DistinctBy(node => node.Build).Count() == 1
+            _isSpreading
+            && serving.DistinctBy(node => node.Build).Count() == 1
             && serving.Min(node => node.AgeSeconds) is > SpreadFromSeconds and < SpreadUntilSeconds
         )
         {
             var counts = await _directory.CountAsync();
             var share = (int)Math.Ceiling(serving.Average(node => counts.GetValueOrDefault(node.Silo)));
-            foreach (
-                var world in _worlds.Movable().Take(Math.Min(counts.GetValueOrDefault(_here) - share, MovesPerSecond))
-            )
+            var excess = counts.GetValueOrDefault(_here) - share;
+            _isSpreading = excess > 0;
+            foreach (var world in _worlds.Movable().Take(Math.Min(excess, MovesPerSecond)))
             {
                 await Task.Run(() => _worlds.Stop(world), cancel);
                 await _nodes.FindAsync(world, cancel);
