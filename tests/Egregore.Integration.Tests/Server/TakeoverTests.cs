@@ -155,7 +155,6 @@ public sealed partial class TakeoverTests : IAsyncLifetime, IDisposable
         var ada = await JoinAsync("match");
         await CallAsync(ada, Arcade.Calls.Score());
         await StartAsync("two");
-        await Task.Delay(100);
         old.Time.Advance(TimeSpan.FromMinutes(31));
         await UntilAsync(() => _servers[0].Exited.IsCompleted);
         Assert.Equal("two", await VersionOfAsync(ada));

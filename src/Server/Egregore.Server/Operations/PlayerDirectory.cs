@@ -58,8 +58,8 @@ internal sealed class PlayerDirectory(ConsoleDatabase database)
         """;
 
     /// <summary>
-    /// Beyond this, the players who were seen longest ago are evicted. Those who played on one day only go first, since
-    /// anybody can create guests.
+    /// The directory's capacity. The least recently seen players are evicted, and one-day visitors first, since anybody
+    /// can create guests.
     /// </summary>
     internal long PlayersMax { get; init; } = 2_000_000;
 
