@@ -176,14 +176,10 @@ public sealed partial class Eights : Game
     {
         ctx.Emit(new Moved(seat.Number, played));
         if (played is { } card)
-        {
-            Give(seat, Hands.Find(seat.Number)!.Cards.Remove(card));
             Rounds.Put(Running! with { Top = card, Suit = card.Rank == Wild ? wanted : card.Suit });
-        }
         else
-        {
             Take(ctx, seat, 1);
-        }
+        Give(seat, Hands.Find(seat.Number)!.Cards.RemoveAll(held => held == played));
         if (Seats.Find(seat.Number)!.CardCount > 0)
             BeginTurn(ctx, Seats.Rows.FirstOrDefault(next => next.Number > seat.Number) ?? Seats.Rows.First());
         else
@@ -212,9 +208,8 @@ public sealed partial class Eights : Game
     /// <summary>Draws cards. An empty deck is refilled with all cards that are not in play, if there are any.</summary>
     private void Take(ReducerContext ctx, Seat seat, int count)
     {
-        var deck = Decks.Find(0)?.Cards ?? [];
-        if (deck.IsEmpty)
-            deck = ctx.Random.Shuffle(Card.All.Except([Running!.Top, .. Hands.Rows.SelectMany(hand => hand.Cards)]));
+        var unused = Card.All.Except([Running!.Top, .. Hands.Rows.SelectMany(hand => hand.Cards)]);
+        var deck = Decks.Find(0)?.Cards is { IsEmpty: false } rest ? rest : ctx.Random.Shuffle(unused);
         Decks.Put(new(0, [.. deck.Skip(count)]));
         Give(seat, [.. Hands.Find(seat.Number)?.Cards ?? [], .. deck.Take(count)]);
     }
@@ -232,9 +227,7 @@ public sealed partial class Eights : Game
     }
 
     private Seat RequireTurn(ReducerContext ctx) =>
-        SeatOf(ctx.Sender) is { } seat && seat.Number == Running?.Turn
-            ? seat
-            : throw ctx.Reject("It is not your turn.");
+        SeatOf(ctx.Sender) is { } own && own.Number == Running?.Turn ? own : throw ctx.Reject("It is not your turn.");
 
     private Seat? SeatOf(PeerId player) => Seats.Rows.FirstOrDefault(seat => seat.Player == player);
 

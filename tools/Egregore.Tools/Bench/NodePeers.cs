@@ -21,6 +21,8 @@ public static class NodePeers
     /// <exception cref="BenchException">They cannot be installed.</exception>
     internal static async Task InstallAsync(BenchContext context, CancellationToken cancellation)
     {
+        // Without Node, fail now, and not after our side has been measured.
+        Start(context.PeersDirectory, "node", ["--eval", "0"]).Dispose();
         var wanted = Path.Combine(context.PeersDirectory, "package-lock.json");
         var installed = Path.Combine(context.PeersDirectory, "node_modules", ".package-lock.json");
         if (File.Exists(installed) && File.GetLastWriteTimeUtc(installed) >= File.GetLastWriteTimeUtc(wanted))
