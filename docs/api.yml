@@ -2,7 +2,7 @@
 apiRules:
   - include:
       {
-        uidRegex: '^Egregore\.((Modules|Photos|Physics|Server|Server\.Access|Testing|Voxels)\.)?\w+(`\d)?$',
+        uidRegex: '^Egregore\.((Modules|Photos|Physics|Server|Server\.Access|Testing|Voice|Voxels)\.)?\w+(`\d)?$',
         type: Type,
       }
   - include: { uidRegex: ^Egregore\.Client\.Game }

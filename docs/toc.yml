@@ -13,6 +13,8 @@
       href: guides/game-loop.md
     - name: Hide information
       href: guides/hidden-information.md
+    - name: Build a large world
+      href: guides/large-worlds.md
     - name: Run a room
       href: guides/rooms.md
     - name: Match players
@@ -61,6 +63,8 @@
       href: guides/dialogs.md
     - name: The arena's village
       href: guides/village.md
+    - name: Voice chat
+      href: guides/voice.md
     - name: Photos
       href: guides/photo.md
     - name: Help for weak devices

@@ -10,6 +10,7 @@ const SCHEMAS = {
   'src/modules/content/content_generated.ts': '../modules/Content/Egregore.Content/content.fbs',
   'src/modules/content/sharing_generated.ts': '../modules/Content/Egregore.Content/sharing.fbs',
   'src/modules/photos/photos_generated.ts': '../modules/Photos/Egregore.Photos.Server/photos.fbs',
+  'src/modules/voice/voice_generated.ts': '../modules/Voice/Egregore.Voice.Server/voice.fbs',
 };
 const FRAME = '../src/Client/Egregore.Tab/FrameFormat.cs';
 const NEIGHBOUR = '../src/Netcode/Replicated/Client/Neighbour.cs';

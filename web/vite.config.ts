@@ -91,6 +91,7 @@ const MODULES: Record<string, Entries> = {
   payments: { market: 'market.html', 'modules/wallet': 'wallet.ts', 'modules/payments/panel': 'panel.ts' },
   photos: { 'modules/photos': 'main.ts' },
   physics: { 'modules/physics/panel': 'panel.ts' },
+  voice: { 'modules/voice': 'main.ts' },
 };
 
 export default defineConfig(({ mode }) => {

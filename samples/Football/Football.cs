@@ -1,4 +1,5 @@
 using Egregore;
+using Egregore.Voice;
 
 /// <summary>Football with discs, for two teams of up to four. Every client simulates the match.</summary>
 public partial class Football : Game
@@ -65,6 +66,9 @@ public partial class Football : Game
     public override int? RoomKeepMinutes => 60;
     protected override Netcode Netcode => IsReplicated ? Netcode.Replicated : Netcode.Rollback;
     protected override IMotion Motion => new Controls<Pad> { TickRateHz = TicksPerSecond };
+
+    // Teammates can talk to each other.
+    public override IReadOnlyList<Module> Modules => [new VoiceModule { Team = id => Members.Find(id)?.Seat % 2 }];
 
     // Bots play until others are found.
     protected override MatchRules OnMatch(ReducerContext ctx) =>

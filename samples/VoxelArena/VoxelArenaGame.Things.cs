@@ -50,7 +50,7 @@ public partial class VoxelArenaGame
     /// <param name="Speaker">The character that it belongs to; 0 if it is independent.</param>
     /// <param name="Name">The display name.</param>
     /// <param name="Creation">The serialized asset, as defined in <c>content.fbs</c>.</param>
-    [Table]
+    [Table(Range = ViewRange)]
     public partial record Thing(
         [Key] ulong Id,
         ThingKind Kind,

@@ -17,6 +17,9 @@ namespace VoxelArena;
 /// </summary>
 public partial class VoxelArenaGame : Game
 {
+    /// <summary>The farthest view that the page offers, in blocks.</summary>
+    private const int ViewRange = 192;
+
     // The sources are in kernels/examples. A machine compiles each array only once.
     private static readonly ReadOnlyMemory<byte> Spoon = Kernel("spoon");
     private static readonly ReadOnlyMemory<byte> ShortNames = Kernel("short-names");
@@ -56,7 +59,7 @@ public partial class VoxelArenaGame : Game
     /// <param name="Kind">The current kind; air if the block was dug.</param>
     /// <param name="By">The player who changed it last.</param>
     /// <param name="Changed">The world time of that change, in milliseconds.</param>
-    [Table]
+    [Table(Range = ViewRange)]
     public partial record Block([Key] ulong At, BlockKind Kind, PeerRef By, long Changed)
     {
         /// <summary>The chunk that it is in.</summary>
@@ -84,7 +87,7 @@ public partial class VoxelArenaGame : Game
     /// <param name="Rigid">Its shape, pose and motion.</param>
     /// <param name="Born">The world time of its creation, in milliseconds.</param>
     /// <param name="By">The player who created it.</param>
-    [Table(Version = 2)]
+    [Table(Version = 2, Range = ViewRange)]
     public partial record Body([Key] ulong Id, BodyKind Kind, BlockKind Block, RigidBody Rigid, long Born, PeerRef By)
     {
         /// <summary>Whether it is rubble, which is removed first when the body limit is reached.</summary>
@@ -111,9 +114,6 @@ public partial class VoxelArenaGame : Game
 
     /// <inheritdoc/>
     public override string Name => "voxel-arena";
-
-    /// <inheritdoc/>
-    public override int ViewCells => 12;
 
     /// <summary>The generated terrain.</summary>
     public TerrainCache Terrain =>

@@ -33,6 +33,7 @@ public sealed class PublicApiTests
     [InlineData("Egregore.Npcs")]
     [InlineData("Egregore.Npcs.Server")]
     [InlineData("Egregore.Photos")]
+    [InlineData("Egregore.Voice")]
     [InlineData("Egregore.Cluster")]
     [InlineData("Egregore.Client")]
     [InlineData("Egregore.Game")]

@@ -35,6 +35,7 @@ public sealed class ReferenceTests
         "Egregore.Photos",
         "Egregore.Physics",
         "Egregore.SharedState",
+        "Egregore.Voice",
         "Egregore.Voxels",
     ];
 

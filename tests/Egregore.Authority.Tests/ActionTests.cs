@@ -7,22 +7,20 @@ namespace Egregore.Authority.Tests;
 public sealed class ActionTests
 {
     [Fact]
-    public void A_call_is_answered_once_it_is_durable_and_its_rows_reach_the_subscribers()
+    public void A_call_is_answered_once_it_is_durable_and_its_rows_reach_the_others()
     {
         var world = LineWorld.Start();
         var actor = RawClient.Join(world);
         var watcher = RawClient.Join(world);
-        watcher.Send(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
-        watcher.Receive(Kind.Delta, r => r.As<Delta>().Initial == 1);
+        watcher.Receive(Kind.Delta);
         actor.SendCall(1, "set-mark", new SetMark { Id = 3, Text = "hello" }.ToArray());
         var result = actor.Receive(Kind.CallResult).As<CallResult>();
         Assert.Equal((RefusalCode.None, 1u), (result.Code, result.Request));
         Assert.NotEqual(0UL, result.Transaction);
 
-        var delta = watcher.Receive(Kind.Delta).As<Delta>();
-        var row = Assert.Single(Assert.Single(delta.Tables).Upserts);
-        Assert.Equal(VerifyError.None, Mark.TryRead(row.Bytes.Span, out var mark));
-        Assert.Equal((3u, "hello"), (mark!.Id, mark.Text));
+        watcher.Receive(Kind.Delta);
+        var mark = Assert.Single(watcher.Marks);
+        Assert.Equal((3u, "hello"), (mark.Id, mark.Text));
     }
 
     [Fact]

@@ -97,12 +97,12 @@ public sealed class CrowdTests
         foreach (var (i, client) in clients.Index())
             client.Teleport(i * 2 * Block);
 
-        // They meet in the first second. All bytes of the next four seconds are counted.
+        // They meet in the first second. All bytes of the next four seconds are counted. No step is predictable.
         for (var tick = 1; tick <= 100; tick++)
         {
             world.NextTick();
             foreach (var client in clients)
-                client.SendInputs(client.Tick + 1, new(40, 20));
+                client.SendInputs(client.Tick + 1, new((sbyte)(40 + (tick % 2)), 20));
             if (tick == 20)
                 clients[0].Drain();
         }

@@ -38,22 +38,7 @@ public sealed class HiddenRowLeakTests
         if (zoneCells > 0)
             Assert.Single(world.Rows<Hand>("z-1-0"));
 
-        // Eve tries every kind of subscription, with and without patches.
-        var id = 100u;
-        foreach (var table in eve.ClientCore.World.Tables)
-        {
-            foreach (var schema in (ulong[])[table.Schema.Hash, 0])
-            {
-                var all = new Subscribe { TableName = table.Name, RowSchema = schema };
-                SubscribeAndWait(all);
-                foreach (var index in table.IndexNames)
-                    SubscribeAndWait(all with { Index = index, Key = KeyOf(1) });
-                if (table.HasCells)
-                    SubscribeAndWait(all with { Area = true, CellX = 14, Radius = 4 });
-            }
-        }
-
-        // She resumes her session, starts a new one after a restart, and changes sides with Ada.
+        // Eve resumes her session, starts a new one after a restart, and changes sides with Ada.
         eve.IsOffline = true;
         Play();
         eve.IsOffline = false;
@@ -86,21 +71,6 @@ public sealed class HiddenRowLeakTests
             world.Advance(seconds: 0.5);
         }
 
-        void SubscribeAndWait(Subscribe subscribe)
-        {
-            var answers = toEve.Answers;
-            Send(subscribe with { Id = ++id });
-            world.AdvanceUntil(() => toEve.Answers > answers);
-            ada.Call(Calls.Hold($"{Secret} hand {id}"));
-            Send(subscribe with { Id = id, Cancel = true });
-        }
-
-        void Send(Subscribe subscribe)
-        {
-            eve.Client.Batch(Envelopes.Write(Kind.Subscribe, 0, subscribe.ToArray()));
-            eve.Client.Flush();
-        }
-
         void Walk(TestPlayer player, int x)
         {
             player.Move(new TopDownInput((sbyte)(x > player.Position.X ? 127 : -127), 0));
@@ -109,43 +79,46 @@ public sealed class HiddenRowLeakTests
         }
     }
 
-    [Theory]
-    [InlineData("cards", "rank")]
-    [InlineData("plans", "target")]
-    [InlineData("members", "team")]
-    public void A_subscription_does_not_reveal_whether_hidden_rows_match(string table, string index)
+    [Fact]
+    public void A_players_deltas_and_their_times_do_not_depend_on_hidden_rows()
     {
-        Assert.Equal(Guess(actual: 7), Guess(actual: 8));
+        const int Rounds = 4;
+        var deltas = Watch(hidden: 7);
+        Assert.InRange(deltas.Count, 2 * Rounds, int.MaxValue);
+        Assert.Equal(deltas, Watch(hidden: 500));
 
-        // Returns the server's answers, and the times at which the subscription budget let them through.
-        List<string> Guess(int actual)
+        // Returns Eve's deltas, and the times at which her small budget let them through.
+        static List<string> Watch(int hidden)
         {
-            var options = LineWorld.Unlinked with { SubscriptionBytesPerSecond = 1_024 };
-            var world = LineWorld.Start(options, () => new Spies());
-            world.Call(Calls.Stack(actual));
-            var eve = RawClient.Join(world);
-            var guess = new Subscribe
+            var world = LineWorld.Start(LineWorld.Unlinked with { RowBytesPerSecond = 1_024 }, () => new Spies());
+            world.Call(Calls.Stack(hidden));
+            var (ada, eve) = (RawClient.Join(world), RawClient.Join(world));
+            var seen = new List<string>();
+            for (var round = 1; round <= Rounds; round++)
             {
-                TableName = table,
-                Index = index,
-                Key = KeyOf(7),
-            };
-            var answers = new List<string>();
-            for (var id = 1u; id <= 8; id++)
-            {
-                eve.Send(Kind.Subscribe, guess with { Id = id });
-                var answer = eve.Receive(Kind.Delta, delta => delta.As<Delta>().Initial == id);
-                answers.Add($"{world.NowMs} {Convert.ToHexString(answer.Payload)}");
+                Record(seconds: 15);
+                world.Call(Calls.Stack(hidden + round));
+                // Ada takes one of the stacked cards in one world, and a new card in the other.
+                Call(ada, round, Calls.Draw(hidden + round, hidden, new string('x', hidden)));
+                Call(eve, round, Calls.Draw(1_000 + round, 7, "her own"));
+                Record(seconds: 1);
+                eve = RawClient.Join(world, eve.Key, eve.Welcome.Session);
             }
-            return answers;
-        }
-    }
+            return seen;
 
-    private static byte[] KeyOf(int value)
-    {
-        var bytes = new byte[sizeof(int)];
-        KeyCodec.For<int>().Write(value, bytes);
-        return bytes;
+            void Record(int seconds)
+            {
+                for (var step = 0; step < 100 * seconds; step++)
+                {
+                    world.Advance(seconds: 0.01);
+                    foreach (var delta in eve.Drain().Where(message => message.Kind is Kind.Delta or Kind.Part))
+                        seen.Add($"{world.NowMs} {Convert.ToHexString(delta.Payload)}");
+                }
+            }
+        }
+
+        static void Call(RawClient client, int request, ReducerCall call) =>
+            client.SendCall((uint)request, call.Reducer, call.Arguments.ToArray(), tick: 0);
     }
 
     private static (TestPlayer Player, Tap Tap) Tapped(TestWorld world, string name)
@@ -162,15 +135,10 @@ public sealed class HiddenRowLeakTests
 
         public bool HasUsedMesh { get; private set; }
 
-        /// <summary>How many subscriptions the server has answered.</summary>
-        public int Answers { get; private set; }
-
         public void Record(PeerId from, byte[] message)
         {
             _messages.Add(message);
             HasUsedMesh |= !from.IsNone;
-            if (from.IsNone && Received.Of(message) is { Kind: Kind.Delta } delta && delta.As<Delta>().Initial != 0)
-                Answers++;
         }
 
         public bool Has(string text)

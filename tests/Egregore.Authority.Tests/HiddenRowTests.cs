@@ -95,7 +95,7 @@ public sealed class HiddenRowTests
 
         Assert.Equal("north", Assert.Single(_ada.Rows<Plan>()).Text);
         Assert.Equal(2, _world.Rows<Plan>("blue").Count);
-        Assert.Contains(_world.Log, line => line.Contains("method of the table plans failed") && line.Contains(says));
+        Assert.Contains(_world.Log, line => line.Contains("of the table plans failed") && line.Contains(says));
     }
 
     [Fact]

@@ -7,7 +7,7 @@ namespace Egregore.Authority.Tests;
 /// <summary>Clients of games and servers whose settings are at their limits.</summary>
 public sealed class LimitTests
 {
-    // More subscriptions than the server's burst of messages.
+    // More tables than the server's burst of messages.
     [Theory]
     [InlineData(45, 20)]
     [InlineData(450, 200)]

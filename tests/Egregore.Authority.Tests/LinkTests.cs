@@ -95,7 +95,7 @@ public sealed class LinkTests
     [Fact]
     public void A_large_mesh_gets_long_links_to_players_that_the_server_has_drawn()
     {
-        var world = Start(() => new Lounge { Side = 360 }, new() { Interest = new() { Radius = 40 } });
+        var world = Start(() => new Lounge { Side = 360, Sight = 40 });
         var players = Enumerable.Range(0, 24).Select(i => world.Join($"P{i}")).ToArray();
         world.Advance(seconds: 8);
         var far = players.Count(one =>

@@ -47,7 +47,7 @@ public sealed class PlaceTests
         world.Advance(seconds: 20);
 
         var second = RawClient.Join(world, first.Key, first.Welcome.Session);
-        Assert.True(second.Welcome.Resumed);
+        Assert.Equal(first.Welcome.Session, second.Welcome.Session);
         Assert.Equal(LineGame.State(3 * Block, 0), second.Welcome.State.ToArray());
         Assert.Equal(3 * Block, CallAndRead(world, second, 1));
         second.Walk(new(Block), ticks: 2);

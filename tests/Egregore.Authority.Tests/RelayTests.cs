@@ -20,6 +20,8 @@ public sealed class RelayTests
         var world = LineWorld.Start();
         var from = RawClient.Join(world);
         var to = RawClient.Join(world);
+        world.Advance(seconds: 1);
+        to.Drain();
         from.Send(kind, [1, 2, 3], target: to.Id);
         Assert.Equal(RefusalCode.Forbidden, from.Receive(Kind.Refusal).As<Refusal>().Code);
         to.Send(Kind.Ping, new Ping { Id = 4 });

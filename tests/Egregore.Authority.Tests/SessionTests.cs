@@ -51,27 +51,19 @@ public sealed class SessionTests
         var world = LineWorld.Start();
         var watcher = RawClient.Join(world);
         var first = RawClient.Join(world);
-        first.Send(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
-        first.Receive(Kind.Delta, r => r.As<Delta>().Initial == 1);
+        first.Receive(Kind.Delta);
         first.Abort();
 
         watcher.SendCall(1, "set-mark", new SetMark { Id = 5, Text = "while away" }.ToArray());
         Assert.Equal(RefusalCode.None, watcher.Receive(Kind.CallResult).As<CallResult>().Code);
 
         var thief = RawClient.Join(world, session: first.Welcome.Session);
-        Assert.False(thief.Welcome.Resumed);
         Assert.NotEqual(first.Welcome.Session, thief.Welcome.Session);
 
-        var second = RawClient.Join(
-            world,
-            first.Key,
-            first.Welcome.Session,
-            lastTransaction: first.Welcome.Transaction
-        );
-        Assert.True(second.Welcome.Resumed);
+        var second = RawClient.Join(world, first.Key, first.Welcome.Session);
         Assert.Equal(first.Welcome.Session, second.Welcome.Session);
-        var delta = second.Receive(Kind.Delta).As<Delta>();
-        Assert.Equal("marks", Assert.Single(delta.Tables).Name);
+        second.Receive(Kind.Delta);
+        Assert.Equal("while away", Assert.Single(second.Marks).Text);
     }
 
     [Fact]
@@ -95,7 +87,7 @@ public sealed class SessionTests
         world.Advance(seconds: 0.6);
         Assert.Equal(0, world.Sessions().Count);
         var second = RawClient.Join(world, first.Key, first.Welcome.Session);
-        Assert.False(second.Welcome.Resumed);
+        Assert.NotEqual(first.Welcome.Session, second.Welcome.Session);
     }
 
     [Fact]
@@ -103,9 +95,8 @@ public sealed class SessionTests
     {
         var world = LineWorld.Start(game: () => new PresenceGame());
         var watcher = RawClient.Join(world);
-        watcher.Send(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
         var first = RawClient.Join(world);
-        watcher.Receive(Kind.Delta, PresenceGame.HasRecord(first.Id, "+"));
+        world.AdvanceUntil(() => PresenceGame.HasRecord(watcher, first.Id, "+"));
         first.Abort();
         world.AdvanceUntil(() => world.Sessions().ConnectionCount == 1);
         var second = RawClient.Join(world, first.Key);
@@ -122,17 +113,15 @@ public sealed class SessionTests
     {
         var world = LineWorld.Start(game: () => new PresenceGame());
         var watcher = RawClient.Join(world);
-        watcher.Send(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
         var first = RawClient.Join(world);
         first.Send(Kind.PeerLeave, new PeerLeave { Peer = watcher.Id });
         Assert.Equal(RefusalCode.Malformed, first.Receive(Kind.Refusal).As<Refusal>().Code);
         first.Send(Kind.PeerLeave, new PeerLeave { Peer = first.Id });
         first.ReceiveUntilClosed();
         Assert.Equal(CloseStatus.Normal, first.Connection.Status);
-        watcher.Receive(Kind.Delta, PresenceGame.HasRecord(first.Id, "+-"));
+        world.AdvanceUntil(() => PresenceGame.HasRecord(watcher, first.Id, "+-"));
         var second = RawClient.Join(world, first.Key, first.Welcome.Session);
-        Assert.False(second.Welcome.Resumed);
         Assert.NotEqual(first.Welcome.Session, second.Welcome.Session);
-        watcher.Receive(Kind.Delta, PresenceGame.HasRecord(first.Id, "+-+"));
+        world.AdvanceUntil(() => PresenceGame.HasRecord(watcher, first.Id, "+-+"));
     }
 }

@@ -138,8 +138,8 @@ public sealed partial class SplitTests
         var ticks = new HashSet<long>();
         world.AdvanceUntil(() =>
         {
-            bob.Move(new TopDownInput((sbyte)(bob.ClientCore.Player.Tick / 10 % 2 == 0 ? 127 : -127), 0));
-            return ada.ClientCore.Neighbours is [var seen] && ticks.Add(seen.Track.NewestTick) && ticks.Count > 30;
+            bob.Move(new TopDownInput((sbyte)(bob.ClientCore.Player.Tick % 2 == 0 ? 127 : -127), 0));
+            return ada.ClientCore.Neighbours is [var seen] && ticks.Add(seen.Track.HeardTick) && ticks.Count > 30;
         });
         Assert.Equal(framesInTwoTicks, ticks.CountBy(tick => tick / 2).Max(pair => pair.Value));
     }

@@ -47,6 +47,16 @@ public sealed class BenchCommandTests
         Assert.True(lines["net.late"].Value < 1, lines["net.late"].Note);
     }
 
+    [Fact]
+    public async Task The_area_world_measures_both_kinds_of_client_or_says_that_it_needs_root()
+    {
+        if (await RunInNamespacesAsync("world", "--part", "rts") is not { } lines)
+            return;
+
+        Assert.Equal(["world.rts_bytes", "world.rts_thin_bytes"], lines.Keys);
+        Assert.All(lines.Values, line => Assert.InRange(line.Value!.Value, 1_000, 40_000));
+    }
+
     [Theory]
     [InlineData("football")]
     [InlineData("skirmish")]

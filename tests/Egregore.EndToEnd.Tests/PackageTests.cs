@@ -12,6 +12,7 @@ public sealed class PackageTests
     [
         "Egregore",
         "Egregore.Payments",
+        "Egregore.Voice",
         .. "Server Client Testing Authority Accounts Helpers Physics Photos Content Language Npcs Voxels Cluster WebRtc"
             .Split(' ')
             .Select(name => "Egregore." + name),

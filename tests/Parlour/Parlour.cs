@@ -51,7 +51,8 @@ public sealed partial class Parlour : Game
             Height = 40,
         };
 
-    protected override IReadOnlyList<Area> Areas => [new Area("well", Position.At(28, 18), Position.At(32, 22))];
+    protected override IReadOnlyList<Area> Areas =>
+        [new Area("well", Position.At(28, 18), Position.At(32, 22)) { IsEnteredByTeleport = true }];
 
     private Setup Table => Setups.Find(0)!;
 

@@ -353,8 +353,6 @@ export interface Members {
   readonly latencyMs: number | null;
   /** The number of reducer calls that the server has not answered yet. */
   readonly waiting: number;
-  /** The radius of interest for rows with a cell, in cells of 16 units: 0 to the game's `ViewCells`, default 6. */
-  view: number;
   /**
    * Sets the player's input until the next call; omitted fields are 0. A function is called before each step, even in a
    * hidden tab, and at each key, button and touch. A press counts however short it is.
@@ -413,6 +411,11 @@ export interface Members {
   module(name: string): Module;
   /** Connection metrics, for a panel that refreshes a few times a second. */
   figures(): Figures;
+  /**
+   * For a module that opens WebRTC connections of its own: the host name of the server, which may answer STUN (empty
+   * without a connection), and whether the player has joined with `hideAddress`.
+   */
+  readonly linkSettings: { readonly serverHost: string; readonly hidesAddress: boolean };
   /** The browser's WebRTC statistics for each direct link. */
   links(): Promise<Link[]>;
   /** The milliseconds spent in .NET in the last step, including its work since the previous step. */

@@ -22,5 +22,7 @@ export function repliesTo(message: Uint8Array): Uint8Array[] {
   return [
     wire.envelope(Kind.Welcome, wire.Welcome.write({ session: 1n, time })),
     wire.envelope(Kind.OwnState, wire.OwnState.write({ state: new Uint8Array(18) })),
+    // A first delta without rows.
+    wire.envelope(Kind.Delta, Uint8Array.of(1, 0, 0, 0)),
   ];
 }

@@ -63,7 +63,7 @@ function loggingHost(game: GameDescription, lines: string[], now: () => number):
         lines.push(`send ${request} ${reducer}`);
       } else if (header.kind === Kind.Hello) {
         const hello = Hello.read(payload);
-        lines.push(`hello ${hello.game} ${hello.protocol} ${hello.session} ${hello.lastTransaction}`);
+        lines.push(`hello ${hello.game} ${hello.protocol} ${hello.session}`);
       }
     },
     row: (table, row, isThere) =>

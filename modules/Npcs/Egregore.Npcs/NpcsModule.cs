@@ -9,7 +9,7 @@ namespace Egregore.Npcs;
 /// NPCs: computer players that move by the game's motion, call its reducers, and see only what a player would. Reducers
 /// create them with <see cref="NpcRules.Spawn{TKind}"/>.
 /// </summary>
-/// <remarks>It does not work in a game with zones.</remarks>
+/// <remarks>In a game with zones, an NPC stays in the zone that has spawned it. Zones must not split.</remarks>
 [ServerModule("Egregore.Npcs.Server.NpcsServer, Egregore.Npcs.Server")]
 public sealed partial class NpcsModule : Module
 {
@@ -31,12 +31,12 @@ public sealed partial class NpcsModule : Module
         }
     }
 
-    /// <summary>An NPC. Every player receives these rows.</summary>
+    /// <summary>An NPC. The players who see it receive its row.</summary>
     /// <param name="Id">Its id as a player.</param>
     /// <param name="Kind">The <see cref="NpcKind.Name"/> of its kind.</param>
     /// <param name="Name">The name that players see.</param>
     [Table]
-    public partial record Npc([Key] PeerId Id, string Kind, string Name);
+    public partial record Npc([Key, Nearby] PeerId Id, string Kind, string Name);
 
     /// <summary>What an NPC is doing now. The rows stay on the server, and are not stored.</summary>
     /// <param name="Id">The NPC.</param>
@@ -117,6 +117,9 @@ public sealed partial class NpcsModule : Module
     /// <inheritdoc/>
     public override int BotsMax => NpcsMax;
 
+    /// <inheritdoc/>
+    public override string? NameOf(Database db, PeerId player) => db.Table<Npc, PeerId>().Find(player)?.Name;
+
     internal ImmutableArray<NpcKind> Kinds { get; }
 
     /// <summary>Null on a client.</summary>
@@ -148,9 +151,8 @@ public sealed partial class NpcsModule : Module
         if (Npcs.Count >= NpcsMax)
             throw ctx.Reject($"The world already has {NpcsMax} NPCs (NpcsMax).");
         var id = new PeerId(ctx.Random.NextUInt64(), ctx.Random.NextUInt64());
-        var npc = Npcs.Insert(new Npc(id, kind.Name, PlayerName.Clean(name ?? kind.Name)));
+        Npcs.Insert(new Npc(id, kind.Name, PlayerName.Clean(name ?? kind.Name)));
         NpcRecords.Insert(new NpcRecord(id, Home: null, at, ctx.WorldTimeMs));
-        BotRules.NameBot(ctx, id, npc.Name);
         return id;
     }
 

@@ -44,6 +44,14 @@ if (world.isSpectator) {
 const usePower = () => world.usePower().catch((error) => announce(error.message, 2));
 $('#power').onclick = usePower;
 $('#invite').onclick = () => share(`?room=${world.room}`);
+// The script for voice chat loads only when a player asks for it.
+$('#voice').hidden = world.isSpectator;
+$('#voice').onclick = async () => {
+  const { voiceControl } = await import('./modules/voice.js');
+  if ($('#voice').hidden) return;
+  $('#voice').hidden = true;
+  voiceControl(world, { parent: $('main'), isOpen: true });
+};
 world.move(listen($('#stick'), $('#kick'), usePower, pitch.toPitch));
 
 // The same code draws the live match and a replay.

@@ -1,49 +1,155 @@
-import { join } from './egregore.js';
+import { join, load } from './egregore.js';
+import { voiceControl } from './modules/voice.js';
+import { Scene } from './scene.js';
 
-const SCALE = 8;
+// These repeat the rules' constants.
+const REACH = 2.5;
+const STRIKE_MS = 800;
+const SKILLS = { whirl: { level: 2, waitMs: 6000 }, bolt: { level: 4, waitMs: 4000 } };
 
-const world = await join({ name: new URLSearchParams(location.search).get('name') ?? 'Guest' });
-const canvas = document.querySelector('#land');
-const land = canvas.getContext('2d');
+const $ = (id) => document.getElementById(id);
 const keys = new Set();
-addEventListener('keydown', (e) => {
-  if (e.key === ' ' && !e.repeat) world.plant().catch((error) => tell(error.message));
-  if (e.key.startsWith('Arrow') || e.key === ' ') e.preventDefault();
-  keys.add(e.key);
-});
-addEventListener('keyup', (e) => keys.delete(e.key));
+let target = null; // the monster that the hero attacks
+let pressed = null; // where the pointer is held down, in pixels
+let tapped = null; // a destination that no step has taken yet, in tiles
+let isSteering = false;
+let strikeAt = 0;
+let newsTimer = 0;
 
-world.move(() => ({
-  x: 127 * (keys.has('ArrowRight') - keys.has('ArrowLeft')),
-  y: 127 * (keys.has('ArrowDown') - keys.has('ArrowUp')),
-}));
+const world = await enter();
+const scene = new Scene(world, $('land'), $('chart'));
+const skills = {
+  whirl: () => world.whirl(),
+  bolt: () => world.bolt(target ?? nearestMonster() ?? { x: world.me.x, y: world.me.y + 1 }),
+  eat: () => world.eat(),
+  forge: () => world.forge().then(() => tell('The smith hands you a better sword.')),
+  home: () => world.goHome().then(() => (target = null)),
+};
+voiceControl(world);
+
+world.move(() => {
+  const [x, y] = [axis('ArrowRight KeyD', 'ArrowLeft KeyA'), axis('ArrowDown KeyS', 'ArrowUp KeyW')];
+  const isChasing = target && distanceTo(target) > REACH - 0.3;
+  const steered = x || y ? { x: world.me.x + 2 * x, y: world.me.y + 2 * y } : isChasing ? target : null;
+  // An order to the hero's own position stops it.
+  const goal = tapped ?? (pressed && scene.tileAt(pressed)) ?? steered ?? (isSteering ? world.me : null);
+  [tapped, isSteering] = [null, steered !== null];
+  return goal ? { rawX: Math.round(goal.x * 256), rawY: Math.round(goal.y * 256) } : { rawX: 0, rawY: 0 };
+});
+
+$('land').addEventListener('pointerdown', (event) => {
+  const at = scene.tileAt(event);
+  target = nearestMonster(at, 1.6);
+  if (!target) [pressed, tapped] = [event, scene.mark(at)];
+  $('land').setPointerCapture(event.pointerId);
+});
+$('land').addEventListener('pointermove', (event) => (pressed &&= event));
+$('land').addEventListener('lostpointercapture', () => (pressed = null));
+for (const button of $('skills').children) button.addEventListener('click', () => use(button.dataset.skill));
+
+addEventListener('keydown', (event) => {
+  if (event.target.closest('input, .egregore-voice') || event.ctrlKey || event.metaKey) return;
+  keys.add(event.code);
+  const skill = Object.keys(skills)[event.key - 1];
+  if (skill) use(skill);
+  else if (event.code === 'Space') target = nearestMonster();
+  else if (event.code === 'Enter' && event.target === document.body) $('text').focus();
+  else return;
+  event.preventDefault();
+});
+addEventListener('keyup', (event) => keys.delete(event.code));
+addEventListener('blur', () => keys.clear());
+
+$('say').addEventListener('submit', (event) => {
+  event.preventDefault();
+  if ($('text').value) world.say($('text').value);
+  $('text').value = '';
+  $('text').blur();
+});
+world.onSay(({ name, text }) => {
+  const line = Object.assign(document.createElement('li'), { textContent: `${name}: ${text}` });
+  $('said').replaceChildren(...[...$('said').children].slice(-4), line);
+  setTimeout(() => line.remove(), 20_000);
+});
+world.onNews(({ text }) => tell(text));
+world.onNotice(tell);
 
 world.onFrame(() => {
-  land.clearRect(0, 0, canvas.width, canvas.height);
-  for (const tree of world.trees) dot(tree, 10, 'forestgreen');
-  for (const player of world.players) dot(player, 8, player === world.me ? 'tomato' : 'steelblue');
+  const [hero, fighter] = [world.heroes.get(world.self), world.fighters.get(world.self)];
+  if (!world.players.includes(target) || distanceTo(target) > 20) target = null;
+  if (target && distanceTo(target) <= REACH && performance.now() >= strikeAt) {
+    strikeAt = performance.now() + STRIKE_MS;
+    world.strike(target.id).catch(() => (target = null));
+  }
+  scene.draw(target);
+  if (hero && fighter) showHero(hero, fighter);
+});
+// The hero strikes back, unless the player is busy with something else.
+world.fighters.onChange((now, before) => {
+  if (now?.id === world.self && now.health < before?.health && !world.me.wayX) target ??= nearestMonster(world.me, 4);
 });
 
-// Twice a second, try to pick from a nearby tree.
-setInterval(() => {
-  const near = world.trees.find((tree) => tree.planter !== world.self && far(tree) < 3);
-  if (near) world.pick(near.id).catch(() => {});
-}, 500);
+/** Shows the title screen until the player has joined. A reloaded tab skips it. */
+async function enter() {
+  load().catch(() => {});
+  $('name').value = localStorage.heroName ?? '';
+  for (let name = new URLSearchParams(location.search).get('name') ?? sessionStorage.heroName; ; name = null) {
+    name ??= await new Promise((resolve) => {
+      $('title').onsubmit = (event) => (event.preventDefault(), resolve($('name').value));
+    });
+    $('problem').textContent = 'Loading…';
+    try {
+      const joined = await join({ name });
+      localStorage.heroName = sessionStorage.heroName = name;
+      [$('title').hidden, $('hud').hidden] = [true, false];
+      return joined;
+    } catch (error) {
+      $('problem').textContent = error.message;
+    }
+  }
+}
 
-world.baskets.onChange(() => tell(`Apples: ${world.baskets.get(world.self)?.apples ?? 0}`));
+function showHero(hero, { level, health, healthMax }) {
+  const xpOf = (n) => 20 * (n - 1) ** 2;
+  $('who').textContent = `${world.me.name}, level ${level}`;
+  $('health').style.width = `${(100 * health) / healthMax}%`;
+  $('health-text').textContent = `${health} / ${healthMax}`;
+  $('xp').style.width = `${Math.min(100, (100 * (hero.xp - xpOf(level))) / (xpOf(level + 1) - xpOf(level)))}%`;
+  $('wealth').textContent = `${hero.gold} gold, sword of grade ${hero.sword}`;
+  $('apples').textContent = `Eat (${hero.apples})`;
+  $('quest').textContent =
+    hero.prey === 'Rotking'
+      ? 'Defeat the Rotking in the cave.'
+      : `Follow the road south. ${{ Wolf: 'Wolves' }[hero.prey] ?? `${hero.prey}s`} to defeat: ${hero.left}`;
+  for (const [name, skill] of Object.entries(SKILLS)) {
+    const button = $('skills').querySelector(`[data-skill=${name}]`);
+    const leftMs = Math.max(0, Number(hero[`${name}Ms`]) - world.timeMs);
+    button.style.setProperty('--wait', `${(100 * leftMs) / skill.waitMs}%`);
+    button.ariaDisabled = level < skill.level || leftMs > 0;
+  }
+}
 
-function far({ x, y }) {
-  return Math.hypot(x - world.me.x, y - world.me.y);
+function use(skill) {
+  skills[skill]().catch((error) => tell(error.message));
 }
 
 function tell(text) {
-  document.querySelector('#basket').textContent = text;
+  $('news').textContent = text;
+  clearTimeout(newsTimer);
+  newsTimer = setTimeout(() => ($('news').textContent = ''), 3500);
 }
 
-/** The view scrolls, so that the local player stays in the centre. */
-function dot({ x, y }, radius, colour) {
-  land.fillStyle = colour;
-  land.beginPath();
-  land.arc((x - world.me.x) * SCALE + canvas.width / 2, (y - world.me.y) * SCALE + canvas.height / 2, radius, 0, 7);
-  land.fill();
+function axis(more, less) {
+  const isHeld = (codes) => codes.split(' ').some((code) => keys.has(code));
+  return isHeld(more) - isHeld(less);
+}
+
+function distanceTo({ x, y }, from = world.me) {
+  return Math.hypot(x - from.x, y - from.y);
+}
+
+function nearestMonster(to = world.me, within = 14) {
+  const monsters = world.players.filter(({ id }) => (world.fighters.get(id)?.kind ?? 'Hero') !== 'Hero');
+  const [nearest] = monsters.sort((a, b) => distanceTo(a, to) - distanceTo(b, to));
+  return nearest && distanceTo(nearest, to) <= within ? nearest : null;
 }

@@ -231,12 +231,10 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     /// Returns the name of a current player or of one of the last 1,000. If the name is unknown, returns the first six
     /// digits of the id.
     /// </summary>
-    public string NameOf(PeerId player)
-    {
-        var id = player.ToString();
-        var name = Table<KeptSpectator, PeerId>().Find(player)?.Name ?? Table<KeptName, string>().Find(id)?.Name;
-        return string.IsNullOrEmpty(name) ? id[..6] : name;
-    }
+    public string NameOf(PeerId player) =>
+        Table<KeptSpectator, PeerId>().Find(player) is { Name.Length: > 0 } spectator
+            ? spectator.Name
+            : Modules.BotRules.NameOf(ClientCore.Cache.Db, player);
 
     /// <summary>
     /// Calls a reducer on the server. The server answers once the transaction is durable. The task completes inside the
@@ -450,9 +448,9 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
             if (_loop.IsReady)
                 return;
             // The timeout bounds the wait for the next rows, not the time that all of them take.
-            if (ClientCore.Cache.ReceivedBytes > receivedBytes)
+            if (ClientCore.Stats.PartBytesIn > receivedBytes)
                 limit.CancelAfter(JoinTimeoutMs);
-            receivedBytes = ClientCore.Cache.ReceivedBytes;
+            receivedBytes = ClientCore.Stats.PartBytesIn;
             await Task.Delay(JoinPollMs, limit.Token);
         }
     }

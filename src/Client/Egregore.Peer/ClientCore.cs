@@ -83,9 +83,10 @@ public sealed class ClientCore
         Interest = new Interest(context, Server, _neighbours, Network, Datagrams, Inputs, Exchanges, compression);
         _view = new NeighbourView(context, Server, _neighbours, Exchanges, Player, Rollback);
         _serverMessages = new ServerMessages(this);
+        Cache.Acknowledge = number => Server.Send(Kind.DeltaAck, BitConverter.GetBytes(number));
     }
 
-    /// <summary>Raised when a session is live, new or resumed. Subscribe to rows here.</summary>
+    /// <summary>Raised when a session is live, new or resumed.</summary>
     public event Action<Welcome>? Welcomed;
 
     /// <summary>Raised with the STUN and TURN servers: before <see cref="Welcomed"/>, and with new logins.</summary>
@@ -123,8 +124,11 @@ public sealed class ClientCore
     /// <summary>The game.</summary>
     public WorldDefinition World => Context.World;
 
-    /// <summary>The subscribed rows, with the player's predicted calls applied.</summary>
+    /// <summary>The relevant rows, with the player's predicted calls applied.</summary>
     public ClientCache Cache => Context.Cache;
+
+    /// <summary>Whether the first rows have arrived, and in a rollback room the first keyframe.</summary>
+    public bool HasRows => Cache.IsLoaded && Rollback is not { Replica.Tick: 0 };
 
     /// <summary>The events that the game's reducers emit.</summary>
     public GameEvents Events { get; }
@@ -220,6 +224,7 @@ public sealed class ClientCore
         if (Server.PingIfDue())
             SendReports();
         Datagrams.Update();
+        Interest.Update();
         Modules.Tick();
         Exchanges?.Update(isLoading: Rollback?.Replica is { State: ReplicaState.Loading, Tick: > 0 });
         if (nowMs / 1_000 == _second)
@@ -238,7 +243,6 @@ public sealed class ClientCore
 
     /// <summary>
     /// Continues the live session of a thin client on its open socket, in place of <see cref="ServerOpened"/>.
-    /// Subscribe to the same rows first.
     /// </summary>
     /// <param name="session">The state of the session.</param>
     /// <param name="known">A batch of messages that repeat the server's rows, results and players.</param>
@@ -250,7 +254,7 @@ public sealed class ClientCore
             throw new ArgumentException("The session has no valid welcome.", nameof(session));
         Context.NowMs = nowMs;
         Server.Send(Kind.Upgrade, []);
-        OnWelcome(welcome! with { Resumed = false, State = default });
+        OnWelcome(welcome! with { State = default });
         Server.TakeOver(session);
         Cache.TakeOver(session);
         for (var messages = new BatchReader(known); messages.TryNext(out var message); )
@@ -312,9 +316,6 @@ public sealed class ClientCore
         Pacer.SendPaced();
         return request?.Request ?? 0;
     }
-
-    /// <summary>Subscribes to rows, also across reconnects. It replaces a subscription with the same id.</summary>
-    public void Subscribe(Subscribe subscription) => Pacer.Send(Cache.Subscriptions.Add(subscription));
 
     /// <summary>
     /// Asks for at least the last seconds of the match, also across reconnects. It replaces a request that still waits.

@@ -35,4 +35,7 @@ public sealed class ClientCoreStats
 
     /// <summary>Votes and evidence that were not sent, because neighbours provoked more than 3 a second.</summary>
     public long ReportsDropped { get; internal set; }
+
+    /// <summary>The bytes of long messages. It grows while a large world is loading.</summary>
+    public long PartBytesIn { get; internal set; }
 }

@@ -4,14 +4,13 @@ using System.Runtime.InteropServices;
 namespace Egregore.Peer;
 
 /// <summary>
-/// What a C# client does with its core in each frame: it holds the player's input, subscribes to all visible tables,
-/// and updates leaderboards. Native clients and test players share it.
+/// What a C# client does with its core in each frame: it holds the player's input, and updates leaderboards.
+/// Native clients and test players share it.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PlayerLoop
 {
     private readonly ClientCore _core;
-    private readonly RelevantRows _rows;
     private readonly byte[] _input;
 
     /// <param name="core">The client.</param>
@@ -19,7 +18,6 @@ public sealed class PlayerLoop
     public PlayerLoop(ClientCore core, Game game)
     {
         (_core, _input) = (core, new byte[core.Rules.InputSizeBytes]);
-        _rows = new RelevantRows(core, core.World.Tables.Where(table => !table.IsHidden));
         Leaderboards = new Leaderboards(core);
         Clock = new ServerClock(core, game.SmoothDelayMs);
         Smooth = new SmoothRows(core.Cache, Clock);
@@ -35,7 +33,7 @@ public sealed class PlayerLoop
     public SmoothRows Smooth { get; }
 
     /// <summary>Whether the player has a position, and all its rows have arrived.</summary>
-    public bool IsReady => _core.Player.HasBegun && _rows.IsComplete;
+    public bool IsReady => _core.Player.HasBegun && _core.HasRows;
 
     /// <summary>Why the server has refused or removed the player for good; null if it has not.</summary>
     public string? Refusal => _core.ConnectionState == ConnectionState.Refused ? _core.ServerRefusal?.Text ?? "" : null;
@@ -69,8 +67,6 @@ public sealed class PlayerLoop
     {
         _core.Tick(nowMs);
         _core.Player.Advance(motionMs, _input);
-        if (_core.Player.HasBegun)
-            _rows.Follow(_core.Player.Position);
         Leaderboards.Update(nowMs);
     }
 }

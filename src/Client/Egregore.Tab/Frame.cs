@@ -81,9 +81,6 @@ internal static partial class Frame
     internal static byte[] MoveReplay(double timeMs, bool isSeek) => Tab.Replay!.MoveTo(timeMs, isSeek);
 
     [JSExport]
-    internal static void View(int cells) => Tab.ViewCells = cells;
-
-    [JSExport]
     internal static void LookAt(double x, double y, double z) => Core.Player.LookAt(Position.At(x, y, z));
 
     /// <summary>An upper bound on the player's speed in its current state, in units per second.</summary>

@@ -16,7 +16,6 @@ internal sealed class GameTab
     private readonly FrameRecords _records = new();
     private readonly PlayerFeed _players;
     private readonly RowFeed _rowFeed;
-    private readonly RelevantRows _rows;
     private readonly string[] _tables;
     private readonly Game _game;
     private readonly string[] _modules;
@@ -71,7 +70,6 @@ internal sealed class GameTab
         _clock = new ServerClock(Core, game.SmoothDelayMs);
         Core.ReplayReceived += file => file.CopyTo(_records.Add(RecordType.Replay, 0, file.Length));
         _rowFeed = new RowFeed(Core.Cache, tables, _records);
-        _rows = new RelevantRows(Core, _rowFeed.Tables);
     }
 
     public ClientCore Core { get; }
@@ -80,9 +78,6 @@ internal sealed class GameTab
 
     /// <summary>The page's clock in the latest frame.</summary>
     public long NowMs { get; private set; }
-
-    /// <summary>The radius of the subscribed area, in cells around the player's own.</summary>
-    public int ViewCells { get; set; } = RelevantRows.RadiusDefault;
 
     /// <summary>The open replay, or null.</summary>
     public ReplayFeed? Replay { get; private set; }
@@ -94,13 +89,10 @@ internal sealed class GameTab
         if (Takeover.TryRead(takeover, out var session) is var error and not VerifyError.None)
             throw new ArgumentException($"The page's session is malformed: {error}.", nameof(takeover));
         NowMs = nowMs;
-        _rows.Follow(Position.FromRaw(session!.AreaX, session.AreaY, session.AreaZ), session.AreaCells);
         _rowFeed.IsMuted = true;
-        Core.TakeOver(session, known, nowMs);
+        Core.TakeOver(session!, known, nowMs);
         _rowFeed.IsMuted = false;
-        _rows.CancelSimulated();
-        // The keyframe of a rollback room is still on its way.
-        if (!_rows.IsComplete && Core.Rollback is null)
+        if (!Core.Cache.IsLoaded)
             throw new ArgumentException("The page's rows do not fit the game.", nameof(known));
         Host.Flush();
     }
@@ -113,8 +105,6 @@ internal sealed class GameTab
         var tick = Core.Player.Tick;
         Core.Player.Advance(nowMs, input);
         _trace?.OnSent((uint)tick, (uint)Core.Player.Tick, nowMs);
-        if (Core.Player.HasBegun)
-            _rows.Follow(Core.Player.Position, ViewCells);
         Host.Flush();
         AddClock(nowMs);
         AddStatus();
@@ -211,7 +201,7 @@ internal sealed class GameTab
         var head = new StatusHead
         {
             Code = failure?.Code ?? RefusalCode.None,
-            IsReady = Core.Player.HasBegun && _rows.IsComplete,
+            IsReady = Core.Player.HasBegun && Core.HasRows,
             IsSilent = Core.IsServerSilent,
             RttMs = (float)Core.ServerRttMs,
         };

@@ -1,5 +1,4 @@
 using Egregore.Tab.Format;
-using Egregore.World;
 using Egregore.World.Client;
 
 namespace Egregore.Tab;
@@ -17,15 +16,14 @@ internal sealed class RowFeed
     public RowFeed(ClientCache cache, string[] tables, FrameRecords records)
     {
         (_cache, _records) = (cache, records);
-        Tables = [.. tables.Select(Watch)];
+        for (var i = 0; i < tables.Length; i++)
+            Watch(tables[i], i);
     }
-
-    public TableDefinition[] Tables { get; }
 
     /// <summary>While true, changes are not reported, because the rows come from the page.</summary>
     public bool IsMuted { get; set; }
 
-    private TableDefinition Watch(string name, int index)
+    private void Watch(string name, int index)
     {
         var game = _cache.Db.Definition;
         var table = game.Tables.FirstOrDefault(table => table.Name == name)
@@ -42,6 +40,5 @@ internal sealed class RowFeed
 
             row.CopyTo(_records.Add(isThere ? RecordType.Row : RecordType.RowGone, index, row.Length));
         });
-        return table;
     }
 }

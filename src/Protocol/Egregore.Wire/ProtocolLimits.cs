@@ -55,6 +55,9 @@ public static class ProtocolLimits
     /// <summary>The maximum number of motion ticks in one input message.</summary>
     public const int InputTicksMax = 255;
 
+    /// <summary>A player who is carrying out an order sends an input this often, for its checksum.</summary>
+    public const int OrderCheckMs = 500;
+
     /// <summary>The longest server outage for which a client keeps its inputs.</summary>
     public const int OutageSecondsMax = 120;
 
@@ -69,6 +72,8 @@ public static class ProtocolLimits
     /// </summary>
     public const int SeenPlayersMax = 16;
 
-    /// <summary>The version in <see cref="Hello.Protocol"/>. Version 4 put all datagrams into envelopes.</summary>
-    public const ushort Version = 5;
+    /// <summary>
+    /// The version in <see cref="Hello.Protocol"/>. Version 6 replaced subscriptions and their deltas.
+    /// </summary>
+    public const ushort Version = 6;
 }

@@ -21,16 +21,23 @@ public struct TokenBucket(int perSecond, int burst, long nowMs)
     /// </summary>
     public bool TryTake(int cost, long nowMs)
     {
+        Refill(nowMs);
+        if (_milliTokens < Math.Min(cost, burst) * 1000L)
+            return false;
+        _milliTokens -= cost * 1000L;
+        return true;
+    }
+
+    /// <summary>Adds the tokens that are due, and returns how many there are; less than 0 in debt.</summary>
+    public long Refill(long nowMs)
+    {
         if (nowMs > _lastMs)
         {
             _milliTokens = Math.Min(burst * 1000L, _milliTokens + (Math.Min(nowMs - _lastMs, 3_600_000) * perSecond));
             _lastMs = nowMs;
         }
 
-        if (_milliTokens < Math.Min(cost, burst) * 1000L)
-            return false;
-        _milliTokens -= cost * 1000L;
-        return true;
+        return _milliTokens / 1000;
     }
 
     /// <summary>Takes tokens even if too few are available. Later requests fail until the debt is repaid.</summary>

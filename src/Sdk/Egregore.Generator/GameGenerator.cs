@@ -36,6 +36,10 @@ public sealed class GameGenerator : IIncrementalGenerator
             Check(attribute, symbol => Misplaced(symbol, attribute));
         }
         Check("Owner", VisibilityReader.MisplacedOwner);
+        foreach (var attribute in ReplicationReader.Attributes)
+        {
+            Check(attribute, symbol => ReplicationReader.Misplaced(symbol, attribute));
+        }
         context.RegisterSourceOutput(
             context
                 .SyntaxProvider.CreateSyntaxProvider(

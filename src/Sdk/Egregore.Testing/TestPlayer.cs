@@ -242,7 +242,8 @@ public sealed partial class TestPlayer
 
     internal TestPlayer WaitUntilJoined()
     {
-        _world.AdvanceUntil(() => IsRefused() || (IsConnected && _loop.IsReady));
+        // Before the first pong, the lead is a guess, and an input could be late.
+        _world.AdvanceUntil(() => IsRefused() || (IsConnected && _loop.IsReady && ClientCore.ServerRttMs >= 0));
         if (!IsRefused())
             return this;
         var refusal = ClientCore.ServerRefusal!;

@@ -55,6 +55,16 @@ public sealed record TestNetwork
     }
 
     /// <summary>
+    /// The bandwidth from the server to the player, 0 to 10,000,000 kbit/s. What does not fit waits in a queue without
+    /// a limit, as behind a router with a large buffer. Default 0: no limit.
+    /// </summary>
+    public double DownKilobitsPerSecond
+    {
+        get;
+        init => field = InRange(value, 10_000_000, nameof(DownKilobitsPerSecond));
+    }
+
+    /// <summary>
     /// Whether direct links succeed. If false, the server relays, as behind a strict firewall. Default true.
     /// </summary>
     public bool DirectLinks { get; init; } = true;

@@ -7,11 +7,12 @@ internal sealed class VirtualChannel(VirtualClock clock, SeededRandom random)
     private const double RetransmitMsMin = 200;
 
     private long _lastUs;
+    private long _busyUntilUs;
 
     /// <summary>Delivers in order and without loss. Returns the number of transmissions.</summary>
-    public int SendReliable(TestNetwork network, Action arrive)
+    public int SendReliable(TestNetwork network, Action arrive, long downBytes = 0)
     {
-        var (delayMs, transmissions) = (DelayMs(network), 1);
+        var (delayMs, transmissions) = (DelayMs(network, downBytes), 1);
         for (; IsLost(network); transmissions++)
             delayMs += Math.Max(RetransmitMsMin, 2 * network.LatencyMs);
         _lastUs = Math.Max(_lastUs, clock.NowUs + (long)(delayMs * 1_000));
@@ -20,13 +21,21 @@ internal sealed class VirtualChannel(VirtualClock clock, SeededRandom random)
     }
 
     /// <summary>Delivers in any order, or not at all.</summary>
-    public void SendUnreliable(TestNetwork network, Action arrive)
+    public void SendUnreliable(TestNetwork network, Action arrive, long downBytes = 0)
     {
         if (!IsLost(network))
-            clock.After(DelayMs(network), arrive);
+            clock.After(DelayMs(network, downBytes), arrive);
     }
 
-    private double DelayMs(TestNetwork network) => network.LatencyMs + (network.JitterMs * random.NextDouble());
+    /// <param name="network">The player's.</param>
+    /// <param name="downBytes">The IP bytes of a packet from the server; 0 for any other.</param>
+    private double DelayMs(TestNetwork network, long downBytes)
+    {
+        var kilobits = downBytes == 0 ? 0 : network.DownKilobitsPerSecond;
+        _busyUntilUs = kilobits == 0 ? 0 : Math.Max(_busyUntilUs, clock.NowUs) + (long)(downBytes * 8_000 / kilobits);
+        var queuedMs = Math.Max(0, _busyUntilUs - clock.NowUs) / 1_000.0;
+        return queuedMs + network.LatencyMs + (network.JitterMs * random.NextDouble());
+    }
 
     private bool IsLost(TestNetwork network) => network.Loss > 0 && random.NextDouble() < network.Loss;
 }

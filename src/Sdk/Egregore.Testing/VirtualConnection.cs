@@ -97,9 +97,10 @@ internal sealed class VirtualConnection : Connection
             return;
         (var messages, _queue) = (_queue, []);
         _bytesSent += _bytesWaiting;
+        var bytes = TestTraffic.OverTls(_bytesWaiting);
         Traffic.FromServerBytes +=
-            TestTraffic.OverTls(_bytesWaiting)
-            * _down.SendReliable(_client.Network, () => messages.ForEach(message => _client.Received(this, message)));
+            bytes
+            * _down.SendReliable(_client.Network, () => messages.ForEach(one => _client.Received(this, one)), bytes);
         _bytesWaiting = 0;
     }
 
@@ -208,9 +209,10 @@ internal sealed class VirtualConnection : Connection
         protected override void Send(ReadOnlySpan<byte> datagram)
         {
             var (message, client) = (datagram.ToArray(), _socket._client);
-            _socket.Traffic.FromServerBytes += SackBytes + TestTraffic.OverDataChannel(message.Length);
+            var bytes = SackBytes + TestTraffic.OverDataChannel(message.Length);
+            _socket.Traffic.FromServerBytes += bytes;
             if (_isAccepted && client.Network.Datagrams)
-                _socket._down.SendUnreliable(client.Network, () => client.ReceivedDatagram(_socket, message));
+                _socket._down.SendUnreliable(client.Network, () => client.ReceivedDatagram(_socket, message), bytes);
         }
 
         protected override void CloseChannel() => _isAccepted = false;

@@ -41,7 +41,60 @@ public sealed class TableAttribute : Attribute
     /// method</see>. The record's fields can then change freely. Default 1.
     /// </summary>
     public int Version { get; init; } = 1;
+
+    /// <summary>
+    /// How far rows with a <see cref="CellAttribute">cell</see> are relevant, 1 to 256 units. A player receives all
+    /// rows within that distance on both axes, and none that is 24 units farther. Default 96. A game without a motion
+    /// ignores it, and sends all rows.
+    /// </summary>
+    public int Range { get; init; } = 96;
+
+    /// <summary>
+    /// Whether a client gets each transaction's changes of this table together, even when it cannot keep up. That is
+    /// always so unless the table has a cell, a nearby player, a smoothed field or a priority. The rows of such a table
+    /// otherwise compete for the client's budget, and some may arrive later. Default false.
+    /// </summary>
+    public bool Atomic { get; init; }
 }
+
+/// <summary>
+/// Marks the <see cref="PeerId"/> field of a table whose rows describe a player or an NPC, such as its health. Only
+/// that player receives the row, and those who see it; see <see cref="Game.SightRange"/>. The field may be the key.
+/// </summary>
+[AttributeUsage(AttributeTargets.Parameter)]
+public sealed class NearbyAttribute : Attribute;
+
+/// <summary>
+/// Keeps a field of a table on the server. Clients see 0, false, null or an empty value there, also in predictions, and
+/// its changes cost no traffic.
+/// </summary>
+[AttributeUsage(AttributeTargets.Parameter)]
+public sealed class PrivateAttribute : Attribute;
+
+/// <summary>
+/// Quantizes a field of a table: clients get it rounded to a multiple of a step, so small changes cost nothing. A
+/// <see cref="SmoothAttribute">smoothed</see> field is sent only when a client's extrapolation would be off by more
+/// than one step. The server keeps the exact value.
+/// </summary>
+/// <remarks>
+/// The field is a <c>float</c>, a <c>double</c>, an integer of up to 32 bits, or a struct of these such as
+/// <see cref="Position"/>. Clients get at most two billion steps in either direction, and 0 for NaN.
+/// </remarks>
+/// <param name="step">Above 0. For a position, it is in units, and is rounded down to a power of two.</param>
+[AttributeUsage(AttributeTargets.Parameter)]
+public sealed class PrecisionAttribute(double step) : Attribute
+{
+    /// <summary>The distance between two values that clients can tell apart.</summary>
+    public double Step { get; } = step;
+}
+
+/// <summary>
+/// Marks a numeric field or computed property as a row's weight when a client cannot get all changes at once. A row of
+/// weight 4 is sent up to four times as often as others, whose weight is 1. Weights count from 0.1 to 10, so no row
+/// waits for ever. Nearer rows also wait less.
+/// </summary>
+[AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
+public sealed class PriorityAttribute : Attribute;
 
 /// <summary>
 /// Makes a method of a game or module convert the stored rows of a table's earlier version, as in
@@ -76,7 +129,7 @@ public sealed class RenamedFromAttribute(params string[] names) : Attribute
 /// On a game or module: declares tables that were removed on purpose. Their rows stay in the journal, and come back in
 /// a version that has the table again. Without it, the server refuses to start when a table with rows is missing.
 /// </summary>
-[AttributeUsage(AttributeTargets.Class, Inherited = false)]
+[AttributeUsage(AttributeTargets.Class, Inherited = false, AllowMultiple = true)]
 public sealed class RemovedTableAttribute(params string[] names) : Attribute
 {
     /// <summary>The names of the tables' properties, such as <c>Coins</c>.</summary>
@@ -106,8 +159,15 @@ public sealed class OwnerAttribute : Attribute;
 /// <c>bool Sees(PeerId viewer, Hand hand)</c>. A row's <see cref="OwnerAttribute">owner</see> always receives it.
 /// </summary>
 /// <remarks>
+/// <para>
 /// The method runs on the server. It may read all tables, and cannot write. When the row changes, or a table that the
 /// method reads, rows appear and disappear for each player. If it throws, the row is hidden and the error is logged.
+/// </para>
+/// <para>
+/// With <c>int team</c> in place of the viewer, it runs once for each team of the game's <c>TeamOf</c>. Without the
+/// row, as in <c>IEnumerable&lt;Unit&gt; Seen(int team)</c>, it returns all visible rows at once. With a
+/// <see cref="ReducerContext"/> in front, it can read players' positions and the time, and runs every 100 ms.
+/// </para>
 /// </remarks>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class VisibilityAttribute : Attribute;
@@ -151,8 +211,9 @@ public sealed class RankedAttribute : Attribute
 }
 
 /// <summary>
-/// Marks the field or computed property that gives a row's <see cref="Cell"/>, for interest management: each player
-/// receives only the rows in nearby cells. A cell is 16 units wide.
+/// Marks the field or computed property that places a row, for interest management: each player receives only the rows
+/// within the table's <see cref="TableAttribute.Range"/>. It is a <see cref="Position"/>, which also enables spatial
+/// queries such as <c>Near</c>, or a <see cref="Cell"/> of 16 by 16 units.
 /// </summary>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
 public sealed class CellAttribute : Attribute;

@@ -45,10 +45,10 @@ public abstract partial class Game
     public virtual int ZoneCellsMin => 0;
 
     /// <summary>
-    /// The largest <c>world.view</c> that pages may use, 6 to 14 cells of 16 units. Whatever a client asks for, it
-    /// receives no row with a <see cref="CellAttribute">cell</see> that is more than four cells beyond that. Default 6.
+    /// How far players see each other and NPCs along the ground, 1 to 96 units. It also applies to rows with a
+    /// <see cref="NearbyAttribute">player</see>. Set it to a little more than the screen shows. Default 64.
     /// </summary>
-    public virtual int ViewCells => 6;
+    public virtual int SightRange => 64;
 
     /// <summary>
     /// The interpolation delay of <see cref="SmoothAttribute">smoothed fields</see>, 0 to 5,000 milliseconds. Clients
@@ -133,6 +133,12 @@ public abstract partial class Game
     internal bool AreModulesDeferred { get; set; }
 
     /// <summary>
+    /// The team of a player or a spectator, for <see cref="VisibilityAttribute">visibility methods</see> that take one.
+    /// It may read tables. Null: it sees no row of such a table.
+    /// </summary>
+    protected virtual int? TeamOf(PeerId player) => null;
+
+    /// <summary>
     /// Runs as a reducer when a player joins; <c>ctx.Sender</c> is the player. A rejection refuses the player. After a
     /// page reload or a reconnect, <see cref="OnReturn"/> runs instead. After a restart, it
     /// <see cref="ReducerContext.IsRebuild">rebuilds</see> the non-durable rows of each player who still has a seat.
@@ -212,6 +218,8 @@ public abstract partial class Game
         world.Zones(ZoneCells);
         world.SmoothDelayMs = SmoothDelayMs;
         world.HidesPositions = new(() => Visibility is not null);
+        if (!OperatingSystem.IsBrowser() && IsOverridden(TeamOf))
+            world.TeamOf = TeamOf;
         world.Budget = Budget.Validated();
         world.Modules = ActiveModules;
         foreach (var module in ActiveModules)
@@ -240,7 +248,8 @@ public abstract partial class Game
             Presence.Forget(ctx);
         });
         world.Motion(_motion ??= Motion);
-        world.UsesMesh = _motion is not Still || AreModulesDeferred || ActiveModules.Any(module => module.NeedsMesh);
+        world.IsStill = _motion is Still;
+        world.UsesMesh = !world.IsStill || AreModulesDeferred || ActiveModules.Any(module => module.NeedsMesh);
         world.CompleteExtensions(AreModulesDeferred ? null : ActiveModules);
         (_motion as IValidatedMotion)?.Prepare(world.Budget);
     }

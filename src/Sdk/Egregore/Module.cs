@@ -60,6 +60,9 @@ public abstract class Module
     /// <summary>Returns the game's modules, with any that this one needs appended.</summary>
     public virtual IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) => modules;
 
+    /// <summary>The name of one of the module's bots; null for any other id. Default null.</summary>
+    public virtual string? NameOf(Database db, PeerId player) => null;
+
     /// <summary>Whether a player is controlled by this module rather than by a person.</summary>
     public virtual bool Controls(ReducerContext ctx, PeerId player) => false;
 

@@ -62,6 +62,9 @@ public abstract class Motion<
     public virtual bool IsFlat => true;
 
     /// <inheritdoc/>
+    public virtual bool FollowsOrders => false;
+
+    /// <inheritdoc/>
     Type IMotionRules.StateType => typeof(TState);
 
     bool IMotionRules.MetersItself => true;
@@ -112,6 +115,12 @@ public abstract class Motion<
     /// <summary>Returns the input that moves a bot straight toward a point. By default, it throws.</summary>
     protected virtual TInput Steer(in TState state, Position target) => throw IMotion.CannotSteer(this);
 
+    /// <summary>
+    /// Whether a bot's last input still takes it to a point. It then keeps that input, which costs its viewers no
+    /// update. Default false.
+    /// </summary>
+    protected virtual bool IsOnCourse(in TState state, TInput last, Position target) => false;
+
     /// <inheritdoc cref="IMotion.GroundHeight"/>
     protected virtual int? GroundHeight(in StepContext step, int x, int z, int nearHeight) => nearHeight;
 
@@ -146,7 +155,8 @@ public abstract class Motion<
     void IMotion.Steer(ReadOnlySpan<byte> state, Position target, Span<byte> input)
     {
         using var scope = BeginScope();
-        MemoryMarshal.Write(input, Steer(Read(state), target));
+        var last = MemoryMarshal.Read<TInput>(state[StateBytes..]);
+        MemoryMarshal.Write(input, IsOnCourse(Read(state), last, target) ? last : Steer(Read(state), target));
     }
 
     /// <inheritdoc/>

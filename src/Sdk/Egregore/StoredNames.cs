@@ -43,7 +43,13 @@ internal static class StoredNames
     public static string NameOf(Database world, PeerId player)
     {
         var id = player.ToString();
-        return world.Table<KeptName, string>().Find(id) is { Name.Length: > 0 } stored ? stored.Name : id[..6];
+        return world.Table<KeptName, string>().Find(id) is { Name.Length: > 0 } stored
+            ? stored.Name
+            : world
+                .Definition.Modules.OfType<Module>()
+                .Select(module => module.NameOf(world, player))
+                .OfType<string>()
+                .FirstOrDefault(id[..6]);
     }
 
     public static bool IsOfPlayer(KeptName name) => name.Came != 0;

@@ -157,6 +157,45 @@ public sealed class TileMap
         static (int, int) Around(int centre) => (centre - MotionEffects.HalfWidth, centre + MotionEffects.HalfWidth);
     }
 
+    /// <summary>Finds a short path for a body of the size of a player, as for the units of a strategy game.</summary>
+    /// <param name="from">The start.</param>
+    /// <param name="to">The goal.</param>
+    /// <param name="isDoorOpen">Takes a door's column and row. Default null: all doors are closed.</param>
+    /// <returns>
+    /// The points to walk to in straight lines; at least one. The last is the goal. If that cannot be reached within a
+    /// search of 2,048 tiles, it is the centre of the nearest tile that was found.
+    /// </returns>
+    public IReadOnlyList<Position> FindPath(Position from, Position to, Func<int, int, bool>? isDoorOpen = null)
+    {
+        var paths = new TilePaths(this, default, isDoorOpen ?? (static (_, _) => false));
+        var (tiles, corners) = (paths.Search(from, to), new List<Position>());
+        for (var i = 0; i < tiles.Count; i++)
+            corners.Add(from = tiles[i = paths.Pull(from, tiles, i)]);
+        return corners;
+    }
+
+    /// <summary>The first and the last point of a path, within a step.</summary>
+    internal (Position First, Position Last) FindWay(in StepContext step, Position from, Position to)
+    {
+        var paths = new TilePaths(this, step);
+        var tiles = paths.Search(from, to);
+        return (tiles[paths.Pull(from, tiles, 0)], tiles[^1]);
+    }
+
+    internal bool IsWalkable(in StepContext step, Position from, Position to) =>
+        new TilePaths(this, step).IsWalkable(from, to);
+
+    /// <summary>Whether a path may lead through a tile. <paramref name="isDoorOpen"/> replaces the step.</summary>
+    internal bool IsWalkable(in StepContext step, int x, int y, Func<int, int, bool>? isDoorOpen = null) =>
+        (uint)x < Width
+        && (uint)y < Height
+        && (isDoorOpen is null ? At(step) : this)[x, y] switch
+        {
+            '#' => false,
+            '+' => isDoorOpen?.Invoke(x, y) ?? (HasAutomaticDoors || IsOpen?.Invoke(step, x, y) == true),
+            _ => true,
+        };
+
     /// <summary>Mixes the tiles into a motion's fingerprint, as in <c>Map.Hash(base.Fingerprint)</c>.</summary>
     /// <param name="hash">The fingerprint without the map.</param>
     public ushort Hash(int hash)

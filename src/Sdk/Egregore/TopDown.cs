@@ -67,7 +67,11 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, ICollidingMoti
             : new(Middle(Width, (uint)peer.Low), Middle(Height, (uint)(peer.Low >> 32)));
 
     /// <inheritdoc/>
-    protected override TopDownState Step(TopDownState state, TopDownInput input, in StepContext step)
+    protected override TopDownState Step(TopDownState state, TopDownInput input, in StepContext step) =>
+        Walk(state, input, step);
+
+    /// <summary>Simulates one tick, also for <see cref="ClickToMove"/>.</summary>
+    internal TopDownState Walk(TopDownState state, TopDownInput input, in StepContext step)
     {
         var (x, y) = Within(state.RawX, state.RawY);
         var (dx, dy) = Wish(state, input, TickRateHz);
@@ -151,7 +155,19 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, ICollidingMoti
         };
 
     /// <inheritdoc/>
-    protected override TopDownInput Steer(in TopDownState state, Position target)
+    protected override TopDownInput Steer(in TopDownState state, Position target) => InputToward(state, target);
+
+    /// <inheritdoc/>
+    protected override bool IsOnCourse(in TopDownState state, TopDownInput last, Position target)
+    {
+        var (dx, dy) = ((long)target.RawX - state.RawX, (long)target.RawY - state.RawY);
+        var (ahead, aside) = (((dx * last.X) + (dy * last.Y)) / 127, ((dx * last.Y) - (dy * last.X)) / 127);
+        return (last.X * last.X) + (last.Y * last.Y) >= 126 * 126
+            && ahead > Boosted(Speed, state.BoostPercent) / TickRateHz
+            && Math.Abs(aside) <= Math.Max(Unit / 16, ahead / 32);
+    }
+
+    internal TopDownInput InputToward(in TopDownState state, Position target)
     {
         var (dx, dy) = ((double)target.RawX - state.RawX, (double)target.RawY - state.RawY);
         // The last step is shorter, so that it ends at the target.
@@ -162,14 +178,7 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, ICollidingMoti
 
     /// <inheritdoc/>
     protected override int? GroundHeight(in StepContext step, int x, int z, int nearHeight) =>
-        (uint)x >= Width || (uint)z >= Height
-            ? null
-            : Map?.At(step)[x, z] switch
-            {
-                '#' => null,
-                '+' when !Map.HasAutomaticDoors && Map.IsOpen?.Invoke(step, x, z) != true => null,
-                _ => 0,
-            };
+        (uint)x < Width && (uint)z < Height && Map?.IsWalkable(step, x, z) != false ? 0 : null;
 
     /// <inheritdoc/>
     protected override Position Position(in TopDownState state) => Egregore.Position.FromRaw(state.RawX, state.RawY, 0);

@@ -138,12 +138,12 @@ public record AuthorityOptions : IValidatableObject
     public int CallsPerSecond { get; init; } = 30;
 
     /// <summary>
-    /// The rate limit for one player's subscription changes and catch-ups after a reconnect, in bytes sent. Each row or
-    /// cell that the server reads for them adds 16 bytes. It allows bursts of 16 seconds' worth. Above it, they wait. A
-    /// first join, walking and updates of subscribed rows do not count.
+    /// One player's budget for changes of rows and for events, in bytes. Above it, rows compete by priority, and
+    /// updates are merged. Rows that are loaded at a join or come into range have a second budget of this size, with
+    /// bursts of 16 seconds' worth.
     /// </summary>
     [Range(1_024, 100_000_000)]
-    public int SubscriptionBytesPerSecond { get; init; } = 131_072;
+    public int RowBytesPerSecond { get; init; } = 262_144;
 
     /// <summary>
     /// The rate limit for the chat of one world, room or zone, in bytes sent: a message counts once for each player. It

@@ -47,7 +47,7 @@ internal static class GameBounds
         ?? Range(game.RoomIdleSeconds ?? 10, 10, 86_400, nameof(game.RoomIdleSeconds))
         ?? Range(game.SaveSlots, 0, game.ZoneCells > 0 ? 0 : 100, nameof(game.SaveSlots))
         ?? Range(game.SaveBytesMax, 16 << 10, 16 << 20, nameof(game.SaveBytesMax))
-        ?? Range(game.ViewCells, 6, 14, nameof(game.ViewCells))
+        ?? Range(game.SightRange, 1, 96, nameof(game.SightRange))
         ?? Range(game.SmoothDelayMs, 0, 5_000, nameof(game.SmoothDelayMs))
         ?? Range(game.StoredPositionsMax, 1, 1_000_000, nameof(game.StoredPositionsMax));
 

@@ -105,25 +105,50 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
 
     public bool Send(PeerId player, ReadOnlySpan<byte> message)
     {
-        if (message.Length > ProtocolLimits.ModuleBytesMax)
-        {
-            throw new ArgumentException(
-                $"A message of module {name} has {message.Length} bytes; the limit is {ProtocolLimits.ModuleBytesMax}.",
-                nameof(message)
-            );
-        }
-
+        var payload = Wrap(message);
         if (world.Sessions.Find(player) is not { Connection: { } connection } session)
             return false;
         var before = connection.BytesQueued;
-        var isSent = world.Sender.Send(
-            session,
-            Kind.Module,
-            new ModuleMessage { Name = name, Body = message.ToArray() }.ToArray()
-        );
+        var isSent = world.Sender.Send(session, Kind.Module, payload);
         // A module's messages do not use up the player's snapshot budget.
         session.ChargedBytes += connection.BytesQueued - before;
         return isSent;
+    }
+
+    public void SendToZones(PeerId player, double distance, ReadOnlySpan<byte> message)
+    {
+        var payload = Wrap(message);
+        world.Zone?.SendModuleMessage(player, distance, payload);
+    }
+
+    public string? FindMute(PeerId player) => world.Chat.FindMute(player, world.NowMs);
+
+    public bool IsHidden(PeerId viewer, PeerId target) =>
+        world.Motion is { HidesPlayers: true } motion
+        && !(
+            world.Sessions.Find(viewer) is { } session
+            && (world.Sessions.FindBody(target) ?? world.Zone?.Ghosts.Find(target)) is { Handle: not 0 } body
+            && motion.Sees(session, body)
+        );
+
+    public IceServers IceServersOf(PeerId player) =>
+        world.Admission.IceServersOf(player) with
+        {
+            RelayOnly = world.Game.HidesAddresses || !services.Options.DirectLinks,
+        };
+
+    public T Read<T>(Func<T> read)
+    {
+        var outer = ReducerContext.Enter(Transactor.Db.Reading);
+        try
+        {
+            using var scope = Transactor.Db.Meter.Begin();
+            return read();
+        }
+        finally
+        {
+            ReducerContext.Enter(outer);
+        }
     }
 
     public int BytesQueued(PeerId player) => world.Sessions.Find(player)?.Connection?.BytesWaiting ?? 0;
@@ -160,6 +185,19 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
     public ulong NextRandom() => world.Random.NextUInt64();
 
     public void LogFailure(string activity, Exception exception) => world.Log.ModuleFailed(name, activity, exception);
+
+    private byte[] Wrap(ReadOnlySpan<byte> message)
+    {
+        if (message.Length > ProtocolLimits.ModuleBytesMax)
+        {
+            throw new ArgumentException(
+                $"A message of module {name} has {message.Length} bytes; the limit is {ProtocolLimits.ModuleBytesMax}.",
+                nameof(message)
+            );
+        }
+
+        return new ModuleMessage { Name = name, Body = message.ToArray() }.ToArray();
+    }
 
     /// <summary>The engine's own modules bound their work themselves, and may call much of a game's code.</summary>
     private StepScope BeginScope() => _hasBudget ? Transactor.Db.Meter.Begin() : default;

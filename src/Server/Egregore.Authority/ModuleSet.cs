@@ -34,6 +34,17 @@ internal sealed class ModuleSet(WorldLog log)
     public void BeforeCommit(long nowMs) =>
         CallAll(nameof(BeforeCommit), nowMs, static (part, nowMs) => part.BeforeCommit(nowMs));
 
+    public void PlayerJoined(PeerId player) =>
+        CallAll(nameof(PlayerJoined), player, static (part, player) => part.PlayerJoined(player));
+
+    public void ReceiveFromZone(ReadOnlySpan<byte> payload, long nowMs)
+    {
+        if (ModuleMessageView.TryRead(payload, out var message) != VerifyError.None)
+            return;
+        Find(message.NameUtf8)
+            ?.Guard(nameof(ReceiveFromZone), message.Body.ToArray(), (part, body) => part.ReceiveFromZone(body, nowMs));
+    }
+
     public void PlayerLeft(PeerId player) =>
         CallAll(nameof(PlayerLeft), player, static (part, player) => part.PlayerLeft(player));
 

@@ -267,7 +267,11 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     {
         get
         {
-            var isBusy = Sender.HasBacklog || _queue.HasPostponed || Effects is { IsBusy: true };
+            var isBusy =
+                Sender.HasBacklog
+                || Transactor.Replicator.HasBacklog
+                || _queue.HasPostponed
+                || Effects is { IsBusy: true };
             if (IsSlow && !isBusy)
                 return RestUntil(_options.TickRateHz, NextDeadlineMs());
             _isResting =
@@ -415,8 +419,6 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         var options = new TransactorOptions
         {
             SessionsMax = 2 * (_options.SessionsMax + SpectatorsMax),
-            // Clients subscribe to every table. A subscription that is being changed counts twice.
-            SubscriptionsPerSessionMax = Math.Min(ushort.MaxValue, 64 + (2 * setup.Definition.Tables.Count())),
             ResumeWithinMs = GraceMs,
             // Loops run in the server's ticks, so the time between two of these is not a delay.
             LoopCatchUpMsMax = Math.Max(new TransactorOptions().LoopCatchUpMsMax, 2_000 / _options.TickRateHz),
@@ -432,7 +434,6 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         foreach (var step in world.Schema.Preview())
             Log.LogSchema(Name, step);
         world.Transactor.Db.Meter.Clock = _time;
-        world.Transactor.Replicator.BoundViews(Game.ViewCells);
         return world.Transactor;
 
         RecoveredWorld Open(RecoveryOptions? recovery) =>
@@ -470,6 +471,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Motion?.Ticks.Rollback?.Send(nowMs);
         if (sends)
         {
+            Motion?.UpdateRelevance(nowMs);
             Transactor.Replicator.Flush();
             // Calls run in the tick, so their outcomes would otherwise wait for the next one.
             _sendsAfterCommit =
@@ -538,7 +540,11 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     {
         public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload)
         {
-            if (world.Sessions.Find(session) is { } found)
+            if (world.Sessions.Find(session) is not { } found)
+                return;
+            if (kind == Kind.Delta && payload.Length > SessionSender.PartBytesMax)
+                world.Sender.SendInParts(found, kind, payload);
+            else
                 world.Sender.SendOrDefer(found, kind, payload);
         }
 
@@ -556,6 +562,6 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         public void ReducerFailed(string reducer, Exception exception) => world.Log.LogReducer(reducer, exception);
 
         public void VisibilityFailed(string table, Exception exception) =>
-            world.Log.RuleFailed($"the visibility method of the table {table}", exception);
+            world.Log.RuleFailed($"the visibility method or the priority of the table {table}", exception);
     }
 }

@@ -69,6 +69,11 @@ public abstract class ServerModule
     public virtual IReadOnlyList<string> ProtectedPages => [];
 
     /// <summary>
+    /// Whether the game's pages may ask for the microphone. Default false: the permissions policy forbids it.
+    /// </summary>
+    public virtual bool UsesMicrophone => false;
+
+    /// <summary>
     /// Registers services. World parts get them through <see cref="Modules.IWorldHost.Services"/>. Use
     /// <see cref="ModuleServices.AddModuleOptions{T}"/> for a configuration section. It may be called more than once,
     /// with different collections.

@@ -16,6 +16,12 @@ internal readonly record struct RowChange(Table Table, object? Before, object? A
     public override string ToString() => nameof(RowChange);
 }
 
+/// <summary>Restores the context that was current before <see cref="Database.EnterReading"/>.</summary>
+internal readonly ref struct ReadingScope(ReducerContext? outer)
+{
+    public void Dispose() => ReducerContext.Enter(outer);
+}
+
 /// <summary>The bounds of one transaction.</summary>
 internal readonly record struct TransactionLimits(int RowChangesMax, int RowSizeBytesMax);
 
@@ -109,6 +115,12 @@ public sealed partial class Database
     /// <summary>Opens the tables to queries: nothing can be written outside of a transaction.</summary>
     internal ReducerContext Reading => _reading ??= new ReducerContext(this);
 
+    /// <summary>The simulation whose players and time visibility rules read; null for tables alone.</summary>
+    internal Simulation? Simulation { get; set; }
+
+    /// <summary>Whether a step of the motion has ever read rows, obstacles or other players.</summary>
+    internal bool IsReadBySteps { get; set; }
+
     /// <summary>The changes of the open (or just ended) transaction, in order.</summary>
     internal List<RowChange> Changes => _log;
 
@@ -194,6 +206,18 @@ public sealed partial class Database
     /// <summary>The rows of the tables that the journal stores, as they are now.</summary>
     internal TableImage[] DurableImages() =>
         [.. _tables.Where(table => table.Definition.IsDurable).Select(table => table.Image())];
+
+    /// <summary>
+    /// Gives <see cref="Reading"/> the current positions and time. As in a prediction, it changes nothing.
+    /// </summary>
+    internal void BeginReading()
+    {
+        if (Simulation is { } world)
+            Reading.Begin(default, world.WorldTimeMs, 0, 0, 0, world.Avatars, prediction: true);
+    }
+
+    /// <summary>Makes <see cref="Reading"/> the current context, until the result is disposed.</summary>
+    internal ReadingScope EnterReading() => new(ReducerContext.Enter(Reading));
 
     internal Table? Find(uint id) => _byId.GetValueOrDefault(id);
 

@@ -77,6 +77,12 @@ public interface IMotionRules
     void Release(ReadOnlySpan<byte> state, Span<byte> input) => input.Clear();
 
     /// <summary>
+    /// Whether inputs are orders that a player goes on carrying out after their release. Its client then sends inputs
+    /// only when it gives an order, and twice a second while it moves. Default false.
+    /// </summary>
+    bool FollowsOrders => false;
+
+    /// <summary>
     /// Whether the motion opens its own, short scopes of the step budget. Other motions get a whole budget, because a
     /// step may have to generate terrain.
     /// </summary>

@@ -227,7 +227,7 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static int Compare(TKey left, TKey right)
+    internal static int Compare(TKey left, TKey right)
     {
         if (typeof(TKey) == typeof(string))
         {

@@ -11,9 +11,10 @@ namespace Egregore;
 public sealed partial class ReducerContext
 {
     private readonly ArrayBufferWriter<byte> _statesRead = new();
-    private readonly List<PeerId> _peersRead = [];
-    private readonly List<PeerId> _seenPeers = [];
-    private readonly List<Move> _moves = [];
+    private readonly HashSet<PeerId> _peersRead = [];
+    private readonly HashSet<PeerId> _seenPeers = [];
+    private readonly List<(PeerId Player, Position At)> _positions = [];
+    private readonly Dictionary<PeerId, Move> _moves = [];
     private readonly List<(PeerId Player, string Reason)> _removals = [];
     private Avatars _states;
 
@@ -114,27 +115,69 @@ public sealed partial class ReducerContext
     /// <param name="centre">Its centre.</param>
     /// <param name="radius">Its radius in units, 0 or more.</param>
     /// <exception cref="ArgumentOutOfRangeException">The radius is negative or NaN.</exception>
-    public IReadOnlyList<PeerId> PeersNear(Position centre, double radius)
+    public IReadOnlyList<PeerId> PeersNear(Position centre, double radius) => PeersAlong(centre, centre, radius);
+
+    /// <summary>The nearest player within a radius who passes a test; null if there is none.</summary>
+    /// <param name="centre">The point from which distances count.</param>
+    /// <param name="radius">In units, 0 or more. Default: any distance.</param>
+    /// <param name="where">Default: every player passes, including the sender.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The radius is negative or NaN.</exception>
+    public PeerId? NearestPeer(
+        Position centre,
+        double radius = double.PositiveInfinity,
+        Func<PeerId, bool>? where = null
+    )
+    {
+        foreach (var player in Find(new SpatialQuery(centre, centre, radius)))
+        {
+            if (where?.Invoke(player) != false)
+                return player;
+        }
+
+        return null;
+    }
+
+    /// <summary>The players near a line segment, as for a shot, in the order in which the line passes them.</summary>
+    /// <param name="from">The start.</param>
+    /// <param name="to">The end.</param>
+    /// <param name="radius">The largest distance between a player and the segment, in units, 0 or more.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The radius is negative or NaN.</exception>
+    public IReadOnlyList<PeerId> PeersAlong(Position from, Position to, double radius) =>
+        [.. Find(new SpatialQuery(from, to, radius))];
+
+    /// <summary>Enumerates the matches in order. Only those that it reaches are recorded for a replay.</summary>
+    private IEnumerable<PeerId> Find(SpatialQuery query)
     {
         HasReadStates = true;
-        var near = _states.Near(centre, Position.RawRadius(radius));
-        foreach (var peer in near)
+        // Moves take effect at the commit, so these positions hold for the whole transaction.
+        if (_positions.Count == 0)
+            _states.ListPositions(_positions);
+        var matches = new PriorityQueue<int, double>();
+        for (var i = 0; i < _positions.Count; i++)
         {
-            State(peer);
+            if (query.Measure(_positions[i].At) is { } measure)
+                matches.Enqueue(i, measure);
         }
-        var distances = Array.ConvertAll(near, peer => _states.PositionOf(_states.Find(peer)).DistanceTo(centre));
-        // Ties keep the server's order of its players. A replay does not know that order, so the journal stores it.
-        var hasTies = distances.Distinct().Count() < near.Length;
-        return
-        [
-            .. Enumerable
-                .Range(0, near.Length)
-                .OrderBy(i => near[i])
-                .Select(i => (Peer: near[i], Distance: distances[i], Tie: hasTies ? Db.RecordOrReplay(i) : 0))
-                .OrderBy(one => one.Distance)
-                .ThenBy(one => one.Tie)
-                .Select(one => one.Peer),
-        ];
+
+        List<(PeerId Player, int Order)> tied = [];
+        while (matches.TryDequeue(out var index, out var measure))
+        {
+            tied.Add((_positions[index].Player, index));
+            if (matches.TryPeek(out _, out var next) && next == measure)
+                continue;
+            tied.Sort(static (left, right) => left.Player.CompareTo(right.Player));
+            for (var i = 0; i < tied.Count; i++)
+            {
+                State(tied[i].Player);
+                // Ties keep the server's order of its players. A replay does not know it, so the journal stores it.
+                tied[i] = (tied[i].Player, tied.Count > 1 ? Db.RecordOrReplay(tied[i].Order) : 0);
+            }
+
+            tied.Sort(static (left, right) => left.Order.CompareTo(right.Order));
+            foreach (var (player, _) in tied)
+                yield return player;
+            tied.Clear();
+        }
     }
 
     /// <summary>
@@ -155,9 +198,8 @@ public sealed partial class ReducerContext
             return PositionOf(target);
         }
         var seen = _states.Seen(Sender, target, state);
-        if (!_seenPeers.Contains(target))
+        if (_seenPeers.Add(target))
         {
-            _seenPeers.Add(target);
             Avatars.WriteSeen(_statesRead, target, seen);
         }
         return seen;
@@ -171,7 +213,8 @@ public sealed partial class ReducerContext
         Db.Definition.Moved is not { } moved || Db.Table(moved).Find(player) is not { Zone.Length: > 0 };
 
     /// <summary>
-    /// Moves a player to a position at once, without passing the areas in between. It also works in <c>OnJoin</c>.
+    /// Moves a player to a position at once. It enters no area on the way or at the destination, so a pair of doors
+    /// does not send it back; see <see cref="Area.IsEnteredByTeleport"/>. It also works in <c>OnJoin</c>.
     /// Like all moves, it applies to a disconnected player who can still resume, and does nothing for one who has left
     /// or has not connected since a restart. For a player who is in another zone, or has left from one, see
     /// <see cref="IsLocal"/>.
@@ -228,9 +271,9 @@ public sealed partial class ReducerContext
     /// <summary>Applies the changes of motion states. Call it after the transaction has been committed.</summary>
     internal void CommitMoves()
     {
-        foreach (var move in _moves)
+        foreach (var (player, move) in _moves)
         {
-            var avatar = _states.Get(move.Player)!;
+            var avatar = _states.Get(player)!;
             move.State.CopyTo(avatar.State, 0);
             avatar.Changes |= move.IsTeleport ? AvatarChanges.Edited | AvatarChanges.Teleported : AvatarChanges.Edited;
             avatar.Teleports += move.IsTeleport ? (byte)1 : (byte)0;
@@ -266,21 +309,10 @@ public sealed partial class ReducerContext
         {
             return null;
         }
-        _moves.Add(new Move(player, state.ToArray()) { IsAbsent = isAbsent });
-        return _moves[^1];
+        return _moves[player] = new Move(state.ToArray()) { IsAbsent = isAbsent };
     }
 
-    private Move? FindMove(PeerId player)
-    {
-        foreach (var move in _moves)
-        {
-            if (move.Player == player)
-            {
-                return move;
-            }
-        }
-        return null;
-    }
+    private Move? FindMove(PeerId player) => _moves.GetValueOrDefault(player);
 
     private void BeginPlayers(Avatars states)
     {
@@ -288,13 +320,12 @@ public sealed partial class ReducerContext
         _statesRead.ResetWrittenCount();
         _peersRead.Clear();
         _seenPeers.Clear();
+        _positions.Clear();
         DiscardMoves();
     }
 
-    private sealed class Move(PeerId player, byte[] state)
+    private sealed class Move(byte[] state)
     {
-        public PeerId Player => player;
-
         public byte[] State => state;
 
         public bool IsAbsent { get; init; }

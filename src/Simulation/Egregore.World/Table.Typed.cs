@@ -2,8 +2,8 @@ using System.Runtime.CompilerServices;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
-using Egregore.World.Feeds;
 using Egregore.World.Journal;
+using Egregore.World.Replication;
 using Egregore.World.Shared;
 
 namespace Egregore;
@@ -22,6 +22,7 @@ public sealed class Table<TRow, TKey> : Table
     private readonly TableIndex<TRow, TKey>[] _indexes;
     private readonly TableIndex<TRow, TKey, Cell>? _cells;
     private readonly TableIndex<TRow, TKey, PeerId>? _byOwner;
+    private readonly TableIndex<TRow, TKey, PeerId>? _byNearPlayer;
     private readonly Func<TRow, TKey> _key;
     private readonly bool _hasIndexes;
     private SmoothTracks<TRow, TKey>? _tracks;
@@ -39,7 +40,11 @@ public sealed class Table<TRow, TKey> : Table
             definition.OwnerOf is null || ReferenceEquals(definition.OwnerOf, _key)
                 ? null
                 : new TableIndex<TRow, TKey, PeerId>("", definition.OwnerOf, KeyCodec.For<PeerId>());
-        _hasIndexes = indexes.Length > 0 || _cells is not null || _byOwner is not null;
+        _byNearPlayer =
+            definition.NearPlayerOf is null || ReferenceEquals(definition.NearPlayerOf, _key)
+                ? null
+                : new TableIndex<TRow, TKey, PeerId>("", definition.NearPlayerOf, KeyCodec.For<PeerId>());
+        _hasIndexes = indexes.Length > 0 || _cells is not null || _byOwner is not null || _byNearPlayer is not null;
     }
 
     /// <inheritdoc/>
@@ -189,6 +194,71 @@ public sealed class Table<TRow, TKey> : Table
     public OrderedMap<TKey, TRow> InCell(Cell cell) =>
         Read(Lookup(_cells ?? throw new InvalidOperationException($"Table {Typed.Name} has no cells."), cell));
 
+    /// <summary>The rows within a circle, or a sphere in a 3D game: the nearest first, and then by key.</summary>
+    /// <param name="centre">Its centre.</param>
+    /// <param name="radius">Its radius in units, 0 or more.</param>
+    /// <exception cref="InvalidOperationException">The table has no <c>[Cell]</c> on a position.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The radius is negative or NaN.</exception>
+    public IReadOnlyList<TRow> Near(Position centre, double radius) => Along(centre, centre, radius);
+
+    /// <summary>The nearest row within a radius that passes a test; null if there is none.</summary>
+    /// <param name="centre">The point from which distances count.</param>
+    /// <param name="radius">In units, 0 or more. Default: any distance.</param>
+    /// <param name="where">A test without side effects. Default: every row passes.</param>
+    /// <inheritdoc cref="Near" path="/exception"/>
+    public TRow? Nearest(Position centre, double radius = double.PositiveInfinity, Func<TRow, bool>? where = null)
+    {
+        // The search widens, so that it reads few cells if a row is close.
+        for (var reach = Math.Min(radius, 8); ; reach = reach < 1_024 ? Math.Min(radius, 4 * reach) : radius)
+        {
+            (double Measure, TRow Row)? best = null;
+            foreach (var match in Matches(new SpatialQuery(centre, centre, reach)))
+            {
+                if ((best is null || Compare(match, best.Value) < 0) && where?.Invoke(match.Row) != false)
+                    best = match;
+            }
+
+            if (best is not null || reach == radius)
+                return best?.Row;
+        }
+    }
+
+    /// <summary>The rows near a line segment, as for a shot, in the order in which the line passes them.</summary>
+    /// <param name="from">The start.</param>
+    /// <param name="to">The end.</param>
+    /// <param name="radius">The largest distance between a row and the segment, in units, 0 or more.</param>
+    /// <inheritdoc cref="Near" path="/exception"/>
+    public IReadOnlyList<TRow> Along(Position from, Position to, double radius)
+    {
+        var matches = Matches(new SpatialQuery(from, to, radius));
+        matches.Sort(Compare);
+        return matches.ConvertAll(static match => match.Row);
+    }
+
+    private List<(double Measure, TRow Row)> Matches(SpatialQuery query)
+    {
+        var positionOf = Typed.PositionOf
+            ?? throw new InvalidOperationException(
+                $"Table {Typed.Name} has no positions: write [Cell] before a field or property of type Position."
+            );
+        var (cells, matches) = (query.CellsIn(Typed.IsFlat), new List<(double, TRow)>());
+        foreach (var rows in cells.Count > Count ? [Rows] : cells.Except(CellRange.None).Select(InCell))
+        {
+            foreach (var row in rows)
+            {
+                if (query.Measure(positionOf(row)) is { } measure)
+                    matches.Add((measure, row));
+            }
+        }
+
+        return matches;
+    }
+
+    private int Compare((double Measure, TRow Row) left, (double Measure, TRow Row) right) =>
+        left.Measure.CompareTo(right.Measure) is not 0 and var order
+            ? order
+            : OrderedMap<TKey, TRow>.Compare(_key(left.Row), _key(right.Row));
+
     /// <summary>
     /// Whether a row belongs to the zone in which the reducer runs. Writing any other row rejects the call. Always true
     /// in a game without zones, and in a prediction.
@@ -285,6 +355,13 @@ public sealed class Table<TRow, TKey> : Table
     internal override void Undo(in RowChange change) =>
         SetRow(_key((TRow)(change.Before ?? change.After)!), (TRow?)change.After, (TRow?)change.Before);
 
+    internal override void Swap(object? from, object? to)
+    {
+        var key = _key((TRow)(from ?? to)!);
+        _rows.Set(key, (TRow?)to);
+        Reindex(key, (TRow?)from, (TRow?)to);
+    }
+
     internal override int KeySizeMax(in RowChange change) =>
         Typed.Codec.SizeBytes(_key((TRow)(change.Before ?? change.After)!));
 
@@ -324,32 +401,6 @@ public sealed class Table<TRow, TKey> : Table
         }
         ApplyRow(own, value);
         return true;
-    }
-
-    internal override object? TryPatchBytes(
-        scoped ReadOnlySpan<byte> key,
-        ref ReadOnlySpan<byte> patches,
-        ref uint check
-    )
-    {
-        const int stackBytes = 512;
-        if (!Typed.Codec.TryRead(key, out var value) || _rows.Find(value) is not { } before)
-        {
-            return null;
-        }
-        var size = before.SizeMax;
-        var bytes = size <= stackBytes ? stackalloc byte[stackBytes] : new byte[size];
-        bytes = bytes[..before.Write(bytes)];
-        if (
-            !RowPatch.TryApply(bytes, ref patches)
-            || TRow.TryRead(bytes, out var after) != VerifyError.None
-            || _key(after!).CompareTo(value) != 0
-        )
-        {
-            return null;
-        }
-        check = JournalFormat.CrcMore(check, bytes);
-        return after;
     }
 
     internal override void Put(object row) => ApplyRow(_key((TRow)row), (TRow)row);
@@ -425,34 +476,64 @@ public sealed class Table<TRow, TKey> : Table
         }
     }
 
-    internal override TableFeed CreateFeed(ITransactorOutput output) => new TableFeed<TRow, TKey>(this, output);
+    internal override Feed CreateFeed(Publisher publisher) => new Feed<TRow, TKey>(publisher, this);
 
     /// <inheritdoc/>
-    public override bool IsVisibleTo(PeerId viewer, object row, StepThrottle throttle)
+    public override List<object> VisibleAmong(IEnumerable<object> rows, PeerId viewer, StepThrottle throttle)
     {
-        if (!Typed.IsPrivate || Typed.OwnerOf?.Invoke((TRow)row) == viewer)
-        {
-            return !Typed.IsHidden;
-        }
-        if (Typed.Visible is not { } rule)
-        {
-            return false;
-        }
-        var outer = ReducerContext.Enter(Database.Reading);
-        try
-        {
-            using var scope = Database.Meter.BeginShort(throttle);
-            return rule(viewer, (TRow)row, Database);
-        }
-        finally
-        {
-            ReducerContext.Enter(outer);
-        }
+        if (Typed.Rule is not null)
+            Database.BeginReading();
+        var observer = Typed.Rule is { IsByTeam: true } ? ObserverOf(viewer, throttle) : new Observer(viewer, 0);
+        var selected = Typed.Rule?.Select is null || observer is null ? null : Select(observer.Value, throttle);
+        var keys = selected?.Select(_key).ToHashSet();
+        return [.. rows.Cast<TRow>().Where(IsVisible).Select(Typed.ForClients)];
+
+        bool IsVisible(TRow row) =>
+            !Typed.IsPrivate
+            || Typed.OwnerOf?.Invoke(row) == viewer
+            || (
+                keys?.Contains(_key(row)) ?? (Typed.Rule is not null && observer is { } one && Test(one, row, throttle))
+            );
+    }
+
+    /// <inheritdoc/>
+    public override PeerId? NearPlayerOf(object row) => Typed.NearPlayerOf?.Invoke((TRow)row);
+
+    /// <summary>In a table whose rows follow players: those of one player.</summary>
+    internal IEnumerable<TRow> RowsNear(PeerId player) =>
+        _byNearPlayer is not null ? _byNearPlayer.Rows(player)
+        : _rows.Find((TKey)(object)player) is { } row ? [row]
+        : [];
+
+    /// <summary>The team of a player, by the game's rule; null if it has none.</summary>
+    internal Observer? ObserverOf(PeerId player, StepThrottle throttle)
+    {
+        using var reading = Database.EnterReading();
+        using var scope = Database.Meter.BeginShort(throttle);
+        return Database.Definition.TeamOf?.Invoke(player) is { } team ? new Observer(default, team) : null;
+    }
+
+    /// <summary>Runs a visibility rule that tests one row.</summary>
+    internal bool Test(Observer observer, TRow row, StepThrottle throttle)
+    {
+        using var reading = Database.EnterReading();
+        using var scope = Database.Meter.BeginShort(throttle);
+        return Typed.Rule!.Test!(observer, row, Database);
+    }
+
+    /// <summary>Runs a visibility rule that selects rows. Only their keys count, so it cannot invent any.</summary>
+    internal List<TRow> Select(Observer observer, StepThrottle throttle)
+    {
+        // Its answer depends on this table, even if it builds its rows from others.
+        BeginRead();
+        using var reading = Database.EnterReading();
+        using var scope = Database.Meter.Begin(throttle);
+        return [.. Typed.Rule!.Select!(observer).Select(row => _rows.Find(_key(row))).OfType<TRow>()];
     }
 
     /// <inheritdoc/>
     public override IEnumerable<object> RowsFor(PeerId viewer) =>
-        _byOwner is not null && Typed.Visible is null ? _byOwner.Rows(viewer) : _rows;
+        _byOwner is not null && Typed.Rule is null ? _byOwner.Rows(viewer) : _rows;
 
     internal override TableWatch CreateWatch() => new TableWatch<TRow, TKey>(this);
 
@@ -551,12 +632,18 @@ public sealed class Table<TRow, TKey> : Table
 
     private void ChangeIndexes(TKey key, TRow? before, TRow? after)
     {
+        Reindex(key, before, after);
+        Database.RowChanged?.Invoke(this, before, after);
+    }
+
+    private void Reindex(TKey key, TRow? before, TRow? after)
+    {
         foreach (var index in _indexes)
         {
             index.Change(key, before, after);
         }
         _cells?.Change(key, before, after);
         _byOwner?.Change(key, before, after);
-        Database.RowChanged?.Invoke(this, before, after);
+        _byNearPlayer?.Change(key, before, after);
     }
 }

@@ -1,8 +1,8 @@
 using System.ComponentModel;
 using Egregore.Wire;
 using Egregore.World.Client;
-using Egregore.World.Feeds;
 using Egregore.World.Journal;
+using Egregore.World.Replication;
 using Egregore.World.Shared;
 
 namespace Egregore.World;
@@ -41,28 +41,14 @@ public abstract class Table
     /// <summary>Whether a <see cref="StepContext"/> has opened the table, so that walls may depend on it.</summary>
     public bool IsReadBySteps { get; internal set; }
 
-    /// <summary>The areas in which a client's copy is complete. Null on the server, which has all rows.</summary>
-    internal KnownArea[]? Known { get; set; }
+    /// <summary>The cells in which this copy is complete. The server has all rows.</summary>
+    internal CellRange Known { get; set; } = CellRange.All;
 
     /// <summary>
     /// Whether all rows of a cell are present: always on the server, and in a client's copy once the server has sent
     /// them. Until then, a missing row may still exist.
     /// </summary>
-    public bool Knows(Cell cell)
-    {
-        if (Known is not { } known)
-        {
-            return true;
-        }
-        for (var i = 0; i < known.Length; i++)
-        {
-            if (known[i].Contains(cell))
-            {
-                return true;
-            }
-        }
-        return false;
-    }
+    public bool Knows(Cell cell) => Known.Contains(cell);
 
     /// <summary>Records a published change of a table with smoothed fields, for <see cref="Rewind"/>.</summary>
     internal abstract void TrackSmooth(in RowChange change, long atMs);
@@ -81,6 +67,9 @@ public abstract class Table
 
     /// <summary>Reverts a change.</summary>
     internal abstract void Undo(in RowChange change);
+
+    /// <summary>Replaces a row for a moment, without telling any observer. Null stands for no row.</summary>
+    internal abstract void Swap(object? from, object? to);
 
     /// <summary>The maximum number of bytes that <see cref="WriteKey"/> needs.</summary>
     internal abstract int KeySizeMax(in RowChange change);
@@ -103,20 +92,6 @@ public abstract class Table
     /// Upserts a row from the journal. Returns false if the bytes are malformed, or the row now has a different key.
     /// </summary>
     internal abstract bool TryRestore(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row);
-
-    /// <summary>
-    /// Applies the first patch in <paramref name="patches"/> to a copy of a key's row, and advances past the patch. The
-    /// table is unchanged.
-    /// </summary>
-    /// <param name="key">The row's key.</param>
-    /// <param name="patches">The remaining patches.</param>
-    /// <param name="check">The running checksum of the patched rows, which is updated with this row.</param>
-    /// <returns>The patched row; null if the key has no row, or the result is malformed.</returns>
-    internal abstract object? TryPatchBytes(
-        scoped ReadOnlySpan<byte> key,
-        ref ReadOnlySpan<byte> patches,
-        ref uint check
-    );
 
     /// <summary>Upserts a row, logging the write if a transaction is open.</summary>
     internal abstract void Put(object row);
@@ -175,15 +150,21 @@ public abstract class Table
 
     internal abstract void CopyFrom(Table other);
 
-    internal abstract TableFeed CreateFeed(ITransactorOutput output);
+    internal abstract Feed CreateFeed(Publisher publisher);
 
     internal abstract TableWatch CreateWatch();
 
     /// <summary>Deletes every row, logging each delete like any other write.</summary>
     internal abstract void DeleteAll();
 
-    /// <summary>Whether a player may receive a row. Exceptions of the table's visibility rule pass through.</summary>
-    public abstract bool IsVisibleTo(PeerId viewer, object row, StepThrottle throttle);
+    /// <summary>
+    /// Selects the rows that are not hidden from a player, and clears their private fields. Exceptions of the table's
+    /// visibility rule pass through.
+    /// </summary>
+    public abstract List<object> VisibleAmong(IEnumerable<object> rows, PeerId viewer, StepThrottle throttle);
+
+    /// <summary>The player near whom a row is relevant; null unless the table's rows follow players.</summary>
+    public abstract PeerId? NearPlayerOf(object row);
 
     /// <summary>A superset of the rows that a player may receive, as small as the indexes allow.</summary>
     public abstract IEnumerable<object> RowsFor(PeerId viewer);

@@ -21,14 +21,40 @@ public abstract class TableDefinition
         Id = Fnv(name);
     }
 
-    /// <summary>The table's name, as subscriptions and deltas use it.</summary>
+    /// <summary>The table's name, as deltas and the journal use it.</summary>
     public string Name { get; }
 
     /// <summary>The schema of its rows.</summary>
     public TableSchema Schema { get; }
 
-    /// <summary>Whether rows have a cell, so that a subscription by area of interest is possible.</summary>
+    /// <summary>Whether rows have a cell.</summary>
     public abstract bool HasCells { get; }
+
+    /// <summary>How far rows with a cell are relevant, in units; 0 if everywhere.</summary>
+    public int Range { get; internal set; }
+
+    /// <summary>Whether each row goes only to those who see its player.</summary>
+    public bool IsNearPlayer { get; private protected set; }
+
+    /// <summary>Whether players may not know everything in it: some rows or some fields.</summary>
+    public bool HasSecrets => IsPrivate || HasPrivateFields;
+
+    internal bool HasPrivateFields { get; private protected set; }
+
+    internal abstract bool HasRule { get; }
+
+    /// <summary>Whether its visibility rule needs the game's teams.</summary>
+    internal abstract bool HasTeamRule { get; }
+
+    /// <summary>Whether its changes compete for a client's budget by priority, so that some may arrive later.</summary>
+    internal bool IsRanked => !IsAtomic && (HasCells || IsNearPlayer || SmoothFields.Count > 0 || HasPriority);
+
+    /// <summary>By the schema's name of a field: the step to which clients get it rounded.</summary>
+    internal Dictionary<string, double> Precisions { get; } = [];
+
+    private protected bool IsAtomic { get; set; }
+
+    private protected bool HasPriority { get; set; }
 
     /// <summary>Whether a peer sees only some rows.</summary>
     public abstract bool IsPrivate { get; }
@@ -110,8 +136,11 @@ public abstract class TableDefinition
 
     internal bool Frozen { get; set; }
 
+    /// <summary>Whether the game's ground is the plane of x and y. It is set once the motion is known.</summary>
+    internal bool IsFlat { get; set; }
+
     /// <summary>
-    /// Whether it is one of the engine's own tables, such as scheduled calls. Clients cannot subscribe to these.
+    /// Whether it is one of the engine's own tables, such as scheduled calls. Clients never get these.
     /// </summary>
     internal bool IsSystem { get; init; }
 
@@ -162,7 +191,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     public override bool HasCells => CellOf is not null;
 
     /// <inheritdoc/>
-    public override bool IsPrivate => IsHidden || OwnerOf is not null || Visible is not null;
+    public override bool IsPrivate => IsHidden || OwnerOf is not null || Rule is not null;
 
     /// <inheritdoc/>
     public override IReadOnlyList<string> IndexNames => _indexNames;
@@ -178,9 +207,23 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     /// <summary>The area-of-interest cell of a row, or null.</summary>
     internal Func<TRow, Cell>? CellOf { get; private set; }
 
+    /// <summary>The position from which <see cref="CellOf"/> derives the cell; null if rows name their cell.</summary>
+    internal Func<TRow, Position>? PositionOf { get; private set; }
+
     internal Func<TRow, PeerId>? OwnerOf { get; private set; }
 
-    internal Func<PeerId, TRow, Database, bool>? Visible { get; private set; }
+    internal Func<TRow, PeerId>? NearPlayerOf { get; private set; }
+
+    internal Func<TRow, double>? PriorityOf { get; private set; }
+
+    /// <summary>Returns a row without its private fields.</summary>
+    internal Func<TRow, TRow> ForClients { get; private set; } = static row => row;
+
+    internal RowRule<TRow>? Rule { get; private set; }
+
+    internal override bool HasRule => Rule is not null;
+
+    internal override bool HasTeamRule => Rule is { IsByTeam: true };
 
     internal Func<TRow, long, TRow>? WithKey { get; private set; }
 
@@ -193,8 +236,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         : Mirroring.None;
 
     /// <summary>
-    /// Adds a secondary index (not unique): <c>ctx.Table(items).Where("owner", id)</c>, and subscriptions by equality
-    /// on it.
+    /// Adds a secondary index (not unique): <c>ctx.Table(items).Where("owner", id)</c>.
     /// </summary>
     /// <param name="name">The index's name, unique in the table.</param>
     /// <param name="selector">The indexed value; a pure function of the row.</param>
@@ -235,6 +277,16 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         return this;
     }
 
+    /// <summary>Gives each row a position, and so a cell. It is a pure function of the row.</summary>
+    public TableDefinition<TRow, TKey> Cell(
+        Func<TRow, Position> selector,
+        [CallerArgumentExpression(nameof(selector))] string source = ""
+    )
+    {
+        PositionOf = selector;
+        return Cell(row => Egregore.Cell.Of(selector(row), IsFlat), source);
+    }
+
     /// <summary>
     /// Gives each row an owner, who always sees it. Other peers see it only if <see cref="VisibleTo"/> allows that.
     /// </summary>
@@ -261,11 +313,89 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     /// row that becomes visible is sent as an upsert, one that becomes invisible as a delete.
     /// </summary>
     /// <param name="rule">Depends only on the viewer, the row and the tables, and cannot write. It runs again for all
-    /// subscribed rows when a table that it has read changes. If it throws, the row is hidden.</param>
-    public TableDefinition<TRow, TKey> VisibleTo(Func<PeerId, TRow, Database, bool> rule)
+    /// rows in range when a table that it has read changes. If it throws, the row is hidden.</param>
+    /// <param name="isByTeam">Whether it runs once for each team, and not for each player.</param>
+    /// <param name="readsPositions">Whether it reads players' positions or the time. It then runs every 100 ms.</param>
+    /// <param name="inputsDiffer">Whether two versions of a row differ in a field that the rule reads.</param>
+    public TableDefinition<TRow, TKey> VisibleTo(
+        Func<Observer, TRow, Database, bool> rule,
+        bool isByTeam = false,
+        bool readsPositions = false,
+        Func<TRow, TRow, bool>? inputsDiffer = null
+    )
     {
         Open();
-        Visible = rule;
+        Rule = new(isByTeam, readsPositions) { Test = rule, InputsDiffer = inputsDiffer };
+        return this;
+    }
+
+    /// <summary>Like <see cref="VisibleTo"/>, with a rule that returns all visible rows at once.</summary>
+    public TableDefinition<TRow, TKey> VisibleRows(
+        Func<Observer, IEnumerable<TRow>> rule,
+        bool isByTeam = false,
+        bool readsPositions = false
+    )
+    {
+        Open();
+        Rule = new(isByTeam, readsPositions) { Select = rule };
+        return this;
+    }
+
+    /// <summary>Sets <see cref="TableDefinition.Range"/>, 1 to 256 units.</summary>
+    public TableDefinition<TRow, TKey> WithinRange(int units)
+    {
+        Open();
+        Range = units is >= 1 and <= WorldLimits.RangeMax
+            ? units
+            : throw new ArgumentException($"The Range of {Name} is {units}; it must be 1 to {WorldLimits.RangeMax}.");
+        return this;
+    }
+
+    /// <summary>Sends each row only to a player that it names, and to those who see that player.</summary>
+    /// <param name="selector">A pure function of the row; null if the key is the player.</param>
+    public TableDefinition<TRow, TKey> NearPlayer(Func<TRow, PeerId>? selector = null)
+    {
+        Open();
+        (IsNearPlayer, NearPlayerOf) = (true, selector ?? (Func<TRow, PeerId>)(object)Key);
+        return this;
+    }
+
+    /// <summary>
+    /// Sets the weight with which each row competes for a client's budget; a pure function of the row.
+    /// </summary>
+    public TableDefinition<TRow, TKey> Priority(Func<TRow, double> selector)
+    {
+        Open();
+        (HasPriority, PriorityOf) = (true, selector);
+        return this;
+    }
+
+    /// <summary>
+    /// Makes all changes of a transaction arrive together, even for a client that is over its budget.
+    /// </summary>
+    public TableDefinition<TRow, TKey> Atomic()
+    {
+        Open();
+        IsAtomic = true;
+        return this;
+    }
+
+    /// <summary>Sends a field rounded to multiples of a step.</summary>
+    /// <param name="field">Its name in the schema.</param>
+    /// <param name="step">Above 0; in units for a position.</param>
+    public TableDefinition<TRow, TKey> Precision(string field, double step)
+    {
+        Open();
+        Precisions[field] = step;
+        return this;
+    }
+
+    /// <summary>Keeps some fields on the server.</summary>
+    /// <param name="clear">Copies a row, with the default values in those fields.</param>
+    public TableDefinition<TRow, TKey> PrivateFields(Func<TRow, TRow> clear)
+    {
+        Open();
+        (HasPrivateFields, ForClients) = (true, clear);
         return this;
     }
 

@@ -13,12 +13,6 @@ internal abstract class TableIndex<TRow, TKey>(string name)
 
     /// <summary>A row's indexed value, encoded.</summary>
     public abstract byte[] ValueOf(TRow row);
-
-    /// <summary>The filter of a subscription by equality, or null if the bytes are not a key of this index.</summary>
-    public abstract Feeds.RowFilter<TRow>? Filter(ReadOnlySpan<byte> key, int ordinal);
-
-    /// <summary>Creates the channels of a feed over this index.</summary>
-    public abstract Feeds.ChannelSet<TRow> CreateChannels();
 }
 
 /// <summary>An index over values of one type: buckets by value, each sorted by primary key.</summary>
@@ -67,9 +61,4 @@ internal sealed class TableIndex<TRow, TKey, TIndex>(string name, Func<TRow, TIn
             bucket.Set(key, after);
         }
     }
-
-    public override Feeds.RowFilter<TRow>? Filter(ReadOnlySpan<byte> key, int ordinal) =>
-        Codec.TryRead(key, out var value) ? new Feeds.IndexFilter<TRow, TKey, TIndex>(this, ordinal, value) : null;
-
-    public override Feeds.ChannelSet<TRow> CreateChannels() => new Feeds.ChannelSet<TRow, TIndex>(Selector);
 }

@@ -24,6 +24,9 @@ public sealed class WorldBuilder
     private readonly List<(string Name, string Kind, string Owner)> _names = [];
     private string[] _removedTables = [];
     private IMotionRules? _motion;
+
+    /// <summary>Whether players have no position.</summary>
+    internal bool IsStill { get; set; }
     private int _zoneCells;
 
     internal WorldBuilder(WorldOptions options)
@@ -54,6 +57,9 @@ public sealed class WorldBuilder
     internal bool IsSharedJournal { get; set; }
 
     internal bool IsRollback { get; set; }
+
+    /// <summary>The game's <c>TeamOf</c>; null if it has none.</summary>
+    internal Func<PeerId, int?>? TeamOf { get; set; }
 
     internal bool UsesMesh { get; set; } = true;
 
@@ -261,11 +267,26 @@ public sealed class WorldBuilder
         }
         foreach (var table in _tables)
         {
-            table.Frozen = true;
+            (table.Frozen, table.IsFlat) = (true, _motion?.IsFlat == true);
+            if (IsStill && !HasZones)
+                table.Range = 0;
+            else if (table is { HasCells: true, Range: 0 })
+                table.Range = WorldLimits.RangeDefault;
             table.IsSimulated =
                 IsRollback
                 && table is { IsPrivate: false, IsShared: false, IsDerived: false }
                 && (!table.IsSystem || table is TableDefinition<KeyCounter, uint>);
+            if (table is { IsSimulated: true, HasPrivateFields: true })
+            {
+                throw new ArgumentException(
+                    $"Clients of a rollback room simulate all fields of the table {table.Name}, so none can be "
+                        + "[Private]. Move such fields into a private table."
+                );
+            }
+            if (table.HasTeamRule && TeamOf is null && !OperatingSystem.IsBrowser())
+            {
+                throw new ArgumentException($"Teams see the table {table.Name}: override TeamOf in the game.");
+            }
         }
         return new WorldDefinition(name, version, [.. _tables], [.. _reducers], Scheduled, _motion, Options)
         {
@@ -276,6 +297,7 @@ public sealed class WorldBuilder
             UsesMesh = UsesMesh,
             SmoothDelayMs = SmoothDelayMs,
             HidesPositions = HidesPositions,
+            TeamOf = TeamOf,
             Triggers = Triggers,
             Budget = Budget,
             RemovedTables = _removedTables,

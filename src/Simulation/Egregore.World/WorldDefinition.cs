@@ -89,6 +89,9 @@ public sealed class WorldDefinition
     /// <summary>Whether the game has fog of war. Lazy, because a client may lack the code of that rule.</summary>
     public Lazy<bool>? HidesPositions { get; internal init; }
 
+    /// <inheritdoc cref="WorldBuilder.TeamOf"/>
+    internal Func<PeerId, int?>? TeamOf { get; init; }
+
     /// <summary>Null in a game without areas.</summary>
     internal AreaTriggers? Triggers { get; init; }
 
@@ -151,6 +154,7 @@ public sealed class WorldDefinition
             SmoothDelayMs = SmoothDelayMs,
             UsesMesh = UsesMesh,
             HidesPositions = HidesPositions,
+            TeamOf = TeamOf,
             Triggers = Triggers,
             Budget = Budget,
             RemovedTables = RemovedTables,

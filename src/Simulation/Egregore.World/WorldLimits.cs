@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Egregore.World;
 
-/// <summary>The bounds of every world. A call or a subscription that exceeds one is refused with a reason.</summary>
+/// <summary>The bounds of every world. A call that exceeds one is refused with a reason.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class WorldLimits
 {
@@ -10,13 +10,15 @@ public static class WorldLimits
     public const int ArgumentBytesMax = 4_096;
 
     /// <summary>The maximum number of row changes in one transaction.</summary>
-    public const int RowChangesMax = 4_096;
+    public const int RowChangesMax = 65_536;
 
     /// <summary>The maximum size of a row, in bytes, counted as its <c>SizeMax</c>.</summary>
     public const int RowBytesMax = 16 * 1_024;
 
-    /// <summary>The maximum number of players whose motion state one transaction may read.</summary>
-    public const int PlayersReadMax = 256;
+    /// <summary>
+    /// The maximum number of players whose motion state one transaction may read: more than a world can hold.
+    /// </summary>
+    public const int PlayersReadMax = 32_000;
 
     /// <summary>The maximum number of pending scheduled calls in a world.</summary>
     public const int ScheduledMax = 100_000;
@@ -26,6 +28,9 @@ public static class WorldLimits
     /// </summary>
     public const int AnswersMax = 64;
 
-    /// <summary>The maximum radius of a subscribed area, in cells.</summary>
-    public const int RadiusMax = 16;
+    /// <summary>The largest range of a table with cells, in units.</summary>
+    public const int RangeMax = 256;
+
+    /// <summary>The range of a table with cells that names none, in units.</summary>
+    public const int RangeDefault = 96;
 }

@@ -45,7 +45,11 @@ public sealed class InterestManagerTests
         for (var tick = 0; tick < 400; tick++)
         {
             for (var i = 0; i < others.Length; i++)
+            {
                 broadcaster.SetBody(others[i], (i + 1) * 3 * Block, tick, 0, new byte[6]);
+                broadcaster.Steer(others[i]);
+            }
+
             broadcaster.UpdateRelevance(viewer);
             var written = broadcaster.Compose(viewer, OverheadBytes, buffer);
             broadcaster.EndSnapshots();
@@ -127,6 +131,7 @@ public sealed class InterestManagerTests
                     255 + random.Next(2)
                 );
                 broadcaster.SetBody(handle, position.RawX, position.RawY, position.RawZ, packedState);
+                broadcaster.Steer(handle);
                 states[handle] = $"{position} {Convert.ToHexString(packedState)}";
             }
 
@@ -176,6 +181,7 @@ public sealed class InterestManagerTests
         int Step(int x, int z, SnapshotSet acked)
         {
             broadcaster.SetBody(walker, x, 0, z, new byte[6]);
+            broadcaster.Steer(walker);
             broadcaster.UpdateRelevance(viewer);
             var written = broadcaster.Compose(viewer, 0, new byte[64], false, acked, ackTicks: 5);
             broadcaster.EndSnapshots();
@@ -309,7 +315,7 @@ public sealed class InterestManagerTests
         }
     }
 
-    /// <summary>Bodies that walk in circles; each is a viewer.</summary>
+    /// <summary>Bodies that walk in circles, and so steer in every tick; each is a viewer.</summary>
     private sealed class Crowd
     {
         private readonly byte[] _packedState = new byte[6];
@@ -357,6 +363,7 @@ public sealed class InterestManagerTests
                         (int)(_radius * Math.Sin(angle) * (i % 7) / 7.0),
                         _packedState
                     );
+                    Broadcaster.Steer(Handles[i]);
                 }
 
                 foreach (var viewer in Handles)

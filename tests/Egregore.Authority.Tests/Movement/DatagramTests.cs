@@ -154,9 +154,9 @@ public sealed class DatagramTests
             if (step % 37 == 0)
                 ada.Move(new TopDownInput((sbyte)(step % 2 == 0 ? 127 : -127), (sbyte)(step % 3 == 0 ? 90 : -45)));
             real.Add(_world.OnServer(ada));
-            Assert.Contains(bob.PositionOf(ada)!.Value, real);
-            Assert.InRange(seen.Track.NewestTick, lastTick, long.MaxValue);
-            lastTick = seen.Track.NewestTick;
+            Assert.Contains(seen.Track.PositionAt(seen.Track.HeardTick), real);
+            Assert.InRange(seen.Track.HeardTick, lastTick, long.MaxValue);
+            lastTick = seen.Track.HeardTick;
         }
     }
 
@@ -265,17 +265,26 @@ public sealed class DatagramTests
     public void Snapshots_that_still_arrive_do_not_hide_that_inputs_are_lost()
     {
         var (ada, bob) = (_world.Join("Ada"), _world.Join("Bob"));
-        bob.Move(new TopDownInput(20, 0));
-        Walk(ada, seconds: 3);
+        WalkBoth(seconds: 3);
 
         ada.Client.Filter = (_, message, send) =>
         {
             if (Received.Of(message).Kind != Kind.Inputs)
                 send(message);
         };
-        Walk(ada, seconds: 1);
+        WalkBoth(seconds: 1);
 
         Assert.False(ada.ClientCore.UsesDatagrams);
+
+        // Bob's input changes in every tick, so each has a snapshot.
+        void WalkBoth(int seconds)
+        {
+            for (var tick = 0; tick < 20 * seconds; tick++, _world.Advance(seconds: 0.05))
+            {
+                ada.Move(tick / 5 % 2 == 0 ? Right : Left);
+                bob.Move(tick % 2 == 0 ? Right : Left);
+            }
+        }
     }
 
     [Fact]

@@ -134,7 +134,7 @@ public sealed class ModifiedClientTests
 
         mallory.Client.Connection!.SendDatagram(forged);
         for (var i = 0; i < 200; i++, world.Advance(seconds: 0.05))
-            ticks.Add(mallory.ClientCore.FindNeighbour(others[^1].Id)!.Track.NewestTick);
+            ticks.Add(mallory.ClientCore.FindNeighbour(others[^1].Id)!.Track.HeardTick);
 
         Assert.InRange(ticks.Count, 10, 20);
     }

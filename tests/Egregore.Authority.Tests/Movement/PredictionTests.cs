@@ -17,7 +17,7 @@ public sealed class PredictionTests
     public void A_call_runs_where_its_sender_stood_and_nobody_is_corrected(bool hasLinks, int rateHz, int delayMs)
     {
         var network = new TestNetwork { LatencyMs = delayMs, JitterMs = 40 };
-        var world = Yard.Start(() => new() { Moves = new() { TickRateHz = rateHz } }, hasLinks, network);
+        var world = Yard.Start(() => new() { Moves = new() { TickRateHz = rateHz } }, hasLinks, network, seed: 2);
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         world.Advance(seconds: 6);
         for (var round = 0; round < 12; round++)

@@ -156,7 +156,9 @@ public sealed partial class TickTests
 
         world.Advance(seconds: 4);
         Assert.Equal((100, 100), (world.Rows<Hopper.Tally>()[0].Jumps, ada.State<HopState>().Jumps));
-        Assert.Equal(loss > 0, ada.Corrections > 0);
+        // Datagrams repeat their inputs, so a loss need not make one late.
+        if (loss == 0 || !hasDatagrams)
+            Assert.Equal(loss > 0, ada.Corrections > 0);
     }
 
     [Fact]

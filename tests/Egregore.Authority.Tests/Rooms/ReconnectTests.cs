@@ -144,6 +144,7 @@ public sealed partial class ReconnectTests : ParlourTest
     {
         var client = SendHello(Hello, room: room);
         var session = client.Receive(Kind.Welcome).As<Welcome>().Session;
+        client.Acknowledges = false;
         World.Advance(seconds: 1);
         if (loss == "reload")
             client.Send(Kind.PeerLeave, new PeerLeave { Peer = client.Id, Reason = "reload" });

@@ -6,9 +6,13 @@ internal sealed partial class Lounge : Game
     /// <summary>The side of the square in whose middle third the players start, in units; 0: no motion.</summary>
     public int Side { get; init; } = 40;
 
+    public int Sight { get; init; } = 64;
+
     public bool Hides { get; init; }
 
     public Module[] With { get; init; } = [];
+
+    public override int SightRange => Sight;
 
     public override bool HidesAddresses => Hides;
 

@@ -18,18 +18,9 @@ internal sealed class PresenceGame : Game
 
     private static uint IdOf(PeerId peer) => (uint)peer.Low;
 
-    /// <summary>Matches a message that carries this record for a peer.</summary>
-    public static Func<Received, bool> HasRecord(PeerId peer, string text) =>
-        received =>
-            received
-                .As<Delta>()
-                .Tables.Any(table =>
-                    table.Upserts.Any(row =>
-                        Mark.TryRead(row.Bytes.Span, out var mark) == VerifyError.None
-                        && mark!.Id == IdOf(peer)
-                        && mark.Text == text
-                    )
-                );
+    /// <summary>Whether a client has been sent this record for a peer.</summary>
+    public static bool HasRecord(RawClient client, PeerId peer, string text) =>
+        client.Marks.Any(mark => mark.Id == IdOf(peer) && mark.Text == text);
 
     private static void AppendMark(ReducerContext context, string sign)
     {

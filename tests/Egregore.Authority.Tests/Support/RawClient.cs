@@ -13,6 +13,7 @@ internal sealed class RawClient : IVirtualClient
     private readonly TestWorld _world;
     private readonly Queue<Received> _inbox = [];
     private readonly SnapshotReader _snapshots = new(lookBytes: 7);
+    private readonly ReceivedDeltas _deltas = new();
     private uint _sequence;
     private uint _request;
     private bool _isClosed;
@@ -34,6 +35,12 @@ internal sealed class RawClient : IVirtualClient
 
     public Welcome Welcome { get; private set; } = new();
 
+    /// <summary>Whether it answers the deltas that ask for it. Otherwise the server soon holds rows back.</summary>
+    public bool Acknowledges { get; set; } = true;
+
+    /// <summary>The rows of the table <c>marks</c> that have arrived, whether or not their deltas were read.</summary>
+    public Mark[] Marks => _deltas.Marks;
+
     /// <summary>The newest tick of a <see cref="LineGame"/> that is due.</summary>
     public long Tick => LineGame.Clock.TickAt(_world.NowMs);
 
@@ -52,7 +59,6 @@ internal sealed class RawClient : IVirtualClient
         EcdsaP256? key = null,
         ulong session = 0,
         string name = "",
-        ulong lastTransaction = 0,
         string? address = null
     )
     {
@@ -65,7 +71,6 @@ internal sealed class RawClient : IVirtualClient
                 Protocol = ProtocolLimits.Version,
                 Session = session,
                 Name = name,
-                LastTransaction = lastTransaction,
             }
         );
         client.Welcome = client.Receive(Kind.Welcome).As<Welcome>();
@@ -197,7 +202,10 @@ internal sealed class RawClient : IVirtualClient
 
     void IVirtualClient.Received(VirtualConnection connection, byte[] message)
     {
-        _inbox.Enqueue(Received.Of(message));
+        var received = Received.Of(message);
+        _inbox.Enqueue(received);
+        if (_deltas.Add(received) is > 0 and var number && Acknowledges)
+            Send(Kind.DeltaAck, BitConverter.GetBytes(number));
     }
 
     void IVirtualClient.Closed(VirtualConnection connection) => _isClosed = true;

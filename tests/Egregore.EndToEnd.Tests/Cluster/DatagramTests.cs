@@ -27,11 +27,11 @@ public sealed class DatagramTests(Postgres postgres) : IClassFixture<Postgres>
     }
 
     private Task<Node> StartAsync() =>
-        Node.StartAsync(postgres.Database, typeof(Orchard).Assembly.Location, "--udp-port", "0");
+        Node.StartAsync(postgres.Database, typeof(Grove).Assembly.Location, "--udp-port", "0");
 
     private async Task<GameClient> JoinAsync(Node node, string room)
     {
-        _clients.Add(await GameClient.JoinAsync(node.Address, new Orchard(), new() { Room = room }));
+        _clients.Add(await GameClient.JoinAsync(node.Address, new Grove(), new() { Room = room }));
         return _clients[^1];
     }
 

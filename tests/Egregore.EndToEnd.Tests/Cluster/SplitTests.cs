@@ -26,7 +26,7 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
     public async Task InitializeAsync()
     {
         string[] load = ["--zone-players", "4", "--zone-seconds", "1"];
-        var game = typeof(Orchard).Assembly.Location;
+        var game = typeof(Grove).Assembly.Location;
         _nodes = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => Node.StartAsync(postgres.Database, game, load)));
     }
 
@@ -46,7 +46,7 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
         foreach (var x in (int[])[340, 428, 340, 428])
         {
             var options = new GameClientOptions { Direct = false };
-            _planters.Add(new Planter(await GameClient.JoinAsync(_nodes[0].Address, new Orchard(), options), x));
+            _planters.Add(new Planter(await GameClient.JoinAsync(_nodes[0].Address, new Grove(), options), x));
         }
 
         await KillWhenHeldAsync(Parent);
@@ -61,7 +61,7 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
         var zones = names.Append(HostedWorlds.Main).ToDictionary(name => name, Open);
         var trees = zones
             .Values.SelectMany(zone =>
-                zone.Db.Table<Orchard.Tree, long>()
+                zone.Db.Table<Grove.Tree, long>()
                     .Rows.Where(tree => zone.Zone!.Map.Of(tree.Place) == zone.Zone!.Map.Here)
             )
             .ToLookup(tree => tree.Planter);
@@ -150,7 +150,7 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
             world,
             new ClusterOptions { Database = postgres.Database, NodeUrl = "http://test" }
         );
-        var transactor = WorldRecovery.Open(WorldDefinition.Of(new Orchard()), store, new NullOutput()).Transactor;
+        var transactor = WorldRecovery.Open(WorldDefinition.Of(new Grove()), store, new NullOutput()).Transactor;
         transactor.EnterZone(ZoneId.TryParse(world, out var zone) ? zone : default, splits: true, 0);
         return transactor;
     }
@@ -197,7 +197,7 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
             }
 
             if (Plants && ++_frame % 10 == 0)
-                _answer ??= client.CallAsync(Orchard.Calls.Plant());
+                _answer ??= client.CallAsync(Grove.Calls.Plant());
         }
     }
 }

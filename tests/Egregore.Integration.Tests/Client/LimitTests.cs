@@ -18,13 +18,11 @@ public sealed class LimitTests
     }
 
     [Fact]
-    public async Task A_refused_table_ends_the_join_with_its_name()
+    public async Task A_client_can_join_a_server_that_lacks_some_of_its_tables()
     {
         await using var server = await GameServer.StartAsync(() => new Notes(1));
-        var error = await Assert.ThrowsAsync<HttpRequestException>(() =>
-            GameClient.JoinAsync(server.Address, new Notes(3), Relayed)
-        );
-        Assert.Equal("The server does not send the table notes1: no such table.", error.Message);
+        await using var ada = await GameClient.JoinAsync(server.Address, new Notes(3), Relayed);
+        Assert.True(ada.IsLive);
     }
 
     [Theory]

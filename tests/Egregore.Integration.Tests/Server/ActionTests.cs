@@ -19,10 +19,7 @@ public sealed class ActionTests
         await using (var server = await TestServer.StartAsync(folder: folder.Path))
         {
             await using var reader = await TestClient.JoinAsync(server);
-            await reader.SendAsync(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
-            var delta = (await reader.ReceiveAsync(Kind.Delta, r => r.As<Delta>().Tables.Length > 0)).As<Delta>();
-            Assert.Equal(VerifyError.None, Mark.TryRead(delta.Tables[0].Upserts[0].Bytes.Span, out var mark));
-            Assert.Equal("kept", mark!.Text);
+            Assert.Equal(["kept"], await reader.MarksAsync());
         }
     }
 }

@@ -80,7 +80,7 @@ public sealed class ClientGoldenTests
         var calls = JsonSerializer.Deserialize<Dictionary<string, string>>(json)!;
         var output = new Output();
         var transactor = new Transactor(World, new TransactorOptions(), output);
-        var session = transactor.Sessions.Open(new PeerId(1, 1), 0, 0, 1).Session;
+        var session = transactor.Sessions.Open(new PeerId(1, 1), 0, 1).Session;
         uint request = 0;
         foreach (var (_, arguments) in calls)
         {

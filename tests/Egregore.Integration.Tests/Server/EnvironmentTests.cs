@@ -110,7 +110,7 @@ public sealed class EnvironmentTests
                 {
                     "Url" => o with { Url = "nonsense" },
                     "TickRateHz" => o with { TickRateHz = 0 },
-                    "Interest" => o with { Interest = o.Interest with { Radius = 0 } },
+                    "Interest" => o with { Interest = o.Interest with { Focus = -1 } },
                     _ => o with { AllowedOrigins = ["evil"] },
                 }
             )

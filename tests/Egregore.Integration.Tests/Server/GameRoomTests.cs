@@ -18,8 +18,9 @@ public sealed partial class GameRoomTests
         await using var ada = await EnterAsync(server, "blue");
         await using var bob = await EnterAsync(server, "red");
         await ada.MarkAsync(1, "in blue");
+        await bob.MarkAsync(2, "in red");
         Assert.Equal(["in blue"], await ada.MarksAsync());
-        Assert.Empty(await bob.MarksAsync());
+        Assert.Equal(["in red"], await bob.MarksAsync());
         Assert.Equal("blue", ada.Welcome.World);
         Assert.Equal(["blue 1/2", "red 1/2"], (await LobbyAsync(server)).Select(Text));
     }

@@ -28,7 +28,7 @@ public sealed class HostileInputTests
             Arguments = new SetMark { Id = 1, Text = "x" }.ToArray(),
         }.ToArray();
         var envelope = new byte[EnvelopeCodec.SizeMax(action.Length)];
-        envelope = envelope[..EnvelopeCodec.Write(envelope, Kind.Subscribe, 1, action)];
+        envelope = envelope[..EnvelopeCodec.Write(envelope, Kind.DeltaAck, 1, action)];
         for (var i = 0; i < 3000; i++)
         {
             var bytes = (i % 3) switch
@@ -171,11 +171,9 @@ public sealed class HostileInputTests
             );
         }
         await client.ReceiveAsync(Kind.CallResult, result => result.As<CallResult>().Request == 500);
-        await client.SendAsync(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
-        var rows = 0;
-        while (rows < 500)
-            rows += (await client.ReceiveAsync(Kind.Delta)).As<Delta>().Tables.Sum(table => table.Upserts.Length);
-        Assert.Equal(500, rows);
+        await using var reader = await TestClient.JoinAsync(server);
+        Assert.InRange((await reader.ReceiveAsync(Kind.Part)).Payload.Length, 1, 48 * 1_024);
+        Assert.Equal(500, (await reader.MarksAsync()).Count());
     }
 
     [Theory]
@@ -189,6 +187,7 @@ public sealed class HostileInputTests
                 o with
                 {
                     SendQueueBytesMax = 2 << 20,
+                    RowBytesPerSecond = 100_000_000,
                     CallsPerSecond = 100_000,
                     MessagesPerSecond = 100_000,
                     BytesPerSecond = 100_000_000,
@@ -196,10 +195,8 @@ public sealed class HostileInputTests
             pipes: pipes
         );
         await using var slow = await TestClient.JoinAsync(server);
-        await slow.SendAsync(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
         await slow.PingAsync(1);
         await using var actor = await TestClient.JoinAsync(server);
-        await actor.SendAsync(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
         // Twenty megabytes: more than the queue and the kernel's buffers hold. Writes to one row within a tick are
         // merged, so each round waits until its rows were published.
         for (uint round = 0, request = 1; round < 20; round++)
@@ -207,8 +204,9 @@ public sealed class HostileInputTests
             var text = new string((char)('a' + round), 4_000);
             for (var id = 0u; id < 250; id++)
                 await actor.SendCallAsync(request++, "set-mark", new SetMark { Id = id, Text = text }.ToArray());
-            for (var rows = 0; rows < 250; )
-                rows += (await actor.ReceiveAsync(Kind.Delta)).As<Delta>().Tables.Sum(table => table.Upserts.Length);
+            await actor.MarksAsync(until: marks => marks.Count(mark => mark.Text == text) == 250);
+            // It defeats the flow control by acknowledging what it has not read.
+            await slow.AcknowledgeAsync(uint.MaxValue);
         }
 
         server.Time.Advance(TimeSpan.FromSeconds(11));

@@ -116,10 +116,7 @@ public sealed partial class InspectTests
         await using var bob = await TestClient.JoinAsync(server);
         await using var cay = await TestClient.JoinAsync(server);
         foreach (var player in new[] { ada, bob, cay })
-        {
-            await player.SendAsync(Kind.Subscribe, new Subscribe { Id = 1, TableName = "hands" });
-            await player.ReceiveAsync(Kind.Delta, message => message.As<Delta>().Initial == 1);
-        }
+            await player.ReceiveAsync(Kind.Delta);
 
         Assert.Equal([0, 2], await CardsAsync(ada.Key.Id));
         Assert.Equal([1], await CardsAsync(bob.Key.Id));

@@ -11,7 +11,7 @@ public sealed class RuntimeNeedTests
     [InlineData(typeof(PredictingGame), RuntimeNeed.Later)]
     [InlineData(typeof(Bazaar), RuntimeNeed.Later)]
     [InlineData(typeof(QueryingGame), RuntimeNeed.First)]
-    [InlineData(typeof(ConvertedKeyGame), RuntimeNeed.Required)]
+    [InlineData(typeof(ConvertedKeyGame), RuntimeNeed.Never)]
     public void A_page_loads_dotnet_when_the_rules_need_it(Type type, string expected)
     {
         var game = (Game)Activator.CreateInstance(type)!;

@@ -22,14 +22,8 @@ public sealed class SessionTests
         await using var client = await TestClient.JoinAsync(server);
         Assert.Equal(client.Key.Id, client.Welcome.Peer);
         Assert.Equal(
-            ("here", "line/1", 99UL, (byte)20, false),
-            (
-                client.Welcome.World,
-                client.Welcome.Game,
-                client.Welcome.Seed,
-                client.Welcome.TickRateHz,
-                client.Welcome.Resumed
-            )
+            ("here", "line/1", 99UL, (byte)20),
+            (client.Welcome.World, client.Welcome.Game, client.Welcome.Seed, client.Welcome.TickRateHz)
         );
         Assert.Equal("stun:127.0.0.1:3478", Assert.Single(client.Welcome.IceServers));
         Assert.NotEqual(0UL, client.Welcome.Session);
@@ -116,7 +110,7 @@ public sealed class SessionTests
         await using var server = await TestServer.StartAsync(pipes: pipes);
         await using var first = await TestClient.JoinAsync(server);
         await using var second = await TestClient.JoinAsync(server, first.Key, first.Welcome.Session);
-        Assert.True(second.Welcome.Resumed);
+        Assert.Equal(first.Welcome.Session, second.Welcome.Session);
         await first.ReceiveUntilClosedAsync();
         await second.PingAsync(1);
     }

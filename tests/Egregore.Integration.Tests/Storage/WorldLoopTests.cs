@@ -81,7 +81,7 @@ public sealed class WorldLoopTests
             new WorldLoopOptions { SnapshotEveryBytes = long.MaxValue }
         );
         using var running = host;
-        var session = await inbox.InvokeAsync((t, now) => t.Sessions.Open(new PeerId(1, 1), 0, 0, now).Session);
+        var session = await inbox.InvokeAsync((t, now) => t.Sessions.Open(new PeerId(1, 1), 0, now).Session);
         uint request = 0;
         CallResult result;
         do
@@ -207,7 +207,7 @@ public sealed class WorldLoopTests
     private static async Task Call(Inbox inbox, Waiters output, ulong caller, int count)
     {
         var session = await inbox.InvokeAsync(
-            (transactor, now) => transactor.Sessions.Open(new PeerId(2, caller), 0, 0, now).Session
+            (transactor, now) => transactor.Sessions.Open(new PeerId(2, caller), 0, now).Session
         );
         for (uint i = 1; i <= count; i++)
         {

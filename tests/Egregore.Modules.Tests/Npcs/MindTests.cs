@@ -8,7 +8,7 @@ namespace Egregore.Npcs.Tests;
 public sealed class MindTests
 {
     [Fact]
-    public void In_a_crowd_it_sees_the_sixteen_nearest_npcs_and_the_players_behind_them()
+    public void In_a_crowd_it_sees_all_npcs_and_players_with_the_nearest_first()
     {
         SeenPlayer[] seen = [];
         var world = new TestWorld(() => new Forge(() => [new Doer(Observe)]) { NpcsMax = 32 });
@@ -20,7 +20,7 @@ public sealed class MindTests
         world.Hire("doer");
         world.Advance(1);
 
-        Assert.Equal([.. others[..16], ada.Id], seen.Select(one => one.Id));
+        Assert.Equal([.. others, ada.Id], seen.Select(one => one.Id));
 
         bool Observe(Mind npc)
         {

@@ -27,7 +27,7 @@ internal sealed class BodyWorld : ITransactorOutput, IDisposable
         Transactor = WorldRecovery
             .Open(WorldDefinition.Of(Game, Options), _journal, this, new TransactorOptions())
             .Transactor;
-        _session = Transactor.Sessions.Open(Ann, 0, 0, Now).Session;
+        _session = Transactor.Sessions.Open(Ann, 0, Now).Session;
         SetState(Feet);
     }
 
@@ -99,24 +99,11 @@ internal sealed class BodyWorld : ITransactorOutput, IDisposable
         return JournalReplay.Run(WorldDefinition.Of(new VoxelArenaGame(), Options), _journal);
     }
 
-    /// <summary>Subscribes Ann's cache to the bodies.</summary>
+    /// <summary>Gives Ann a cache, and sends it her first rows.</summary>
     public void Follow()
     {
         _cache = new ClientCache(Transactor.Definition, Ann);
         _cache.States.Set(Ann, Bytes(Feet));
-        var subscribe = _cache.Subscriptions.Add(
-            new Subscribe
-            {
-                Id = 1,
-                TableName = "bodies",
-                Area = true,
-                CellX = 0,
-                CellZ = 0,
-                Radius = 4,
-            }
-        );
-        _cache.Connected(sameSession: false, resumed: false);
-        Transactor.Replicator.Subscribe(_session, subscribe.ToArray());
         Persist();
         Transactor.Replicator.Flush();
     }

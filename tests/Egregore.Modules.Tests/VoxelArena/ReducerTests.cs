@@ -25,7 +25,7 @@ public sealed class ReducerTests : ITransactorOutput
             new TransactorOptions(),
             this
         );
-        _transactor.Sessions.Open(Ann, 0, 0, _now);
+        _transactor.Sessions.Open(Ann, 0, _now);
         SetState(Ann, Spawn(Ann));
     }
 
@@ -150,13 +150,13 @@ public sealed class ReducerTests : ITransactorOutput
     [Fact]
     public void A_returning_player_has_the_same_name_and_position()
     {
-        var session = _transactor.Sessions.Open(Bob, 0, 0, _now).Session;
+        var session = _transactor.Sessions.Open(Bob, 0, _now).Session;
         _transactor.Run(Calls.SetName("Bob", 0x00FF00), Bob, _now);
         _transactor.Run(Calls.PlayerMoved(Bob, 500_000, 90_000, -3), default, _now);
         _transactor.Sessions.Disconnected(session, _now);
         _transactor.Tick(_now += 120_000);
         Assert.False(Player(Bob).Online);
-        _transactor.Sessions.Open(Bob, 0, 0, _now);
+        _transactor.Sessions.Open(Bob, 0, _now);
         var bob = Player(Bob);
         Assert.Equal(
             (true, "Bob", 0x00FF00u, 500_000, 90_000, -3),

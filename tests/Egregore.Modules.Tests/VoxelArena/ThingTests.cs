@@ -18,7 +18,7 @@ public sealed class ThingTests : IDisposable
 
     public ThingTests()
     {
-        _world.Transactor.Sessions.Open(Bob, 0, 0, _world.Now);
+        _world.Transactor.Sessions.Open(Bob, 0, _world.Now);
         SetState(Bob, _world.Feet);
     }
 

@@ -68,7 +68,7 @@ public sealed class BoundsTests
         var rig = new Rig(roll: Rig.ServerAudits);
         var banned = rig.Join(1);
         for (var i = 0; i < 4; i++)
-            rig.Send(banned, Kind.Subscribe, []);
+            rig.Send(banned, Kind.Call, []);
         rig.Leave(banned);
         var paid = rig.Join(2);
         rig.Train(tasks: 1);

@@ -192,7 +192,7 @@ public sealed class HostileTests
     public void Messages_that_helpers_may_not_send_are_refused_and_lead_to_a_ban()
     {
         var helper = _rig.Join(1);
-        foreach (var kind in new[] { Kind.Subscribe, Kind.Ping, Kind.WorkAssign, Kind.HelperHello, Kind.None })
+        foreach (var kind in new[] { Kind.Call, Kind.Ping, Kind.WorkAssign, Kind.HelperHello, Kind.None })
             Assert.Equal(RefusalCode.Forbidden, _rig.Send(helper, kind, []));
         Assert.Equal((5L, 3_600_000u), (_rig.Work.Counters.Forged, _rig.ReputationOf(1).BannedMs));
         Assert.All(_rig.Receipts, receipt => Assert.Equal(WorkVerdict.Refused, receipt.Verdict));

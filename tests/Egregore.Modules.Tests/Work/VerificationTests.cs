@@ -203,7 +203,7 @@ public sealed class VerificationTests
         var honest = Trust(_ => { });
         var late = Trust(rig => rig.Advance(200_000));
         var wrong = Trust(rig => rig.Answer(rig.Assigned[0], new byte[1_025]));
-        var forged = Trust(rig => rig.Send(rig.Assigned[0].Helper, Kind.Subscribe, []));
+        var forged = Trust(rig => rig.Send(rig.Assigned[0].Helper, Kind.Call, []));
         Assert.True(honest > late && late > wrong && wrong > forged, $"{honest} {late} {wrong} {forged}");
 
         static int Trust(Action<Rig> offend)

@@ -117,33 +117,16 @@ public sealed class ClientCoreTests
     }
 
     [Fact]
-    public void Patches_that_do_not_fit_make_it_ask_once_for_whole_rows()
+    public void A_delta_that_does_not_fit_its_rows_ends_the_session_with_a_reason()
     {
         var arena = new Arena();
         var ada = arena.Add("Ada");
         arena.Join(ada);
-        ada.ClientCore.Subscribe(
-            new Subscribe
-            {
-                Id = 3,
-                TableName = "bodies",
-                Area = true,
-                Radius = 2,
-            }
-        );
-        Assert.Equal([Body.Schema.Hash], ada.Subscribes.Select(subscribe => subscribe.RowSchema));
 
-        // A patch for a body that the client has never received.
-        var delta = new Delta
-        {
-            Transaction = 1,
-            Tables = [new TableDelta { Name = "bodies", Patches = new byte[] { 0, 8, 0, 0, 0, 0, 0, 0, 0, 9, 0 } }],
-        };
-        ada.Inject(Kind.Delta, delta.ToArray());
-        ada.Inject(Kind.Delta, delta.ToArray());
-        Assert.Equal([Body.Schema.Hash, 0], ada.Subscribes.Select(subscribe => subscribe.RowSchema));
-        Assert.Equal((3u, "bodies", 2), (ada.Subscribes[1].Id, ada.Subscribes[1].TableName, ada.Subscribes[1].Radius));
-        Assert.Equal(1, ada.ClientCore.Cache.Subscriptions.UnreadTables);
+        // A header, and a section of a table whose layout the client has never received.
+        ada.Inject(Kind.Delta, [0, 0, 1, 0, 0xF8, 0x7F, 0, 0]);
+        Assert.False(ada.ClientCore.IsLive);
+        Assert.Equal(RefusalCode.VersionMismatch, ada.ClientCore.ServerRefusal?.Code);
     }
 
     [Fact]
@@ -270,7 +253,7 @@ public sealed class ClientCoreTests
         var position = System.Runtime.InteropServices.MemoryMarshal.AsBytes([state.X >> 4, state.Y >> 4, state.Z >> 4]);
         to.Inject(
             Kind.Snapshot,
-            [.. header, (byte)handle, 0xFF, 0xFF, 0xFF, .. position, .. new byte[7]],
+            [.. header, (byte)handle, 0xFF, 0xFF, 0xFF, 0xFF, .. position, .. new byte[13]],
             (uint)(to.NowMs / 50)
         );
     }
@@ -311,19 +294,6 @@ public sealed class ClientCoreTests
             viewer.Idle();
         });
         Assert.Equal(NeighbourPath.Direct, Assert.Single(bob.ClientCore.Neighbours).Path);
-    }
-
-    [Fact]
-    public void A_subscription_that_may_have_been_dropped_is_sent_again()
-    {
-        var arena = new Arena();
-        var ada = arena.Add("Ada");
-        arena.Join(ada);
-        ada.Ignore(Kind.Delta);
-        ada.ClientCore.Subscribe(new Subscribe { Id = 2, TableName = "blocks" });
-        ada.Inject(Kind.Refusal, new Refusal { Code = RefusalCode.RateLimited }.ToArray());
-        arena.Run(11_000);
-        Assert.Equal([2u, 2u], ada.Subscribes.Select(subscribe => subscribe.Id));
     }
 
     [Fact]

@@ -1,3 +1,5 @@
+using Egregore.Wire.Tests.Everything;
+
 namespace Egregore.Wire.Tests;
 
 /// <summary>Hot paths allocate nothing.</summary>
@@ -69,10 +71,10 @@ public sealed class AllocationTests
     [Fact]
     public void Writing_a_record_and_a_batch()
     {
-        var record = new Delta
+        var record = new Shelf
         {
-            Transaction = 1,
-            Tables = [new TableDelta { Name = "player", Upserts = [new Row { Bytes = new byte[100] }] }],
+            Id = 1,
+            Cartons = [new Carton { Name = "player", Parcels = [new Parcel { Bytes = new byte[100] }] }],
         };
         var buffer = new byte[1000];
         var batch = new byte[2000];

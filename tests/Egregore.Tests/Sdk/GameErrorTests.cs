@@ -215,6 +215,19 @@ public sealed class GameErrorTests
     }
 
     [Theory]
+    [InlineData("needs a [Cell]", "[Table(Range = 9)] public partial record |A([Key] int Id);")]
+    [InlineData("use 1 to 256", "[Table(Range = 0)] public partial record |A([Key] int Id, [Cell] Position At);")]
+    [InlineData("must be a PeerId", "[Table] public partial record A([Key, Nearby] int |Id);")]
+    [InlineData("one place", "[Table] public partial record A([Key, Nearby] PeerId |Id, [Cell] Position At);")]
+    [InlineData("on a number", "[Table] public partial record A([Key] int Id, [Priority] bool |X);")]
+    [InlineData("above 0", "[Table] public partial record A([Key] int Id, [Precision(0)] float |X);")]
+    [InlineData("cannot be quantized", "[Table] public partial record A([Key] int Id, [Precision(2)] long |X);")]
+    [InlineData("remove [Private]", "[Table] public partial record A([Key, Private] int |Id);")]
+    [InlineData("does nothing", "[Event] public partial record A([Private] int |X);")]
+    public void An_invalid_way_of_replicating_is_refused(string says, string code) =>
+        Check("EGGAME020", says, InGame(code));
+
+    [Theory]
     [InlineData("one RigidBody field", "[Table] public partial record C([Key] int Id, RigidBody X, RigidBody |Y);")]
     [InlineData("not nullable", "[Table] public partial record C([Key] int Id, RigidBody? |X);")]
     [InlineData("remove the Scope", "[Table(Scope = Scope.Game)] public partial record C([Key] int Id, RigidBody |X);")]

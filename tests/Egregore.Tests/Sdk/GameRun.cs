@@ -36,7 +36,7 @@ internal sealed class GameRun : ITransactorOutput
 
     public void Join(PeerId player)
     {
-        _sessions[player] = Transactor.Sessions.Open(player, 0, 0, Now).Session;
+        _sessions[player] = Transactor.Sessions.Open(player, 0, Now).Session;
         Persist();
     }
 

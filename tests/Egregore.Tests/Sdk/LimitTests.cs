@@ -10,7 +10,7 @@ namespace Egregore.Tests;
 /// </summary>
 public sealed class LimitTests
 {
-    private const string TooManyChanges = "more than 4096 row changes in one transaction";
+    private const string TooManyChanges = "more than 65536 row changes in one transaction";
     private static readonly PeerId Ada = new(1, 1);
 
     private readonly GameRun _run = new(new Notebook());
@@ -20,9 +20,9 @@ public sealed class LimitTests
     private int Notes => _run.Db.Table<Notebook.Note, int>().Count;
 
     [Theory]
-    [InlineData(4_095, "")]
-    [InlineData(4_096, "")]
-    [InlineData(4_097, TooManyChanges)]
+    [InlineData(65_535, "")]
+    [InlineData(65_536, "")]
+    [InlineData(65_537, TooManyChanges)]
     public void Row_changes_of_a_reducer(int rows, string refusal) =>
         CheckWithPrediction(Notebook.Calls.Fill(0, rows, 0), rows, refusal);
 
@@ -37,17 +37,17 @@ public sealed class LimitTests
     }
 
     [Theory]
-    [InlineData(255, "")]
-    [InlineData(256, "")]
-    [InlineData(257, "more than 256 players' positions in one transaction")]
+    [InlineData(31_999, "")]
+    [InlineData(32_000, "")]
+    [InlineData(32_001, "more than 32000 players' positions in one transaction")]
     public void Players_whose_position_a_reducer_reads(int players, string refusal) =>
         CheckWithPrediction(Notebook.Calls.Survey(players), 1, refusal);
 
     // The removal of its own call is its first change.
     [Theory]
-    [InlineData(4_094, true)]
-    [InlineData(4_095, true)]
-    [InlineData(4_096, false)]
+    [InlineData(65_534, true)]
+    [InlineData(65_535, true)]
+    [InlineData(65_536, false)]
     public void Row_changes_of_a_scheduled_reducer(int rows, bool fits)
     {
         Assert.Equal("", _run.Call(Ada, Notebook.Calls.Plan(1, rows)));
@@ -57,9 +57,9 @@ public sealed class LimitTests
     }
 
     [Theory]
-    [InlineData(4_095, true)]
-    [InlineData(4_096, true)]
-    [InlineData(4_097, false)]
+    [InlineData(65_535, true)]
+    [InlineData(65_536, true)]
+    [InlineData(65_537, false)]
     public void Row_changes_of_OnLeave(int rows, bool fits)
     {
         _run.Call(Ada, Notebook.Calls.Fill(0, 4_000, 0));

@@ -332,7 +332,8 @@ public sealed partial class MigrationTests : IDisposable
         private void Pay(ReducerContext ctx, long id) => Wallets.Put(new(id, id * 100));
     }
 
-    [RemovedTable("Samples", "Notes", "Letters")]
+    [RemovedTable("Samples", "Notes")]
+    [RemovedTable("Letters")]
     public sealed partial class V3 : Game
     {
         [Table(Version = 3), RenamedFrom("Purses")]

@@ -1,5 +1,7 @@
 using Egregore.Wire;
 using Egregore.World.Client;
+using Egregore.World.Journal;
+using Egregore.World.Replication;
 using Egregore.World.Tests.One;
 
 namespace Egregore.World.Tests;
@@ -18,9 +20,6 @@ public sealed class ClientCacheTests
         _cache = new ClientCache(_world.Definition, new PeerId(1, 1)) { Settled = _settled.Add };
         _cache.Watch(_world.Game.Blocks, (before, after) => _changes.Add((before, after)));
         _world.Output.Caches[_session] = _cache;
-        var subscribe = new Subscribe { Id = 1, TableName = "block" };
-        _cache.Subscriptions.Add(subscribe);
-        _world.Subscribe(_session, subscribe);
         _world.Settle();
     }
 
@@ -92,12 +91,7 @@ public sealed class ClientCacheTests
         _world.Output.Caches.Clear();
         _world.Settle();
         _world.Transactor.Sessions.Disconnected(_session, _world.Now);
-        var opening = _world.Transactor.Sessions.Open(new PeerId(1, 1), _session, _cache.Transaction, _world.Now);
-        _world.Output.Caches[_session] = _cache;
-        foreach ((_, var payload) in _cache.Connected(opening.SameSession, opening.Resumed))
-        {
-            _world.Transactor.Replicator.Subscribe(_session, payload);
-        }
+        _world.Connect(1, _session, _cache);
         Send(Next()!);
         _world.Settle();
         Assert.Equal(RefusalCode.None, Assert.Single(_settled).Code);
@@ -119,12 +113,7 @@ public sealed class ClientCacheTests
         _world.Persist();
         _changes.Clear();
         var again = _world.Restart();
-        var opening = again.Transactor.Sessions.Open(new PeerId(1, 1), _session, _cache.Transaction, again.Now);
-        again.Output.Caches[opening.Session] = _cache;
-        foreach ((_, var payload) in _cache.Connected(opening.SameSession, opening.Resumed))
-        {
-            again.Transactor.Replicator.Subscribe(opening.Session, payload);
-        }
+        again.Connect(1, _session, _cache);
         again.Settle();
         Assert.Equal(
             [(4L, false), (40L, true)],
@@ -133,41 +122,11 @@ public sealed class ClientCacheTests
     }
 
     [Fact]
-    public void A_refused_subscription_does_not_keep_a_resync_waiting()
-    {
-        _cache.Subscriptions.Add(new Subscribe { Id = 7, TableName = "no-such-table" });
-        _world.Call(_session, 1, "put-block", new PutBlock { Key = 1, Kind = 2 });
-        _world.Settle();
-        _world.Call(_session, 2, "put-block", new PutBlock { Key = 2, Kind = 2 });
-        _world.Persist();
-        var again = _world.Restart();
-        var opening = again.Transactor.Sessions.Open(new PeerId(1, 1), _session, _cache.Transaction, again.Now);
-        foreach ((_, var payload) in _cache.Connected(opening.SameSession, opening.Resumed))
-        {
-            again.Transactor.Replicator.Subscribe(opening.Session, payload);
-        }
-        again.Settle();
-        var refused = Assert.Single(again.Output.Sent, message => message.Kind == Kind.Refusal).Payload;
-        Assert.Equal(VerifyError.None, Refusal.TryRead(refused, out var refusal));
-        Assert.Equal((RefusalCode.UnknownTarget, 7u), (refusal!.Code, refusal.Subscription));
-        foreach ((_, var kind, var payload) in again.Output.Sent.Where(message => message.Kind == Kind.Delta))
-        {
-            _cache.Receive(kind, payload);
-        }
-        // The refusal may arrive before or after the awaited rows. Either way, the resync ends once both have arrived.
-        Assert.Null(_cache.Db.Table(_world.Game.Blocks).Find(2));
-        Assert.Equal(RefusalCode.None, _cache.SubscriptionRefused(refusal.Subscription));
-        Assert.NotNull(_cache.Db.Table(_world.Game.Blocks).Find(2));
-        Assert.Equal(again.Transactor.DurableTransaction, _cache.Transaction);
-        Assert.Single(_cache.Connected(sameSession: true, resumed: true));
-    }
-
-    [Fact]
     public void In_a_new_session_unanswered_calls_are_settled_as_unknown()
     {
         _cache.Act("put-block", new PutBlock { Key = 1, Kind = 2 }, _world.Now);
         Next();
-        _cache.Connected(sameSession: false, resumed: false);
+        _cache.Connected(sameSession: false);
         Assert.Equal(RefusalCode.Unauthenticated, Assert.Single(_settled).Code);
         Assert.Null(_cache.Db.Table(_world.Game.Blocks).Find(1));
     }
@@ -178,18 +137,39 @@ public sealed class ClientCacheTests
         _world.Call(_session, 1, "put-block", new PutBlock { Key = 1, Kind = 2 });
         _world.Settle();
         var good = _world.Output.Sent.Last(message => message.Kind == Kind.Delta).Payload;
+        var first = _world.Output.Sent.First(message => message.Kind == Kind.Delta).Payload;
         var random = new DeterministicRandom(5);
         for (var i = 0; i < 5000; i++)
         {
-            byte[] bytes = [.. good];
+            // After a refused delta, the cache reads only a first one.
+            Assert.Equal(RefusalCode.None, _cache.Receive(Kind.Delta, first));
+            var before = _cache.Db.StateHash();
+            byte[] bytes = [.. i % 2 == 0 ? good : first];
             bytes[random.Next(bytes.Length)] ^= (byte)(1 + random.Next(255));
-            _cache.Receive(Kind.Delta, bytes.AsSpan(0, random.Next(bytes.Length + 1)));
+            var length = random.Chance(1, 2) ? bytes.Length : random.Next(bytes.Length + 1);
+            if (_cache.Receive(Kind.Delta, bytes.AsSpan(0, length)) != RefusalCode.None)
+            {
+                Assert.Equal(before, _cache.Db.StateHash());
+            }
         }
         Assert.Equal(RefusalCode.Malformed, _cache.Receive(Kind.CallResult, new byte[5]));
         Assert.Equal(RefusalCode.UnknownTarget, _cache.Receive(Kind.Hello, good));
-        var stranger = new Delta { Transaction = 9, Tables = [new TableDelta { Name = "$scheduled" }] };
         var other = new ClientCache(_world.Definition, default);
-        Assert.Equal(RefusalCode.UnknownTarget, other.Receive(Kind.Delta, stranger.ToArray()));
+        Assert.Equal(RefusalCode.None, other.Receive(Kind.Delta, EmptyTable("block")));
+        Assert.Equal(RefusalCode.Malformed, other.Receive(Kind.Delta, EmptyTable("$scheduled")));
+
+        static byte[] EmptyTable(string name)
+        {
+            var writer = new PartWriter();
+            new DeltaHeader(IsReset: true, Ack: 0, Transaction: 9, SmoothTimeMs: 0).Write(writer);
+            writer.Varint((ulong)SectionParts.Layout);
+            writer.Text(name);
+            new RowLayout([], [], 0).Write(writer);
+            // No removals and no rows.
+            writer.Varint(0);
+            writer.Varint(0);
+            return writer.Written.ToArray();
+        }
     }
 
     [Fact]
@@ -199,7 +179,7 @@ public sealed class ClientCacheTests
         {
             _cache.Act("take-item", new TakeItem(), _world.Now);
         }
-        _cache.Connected(sameSession: false, resumed: false);
+        _cache.Connected(sameSession: false);
         Assert.Empty(_settled);
         var rate = new TokenBucket(1, 1, 0);
         var bytes = new TokenBucket(65_536, 65_536, 0);

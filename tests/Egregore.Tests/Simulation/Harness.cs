@@ -109,9 +109,10 @@ public sealed class Output : ITransactorOutput
 /// <summary>A server with its journal in memory.</summary>
 public sealed class World
 {
-    public World(TransactorOptions? options = null, MemoryStore? store = null)
+    public World(TransactorOptions? options = null, MemoryStore? store = null, IMotion? motion = null)
     {
-        (Game, Definition) = TestGame.Create();
+        Game = new TestGame { Motion = motion };
+        Definition = Game.Build();
         Store = store ?? new MemoryStore();
         Options = options ?? new TransactorOptions();
         Recovered = WorldRecovery.Open(Definition, Store, Output, Options);
@@ -134,8 +135,8 @@ public sealed class World
 
     public long Now { get; set; } = 1_000_000;
 
-    public ulong Open(ulong peer, ulong session = 0, ulong last = 0) =>
-        Transactor.Sessions.Open(new PeerId(1, peer), session, last, Now).Session;
+    public ulong Open(ulong peer, ulong session = 0) =>
+        Transactor.Sessions.Open(new PeerId(1, peer), session, Now).Session;
 
     public void Call<TArgs>(ulong session, uint request, string reducer, TArgs arguments)
         where TArgs : class, IFlatTable<TArgs> =>
@@ -150,8 +151,15 @@ public sealed class World
             Now
         );
 
-    public RefusalCode Subscribe(ulong session, Subscribe subscribe) =>
-        Transactor.Replicator.Subscribe(session, subscribe.ToArray());
+    /// <summary>Opens or resumes a session on a new connection, whose messages go to a cache.</summary>
+    public ulong Connect(ulong peer, ulong session, ClientCache cache)
+    {
+        var opening = Transactor.Sessions.Open(new PeerId(1, peer), session, Now);
+        Assert.Equal(RefusalCode.None, opening.Code);
+        Output.Caches[opening.Session] = cache;
+        cache.Connected(opening.SameSession);
+        return opening.Session;
+    }
 
     /// <summary>Persists everything.</summary>
     public void Persist()
@@ -182,5 +190,5 @@ public sealed class World
         };
 
     /// <summary>Opens the same journal again, as after a crash.</summary>
-    public World Restart() => new(Options, Store) { Now = Now };
+    public World Restart() => new(Options, Store, Game.Motion) { Now = Now };
 }

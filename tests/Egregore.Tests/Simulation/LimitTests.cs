@@ -1,4 +1,5 @@
 using Egregore.Wire;
+using Egregore.World.Tests.One;
 
 namespace Egregore.World.Tests;
 
@@ -8,31 +9,17 @@ public sealed class LimitTests
     private readonly World _world = new();
 
     [Theory]
-    [InlineData(15, RefusalCode.None)]
-    [InlineData(16, RefusalCode.None)]
-    [InlineData(17, RefusalCode.TooLarge)]
-    public void Radius_of_an_area(ushort cells, RefusalCode code)
+    [InlineData(255, true)]
+    [InlineData(256, true)]
+    [InlineData(257, false)]
+    public void Range_of_a_table(int units, bool fits)
     {
-        var area = new Subscribe
-        {
-            Id = 1,
-            TableName = "block",
-            Area = true,
-            Radius = cells,
-        };
-        Assert.Equal(code, _world.Subscribe(_world.Open(1), area));
-    }
-
-    [Fact]
-    public void Subscriptions_of_a_session()
-    {
-        var session = _world.Open(1);
-        for (var id = 1u; id <= 65; id++)
-        {
-            var code = _world.Subscribe(session, new Subscribe { Id = id, TableName = "item" });
-            Assert.Equal(id <= 64 ? RefusalCode.None : RefusalCode.Overloaded, code);
-            _world.Settle();
-        }
+        var error = Record.Exception(() =>
+            WorldDefinition.Create("range", 1, world =>
+                world.Table<Block, long>("block", block => block.Key).Cell(_ => new Cell(0, 0)).WithinRange(units)
+            )
+        );
+        Assert.Equal(fits ? null : "The Range of block is 257; it must be 1 to 256.", error?.Message);
     }
 
     [Theory]

@@ -61,8 +61,8 @@ public sealed class PlaceTests : IDisposable
         var request = cache.Act("put-item", new PutItem { Id = 1 }, 0, tick: 7)!;
         Assert.Equal(7u, request.Tick);
         cache.States.Set(Ann, At(900));
-        // An update from the server reruns the prediction.
-        Assert.Equal(RefusalCode.None, cache.Receive(Kind.Delta, new Delta { Transaction = 1 }.ToArray()));
+        // A delta from the server, here a first one without rows, reruns the prediction.
+        Assert.Equal(RefusalCode.None, cache.Receive(Kind.Delta, [1, 0, 1, 0]));
         Assert.Equal(["100 near 1"], Items(cache.Db));
     }
 
@@ -74,7 +74,7 @@ public sealed class PlaceTests : IDisposable
             transactor.Simulation.Avatars.Set(new PeerId(1, i), At(0));
         Assert.Equal("", Put(transactor, 1).Text);
         transactor.Simulation.Avatars.Set(new PeerId(2, 1), At(0));
-        Assert.Equal("more than 256 players' positions in one transaction", Put(transactor, 2).Text);
+        Assert.Equal("more than 32000 players' positions in one transaction", Put(transactor, 2).Text);
     }
 
     [Fact]

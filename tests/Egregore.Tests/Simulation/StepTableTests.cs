@@ -39,7 +39,7 @@ public sealed class StepTableTests
         var error = Assert.Throws<InvalidOperationException>(() =>
             new StepContext(new Database(game), Ann, 0).Table<Item, ulong>()
         );
-        Assert.StartsWith("A step reads the table item, whose rows are hidden", error.Message);
+        Assert.StartsWith("A step reads the table item, which has hidden rows", error.Message);
     }
 
     private int? Count => new StepContext(_transactor.Db, Ann, StartMs).Table<Item, ulong>().Find(1)?.Count;

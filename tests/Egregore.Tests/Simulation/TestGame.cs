@@ -14,6 +14,9 @@ public sealed class TestGame
 
     public TableDefinition<Friend, ulong> Friends { get; private set; } = null!;
 
+    /// <summary>Without one, players get the blocks around the origin.</summary>
+    public IMotion? Motion { get; init; }
+
     public static (TestGame Game, WorldDefinition Definition) Create()
     {
         var game = new TestGame();
@@ -24,12 +27,18 @@ public sealed class TestGame
 
     private void Define(WorldBuilder world)
     {
+        if (Motion is not null)
+        {
+            world.Motion(Motion);
+        }
         Blocks = world
             .Table<Block, long>("block", block => block.Key)
             .Cell(block => new Cell(block.X >> 4, block.Z >> 4));
         Items = world.Table<Item, ulong>("item", item => item.Id).Index("owner", item => item.Owner);
         Friends = world.Table<Friend, ulong>("friend", friend => friend.Id).Index("a", friend => friend.A);
-        Secrets = world.Table<Secret, ulong>("secret", secret => secret.Id).VisibleTo(SeesSecret);
+        Secrets = world
+            .Table<Secret, ulong>("secret", secret => secret.Id)
+            .VisibleTo((viewer, secret, db) => SeesSecret(viewer.Player, secret, db));
 
         world
             .Reducer<PutBlock>("put-block", (ctx, args) =>

@@ -97,7 +97,7 @@ public sealed class TransactorTests
     }
 
     [Fact]
-    public void Random_bytes_as_calls_and_subscriptions_harm_nothing()
+    public void Random_bytes_as_calls_harm_nothing()
     {
         var world = new World();
         var session = world.Open(1);
@@ -110,16 +110,9 @@ public sealed class TransactorTests
             Reducer = "put-item",
             Arguments = World.Item(1, 1).ToArray(),
         }.ToArray();
-        var subscribe = new Subscribe
-        {
-            Id = 1,
-            TableName = "block",
-            Area = true,
-            Radius = 2,
-        }.ToArray();
         for (var i = 0; i < 20_000; i++)
         {
-            byte[] bytes = random.Chance(1, 2) ? [.. good] : [.. subscribe];
+            byte[] bytes = [.. good];
             var flips = 1 + random.Next(4);
             for (var f = 0; f < flips; f++)
             {
@@ -127,7 +120,6 @@ public sealed class TransactorTests
             }
             var cut = bytes[..random.Next(bytes.Length + 1)];
             world.Transactor.Calls.Submit(session, cut, world.Now);
-            world.Transactor.Replicator.Subscribe(session, cut);
             if (i % 500 == 0)
             {
                 world.Output.Sent.Clear();
@@ -172,12 +164,12 @@ public sealed class TransactorTests
         world.Call(session, 1, "put-item", World.Item(1, 1));
         world.Persist();
         var again = world.Restart();
-        var opening = again.Transactor.Sessions.Open(new PeerId(1, 1), session, 0, again.Now);
-        Assert.Equal((session, true, false), (opening.Session, opening.SameSession, opening.Resumed));
+        var opening = again.Transactor.Sessions.Open(new PeerId(1, 1), session, again.Now);
+        Assert.Equal((session, true), (opening.Session, opening.SameSession));
         again.Call(session, 1, "put-item", World.Item(1, 5));
         Assert.Equal(1, again.Transactor.Db.Table(again.Game.Items).Find(1)!.Count);
         Assert.Equal(world.Result(1).Transaction, again.Result(1).Transaction);
-        Assert.NotEqual(session, again.Transactor.Sessions.Open(new PeerId(1, 2), session, 0, again.Now).Session);
+        Assert.NotEqual(session, again.Transactor.Sessions.Open(new PeerId(1, 2), session, again.Now).Session);
     }
 
     [Fact]
@@ -316,17 +308,17 @@ public sealed class TransactorTests
         Assert.Equal(
             (RefusalCode.Rejected, "banned"),
             (
-                world.Transactor.Sessions.Open(new PeerId(1, 666), 0, 0, world.Now).Code,
-                world.Transactor.Sessions.Open(new PeerId(1, 666), 0, 0, world.Now).Text
+                world.Transactor.Sessions.Open(new PeerId(1, 666), 0, world.Now).Code,
+                world.Transactor.Sessions.Open(new PeerId(1, 666), 0, world.Now).Text
             )
         );
         var other = world.Open(2);
-        Assert.Equal(RefusalCode.Overloaded, world.Transactor.Sessions.Open(new PeerId(1, 3), 0, 0, world.Now).Code);
+        Assert.Equal(RefusalCode.Overloaded, world.Transactor.Sessions.Open(new PeerId(1, 3), 0, world.Now).Code);
         Assert.Equal(2, world.Transactor.Db.Table(world.Game.Items).Count);
         world.Transactor.Sessions.Disconnected(session, world.Now);
         world.Now += 500;
         world.Transactor.Tick(world.Now);
-        Assert.True(world.Transactor.Sessions.Open(new PeerId(1, 1), session, 0, world.Now).Resumed);
+        Assert.True(world.Transactor.Sessions.Open(new PeerId(1, 1), session, world.Now).SameSession);
         world.Transactor.Sessions.Disconnected(session, world.Now);
         world.Now += 1000;
         world.Transactor.Tick(world.Now);
@@ -355,7 +347,7 @@ public sealed class TransactorTests
         Assert.Null(world.Transactor.Sessions.PeerOf(first));
         world.Call(first, 1, "put-item", World.Item(1, 1));
         Assert.Equal(RefusalCode.Unauthenticated, world.Output.Results.Last().Code);
-        Assert.False(world.Transactor.Sessions.Open(new PeerId(1, 2), first, 0, world.Now).SameSession);
+        Assert.False(world.Transactor.Sessions.Open(new PeerId(1, 2), first, world.Now).SameSession);
         world.Persist();
         Assert.Equal(2, world.Transactor.Sessions.Count);
         world.Now += world.Options.ResumeWithinMs + 1;
@@ -407,7 +399,7 @@ public sealed class TransactorTests
         world.Transactor.Journal.Failed(world.Transactor.Journal.TakeGroup()!, "full");
         Assert.NotNull(world.Transactor.Db.Table(world.Game.Items).Find(1_000_001));
         Assert.Null(world.Transactor.Sessions.PeerOf(refused));
-        var opening = world.Transactor.Sessions.Open(new PeerId(1, 1), session, 0, world.Now);
+        var opening = world.Transactor.Sessions.Open(new PeerId(1, 1), session, world.Now);
         Assert.False(opening.SameSession);
         world.Transactor.Tick(world.Now);
         world.Persist();

@@ -455,7 +455,7 @@ public sealed partial class ZoneTests
                 client.Crossings++;
                 return false;
             }
-            var opening = client.Zone.Transactor.Sessions.Open(client.Peer, client.Session, 0, _now);
+            var opening = client.Zone.Transactor.Sessions.Open(client.Peer, client.Session, _now);
             if (opening.Code != RefusalCode.None)
                 return false;
             if (!opening.SameSession)

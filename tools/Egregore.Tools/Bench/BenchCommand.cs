@@ -22,13 +22,13 @@ internal sealed class BenchCommand : Command
 
     private readonly Option<bool> _quick = new("--quick")
     {
-        Description = "cluster, net, play: a short run that only shows that the benchmark works",
+        Description = "cluster, net, play, world: a short run that only shows that the benchmark works",
     };
     private readonly Option<string?> _part = new("--part")
     {
         Description =
             "Measure only one part. play: football, skirmish, rts, outcome, chromium or resimulate; cluster: "
-            + "accounts, commits or worlds",
+            + "accounts, commits or worlds; world: rpg, thin, rts, mesh or crowd",
     };
     private readonly Option<string?> _ratings = new("--ratings")
     {

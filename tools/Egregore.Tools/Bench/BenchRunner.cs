@@ -47,6 +47,7 @@ public sealed class BenchRunner
             new NetArea(),
             new NpcsArea(),
             new PlayArea(),
+            new Worlds.WorldArea(),
             new PreferencesArea(),
             new RoomArea(),
             new RoomsArea(),

@@ -14,11 +14,13 @@ internal sealed partial class Rts : Game
     /// <summary>The side of the map, in 1/256 units.</summary>
     public const int MapSize = 128 * 256;
 
+    /// <summary>The health of a new unit.</summary>
+    public const int HealthMax = 200;
+
     private const int GridSize = 32;
     private const int CellSize = MapSize / GridSize;
     private const int Speed = 64;
     private const int Reach = 128;
-    private const int HealthMax = 200;
 
     /// <summary>Players act through <c>Command</c>, so their input is empty.</summary>
     public readonly record struct NoInput(byte Unused);
@@ -72,9 +74,13 @@ internal sealed partial class Rts : Game
     {
         for (var id = Units.Count + 1; id <= UnitCount; id++)
             Units.Put(Recruit(id));
+        Step(Units.Rows.ToArray(), Units.Put);
+    }
 
+    /// <summary>Simulates one tick, and reports each unit that has changed.</summary>
+    public static void Step(Unit[] units, Action<Unit> put)
+    {
         // Each cell of the grid has a linked list of its units: an index plus one, and 0 at the end.
-        var units = Units.Rows.ToArray();
         var (first, next) = (new int[GridSize * GridSize], new int[units.Length]);
         for (var i = 0; i < units.Length; i++)
         {
@@ -102,9 +108,9 @@ internal sealed partial class Rts : Game
             }
 
             if (hits >= unit.Health)
-                Units.Put(Recruit(unit.Id));
+                put(Recruit(unit.Id));
             else if (x != unit.X || y != unit.Y || hits > 0)
-                Units.Put(unit with { X = OnMap(x), Y = OnMap(y), Health = (byte)(unit.Health - hits) });
+                put(unit with { X = OnMap(x), Y = OnMap(y), Health = (byte)(unit.Health - hits) });
         }
     }
 
@@ -116,7 +122,8 @@ internal sealed partial class Rts : Game
         return new Unit(id, (byte)team, OnMap(x + (team * 24_000)), y, HealthMax, OnMap(x + ((1 - team) * 24_000)), y);
     }
 
-    private static ushort OnMap(int at) => (ushort)Math.Clamp(at, 0, MapSize - 1);
+    /// <summary>Clamps a coordinate to the map.</summary>
+    public static ushort OnMap(int at) => (ushort)Math.Clamp(at, 0, MapSize - 1);
 
     private static int CellOf(Unit unit) => (unit.Y / CellSize * GridSize) + (unit.X / CellSize);
 }

@@ -159,7 +159,7 @@ export class Connection {
     else if (header.kind === Kind.Announcement) this.onAnnouncement(fromUtf8(payload));
     else if (header.kind !== Kind.Refusal || !this.#onRefusal(wire.Refusal.read(payload)))
       this.#core().receive(envelope, bytes);
-    if (header.kind === Kind.Delta) this.onDelta();
+    if (header.kind === Kind.Delta || header.kind === Kind.Part) this.onDelta();
   }
 
   #onHandoff(handoff: wire.Read<typeof wire.Handoff>): void {

@@ -65,7 +65,6 @@ export interface Core {
   step(nowMs: number, input: Uint8Array): Frame;
   /** Returns the request's number, or 0 if too many calls wait. */
   call(reducer: string, args: Uint8Array): number;
-  view(cells: number): void;
   lookAt(position: Point): void;
   say(text: string): boolean;
   report(id: string, reason: string): boolean;
@@ -88,6 +87,3 @@ export interface LinkMetrics {
   /** The counters of direct links, since the page opened. */
   rtc: Record<string, number>;
 }
-
-/** The default subscription radius in cells, as `RelevantRows.RadiusDefault`. */
-export const VIEW_DEFAULT = 6;

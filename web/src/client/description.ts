@@ -49,10 +49,6 @@ export interface TableDescription {
   fields: Field[];
   /** The fields that the page interpolates. */
   smooth: string[];
-  /** How a delete encodes the key; missing if only the game's code knows. */
-  keyType?: Scalar | 'string' | 'peer' | 'cell';
-  /** Whether a page subscribes only to the rows around its player. */
-  hasCells: boolean;
 }
 
 /** A field of a FlatBuffers table. */

@@ -354,6 +354,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
     runtime: runtime === 'never' ? undefined : dotnet.loaded,
     loadRuntime: () => sleep(FIRST_FRAMES_MS).then(() => loadRuntime(game)),
     early,
+    hidesAddress: dotnet.hidesAddress,
     onStatus,
     progress,
     isAwaited: () => joined?.progress === progress && (joined.isLeft = progress.isFollowed),

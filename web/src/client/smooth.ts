@@ -76,7 +76,8 @@ export class Smoother {
 /** `base + other * factor`, for numbers, and for arrays and structs of them. */
 function add<Value>(base: Value, other: Value, factor: number): Value {
   if (typeof base === 'number') return (base + (other as number) * factor) as Value;
-  const sum = (Array.isArray(base) ? [] : {}) as Value;
+  if (Array.isArray(base)) return base.map((value, i) => add(value, (other as unknown[])[i], factor)) as Value;
+  const sum = {} as Value;
   for (const name in base) sum[name] = add(base[name], other[name], factor);
   return sum;
 }
@@ -86,5 +87,7 @@ const remainingFraction = (error: { atMs: number }, timeMs: number) =>
 
 function isSame(left: unknown, right: unknown): boolean {
   if (typeof left === 'number') return left === right;
-  return Object.entries(left as Row).every(([name, value]) => isSame(value, (right as Row)[name]));
+  if (Array.isArray(left)) return left.every((value, i) => isSame(value, (right as unknown[])[i]));
+  for (const name in left as Row) if (!isSame((left as Row)[name], (right as Row)[name])) return false;
+  return true;
 }

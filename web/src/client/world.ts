@@ -9,7 +9,7 @@ import type { Replay, ReplayOptions } from '../runtime/replay';
 import { importBundle } from './bundles';
 import { showBanner } from './banner';
 import { Connection, type Login } from './connection';
-import { VIEW_DEFAULT, type Core, type CoreHost, type Frame, type Identity, type LinkMetrics } from './core';
+import type { Core, CoreHost, Frame, Identity, LinkMetrics } from './core';
 import { Cores } from './cores';
 import { camelCase, type GameDescription } from './description';
 import { GameEvent, type OnEvent } from './events';
@@ -89,6 +89,8 @@ export interface EnterOptions {
   loadRuntime: () => Promise<Runtime>;
   /** Whether `join` resolves before the server has answered. */
   early?: boolean;
+  /** Whether the player hides its IP address from other players. */
+  hidesAddress?: boolean;
   /** Like `onStatus`, but also during the join. If it is set, the join waits for a slot on a full server. */
   onStatus: ((change: StatusChange) => void) | undefined;
   /** Reports the wait until the player is in, and ends it when the time is up. */
@@ -171,7 +173,6 @@ export class World {
   #timeMs = clockNow();
   #delayMs: number | undefined;
   #failedSteps = 0;
-  #view = VIEW_DEFAULT;
   #notices: string[] = [];
   #entering: Entering | null;
   #refusals = 0;
@@ -335,16 +336,6 @@ export class World {
     return this.#cores.runtime?.stepMs ?? 0;
   }
 
-  /** The radius of interest for rows with a cell, in cells of 16 units. */
-  get view(): number {
-    return this.#view;
-  }
-
-  set view(cells: number) {
-    this.#view = Math.max(0, Math.min(14, Math.round(cells) || 0));
-    this.#core.view(this.#view);
-  }
-
   /**
    * Sets the player's input until the next call; omitted fields are 0. A function is called before each step, even in a
    * hidden tab, and at each key, button and touch. A press counts however short it is.
@@ -361,7 +352,7 @@ export class World {
 
   /** The name of a current or former player; the start of the id if the server no longer stores the name. */
   nameOf(id: string): string {
-    const row = this.tables['keptSpectators']?.get(id) ?? this.tables['keptNames']?.get(id);
+    const row = ['keptSpectators', 'keptNames', 'npcs'].map((table) => this.tables[table]?.get(id)).find(Boolean);
     return (row?.['name'] as string | undefined) || id.slice(0, 6);
   }
 
@@ -460,6 +451,11 @@ export class World {
       serverMs: this.#rttMs,
       socket: { ...this.#connection.socket.counters },
     };
+  }
+
+  /** What a module needs to open WebRTC connections of its own. */
+  get linkSettings(): { serverHost: string; hidesAddress: boolean } {
+    return { serverHost: this.#connection.socket.host, hidesAddress: !!this.#options.hidesAddress };
   }
 
   /** The browser's WebRTC statistics for each direct link. */

@@ -39,3 +39,9 @@ export const toUtf8 = (text: string) => new TextEncoder().encode(text);
 const decoder = /* @__PURE__ */ new TextDecoder('utf-8', { ignoreBOM: true });
 
 export const fromUtf8 = (bytes: Uint8Array) => decoder.decode(bytes);
+
+export function concat(parts: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
+  const all = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
+  parts.reduce((at, part) => (all.set(part, at), at + part.length), 0);
+  return all;
+}

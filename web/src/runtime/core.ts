@@ -81,7 +81,6 @@ export class RuntimeCore implements Core {
   takeOver(thin: ThinCore, shown: Frame, nowMs: number): boolean {
     if (nowMs - this.#createdMs < RECOVER_MS || !canTakeOver(thin)) return false;
     this.tab.takeOver(...writeTakeover(thin, this.#identity), nowMs);
-    this.view(thin.cells);
     if (thin.camera) this.lookAt(thin.camera);
     this.#glide.from(shown.players, shown.timeMs);
     this.#glides = true;
@@ -174,7 +173,6 @@ export class RuntimeCore implements Core {
 
   onDraw = () => this.#glide.onDraw();
   call = (reducer: string, args: Uint8Array) => this.tab.act(reducer, args);
-  view = (cells: number) => this.tab.view(cells);
   lookAt = ({ x, y, z }: Point) => this.tab.lookAt(x, y, z);
   say = (text: string) => this.tab.say(text);
   report = (id: string, reason: string) => this.tab.report(id, reason);

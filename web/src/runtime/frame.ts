@@ -33,8 +33,6 @@ export interface TabExports {
   extendReplay(file: Uint8Array): Float64Array;
   /** Returns records, as `step` does. */
   moveReplay(timeMs: number, isSeek: boolean): Uint8Array;
-  /** Sets the subscription radius, in cells. */
-  view(cells: number): void;
   /** Moves a spectator's camera, in units. */
   lookAt(x: number, y: number, z: number): void;
   /** An upper bound on the local player's speed, in units per second. */

@@ -102,7 +102,8 @@ export class Replay {
   }
 
   nameOf(id: string): string {
-    return (this.tables['keptNames']?.get(id)?.['name'] as string | undefined) || id.slice(0, 6);
+    const row = this.tables['keptNames']?.get(id) ?? this.tables['npcs']?.get(id);
+    return (row?.['name'] as string | undefined) || id.slice(0, 6);
   }
 
   /** Makes the replay live, so that it follows the match. */

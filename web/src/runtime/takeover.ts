@@ -1,13 +1,13 @@
 import type { Identity } from '../client/core';
-import { viewOf } from '../edge/bytes';
+import { concat, viewOf } from '../edge/bytes';
 import type { ThinCore } from '../thin/core';
+import { HAS_CELLS, HAS_CLOCK, HAS_LAYOUT, MORE_MASKS } from '../thin/delta';
 import { SNAPSHOT_HEADER_BYTES } from '../thin/visible';
 import { Kind } from '../wire/egregore_generated';
 import * as wire from '../wire/messages';
 
-/** Rows in one delta, in bytes. The client core reads at most 64 KiB, and a row has at most 16. */
-const DELTA_BYTES = 32 * 1024;
-const ROW_OVERHEAD_BYTES = 32;
+/** The client core reads messages of at most 64 KiB. */
+const PART_BYTES = 32 * 1024;
 
 export const Takeover = wire.message({
   welcome: wire.bytes,
@@ -19,13 +19,9 @@ export const Takeover = wire.message({
   state: wire.bytes,
   stateTick: 'long',
   inputs: wire.bytes,
-  areaX: 'length',
-  areaY: 'length',
-  areaZ: 'length',
-  areaCells: 'int',
 });
 
-/** Whether the session is live, has a clock, and is not in the middle of a batch or of repeating its calls. */
+/** Whether the session is live, has a clock, and is not in the middle of a delta or of repeating its calls. */
 export function canTakeOver({ welcome, clock, cache, calls, hasDropped }: ThinCore): boolean {
   const isRepeating = [...calls.pending.values()].some((call) => call.wasSent && !call.isInFlight && !call.result);
   return welcome !== null && clock.rttMs !== null && cache.isComplete && !hasDropped && !isRepeating;
@@ -34,7 +30,7 @@ export function canTakeOver({ welcome, clock, cache, calls, hasDropped }: ThinCo
 /** The arguments of `ClientCore.TakeOver`. Call it right after a step, when all inputs have been sent. */
 export function writeTakeover(thin: ThinCore, identity: Identity): [session: Uint8Array, known: Uint8Array] {
   const { clock, inputs } = thin;
-  const [own, area, calls] = [thin.visible.own!, thin.area!, [...thin.calls.pending.values()]];
+  const [own, calls] = [thin.visible.own!, [...thin.calls.pending.values()]];
   // The server sends no state while a player rests, so an old state still holds.
   const oldest = inputs.tick - inputs.recent.length;
   const stateTick = Math.max(own.tick, oldest);
@@ -48,37 +44,48 @@ export function writeTakeover(thin: ThinCore, identity: Identity): [session: Uin
     state: own.state,
     stateTick: BigInt(stateTick),
     inputs: concat(identity.isSpectator ? [] : inputs.recent.slice(stateTick - oldest)),
-    areaX: area.x,
-    areaY: area.y,
-    areaZ: area.z,
-    areaCells: area.cells,
   });
-  const messages = [...repeatRows(thin, identity), ...repeatPlayers(thin)];
+  const messages = [...repeatRows(thin), ...repeatPlayers(thin)];
   for (const { result } of calls)
     if (result) messages.push(wire.envelope(Kind.CallResult, wire.CallResult.write(result)));
   if (thin.iceServers) messages.push(thin.iceServers);
   return [session, concat(messages.flatMap((message) => [lengthOf(message), message]))];
 }
 
-function* repeatRows({ cache }: ThinCore, { game }: Identity): Iterable<Uint8Array> {
-  for (const [i, { name }] of game.tables.entries()) {
-    const upserts: { bytes: Uint8Array }[] = [];
-    const delta = (more: boolean) => {
-      const tables = [{ name, upserts: upserts.splice(0), deletes: [], reset: false }];
-      return wire.envelope(
-        Kind.Delta,
-        wire.Delta.write({ transaction: cache.transaction, tables, initial: i + 1, more }),
-      );
-    };
-    let size = 0;
-    for (const bytes of cache.tables[i]!.rows.values()) {
-      upserts.push({ bytes });
-      size += bytes.length + ROW_OVERHEAD_BYTES;
-      if (size < DELTA_BYTES) continue;
-      size = 0;
-      yield delta(true);
+/** A first delta that gives the client core the state on which the server's next deltas build. */
+function* repeatRows({ cache }: ThinCore): Iterable<Uint8Array> {
+  const bytes = [1, 0];
+  const raw = (some: Uint8Array) => some.forEach((byte) => bytes.push(byte));
+  const signed = (value: number) => varint(((value << 1) ^ (value >> 31)) >>> 0);
+  function varint(value: number): void {
+    for (; value >= 0x80; value = Math.floor(value / 128)) bytes.push((value % 128) | 0x80);
+    bytes.push(value);
+  }
+
+  [Number(cache.transaction), 0].forEach(varint);
+  for (const [number, { layout, clockMs, cells, rows }] of cache.sections) {
+    varint((number << 3) | HAS_LAYOUT | HAS_CLOCK | (cells ? HAS_CELLS : 0));
+    raw(layout);
+    varint(clockMs);
+    cells?.forEach(signed);
+    [0, rows.size].forEach(varint);
+    let last = 0;
+    for (const [handle, { values, tail }] of rows) {
+      signed(handle - last);
+      last = handle;
+      // Every lane, and then the tail as one run.
+      for (let i = 0; i <= values.length; i++) {
+        if (i % 7 === 0) bytes.push(i + 7 <= values.length ? MORE_MASKS | 0x7f : (2 << (values.length - i)) - 1);
+        if (i < values.length) signed(values[i]!);
+      }
+      [tail.length, 1, tail.length].forEach(varint);
+      raw(tail);
+      varint(0);
     }
-    yield delta(false);
+  }
+  for (let at = 0; at < bytes.length; at += PART_BYTES) {
+    const kind = at + PART_BYTES < bytes.length ? Kind.None : Kind.Delta;
+    yield wire.envelope(Kind.Part, Uint8Array.from([kind].concat(bytes.slice(at, at + PART_BYTES))));
   }
 }
 
@@ -101,10 +108,4 @@ function lengthOf(message: Uint8Array): Uint8Array {
   const length = new Uint8Array(4);
   viewOf(length).setUint32(0, message.length, true);
   return length;
-}
-
-function concat(parts: readonly Uint8Array[]): Uint8Array {
-  const all = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
-  parts.reduce((at, part) => (all.set(part, at), at + part.length), 0);
-  return all;
 }

@@ -47,7 +47,7 @@ export class Calls {
     this.#bytes = new Bucket(welcome.bytesPerSecond / 4, welcome.bytesPerSecond);
     for (const call of this.pending.values()) {
       // A different world numbers its transactions differently. Confirmed changes arrive with its first rows.
-      if (call.result && !welcome.resumed) call.result.transaction = 1n;
+      if (call.result) call.result.transaction = 1n;
       if (!call.result && call.wasSent && !isSameSession)
         this.#settle(call, RefusalCode.Unauthenticated, 'the session ended; the outcome is not known');
     }

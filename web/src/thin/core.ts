@@ -1,4 +1,4 @@
-import { VIEW_DEFAULT, type Core, type CoreHost, type Frame, type Identity, type LinkMetrics } from '../client/core';
+import type { Core, CoreHost, Frame, Identity, LinkMetrics } from '../client/core';
 import { distance, type Point } from '../client/players';
 import { fromUtf8, toUtf8 } from '../edge/bytes';
 import { Kind, RefusalCode } from '../wire/egregore_generated';
@@ -7,19 +7,16 @@ import { Bucket } from './bucket';
 import { RowCache } from './cache';
 import { Calls } from './calls';
 import { ServerClock } from './clock';
-import { VisiblePlayers, pointOf } from './visible';
+import { VisiblePlayers } from './visible';
 import { Inputs } from './inputs';
 
 // Matches `ProtocolLimits` in C#.
-const PROTOCOL = 5;
+const PROTOCOL = 6;
 const CHAT_BYTES_MAX = 1_024;
 const REASON_BYTES_MAX = 200;
 const MODULE_BYTES_MAX = 60_000;
 /** `Offence.Reported`. */
 const REPORTED = 8;
-
-/** A player walks this many cells before its area follows. The area is larger by as much, as in `RelevantRows`. */
-const SLACK_CELLS = 2;
 
 /**
  * A client core without game rules: it sends inputs and calls, and shows the server's rows and positions. It does no
@@ -35,19 +32,13 @@ export class ThinCore implements Core {
   welcome: (wire.Read<typeof wire.Welcome> & { bytes: Uint8Array }) | null = null;
   /** The newest renewal of the welcome's TURN login, as an envelope. */
   iceServers: Uint8Array | undefined;
-  /** Where rows with a cell are subscribed. */
-  area: (Point & { cells: number }) | undefined;
-  cells = VIEW_DEFAULT;
   camera: Point | undefined;
-  /** Whether the server has dropped a message unread, which may have been a call or a subscription. */
+  /** Whether the server has dropped a message unread, which may have been a call. */
   hasDropped = false;
   readonly #identity: Identity;
   readonly #host: CoreHost;
   readonly #chatRate = new Bucket(2, 4);
   readonly #cameraRate = new Bucket(4, 1);
-  /** The ids of the subscriptions to send. */
-  readonly #unsent = new Set<number>();
-  #subscribeRate!: Bucket;
   #session = 0n;
   #sentCamera: Point | undefined;
 
@@ -67,13 +58,11 @@ export class ThinCore implements Core {
       protocol: PROTOCOL,
       game: `${game.name}/${game.version}`,
       session: this.#session,
-      lastTransaction: this.cache.transaction,
       name: plain(name),
       options: roomOptions,
       isSpectator,
       player: self,
       isThin: true,
-      subscribesAll: true,
     });
     this.#send(Kind.Hello, hello);
   }
@@ -86,7 +75,8 @@ export class ThinCore implements Core {
     // Whatever else another player sends is for the mesh.
     else if (sender) return;
     else if (kind === Kind.Welcome) this.#onWelcome(payload);
-    else if (kind === Kind.Delta) cache.onDelta(payload);
+    else if (kind === Kind.Delta) this.#onDelta(payload);
+    else if (kind === Kind.Part) this.#onDelta(cache.onPart(payload));
     else if (kind === Kind.CallResult) calls.onResult(wire.CallResult.read(payload));
     else if (kind === Kind.Event || kind === Kind.Module) this.#onNamed(kind, payload);
     else if (kind === Kind.OwnState) visible.onOwnState(payload);
@@ -132,10 +122,6 @@ export class ThinCore implements Core {
     return request;
   }
 
-  view(cells: number): void {
-    this.cells = cells;
-  }
-
   lookAt(position: Point): void {
     this.camera = wire.Camera.read(wire.Camera.write(position));
   }
@@ -174,15 +160,17 @@ export class ThinCore implements Core {
   #onWelcome(bytes: Uint8Array): void {
     const welcome = (this.welcome = { ...wire.Welcome.read(bytes), bytes });
     this.clock.onWelcome(Number(welcome.time), this.#host.now());
-    this.cache.onWelcome(welcome.resumed);
+    this.cache.onWelcome();
     this.calls.onWelcome(welcome, welcome.session === this.#session);
     this.visible.onWelcome(Number(welcome.time));
     this.inputs.sentTick = Number(welcome.stateTick);
     this.#session = welcome.session;
-    this.#subscribeRate = new Bucket(welcome.messagesPerSecond / 4, welcome.messagesPerSecond / 2);
     this.#sentCamera = this.iceServers = undefined;
-    // The hello has subscribed to the other tables.
-    for (const id of this.#areaIds()) this.#unsent.add(id);
+  }
+
+  #onDelta(delta: Uint8Array | undefined): void {
+    const ack = delta && this.cache.onDelta(delta);
+    if (ack) this.#send(Kind.DeltaAck, new Uint8Array(Uint32Array.of(ack).buffer));
   }
 
   #onNamed(kind: Kind, payload: Uint8Array): void {
@@ -196,23 +184,18 @@ export class ThinCore implements Core {
     else this.#host.module(modules.indexOf(name), 'messages', body);
   }
 
-  #onRefusal({ code, text, target, subscription }: wire.Read<typeof wire.Refusal>): void {
+  #onRefusal({ code, text, target }: wire.Read<typeof wire.Refusal>): void {
     if (target) return;
     this.hasDropped ||= code === RefusalCode.RateLimited || code === RefusalCode.Overloaded;
-    const table = this.#identity.game.tables[subscription - 1];
-    if (table) this.#host.giveUp(RefusalCode.Rejected, `The server does not send the table ${table.name}: ${text}.`);
-    else this.#host.notice(text);
+    this.#host.notice(text);
   }
 
   /** Sends whatever is due. */
   #flush(): void {
     const { welcome, inputs, camera } = this;
-    const position = camera ?? this.visible.own;
-    if (!welcome || !position) return;
+    if (!welcome || !(camera ?? this.visible.own)) return;
     const nowMs = this.#host.now();
     this.#ping(nowMs);
-    this.#updateArea(position);
-    this.#subscribe(nowMs);
     const runs = !this.#identity.isSpectator && !this.#identity.game.still && inputs.take();
     if (runs) this.#send(Kind.Inputs, runs, inputs.tick >>> 0);
     for (const call of this.calls.due()) this.#send(Kind.Call, wire.CallRequest.write(call));
@@ -227,40 +210,6 @@ export class ThinCore implements Core {
     if (!this.hasDropped) return;
     this.hasDropped = false;
     this.calls.sendAgain();
-    for (const id of this.cache.awaited) this.#unsent.add(id);
-  }
-
-  /** The area follows the player, one step at a time. */
-  #updateArea(position: Point): void {
-    const { area, cells, cache } = this;
-    if (area) {
-      const [from, to] = [this.#cellOf(area), this.#cellOf(position)];
-      const isNear = Math.max(Math.abs(to.cellX - from.cellX), Math.abs(to.cellZ - from.cellZ)) < SLACK_CELLS;
-      if ((isNear && cells === area.cells) || !cache.isComplete) return;
-    }
-    this.area = { ...pointOf(position), cells };
-    for (const id of this.#areaIds()) {
-      this.#unsent.add(id);
-      cache.awaited.add(id);
-    }
-  }
-
-  #subscribe(nowMs: number): void {
-    for (const id of this.#unsent) {
-      if (!this.#subscribeRate.take(1, nowMs)) return;
-      this.#unsent.delete(id);
-      const { name, hasCells } = this.#identity.game.tables[id - 1]!;
-      const area = hasCells && { area: true, ...this.#cellOf(this.area!), radius: this.area!.cells + SLACK_CELLS };
-      this.#send(Kind.Subscribe, wire.Subscribe.write({ id, tableName: name, ...area }));
-    }
-  }
-
-  #areaIds(): number[] {
-    return this.#identity.game.tables.flatMap(({ hasCells }, i) => (hasCells ? [i + 1] : []));
-  }
-
-  #cellOf({ x, y, z }: Point) {
-    return { cellX: Math.floor(x / 16), cellZ: Math.floor((this.#identity.game.flat ? y : z) / 16) };
   }
 
   #send(kind: Kind, payload: Uint8Array, sequence?: number): true {

@@ -1,6 +1,5 @@
 import type { Identity } from '../client/core';
 import { UNLINKED, type Point, type PlayerSample } from '../client/players';
-import { Smoother } from '../client/smooth';
 import { viewOf } from '../edge/bytes';
 import { AvatarMarks } from '../wire/egregore_generated';
 import { Neighbours, OwnState, type Neighbour, type Read } from '../wire/messages';
@@ -13,28 +12,44 @@ const SERVER_TICK_MS = 50;
 const LISTED_MS = 1_000;
 /** A snapshot's header reports on inputs, which only a client that predicts needs. */
 export const SNAPSHOT_HEADER_BYTES = 10;
-/** A body's bytes start with x, y and z. */
+/** A body's bytes start with x, y and z, and their velocities. */
 const POSITION_BYTES = 12;
+const HEAD_BYTES = 18;
+/** The server reports on a moving player more often than this. */
+const EXTRAPOLATED_MS = 1_200;
+/** When a late position shows that a player was drawn wrongly, the error shrinks by a factor of e in this time. */
+const SMOOTHING_MS = 100;
+const KEYS_MAX = 16;
+const ORIGIN: Point = { x: 0, y: 0, z: 0 };
+
+/** A position at a time of the server, from which a player goes on in a straight line. */
+interface Key extends Point {
+  atMs: number;
+  /** In units per second. */
+  velocity: Point;
+  isTeleport: boolean;
+}
 
 /** A player's newest state from the server. */
 export interface Body extends Point {
   tick: number;
   /** Missing until the first snapshot. It ends with its `AvatarMarks`. */
   state?: Uint8Array;
-  /** The bytes to which snapshot deltas apply: the position, and then the state. */
+  /** The bytes to which snapshot deltas apply: the position, the velocity and the state. */
   bytes?: Uint8Array;
   teleports?: number;
-  shown?: Point;
+  /** Oldest first. The first is at or before the time that is drawn. */
+  keys?: Key[];
+  /** The last frame's position and time. */
+  drawn?: { at: Point; timeMs: number };
 }
 
-/** The server's positions of all visible players, and their interpolation. */
+/** The server's positions of all visible players, and their dead reckoning. */
 export class VisiblePlayers {
   own: Body | undefined;
   /** By handle. Those of an earlier connection have negative keys. */
   others = new Map<number, Body & Read<typeof Neighbour>>();
   readonly #identity: Identity;
-  readonly #ownTrack = new Smoother(['x', 'y', 'z']);
-  readonly #tracks = new Smoother(['x', 'y', 'z']);
   readonly #tickMs: number;
   readonly #delayMs: number;
   readonly #stateBytes: number;
@@ -56,7 +71,8 @@ export class VisiblePlayers {
 
   onOwnState(payload: Uint8Array): void {
     const own = OwnState.read(payload);
-    this.#move(this.#ownTrack, 0, (this.own = { ...this.own, ...own, tick: Number(own.tick) }));
+    this.own = { ...this.own, ...own, tick: Number(own.tick) };
+    this.#move(this.own, { x: own.velocityX, y: own.velocityY, z: own.velocityZ });
   }
 
   onNeighbours(payload: Uint8Array): void {
@@ -68,7 +84,7 @@ export class VisiblePlayers {
       if (this.others.get(handle) === before) this.others.delete(handle);
       // Only snapshots move a player who is known already.
       const other = { tick: 0, ...before, ...listed, ...(before && pointOf(before)) };
-      if (this.#identity.game.still) [other.state, other.shown] = [new Uint8Array(this.#stateBytes), pointOf(other)];
+      if (this.#identity.game.still) other.state = new Uint8Array(this.#stateBytes);
       this.others.set(listed.handle, other);
     }
   }
@@ -81,13 +97,17 @@ export class VisiblePlayers {
       const gap = payload[at++]!;
       handle = gap ? handle + gap : payload[at++]! | (payload[at++]! << 8);
       const other = this.others.get(handle);
-      const bytes = other?.bytes ?? new Uint8Array(POSITION_BYTES + this.#stateBytes);
+      const bytes = other?.bytes ?? new Uint8Array(HEAD_BYTES + this.#stateBytes);
       const mask = payload.subarray(at, (at += (bytes.length + 7) >> 3));
       for (let i = 0; i < bytes.length; i++) if ((mask[i >> 3]! >> (i & 7)) & 1) bytes[i] = payload[at++]!;
       if (!other) continue;
-      Object.assign(other, { bytes, state: bytes.subarray(POSITION_BYTES), tick });
-      axes.forEach((axis, i) => (other[axis] = viewOf(bytes).getInt32(4 * i, true) / 256));
-      this.#move(this.#tracks, other.peer, other);
+      Object.assign(other, { bytes, state: bytes.subarray(HEAD_BYTES), tick });
+      const [view, velocity] = [viewOf(bytes), { ...ORIGIN }];
+      axes.forEach((axis, i) => {
+        other[axis] = view.getInt32(4 * i, true) / 256;
+        velocity[axis] = view.getInt16(POSITION_BYTES + 2 * i, true) / 256;
+      });
+      this.#move(other, velocity);
     }
   }
 
@@ -95,23 +115,64 @@ export class VisiblePlayers {
   show(timeMs: number, oneWayMs: number, camera: Point | undefined): PlayerSample[] {
     const { own } = this;
     if (!own) return [];
-    this.#ownTrack.draw(timeMs - oneWayMs - this.#delayMs);
-    this.#tracks.draw(timeMs - oneWayMs - this.#delayMs);
+    const draw = (body: Body) => this.#draw(body, timeMs - oneWayMs - this.#delayMs);
     const { self, name } = this.#identity;
-    const all: PlayerSample[] = [{ ...UNLINKED, ...own.shown!, ...camera, id: self, name, state: viewOf(own.state!) }];
-    for (const [handle, { peer, name, state, shown }] of this.others) {
+    const all: PlayerSample[] = [{ ...UNLINKED, ...draw(own), ...camera, id: self, name, state: viewOf(own.state!) }];
+    for (const [handle, other] of this.others) {
+      const { peer, name, state } = other;
       if (handle < 0 && timeMs - this.#welcomeMs > LISTED_MS) this.others.delete(handle);
-      else if (state) all.push({ ...UNLINKED, ...shown!, id: peer, name, way: 'server', state: viewOf(state) });
+      else if (state) all.push({ ...UNLINKED, ...draw(other), id: peer, name, way: 'server', state: viewOf(state) });
     }
     return all;
   }
 
-  #move(tracks: Smoother, key: unknown, body: Body): void {
+  #move(body: Body, velocity: Point): void {
     const teleports = body.state!.at(-1)! & AvatarMarks.Teleports;
-    const atMs = teleports === (body.teleports ?? teleports) ? body.tick * this.#tickMs : 0;
+    const key = {
+      ...pointOf(body),
+      velocity,
+      atMs: body.tick * this.#tickMs,
+      isTeleport: teleports !== body.teleports,
+    };
+    // A hidden page draws nothing, and so drops no keys.
+    body.keys = [...(body.keys ?? []).filter(({ atMs }) => atMs < key.atMs).slice(-KEYS_MAX), key];
     body.teleports = teleports;
-    tracks.change(key, body.shown, (body.shown = pointOf(body)), atMs, this.#delayMs);
+  }
+
+  #draw(body: Body, timeMs: number): Point {
+    const { keys, drawn } = body;
+    if (!keys) return pointOf(body);
+    let error = ORIGIN;
+    if (drawn && !keys.some(({ isTeleport }, i) => isTeleport && i > 0)) {
+      const miss = mix(drawn.at, this.#positionAt(keys, drawn.timeMs), -1);
+      const left = Math.exp(-Math.max(0, timeMs - drawn.timeMs) / SMOOTHING_MS);
+      if (Math.hypot(miss.x, miss.y, miss.z) * left > 0.001) error = mix(ORIGIN, miss, left);
+    }
+    const at = mix(this.#positionAt(keys, timeMs), error, 1);
+    while (keys[1] && keys[1].atMs <= timeMs) keys.shift();
+    body.drawn = { at, timeMs };
+    return at;
+  }
+
+  #positionAt(keys: Key[], timeMs: number): Point {
+    const index = Math.max(
+      0,
+      keys.findLastIndex(({ atMs }) => atMs <= timeMs),
+    );
+    const [key, next] = [keys[index]!, keys[index + 1]];
+    const lineAt = (ms: number) => mix(key, key.velocity, Math.max(0, Math.min(ms - key.atMs, EXTRAPOLATED_MS)) / 1000);
+    // The line has held until the snapshot before the next key.
+    const fromMs = next ? Math.max(key.atMs, next.atMs - Math.max(this.#tickMs, SERVER_TICK_MS)) : Infinity;
+    if (timeMs <= fromMs || next!.isTeleport) return lineAt(timeMs);
+    return mix(lineAt(fromMs), mix(next!, lineAt(fromMs), -1), (timeMs - fromMs) / (next!.atMs - fromMs));
   }
 }
 
-export const pointOf = ({ x, y, z }: Point): Point => ({ x, y, z });
+/** `base + other * factor`. */
+const mix = (base: Point, other: Point, factor: number): Point => ({
+  x: base.x + other.x * factor,
+  y: base.y + other.y * factor,
+  z: base.z + other.z * factor,
+});
+
+const pointOf = ({ x, y, z }: Point): Point => ({ x, y, z });

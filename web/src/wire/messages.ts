@@ -67,7 +67,7 @@ export const Hello = message({
   protocol: 'ushort',
   game: 'string',
   session: 'ulong',
-  lastTransaction: 'ulong',
+  lastTransaction: null,
   name: 'string',
   motion: null,
   schemas: null,
@@ -75,7 +75,6 @@ export const Hello = message({
   isSpectator: 'bool',
   player: 'peer',
   isThin: 'bool',
-  subscribesAll: 'bool',
 });
 
 export const Welcome = message({
@@ -88,7 +87,7 @@ export const Welcome = message({
   tickRateHz: null,
   time: 'ulong',
   transaction: null,
-  resumed: 'bool',
+  resumed: null,
   iceServers: null,
   state: null,
   turnUsername: null,
@@ -104,7 +103,7 @@ export const Welcome = message({
   filtersChat: 'bool',
 });
 
-export const Refusal = message({ code: 'ubyte', text: 'string', sequence: null, target: 'peer', subscription: 'uint' });
+export const Refusal = message({ code: 'ubyte', text: 'string', sequence: null, target: 'peer' });
 export const Handoff = message({ path: 'string', ticket: 'string', node: 'string', isAhead: 'bool' });
 export const Ping = message({ id: 'uint', sent: 'ulong', rttMs: 'ushort', viewMs: 'ushort' });
 export const Pong = message({ id: 'uint', sent: 'ulong', received: 'ulong' });
@@ -126,27 +125,6 @@ export const CallResult = message({
   text: 'string',
   value: bytes,
 });
-export const Subscribe = message({
-  id: 'uint',
-  tableName: 'string',
-  index: null,
-  key: null,
-  cellX: 'int',
-  cellZ: 'int',
-  radius: 'ushort',
-  cancel: null,
-  area: 'bool',
-});
-
-const rows = { vector: message({ bytes }) };
-export const TableDelta = message({ name: 'string', upserts: rows, deletes: rows, reset: 'bool' });
-export const Delta = message({
-  transaction: 'ulong',
-  tables: { vector: TableDelta },
-  initial: 'ushort',
-  more: 'bool',
-  smoothTime: 'long',
-});
 
 export const Neighbour = message({
   peer: 'peer',
@@ -157,5 +135,12 @@ export const Neighbour = message({
   isThin: 'bool',
 });
 export const Neighbours = message({ peers: { vector: Neighbour }, left: { vector: 'ushort' } });
-export const OwnState = message({ tick: 'long', state: bytes, ...position });
+export const OwnState = message({
+  tick: 'long',
+  state: bytes,
+  ...position,
+  velocityX: 'length',
+  velocityY: 'length',
+  velocityZ: 'length',
+});
 export const Camera = message(position);

@@ -108,6 +108,13 @@ public sealed class MindHost(Database world)
             );
         }
 
+        public override SeenPlayer? Locate(PeerId player)
+        {
+            var known = _percept.Located.Where(other => other.Id.ToPeer() == player).ToArray();
+            IsIncomplete |= known.Length == 0;
+            return known is [{ IsNpc: >= 0 } seen, ..] ? new(player, seen.At.ToPosition(), seen.IsNpc != 0) : null;
+        }
+
         public override TRow[] Read<TRow>(Table table, byte[]? key)
         {
             var read = _percept.Reads.FirstOrDefault(read =>

@@ -63,16 +63,14 @@ internal sealed class ClientMind : MindView, IClientBot
         _walker.Steer(state, input, nowMs);
     }
 
-    public override void FindNearby(List<(PeerId Id, Position At, bool IsBot)> seen)
-    {
-        var (here, players, npcs) = (_motion.Position(State), 0, 0);
-        seen.AddRange(
-            _others
-                .Where(other => _motion.GroundDistance(here, other.At) <= Kind.Sight)
-                .OrderBy(other => _motion.GroundDistance(here, other.At))
-                .Where(other => (other.IsBot ? ++npcs : ++players) <= NearbyMax)
-        );
-    }
+    public override void FindNearby(List<(PeerId Id, Position At, bool IsBot)> seen) =>
+        seen.AddRange(_others.Where(other => _motion.GroundDistance(_motion.Position(State), other.At) <= Kind.Sight));
+
+    public override SeenPlayer? Locate(PeerId player) =>
+        _others
+            .Where(other => other.Id == player)
+            .Select(other => new SeenPlayer(other.Id, other.At, other.IsBot))
+            .FirstOrDefault();
 
     public override TRow[] Read<TRow>(Table table, byte[]? key) => [.. Candidates(table, key, _motion).Cast<TRow>()];
 }

@@ -107,7 +107,15 @@ public sealed partial class Mind
     internal static string Shorten(string problem) => problem[..Math.Min(problem.Length, ProblemLengthMax)];
 
     private void Begin(MindView view, Phase phase, long nowMs) =>
-        (_view, _memories, _phase, _nearby, TimeMs, _seedMs) = (view, view.Memories, phase, null, nowMs, ~nowMs);
+        (_view, _memories, _phase, _nearby, _hasLooked, TimeMs, _seedMs) = (
+            view,
+            view.Memories,
+            phase,
+            null,
+            false,
+            nowMs,
+            ~nowMs
+        );
 
     private StepScope BeginBudget()
     {

@@ -37,6 +37,7 @@ public sealed partial class Mind
     private readonly Dictionary<Type, Table> _tables = [];
     private readonly List<(PeerId Id, Position At, bool IsBot)> _seen = [];
     private SeenPlayer[]? _nearby;
+    private bool _hasLooked;
 
     /// <summary>The NPC's id as a player.</summary>
     public PeerId Id => _view.Id;
@@ -72,28 +73,23 @@ public sealed partial class Mind
     } = new(0);
 
     /// <summary>
-    /// The 16 nearest players and the 16 nearest NPCs within its <see cref="NpcKind.Sight"/>, nearest first. The game's
-    /// fog of war applies.
+    /// All players and NPCs within its <see cref="NpcKind.Sight"/>, nearest first. The game's fog of war applies.
     /// </summary>
-    public IReadOnlyList<SeenPlayer> Nearby
-    {
-        get
-        {
-            if (_nearby is not null)
-                return _nearby;
-            _seen.Clear();
-            _view.FindNearby(_seen);
-            return _nearby = [.. _seen.Select(other => new SeenPlayer(other.Id, other.At, other.IsBot))];
-        }
-    }
+    public IReadOnlyList<SeenPlayer> Nearby => _nearby ??= [.. InSight(withNpcs: true)];
 
     /// <summary>The nearest of <see cref="Nearby"/> that is not an NPC, or null.</summary>
-    public SeenPlayer? NearestPlayer => Nearby.FirstOrDefault(other => !other.IsNpc);
+    public SeenPlayer? NearestPlayer => InSight(withNpcs: false).FirstOrDefault();
 
     /// <summary>All that it remembers, from reducers and from its own notes.</summary>
     public IEnumerable<NpcMemory> Memories => _memories.Where(memory => memory.IsAlive(TimeMs) && !memory.IsNeed());
 
     internal long SpawnedMs => _view.SpawnedMs;
+
+    /// <summary>
+    /// Finds one player or NPC, such as its target or an attacker, even beyond its <see cref="NpcKind.Sight"/>.
+    /// </summary>
+    /// <returns>Null if a player in the NPC's place could not see it.</returns>
+    public SeenPlayer? Locate(PeerId player) => _view.Locate(player);
 
     /// <summary>Its motion state, such as a <see cref="TopDownState"/>.</summary>
     /// <exception cref="ArgumentException">The game's motion has another type of state.</exception>
@@ -258,6 +254,22 @@ public sealed partial class Mind
     {
         if (sizeBytes != expectedBytes)
             throw new ArgumentException($"The input of the game's motion has {expectedBytes} bytes, not {sizeBytes}.");
+    }
+
+    private IEnumerable<SeenPlayer> InSight(bool withNpcs)
+    {
+        var here = Here;
+        if (!_hasLooked)
+        {
+            _seen.Clear();
+            _view.FindNearby(_seen);
+            _hasLooked = true;
+        }
+
+        return _seen
+            .Where(other => withNpcs || !other.IsBot)
+            .OrderBy(other => _motion.GroundDistance(here, other.At))
+            .Select(other => new SeenPlayer(other.Id, other.At, other.IsBot));
     }
 
     /// <summary>Returns whether it has arrived; null if there is no path.</summary>

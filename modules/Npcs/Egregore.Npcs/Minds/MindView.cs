@@ -8,8 +8,6 @@ namespace Egregore.Npcs;
 /// <summary>One NPC and what it perceives: on the server, on a host, or in the client of a load test.</summary>
 internal abstract class MindView(NpcKind kind, PeerId id)
 {
-    public const int NearbyMax = 16;
-
     public NpcKind Kind => kind;
 
     public PeerId Id => id;
@@ -35,8 +33,11 @@ internal abstract class MindView(NpcKind kind, PeerId id)
     /// <summary>Where its steering is taking it.</summary>
     public abstract Route Route { get; }
 
-    /// <summary>Adds the players that it sees, nearest first.</summary>
+    /// <summary>Adds the players within its sight, in no particular order.</summary>
     public abstract void FindNearby(List<(PeerId Id, Position At, bool IsBot)> seen);
+
+    /// <inheritdoc cref="Mind.Locate"/>
+    public abstract SeenPlayer? Locate(PeerId player);
 
     /// <summary>The rows that it may see: that of an encoded key, or without a key all within its sight.</summary>
     public abstract TRow[] Read<TRow>(Table table, byte[]? key)

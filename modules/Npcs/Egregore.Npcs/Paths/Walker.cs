@@ -13,6 +13,9 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
     /// <summary>A square of the path counts as reached at this distance from its centre, in units.</summary>
     public const double Slack = 0.4;
 
+    // With a motion that follows orders, each one covers this many squares of the path.
+    private const int OrderSquares = 24;
+
     // A target that has moved less than this keeps its path, in 1/256 unit.
     private const int SameTarget = 384;
 
@@ -109,6 +112,8 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
             _held.Span.CopyTo(input);
         else if (Route.Gait is Gait.Walk or Gait.Direct && NextPoint(motion.Position(state), nowMs) is { } point)
             motion.Steer(state, point, input);
+        else if (motion.FollowsOrders)
+            motion.Steer(state, motion.Position(state), input);
         else
             motion.Release(state, input);
         if (npc.Kind.Steering is { } rule)
@@ -138,11 +143,16 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
             }
         }
 
+        // Such a motion finds short paths itself, and each new order costs its viewers an update.
+        if (motion.FollowsOrders && _path.Length < OrderSquares && left < OrderSquares)
+            return _target;
         while (_hasSquare)
         {
             var centre = motion.OnGround(_square.X + 0.5, _square.Z + 0.5, here);
-            if (motion.GroundDistance(here, centre) > Slack)
+            if (motion.GroundDistance(here, centre) > (motion.FollowsOrders ? 2 : Slack))
                 return centre;
+            for (var i = 1; motion.FollowsOrders && i < OrderSquares && _path.Length > 1; i++)
+                TryNextSquare();
             _hasSquare = TryNextSquare();
             // The path has ended short of the target, which is far away or cannot be reached.
             if (!_hasSquare && left > 2)

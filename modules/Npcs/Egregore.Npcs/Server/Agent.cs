@@ -12,8 +12,6 @@ internal sealed class Agent : MindView, IBotDriver
 {
     public const int EventsMax = 16;
 
-    // The area of a player's client, in cells.
-    private const int RelevantCells = 6;
     private const int ReadsMax = 32;
 
     private readonly NpcWorld _world;
@@ -21,6 +19,7 @@ internal sealed class Agent : MindView, IBotDriver
     // What its thoughts on the server have read since it was assigned to its host. Each percept has the current
     // answers.
     private readonly List<(Table Table, byte[]? Key)> _reads = [];
+    private PeerId[] _located = [];
     private bool _readsNearby;
 
     public Agent(NpcWorld world, NpcKind kind, PeerId id, IBot body)
@@ -83,7 +82,14 @@ internal sealed class Agent : MindView, IBotDriver
     public override void FindNearby(List<(PeerId Id, Position At, bool IsBot)> seen)
     {
         _readsNearby |= Lease.Host is not null;
-        Body.FindNearby(Kind.Sight, NearbyMax, seen);
+        Body.FindNearby(Kind.Sight, seen);
+    }
+
+    public override SeenPlayer? Locate(PeerId player)
+    {
+        if (Lease.Host is not null && !_located.Contains(player))
+            _located = [.. _located.TakeLast(ReadsMax - 1), player];
+        return Body.Locate(player) is var (at, isBot) ? new SeenPlayer(player, at, isBot) : null;
     }
 
     public override TRow[] Read<TRow>(Table table, byte[]? key)
@@ -101,6 +107,7 @@ internal sealed class Agent : MindView, IBotDriver
             ThinkAtMs = nowMs;
         (Lease.Host, Lease.Pending, Lease.EndedMs, _readsNearby) = (null, null, nowMs, false);
         _reads.Clear();
+        _located = [];
     }
 
     /// <summary>All that a host needs for one thought.</summary>
@@ -126,14 +133,29 @@ internal sealed class Agent : MindView, IBotDriver
             ReadsNearby = _readsNearby,
             Nearby = [.. seen.Select(one => new Sighting(one.Id.ToActor(), one.At.ToPoint(), one.IsBot ? 1 : 0))],
             Events = [.. Events],
+            Located =
+            [
+                .. _located.Select(id =>
+                    Body.Locate(id) is var (at, isBot)
+                        ? new Sighting(id.ToActor(), at.ToPoint(), isBot ? 1 : 0)
+                        : new Sighting(id.ToActor(), default, -1)
+                ),
+            ],
         };
     }
 
-    private IEnumerable<object> Visible(Table table, byte[]? key) =>
-        Candidates(table, key, _world.Motion)
-            .Where(row =>
-                !(table.CellOf(row)?.DistanceTo(Cell.Of(Here, _world.Motion.IsFlat)) > RelevantCells)
-                && table.IsVisibleTo(Id, row, _world.RuleThrottle)
+    private List<object> Visible(Table table, byte[]? key) =>
+        table.VisibleAmong(
+            Candidates(table, key, _world.Motion).Where(row => IsInRange(table, row)),
+            Id,
+            _world.RuleThrottle
+        );
+
+    private bool IsInRange(Table table, object row) =>
+        table.NearPlayerOf(row) is { } player
+            ? player == Id || Body.Locate(player) is not null
+            : !(
+                table.CellOf(row)?.DistanceTo(Cell.Of(Here, _world.Motion.IsFlat)) > (table.Definition.Range + 15) / 16
             );
 
     private void Record(Table table, byte[]? key)

@@ -53,12 +53,16 @@ internal sealed class NpcWorld : WorldModule
     private readonly Dictionary<(NpcKind Kind, string Reducer), int> _allowed = [];
     private readonly HashSet<(NpcKind Kind, string Event)> _handledEvents = [];
 
-    /// <exception cref="InvalidOperationException">The game has zones, or a kind names what the game lacks.</exception>
+    /// <exception cref="InvalidOperationException">Zones split, or a kind names what the game lacks.</exception>
     public NpcWorld(NpcsModule module, IWorldHost host)
     {
         var (db, game) = (host.Transactor.Db, host.Transactor.Definition);
-        if (game.ZoneCells > 0)
-            throw new InvalidOperationException("NpcsModule does not work in a game with zones: set ZoneCells to 0.");
+        if (host.Transactor.Zone is { Regions.Splits: true })
+        {
+            throw new InvalidOperationException(
+                "NpcsModule does not work with zones that split: set ZoneCellsMin to 0."
+            );
+        }
         (_module, _host, Motion) = (module, host, (IMotion)game.Motion!);
         foreach (var kind in module.Kinds)
             Resolve(kind, game);
@@ -196,12 +200,21 @@ internal sealed class NpcWorld : WorldModule
             return;
         }
 
+        if (decision.Route.Gait != Gait.Stand && !IsLocal(decision.Route.Target.ToPosition()))
+        {
+            AbandonPlan(agent, decision.Plan, "The target lies in another zone, and NPCs stay in theirs.", nowMs);
+            return;
+        }
+
         agent.Plan = decision.Plan;
         agent.Walker.Set(decision.Route, decision.Input, nowMs);
         if (decision.Problem.Length > 0)
             agent.Problem = (Mind.Shorten(decision.Problem), nowMs);
         ReportStatus(agent, nowMs);
     }
+
+    private bool IsLocal(Position at) =>
+        _host.Transactor.Zone?.Map is not { } map || map.Of(Cell.Of(at, Motion.IsFlat)) == map.Here;
 
     private void Resolve(NpcKind kind, WorldDefinition game)
     {

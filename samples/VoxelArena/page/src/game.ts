@@ -353,7 +353,6 @@ export class VoxelArena {
   private applyQuality(): void {
     this.scene.setQuality(this.level, this.viewDistance);
     this.scene.helpedDistance = helpedDistance(this.level, this.settings);
-    this.world.view = this.viewDistance;
   }
 
   private bindScreens(): void {

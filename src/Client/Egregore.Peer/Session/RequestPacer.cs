@@ -2,12 +2,9 @@ using Egregore.Wire;
 
 namespace Egregore.Peer;
 
-/// <summary>Keeps subscriptions, reducer calls and module messages within the limits in the Welcome message.</summary>
+/// <summary>Keeps reducer calls and module messages within the limits in the Welcome message.</summary>
 internal sealed class RequestPacer(ClientContext context, ServerSession server)
 {
-    // Waiting subscriptions, in order. Those resent after a reconnect have id 0.
-    private readonly List<(uint Id, byte[] Payload)> _subscribes = [];
-    private TokenBucket _subscribeRate;
     private TokenBucket _callRate;
     private TokenBucket _callBytes;
     private int _callsPerSecond;
@@ -17,24 +14,13 @@ internal sealed class RequestPacer(ClientContext context, ServerSession server)
     {
         _callsPerSecond = welcome.CallsPerSecond == 0 ? ushort.MaxValue : welcome.CallsPerSecond;
         _callRate = new TokenBucket(_callsPerSecond, _callsPerSecond, context.NowMs);
-        var (messages, bytes) = (LimitOf(welcome.MessagesPerSecond), LimitOf(welcome.BytesPerSecond));
-        _subscribeRate = new TokenBucket(Math.Max(1, messages / 4), Math.Max(1, messages / 2), context.NowMs);
+        var bytes = LimitOf(welcome.BytesPerSecond);
         _callBytes = new TokenBucket(Math.Max(1, bytes / 4), bytes, context.NowMs);
         context.Cache.ArgumentBytesMax = Math.Min(
             LimitOf(welcome.ArgumentBytesMax),
             ProtocolLimits.MessageBytesMax - 1_024
         );
-        _subscribes.Clear();
-        foreach (var (_, payload) in context.Cache.Connected(isSameSession, welcome.Resumed))
-            _subscribes.Add((0, payload));
-        SendPaced();
-    }
-
-    /// <summary>Queues a subscription, in place of a waiting one with the same id.</summary>
-    public void Send(Subscribe subscription)
-    {
-        _subscribes.RemoveAll(waiting => waiting.Id == subscription.Id);
-        _subscribes.Add((subscription.Id, subscription.ToArray()));
+        context.Cache.Connected(isSameSession);
         SendPaced();
     }
 
@@ -44,12 +30,6 @@ internal sealed class RequestPacer(ClientContext context, ServerSession server)
     /// </summary>
     public void SendPaced()
     {
-        while (server.IsLive && _subscribes.Count > 0 && _subscribeRate.TryTake(1, context.NowMs))
-        {
-            server.Send(Kind.Subscribe, _subscribes[0].Payload);
-            _subscribes.RemoveAt(0);
-        }
-
         while (
             server.IsLive
             && context.Cache.NextToSend(_callsPerSecond, ref _callRate, ref _callBytes, context.NowMs) is { } action
@@ -70,7 +50,7 @@ internal sealed class RequestPacer(ClientContext context, ServerSession server)
         return true;
     }
 
-    /// <summary>The server has dropped a message unread, which may have been a call or a subscription.</summary>
+    /// <summary>The server has dropped a message unread, which may have been a call.</summary>
     public void OnDropped() => _hasDropped = true;
 
     /// <summary>Resends all unanswered requests if the server has dropped one. Returns whether it did.</summary>
@@ -80,8 +60,6 @@ internal sealed class RequestPacer(ClientContext context, ServerSession server)
             return false;
         _hasDropped = false;
         context.Cache.SendAgain();
-        foreach (var subscription in context.Cache.Subscriptions.Incomplete())
-            Send(subscription);
         return true;
     }
 

@@ -148,8 +148,6 @@ internal sealed class ServerMessages(ClientCore client)
         {
             if (refusal is { Code: RefusalCode.RateLimited or RefusalCode.Overloaded, Target: null })
                 client.Pacer.OnDropped();
-            if (refusal.Subscription != 0)
-                client.Cache.SubscriptionRefused(refusal.Subscription);
             client.RaiseRefused(refusal);
         }
     }
@@ -159,11 +157,12 @@ internal sealed class ServerMessages(ClientCore client)
         var parts = _parts ??= new();
         if (parts.WrittenCount + piece.Length > client.Context.Options.Cache.BatchBytesMax)
         {
-            client.Abort(RefusalCode.TooLarge, "The room has more rows than this client can hold.");
+            client.Abort(RefusalCode.TooLarge, "The world has more rows than this client can hold.");
             return false;
         }
 
         parts.Write(piece);
+        client.Stats.PartBytesIn += piece.Length;
         if (kind == Kind.None)
             return true;
         _parts = null;
@@ -173,7 +172,11 @@ internal sealed class ServerMessages(ClientCore client)
     private RefusalCode ReceiveRows(Kind kind, ReadOnlySpan<byte> payload)
     {
         var code = client.Cache.Receive(kind, payload);
-        if (code is RefusalCode.TooLarge or RefusalCode.Overloaded)
+        if (code == RefusalCode.Malformed && kind == Kind.Delta)
+        {
+            client.Abort(RefusalCode.VersionMismatch, "The server has sent rows that this client cannot read.");
+        }
+        else if (code == RefusalCode.TooLarge)
         {
             client.Abort(
                 RefusalCode.TooLarge,
@@ -182,8 +185,6 @@ internal sealed class ServerMessages(ClientCore client)
             );
         }
 
-        foreach (var subscription in client.Cache.Subscriptions.TakeAgain())
-            client.Pacer.Send(subscription);
         return code;
     }
 }

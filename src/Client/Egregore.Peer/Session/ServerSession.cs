@@ -104,7 +104,6 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
             Protocol = ProtocolLimits.Version,
             Game = $"{context.World.Name}/{context.World.Version}",
             Session = Id,
-            LastTransaction = context.Cache.Transaction,
             Name = name,
             Motion = context.Motion.Fingerprint,
             Schemas = context.Options.Schemas,

@@ -28,6 +28,7 @@ internal sealed class PlayerInputs : IInputSource
     private readonly byte[] _inputs;
     private readonly int _inputBytes;
     private readonly long _repeatTicks;
+    private readonly long _uncheckedTicks;
 
     // The newest tick whose input the latch has, and the tick in which it got that.
     private long _latchedTick;
@@ -40,6 +41,9 @@ internal sealed class PlayerInputs : IInputSource
         _entries = new Entry[HistorySeconds * motion.TickRateHz];
         _inputs = new byte[_entries.Length * _inputBytes];
         _repeatTicks = new MotionClock(motion.TickRateHz).TickAt(RepeatMs);
+        _uncheckedTicks = motion.FollowsOrders
+            ? new MotionClock(motion.TickRateHz).TickAt(ProtocolLimits.OrderCheckMs + RepeatMs)
+            : -1;
         WelcomeTick = NewestTick = _latchedTick = welcomeTick;
     }
 
@@ -129,8 +133,8 @@ internal sealed class PlayerInputs : IInputSource
         NeedsCorrection |=
             _entries[SlotOf(tick)] is var entry && entry.RunTick == tick
                 ? entry.Checksum != 0 && entry.Checksum != InputRuns.Checksum(state)
-                // A client leaves out only the ticks in which it predicts no change.
-                : hasChanged;
+                // A client leaves out only the ticks in which it predicts no change, or carries out an order.
+                : hasChanged && tick - _latchedInTick > _uncheckedTicks;
 
     /// <summary>Whether the client has sent a different input for one of these ticks.</summary>
     public bool Contradicts(InputReader signed)

@@ -23,6 +23,30 @@ internal sealed class Interest(
 
     // Each record ends with its AvatarMarks.
     private readonly SnapshotReader _snapshotReader = new(compression.PackedBytes + 1);
+    private long _impliedTick;
+
+    /// <summary>
+    /// Advances the neighbours to the newest tick whose snapshot would have arrived by now. Predictions read them
+    /// there.
+    /// </summary>
+    public void Update()
+    {
+        if (!server.IsLive || context.IsRollback)
+            return;
+        var tick = context.Clock.TickAt(
+            server.TimeMs - (long)Math.Max(0, server.RttMs / 2) - (500 / server.SendRateHz)
+        );
+        if (tick == _impliedTick)
+            return;
+        _impliedTick = tick;
+        foreach (var neighbour in neighbours.All)
+        {
+            if (!neighbour.IsInSight || neighbour.Track.IsEmpty || neighbour.Track.Inputs is not null)
+                continue;
+            neighbour.Track.ImpliedTick = tick;
+            context.Cache.States.Set(neighbour.Peer, neighbour.Track.Newest);
+        }
+    }
 
     /// <summary>Handles belong to one connection, so a new connection starts without any.</summary>
     public void OnWelcome()

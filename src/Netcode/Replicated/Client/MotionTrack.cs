@@ -48,13 +48,21 @@ public sealed class MotionTrack
     /// <summary>Whether no state is known.</summary>
     public bool IsEmpty => _baseTick == 0;
 
-    /// <summary>The newest tick whose input is known; 0 while the track is empty.</summary>
-    public long NewestTick => IsEmpty ? 0 : Math.Max(_baseTick, Inputs?.NewestTick ?? 0);
+    /// <summary>The newest tick whose input is known or implied; 0 while the track is empty.</summary>
+    public long NewestTick => IsEmpty ? 0 : Math.Max(HeardTick, Math.Min(ImpliedTick, LastStepTick));
 
     /// <summary>The state after <see cref="NewestTick"/>.</summary>
     /// <exception cref="InvalidOperationException">The track is empty.</exception>
     public ReadOnlySpan<byte> Newest =>
         IsEmpty ? throw new InvalidOperationException("the track is empty") : StateAt(NewestTick);
+
+    /// <summary>The server sends only surprises, so the input is taken to be unchanged up to this tick.</summary>
+    internal long ImpliedTick { get; set; }
+
+    /// <summary>The newest tick of which a state or an input has arrived.</summary>
+    public long HeardTick => Math.Max(_baseTick, Inputs?.NewestTick ?? 0);
+
+    private long LastStepTick => HeardTick + (ExtrapolatedSeconds * _motion.TickRateHz);
 
     /// <summary>The neighbour's direct inputs; null while they are not used.</summary>
     internal InputStream? Inputs
@@ -75,7 +83,8 @@ public sealed class MotionTrack
     internal double? DrawnMs(double sinceMs) =>
         _drawn is { } drawn && drawn.AtMs >= sinceMs ? drawn.AtMs + _offsetMs : null;
 
-    internal Position PositionAt(long tick) => _motion.Position(StateAt(tick));
+    /// <summary>The position after a tick of the last two seconds; later ticks are extrapolated.</summary>
+    public Position PositionAt(long tick) => _motion.Position(StateAt(tick));
 
     /// <summary>
     /// Makes a state the base. A state older than the previous base means that the server's clock was set back.
@@ -136,7 +145,7 @@ public sealed class MotionTrack
 
     private Span<byte> StateAt(long tick)
     {
-        var lastStep = NewestTick + (ExtrapolatedSeconds * _motion.TickRateHz);
+        var lastStep = LastStepTick;
         if (tick - _computedTick > _ticks)
         {
             Slot(_computedTick).CopyTo(Slot(tick - _ticks));

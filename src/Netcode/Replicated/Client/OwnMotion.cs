@@ -34,6 +34,9 @@ public sealed class OwnMotion
     // Null until the first correction of a connection.
     private AvatarMarks? _teleports;
     private long _owedUntilTick;
+
+    // The last tick whose input the server needs, or gets for its checksum.
+    private long _checkedTick;
     private double _advancedMs;
     private ShownPosition _error;
     private Position? _camera;
@@ -115,12 +118,14 @@ public sealed class OwnMotion
                 released.CopyTo(next);
             Step(Tick);
             // In a rollback room, each message also acknowledges the server's ticks.
-            var isIdle =
-                _rollback is null
-                && next.SequenceEqual(released)
-                && _prediction.Now.AsSpan().SequenceEqual(_prediction.Before);
-            if (!isIdle)
-                _prediction.ActiveTick = Tick;
+            var isReleased = _rollback is null && next.SequenceEqual(released);
+            var isIdle = isReleased && _prediction.Now.AsSpan().SequenceEqual(_prediction.Before);
+            if (!isIdle && !(isReleased && _motion.FollowsOrders && _prediction.Before.AsSpan().EndsWith(next)))
+                _checkedTick = _prediction.ActiveTick = Tick;
+            else if (!isIdle && Tick - _checkedTick < _clock.TickAt(ProtocolLimits.OrderCheckMs))
+                isIdle = true;
+            else if (!isIdle)
+                _checkedTick = Tick;
             // The ticks before a welcome are overdue through no fault of the frame rate.
             var overdueMs = Tick <= _owedUntilTick ? 0 : nowMs + Lead.OffsetMs - Lead.FrameMs - _clock.TimeOf(Tick);
             _inputs.OnTick(isIdle && Tick > _owedUntilTick, _context.NowMs - (long)Math.Max(0, overdueMs));

@@ -13,6 +13,10 @@ namespace Egregore.Authority.Interest;
 /// host sends is charged to it, and snapshots shrink to fit, down to a quarter of the budget. Delayed bodies gain
 /// credit, so none starves.
 /// </para>
+/// <para>
+/// Viewers extrapolate (dead reckoning): with the body's last input, or along a straight line if they lack the game's
+/// rules. So a moving body is due only when that would go wrong, and in the audits that come about twice a second.
+/// </para>
 /// </summary>
 /// <remarks>
 /// One thread. It allocates only when a slot is first used or a relevant set grows. A snapshot costs O(relevant
@@ -29,6 +33,11 @@ internal sealed class InterestManager
 
     private const int FarRateHz = 1;
 
+    // A packet's headers are larger than several records. So these records wait for company: a change of course
+    // outside of the focus, and the refresh of a body that moves as predicted.
+    private const int FarWaitMs = 150;
+    private const int RefreshWaitMs = 400;
+
     // Between these numbers of relevant bodies, a viewer's budget grows linearly.
     private const int FewBodies = 20;
     private const int ManyBodies = 100;
@@ -42,6 +51,7 @@ internal sealed class InterestManager
     private readonly InterestGrid _grid;
     private readonly InterestViewer?[] _viewers;
     private readonly SnapshotBody?[] _bodies;
+    private readonly HashSet<SnapshotBody> _placed = [];
     private readonly int[] _x;
     private readonly int[] _z;
     private readonly ushort[] _generations;
@@ -88,6 +98,12 @@ internal sealed class InterestManager
     /// <summary>The update rate of the nearest bodies outside the focus.</summary>
     public int NearRateHz { get; init; } = NearRateHzDefault;
 
+    /// <summary>
+    /// Whether steps depend on things that clients know only roughly, such as other players. Every change of direction
+    /// is then sent, and not only changes of the input.
+    /// </summary>
+    public bool AreStepsUncertain { get; set; }
+
     /// <summary>The number of the snapshots that <see cref="Compose"/> writes next.</summary>
     public uint Number { get; private set; } = 1;
 
@@ -126,6 +142,20 @@ internal sealed class InterestManager
         return true;
     }
 
+    /// <summary>Says that a body's latest state does not follow from its previous input.</summary>
+    internal void Steer(ushort handle, bool isTeleport = false)
+    {
+        _bodies[handle]!.SteeredAt = _bodies[handle]!.ChangedAt;
+        if (isTeleport)
+            _bodies[handle]!.Jump();
+    }
+
+    /// <summary>Says whether a viewer's client lacks the game's rules.</summary>
+    internal void SetThin(ushort viewer, bool isThin) => ViewerOf(viewer).IsThin = isThin;
+
+    /// <summary>A body, for its own thin client.</summary>
+    internal SnapshotBody BodyOf(ushort handle) => _bodies[handle]!;
+
     /// <summary>Makes a body's latest state due for its viewers at any distance, within their budgets.</summary>
     internal void SendAtOnce(ushort handle) => _bodies[handle]!.UrgentAt = _bodies[handle]!.ChangedAt;
 
@@ -135,6 +165,12 @@ internal sealed class InterestManager
     /// </summary>
     internal ReadOnlySpan<long> Within(ushort viewer, int blocks) =>
         _scratch.AsSpan(0, Find(viewer, ViewerOf(viewer), Math.Min(blocks, _options.Radius)));
+
+    /// <summary>Whether a body is within the radius of a viewer and visible to it, however many are nearer.</summary>
+    internal bool CanSee(ushort viewer, ushort other) =>
+        HasPosition(other)
+        && double.Hypot((double)_x[other] - _x[viewer], (double)_z[other] - _z[viewer]) <= _options.Radius << 8
+        && IsVisible?.Invoke(viewer, other) != false;
 
     /// <summary>
     /// Resets a viewer that has a new connection: the next update of its relevant set lists all bodies again. Its body
@@ -150,6 +186,7 @@ internal sealed class InterestManager
         var viewer = ViewerOf(handle);
         if (HasPosition(handle))
             _grid.Remove(handle, Cell.OnAxis(_x[handle]), Cell.OnAxis(_z[handle]));
+        _placed.Remove(_bodies[handle]!);
         _bodies[handle]!.Clear();
         _generations[handle]++;
         viewer.Active = false;
@@ -259,6 +296,14 @@ internal sealed class InterestManager
         return _enteredCount + _leftCount > 0;
     }
 
+    /// <summary>Call it before the viewers' snapshots are composed.</summary>
+    /// <param name="seconds">The time of the ticks since the last call; above 0.</param>
+    public void BeginSnapshots(double seconds)
+    {
+        foreach (var body in _placed)
+            body.Reckon(Number, seconds);
+    }
+
     /// <summary>Call it after all viewers have received their snapshot, and before any body is moved again.</summary>
     public void EndSnapshots() => Number++;
 
@@ -266,7 +311,7 @@ internal sealed class InterestManager
     /// <param name="viewer">The viewer's handle.</param>
     /// <param name="overheadBytes">A snapshot's size without its records. It is charged if there are any.</param>
     /// <param name="destination">Receives whole records; what does not fit waits for the next tick.</param>
-    /// <param name="isAudit">Whether it includes the bodies of <see cref="SetLinked"/>.</param>
+    /// <param name="isAudit">Whether it includes linked bodies, and those that move as predicted.</param>
     /// <param name="acked">The snapshots that the viewer has acknowledged; null if this one cannot be lost.</param>
     /// <param name="ackTicks">A snapshot that is unacknowledged after this many ticks counts as lost.</param>
     /// <returns>Bytes written; 0 if nothing is due.</returns>
@@ -299,7 +344,14 @@ internal sealed class InterestManager
         {
             ref var other = ref interest.List[(int)(_due[i] & 0xFFFF)];
             other.Credit = Math.Min(other.Credit - InterestViewer.Due, InterestViewer.Due - 1);
-            written += _bodies[other.Handle]!.Write(destination[written..], other.Handle, last, other.AckedAt);
+            written += _bodies[other.Handle]!.Write(
+                destination[written..],
+                other.Handle,
+                last,
+                other.AckedAt,
+                interest.IsThin
+            );
+            other.IsStale = false;
             other.Sent = other.Sent.With(Number);
             other.AckedAt = acked is null ? Number : other.AckedAt;
             last = other.Handle;
@@ -327,7 +379,7 @@ internal sealed class InterestManager
         {
             // An upper bound: without a preceding record, the handle's encoding is longest.
             ref var other = ref interest.List[(int)(_due[i] & 0xFFFF)];
-            room -= _bodies[other.Handle]!.Write(scratch, other.Handle, 0, other.AckedAt);
+            room -= _bodies[other.Handle]!.Write(scratch, other.Handle, 0, other.AckedAt, interest.IsThin);
             if (room < 0)
                 break;
             _scratch[chosen++] = _due[i] & 0xFFFF;
@@ -353,9 +405,10 @@ internal sealed class InterestManager
 
     private bool HasPosition(ushort handle) => _bodies[handle] is { ChangedAt: not 0 };
 
+    /// <summary>Lists the due bodies, unless all of them can wait to share a later packet.</summary>
     private int CountDue(InterestViewer interest, bool isAudit, SnapshotSet acked, int ackTicks)
     {
-        var due = 0;
+        var (due, needsPacket) = (0, isAudit);
         for (var i = 0; i < interest.Count; i++)
         {
             ref var other = ref interest.List[i];
@@ -367,14 +420,26 @@ internal sealed class InterestManager
             var isUrgent = sentAt < body.UrgentAt;
             var isPaced = !isUrgent && !other.IsLinked;
             other.Credit = Math.Min(other.Credit + (isPaced ? other.Weight : InterestViewer.Due), CreditMax);
-            var waits = other.IsLinked && !isAudit && !isUrgent;
+            other.IsStale |= isAudit && body.ChangedAt > sentAt;
+            var isSurprise =
+                isLost || body.SteeredAt > sentAt || (body.TurnedAt > sentAt && (interest.IsThin || AreStepsUncertain));
+            var waits = !isUrgent && (other.IsLinked ? !isAudit : !isSurprise && !other.IsStale);
             if ((body.ChangedAt <= sentAt && !isLost) || waits || other.Generation != _generations[other.Handle])
                 other.Credit = Math.Min(other.Credit, InterestViewer.Due);
             else if (other.Credit >= InterestViewer.Due)
-                _due[due++] = ((long)other.Credit << 16) | (uint)i;
+                Add(i, other, isSurprise, isPaced);
         }
 
-        return due;
+        return needsPacket ? due : 0;
+
+        void Add(int index, in InterestViewer.Relevant other, bool isSurprise, bool mayWait)
+        {
+            var surpriseWaitMs = other.Weight < InterestViewer.Due ? FarWaitMs : 0;
+            var waitMs = isSurprise ? surpriseWaitMs : RefreshWaitMs;
+            _due[due++] = ((long)other.Credit << 16) | (uint)index;
+            var creditMax = Math.Min(InterestViewer.Due + (other.Weight * _rateHz * waitMs / 1_000), CreditMax);
+            needsPacket |= !mayWait || other.Credit >= creditMax;
+        }
     }
 
     private int FindAll(ushort viewer)
@@ -457,6 +522,7 @@ internal sealed class InterestManager
         if (!HasPosition(handle))
         {
             _grid.Add(handle, cellX, cellZ);
+            _placed.Add(_bodies[handle]!);
             return;
         }
 

@@ -5,9 +5,8 @@ namespace Egregore.Authority.Interest;
 /// <summary>Interest management: which other players a client receives, how often, and within what bandwidth.</summary>
 public sealed record InterestOptions
 {
-    /// <summary>The horizontal radius in which other players are relevant to a player, in units.</summary>
-    [Range(1, 96)]
-    public int Radius { get; init; } = 64;
+    /// <summary>The game's <c>SightRange</c>, in units.</summary>
+    internal int Radius { get; init; } = 64;
 
     /// <summary>The maximum number of players that are relevant to one player. The nearest are chosen.</summary>
     [Range(1, 1_024)]

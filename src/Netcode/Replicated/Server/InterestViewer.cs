@@ -25,6 +25,9 @@ internal sealed class InterestViewer
 
     public bool Active;
 
+    /// <summary>Whether its client has no game rules, and extrapolates along straight lines.</summary>
+    public bool IsThin;
+
     /// <summary>One body of the relevant set.</summary>
     public struct Relevant
     {
@@ -33,6 +36,9 @@ internal sealed class InterestViewer
 
         /// <summary>Whether the viewer draws it from its direct inputs, and is sent it in audits only.</summary>
         public bool IsLinked;
+
+        /// <summary>Whether an audit has found it changed, so that it is sent even if it moves as predicted.</summary>
+        public bool IsStale;
         public int Weight;
         public int Credit;
 

@@ -1,5 +1,6 @@
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Authority.Movement;
 
@@ -36,7 +37,7 @@ internal sealed partial class MotionHost
         _world.Sessions.AddBot(session);
         SetState(session, _state);
         Ticks.Add(session, session.Bot);
-        UpdateBody(session);
+        UpdateBody(session, AvatarChanges.Edited);
         InvalidateViewersOf(session);
         return session.Bot;
     }
@@ -51,29 +52,21 @@ internal sealed partial class MotionHost
     }
 
     /// <inheritdoc cref="Modules.IBot.FindNearby"/>
-    public void FindNearby(Session bot, int units, int countMax, List<(PeerId Id, Position At, bool IsBot)> seen)
+    public void FindNearby(Session bot, int units, List<(PeerId Id, Position At, bool IsBot)> seen)
     {
-        // Selects the nearest players and the nearest bots. Sorting everything in range costs far more.
-        Span<long> nearest = stackalloc long[2 * countMax];
-        nearest.Fill(long.MaxValue);
         foreach (var found in _motion.Within(bot.Handle, units))
-        {
-            var candidates = nearest.Slice(_byHandle[(ushort)found]!.Bot is null ? 0 : countMax, countMax);
-            if (found > candidates[^1])
-                continue;
-            var at = countMax - 1;
-            for (; at > 0 && candidates[at - 1] > found; at--)
-                candidates[at] = candidates[at - 1];
-            candidates[at] = found;
-        }
-
-        nearest.Sort();
-        foreach (var found in nearest.TrimEnd(long.MaxValue))
         {
             var other = _byHandle[(ushort)found]!;
             seen.Add((other.Peer, _rules.Position(other.LastState), other.Bot is not null));
         }
     }
+
+    /// <inheritdoc cref="Modules.IBot.Locate"/>
+    public (Position At, bool IsBot)? Locate(Session bot, PeerId id) =>
+        (_world.Sessions.FindBody(id) ?? _world.Zone?.Ghosts.Find(id)) is { Handle: not 0 } other
+        && _motion.CanSee(bot.Handle, other.Handle)
+            ? (_rules.Position(other.LastState), other.Bot is not null)
+            : null;
 
     /// <summary>Whether no key is pressed in the input that produced a state.</summary>
     private bool IsReleased(ReadOnlySpan<byte> state)
@@ -86,7 +79,7 @@ internal sealed partial class MotionHost
     /// <summary>A bot has no relevant set from which to find its viewers.</summary>
     private void InvalidateViewersOf(Session bot)
     {
-        foreach (var found in _motion.Within(bot.Handle, _options.Interest.Radius))
+        foreach (var found in _motion.Within(bot.Handle, _world.Game.SightRange))
             _byHandle[(ushort)found]!.IsRelevanceStale = true;
         StayBusy();
     }

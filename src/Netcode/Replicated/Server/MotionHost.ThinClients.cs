@@ -1,5 +1,6 @@
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
+using Egregore.World.Replication;
 
 namespace Egregore.Authority.Movement;
 
@@ -14,6 +15,14 @@ internal sealed partial class MotionHost
         if (!session.IsThin)
             return;
         session.IsThin = false;
+        if (session.Handle != 0)
+            _motion.SetThin(session.Handle, isThin: false);
+        if (!session.IsSpectator && _world.Transactor.Sessions.Find(session.Id)?.Viewer is { } viewer)
+        {
+            viewer.Skips = static table => table.IsSimulated;
+            Publisher.CloseSkipped(viewer);
+        }
+
         // Its prediction starts from a state that is a round trip old.
         session.Inputs?.NeedsCorrection = true;
         if (HasMesh)
@@ -38,6 +47,7 @@ internal sealed partial class MotionHost
     {
         session.IsOwedState = false;
         var position = _rules.Position(session.LastState);
+        var velocity = _motion.BodyOf(session.Handle).Velocity;
         var own = new OwnState
         {
             Tick = TickOf(session),
@@ -45,6 +55,9 @@ internal sealed partial class MotionHost
             X = position.RawX,
             Y = position.RawY,
             Z = position.RawZ,
+            VelocityX = velocity[0],
+            VelocityY = velocity[_rules.IsFlat ? 2 : 1],
+            VelocityZ = velocity[_rules.IsFlat ? 1 : 2],
         };
         session.Send(Kind.OwnState, _frame.AsSpan(0, own.Write(_frame)));
     }

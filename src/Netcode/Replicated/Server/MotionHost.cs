@@ -58,7 +58,9 @@ internal sealed partial class MotionHost
     private readonly byte[] _state;
     private readonly byte[] _packed;
     private readonly byte[] _frame = new byte[4096];
+    private readonly bool _hasNearbyTables;
     private long _busyUntilMs;
+    private long _snapshotTick;
 
     // A teleport's destination must not be sent before the visibility rule has seen it.
     private bool _mustCheckVisibility;
@@ -70,13 +72,18 @@ internal sealed partial class MotionHost
         _simulation = world.Transactor.Simulation;
         _states = UncompressedStates.Of(rules);
         _visibility = game.ActiveVisibility;
+        _hasNearbyTables = world.Definition.Tables.Any(table => table.IsNearPlayer);
         var rate = world.SendRateHz;
         _botsMax = game.ActiveModules.Sum(module => module.BotsMax);
         var isRollback = world.Definition.IsRollback;
         if (isRollback)
             _botsMax = Math.Min(_botsMax, RollbackHost.BotsMax);
         _motion = new InterestManager(
-            isRollback ? options.Interest with { RelevantMax = byte.MaxValue } : options.Interest,
+            options.Interest with
+            {
+                Radius = game.SightRange,
+                RelevantMax = isRollback ? byte.MaxValue : options.Interest.RelevantMax,
+            },
             capacity: Math.Min(ushort.MaxValue, options.SessionsMax + world.SpectatorsMax + _botsMax),
             rate,
             _states.PackedBytes + 1
@@ -130,12 +137,13 @@ internal sealed partial class MotionHost
         if (handle == 0 && !_motion.TryJoin(out handle))
             return;
         _motion.ClearView(handle);
+        _motion.SetThin(handle, session.IsThin);
         session.Handle = handle;
         session.RelevanceUpdatedMs = 0;
         session.ChargedBytes = session.Connection?.BytesQueued ?? 0;
         _byHandle[handle] = session;
         if (session.LastState.Length > 0)
-            UpdateBody(session);
+            UpdateBody(session, AvatarChanges.Edited);
         if (session.IsThin)
             SendOwnState(session);
     }
@@ -150,7 +158,7 @@ internal sealed partial class MotionHost
         if (ghost.Handle == 0)
             Join(ghost);
         else
-            UpdateBody(ghost);
+            UpdateBody(ghost, AvatarChanges.Edited);
         // A ghost that got no handle is not in the world.
         ghost.Avatar.IsPresent = ghost.Handle != 0;
     }
@@ -269,7 +277,7 @@ internal sealed partial class MotionHost
         session.MovedSinceStored |= session.Avatar!.Changes != AvatarChanges.None;
         session.NeedsStoring |= session.Avatar.Changes.HasFlag(AvatarChanges.Teleported);
         Ticks.Start(session, owedSinceMs, opening.CameMs is null ? _startedMs + ReconnectMs : null, nowMs);
-        _world.Transactor.Sessions.Find(session.Id)!.Feed.Simulates =
+        _world.Transactor.Sessions.Find(session.Id)!.Viewer.Simulates =
             session is { IsThin: false, Inputs.Viewer: not null };
     }
 
@@ -322,7 +330,7 @@ internal sealed partial class MotionHost
     {
         CameraView.TryRead(payload, out var camera);
         spectator.Camera = Position.FromRaw(Bounded(camera.X), Bounded(camera.Y), Bounded(camera.Z));
-        UpdateBody(spectator);
+        UpdateBody(spectator, AvatarChanges.Edited);
 
         // Interest management adds distances to it.
         static int Bounded(int raw) => Math.Clamp(raw, int.MinValue / 2, int.MaxValue / 2);
@@ -349,9 +357,32 @@ internal sealed partial class MotionHost
     public bool Sees(Session viewer, Session other) =>
         viewer.Handle != 0 && _motion.IsRelevantTo(viewer.Handle, other.Handle);
 
-    /// <summary>Sends each session its visible players and their motion. Outboxes are not flushed here.</summary>
+    /// <summary>Tells each session which players it sees. Call it before the rows that follow them are sent.</summary>
+    public void UpdateRelevance(long nowMs)
+    {
+        foreach (var session in _world.Sessions.All)
+        {
+            if (session is not { Connection: not null, Handle: not 0 })
+                continue;
+            var isNew = session.RelevanceUpdatedMs == 0;
+            if (UpdateRelevance(session, nowMs))
+                SendNeighbours(session);
+            session.IsJoining = isNew && session.RelevanceUpdatedMs != 0;
+            if (session.IsJoining && HasMesh)
+                IntroduceToNeighbours(session);
+            else if (session.IsJoining)
+                InvalidateNeighbours(session);
+        }
+
+        _mustCheckVisibility = false;
+    }
+
+    /// <summary>Sends each session the motion of the players that it sees. Outboxes are not flushed here.</summary>
     public void Broadcast(long nowMs)
     {
+        _motion.AreStepsUncertain = _simulation.Db.IsReadBySteps;
+        _motion.BeginSnapshots(Math.Max(1, _simulation.Tick - _snapshotTick) / (double)_rules.TickRateHz);
+        _snapshotTick = _simulation.Tick;
         foreach (var session in _world.Sessions.All)
         {
             if (session is { Connection: { } connection, Handle: not 0 })
@@ -359,21 +390,17 @@ internal sealed partial class MotionHost
         }
 
         _motion.EndSnapshots();
-        _mustCheckVisibility = false;
     }
 
     private void Broadcast(Session session, Connection connection, long nowMs)
     {
-        var isNew = session.RelevanceUpdatedMs == 0;
-        if (UpdateRelevance(session, nowMs))
-            SendNeighbours(session);
-        isNew &= session.RelevanceUpdatedMs != 0;
-        if (isNew && HasMesh)
-            IntroduceToNeighbours(session);
-        else if (isNew)
-            InvalidateNeighbours(session);
-        if (session is { IsThin: true, IsOwedState: true })
-            SendOwnState(session);
+        var isAudit = nowMs >= session.AuditAtMs;
+        if (session.IsThin && _motion.BodyOf(session.Handle) is var own && !session.IsSpectator)
+        {
+            if (Math.Max(own.SteeredAt, own.TurnedAt) == _motion.Number || (isAudit && session.IsOwedState))
+                SendOwnState(session);
+        }
+
         // The lists of neighbours say everything if no player moves, or if the client computes all moves.
         if (!Ticks.HasTicks || (Ticks.Rollback is not null && RollbackHost.Simulates(session)))
             return;
@@ -382,9 +409,8 @@ internal sealed partial class MotionHost
         var (queued, charged) = (connection.BytesQueued, session.ChargedBytes);
         session.ChargedBytes = queued;
         // A fight has many rows and events, and needs recent states all the more. A joining page waits for them.
-        if (_rules.RewindMs == 0 && !(isNew && session.IsThin))
+        if (_rules.RewindMs == 0 && !(session.IsJoining && session.IsThin))
             _motion.Charge(viewer, (int)Math.Clamp(queued - charged, 0, int.MaxValue));
-        var isAudit = nowMs >= session.AuditAtMs;
         if (isAudit)
         {
             session.AuditAtMs =
@@ -463,13 +489,23 @@ internal sealed partial class MotionHost
                 peers.Add(neighbour);
         }
 
-        // The viewer may have got this round's snapshot already.
+        if (_hasNearbyTables)
+            ListNeighbours(session);
         if (peers.Count > 0)
-            session.Connection?.Datagrams?.FollowSocket(_motion.Number + 1);
+            session.Connection?.Datagrams?.FollowSocket(_motion.Number);
         session.Send(
             Kind.Neighbours,
             new Neighbours { Peers = peers.DrainToImmutable(), Left = [.. _motion.Left] }.ToArray()
         );
+    }
+
+    /// <summary>Tells replication whom a session sees.</summary>
+    private void ListNeighbours(Session session)
+    {
+        List<PeerId> players = new(_motion.RelevantCount(session.Handle));
+        for (var i = 0; i < _motion.RelevantCount(session.Handle); i++)
+            players.Add(_byHandle[_motion.Relevant(session.Handle, i)]!.Peer);
+        _world.Transactor.Sessions.Find(session.Id)?.Viewer.NewNeighbours = players;
     }
 
     /// <summary>The description of a player that is sent to viewers; null if the player has no position.</summary>
@@ -532,11 +568,11 @@ internal sealed partial class MotionHost
         if (isEdited && session is { Inputs: null, Bot: null })
             StoreNow(session);
         _mustCheckVisibility |= isEdited && HidesPlayers;
-        UpdateBody(session);
+        UpdateBody(session, changes);
 
         // Distant viewers would extrapolate a bot's walk until their next update, and then pull it back.
         var hasBotStopped = false;
-        if (session.Bot is { } bot)
+        if (session.Bot is { } bot && !_rules.FollowsOrders)
             (hasBotStopped, bot.IsWalking) = IsReleased(session.LastState) ? (bot.IsWalking, false) : (false, true);
         // In a fight, a player must not be able to hide a step out of cover between two audits.
         var hasSteered = changes.HasFlag(AvatarChanges.Steered) && _rules.RewindMs > 0 && session.Bot is null;
@@ -553,7 +589,7 @@ internal sealed partial class MotionHost
         session.LastState = session.Avatar.State;
     }
 
-    private void UpdateBody(Session session)
+    private void UpdateBody(Session session, AvatarChanges changes)
     {
         // The state of a player who is owed ticks is older than what its neighbours have drawn.
         if (session.Handle == 0 || session.Inputs?.CatchUp is not null)
@@ -564,6 +600,13 @@ internal sealed partial class MotionHost
         if (_rules.IsFlat)
             position = Position.FromRaw(position.RawX, position.RawZ, position.RawY);
         _motion.SetBody(session.Handle, position.RawX, position.RawY, position.RawZ, _packed);
+        // An order goes on whether or not its button is still held.
+        var isRelease =
+            changes == (AvatarChanges.Stepped | AvatarChanges.Steered)
+            && _rules.FollowsOrders
+            && IsReleased(session.LastState);
+        if (changes != AvatarChanges.Stepped && !isRelease)
+            _motion.Steer(session.Handle, changes.HasFlag(AvatarChanges.Teleported));
         StayBusy();
     }
 }

@@ -30,8 +30,10 @@ internal sealed class ServerBot(WorldAuthority world, Session session) : IBot, I
         return Driver is not null;
     }
 
-    public void FindNearby(int units, int countMax, List<(PeerId Id, Position At, bool IsBot)> seen) =>
-        world.Motion!.FindNearby(session, units, countMax, seen);
+    public void FindNearby(int units, List<(PeerId Id, Position At, bool IsBot)> seen) =>
+        world.Motion!.FindNearby(session, units, seen);
+
+    public (Position At, bool IsBot)? Locate(PeerId other) => world.Motion!.Locate(session, other);
 
     public CallOutcome Call(ReducerCall call)
     {

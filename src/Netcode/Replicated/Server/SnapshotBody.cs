@@ -9,14 +9,33 @@ namespace Egregore.Authority.Interest;
 /// </summary>
 internal sealed class SnapshotBody(int packedBytes)
 {
-    private readonly byte[] _bytes = new byte[SnapshotReader.PositionBytes + packedBytes];
-    private readonly uint[] _changedAt = new uint[SnapshotReader.PositionBytes + packedBytes];
+    // A thin client's straight line may be this far off on an axis, in 1/256 unit.
+    private const int DriftMax = 16;
+
+    private readonly byte[] _bytes = new byte[SnapshotReader.HeadBytes + packedBytes];
+    private readonly uint[] _changedAt = new uint[SnapshotReader.HeadBytes + packedBytes];
+
+    // The position at the last snapshot, and the one that its velocity predicts for that time.
+    private readonly int[] _last = new int[3];
+    private readonly double[] _reckoned = new double[3];
 
     /// <summary>The first snapshot that has its newest state; 0 while it has no state.</summary>
     public uint ChangedAt { get; private set; }
 
-    /// <summary>The first snapshot that has the last state that viewers could not have extrapolated.</summary>
+    /// <summary>The first snapshot that has the last state that all viewers must get at once.</summary>
     public uint UrgentAt { get; set; }
+
+    /// <summary>The first snapshot that has the last state that does not follow from its previous input.</summary>
+    public uint SteeredAt { get; set; }
+
+    /// <summary>
+    /// The first snapshot that has the last position that does not follow from its previous velocity.
+    /// </summary>
+    public uint TurnedAt { get; private set; }
+
+    /// <summary>In 1/256 unit per second.</summary>
+    public Span<short> Velocity =>
+        MemoryMarshal.Cast<byte, short>(_bytes.AsSpan(SnapshotReader.PositionBytes..SnapshotReader.HeadBytes));
 
     /// <summary>x, y and z in 1/256 unit.</summary>
     public ReadOnlySpan<int> Axes => MemoryMarshal.Cast<byte, int>(_bytes.AsSpan(0, SnapshotReader.PositionBytes));
@@ -27,22 +46,64 @@ internal sealed class SnapshotBody(int packedBytes)
     private int MaskBytes => (_bytes.Length + 7) / 8;
 
     /// <summary>Forgets the state, because the handle is free.</summary>
-    public void Clear() => ChangedAt = UrgentAt = 0;
+    public void Clear() => ChangedAt = UrgentAt = SteeredAt = 0;
 
     public void Set(ReadOnlySpan<int> axes, ReadOnlySpan<byte> packed, uint number)
     {
-        var position = MemoryMarshal.AsBytes(axes);
         var isNew = ChangedAt == 0;
-        for (var i = 0; i < _bytes.Length; i++)
+        Set(0, MemoryMarshal.AsBytes(axes), number, isNew);
+        Set(SnapshotReader.HeadBytes, packed, number, isNew);
+        if (!isNew)
+            return;
+        Set(SnapshotReader.PositionBytes, stackalloc byte[3 * sizeof(short)], number, isNew);
+        Jump();
+        SteeredAt = number;
+    }
+
+    /// <summary>Call it after a teleport, so that the velocity does not reveal where the body has come from.</summary>
+    public void Jump() => Axes.CopyTo(_last);
+
+    /// <summary>
+    /// Takes a new velocity if the old one no longer predicts the position. Call it before each snapshot.
+    /// </summary>
+    /// <param name="number">The snapshot's.</param>
+    /// <param name="seconds">The time since the last one.</param>
+    public void Reckon(uint number, double seconds)
+    {
+        var axes = Axes;
+        var (isOff, wasMoving) = (false, Velocity.ContainsAnyExcept((short)0));
+        if (!wasMoving && ChangedAt != number)
+            return;
+        Span<short> next = stackalloc short[3];
+        for (var i = 0; i < 3; i++)
         {
-            var value = i < position.Length ? position[i] : packed[i - position.Length];
-            if (isNew || _bytes[i] != value)
-                (_bytes[i], _changedAt[i], ChangedAt) = (value, number, number);
+            _reckoned[i] += Velocity[i] * seconds;
+            next[i] = (short)
+                Math.Clamp(Math.Round(((double)axes[i] - _last[i]) / seconds), -short.MaxValue, short.MaxValue);
+            isOff |= Math.Abs(_reckoned[i] - axes[i]) > DriftMax;
+        }
+
+        // Starting and stopping are always sent, so a body at rest is exactly where it is drawn.
+        isOff |= wasMoving != next.ContainsAnyExcept((short)0);
+        for (var i = 0; i < 3; i++)
+            (_last[i], _reckoned[i]) = (axes[i], isOff ? axes[i] : _reckoned[i]);
+        if (!isOff)
+            return;
+        Set(SnapshotReader.PositionBytes, MemoryMarshal.AsBytes(next), number, isNew: false);
+        TurnedAt = number;
+    }
+
+    private void Set(int offset, ReadOnlySpan<byte> bytes, uint number, bool isNew)
+    {
+        for (var i = 0; i < bytes.Length; i++)
+        {
+            if (isNew || _bytes[offset + i] != bytes[i])
+                (_bytes[offset + i], _changedAt[offset + i], ChangedAt) = (bytes[i], number, number);
         }
     }
 
     /// <summary>Writes the bytes that have changed after a snapshot, and returns the record's length.</summary>
-    public int Write(Span<byte> record, ushort handle, ushort previousHandle, uint sinceNumber)
+    public int Write(Span<byte> record, ushort handle, ushort previousHandle, uint sinceNumber, bool withVelocity)
     {
         var isNear = handle - previousHandle <= byte.MaxValue;
         record[0] = (byte)(isNear ? handle - previousHandle : 0);
@@ -52,7 +113,8 @@ internal sealed class SnapshotBody(int packedBytes)
         record[maskAt..at].Clear();
         for (var i = 0; i < _bytes.Length; i++)
         {
-            if (_changedAt[i] <= sinceNumber)
+            var isVelocity = i is >= SnapshotReader.PositionBytes and < SnapshotReader.HeadBytes;
+            if (_changedAt[i] <= sinceNumber || (isVelocity && !withVelocity))
                 continue;
             record[maskAt + (i / 8)] |= (byte)(1 << (i % 8));
             record[at++] = _bytes[i];

@@ -328,7 +328,7 @@ internal sealed class TickRunner
             inputs.NeedsCorrection = true;
         }
 
-        _changed(session, AvatarChanges.Stepped);
+        _changed(session, AvatarChanges.Stepped | AvatarChanges.Steered);
     }
 
     /// <summary>Reports the avatars that have changed, and records their positions for lag compensation.</summary>

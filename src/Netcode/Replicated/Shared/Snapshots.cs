@@ -52,8 +52,9 @@ public readonly record struct SnapshotSet(uint Newest, uint Bits)
 /// <summary>Applies the records of one connection's snapshots to the bodies that it has been sent.</summary>
 /// <remarks>
 /// <para>
-/// A body is a row of bytes: x, y and z as i32 in 1/256 unit, and then the game's part. A record has the bytes that
-/// have changed since the last snapshot with that body which the viewer has acknowledged, as in Tribes and Quake 3:
+/// A body is a row of bytes: x, y and z as i32 in 1/256 unit, their velocities per second as i16, and then the game's
+/// part. Only thin clients get the velocities. A record has the bytes that have changed
+/// since the last snapshot with that body which the viewer has acknowledged, as in Tribes and Quake 3:
 /// <code>
 /// u8 its handle minus the previous record's, or 0 and then the u16 handle | a bit for each byte | the bytes
 /// </code>
@@ -66,9 +67,10 @@ public readonly record struct SnapshotSet(uint Newest, uint Bits)
 public sealed class SnapshotReader(int lookBytes)
 {
     internal const int PositionBytes = 3 * sizeof(int);
+    internal const int HeadBytes = PositionBytes + (3 * sizeof(short));
 
     private readonly Dictionary<ushort, byte[]> _bodies = [];
-    private readonly byte[] _unknown = new byte[PositionBytes + lookBytes];
+    private readonly byte[] _unknown = new byte[HeadBytes + lookBytes];
 
     /// <summary>Registers a body that the server has announced. Records of unknown handles are skipped.</summary>
     public void Add(ushort handle) => _bodies.TryAdd(handle, new byte[_unknown.Length]);
@@ -110,7 +112,7 @@ public sealed class SnapshotReader(int lookBytes)
 
         var axes = MemoryMarshal.Cast<byte, int>(body.AsSpan(0, PositionBytes));
         position = Position.FromRaw(axes[0], axes[1], axes[2]);
-        look = body.AsSpan(PositionBytes);
+        look = body.AsSpan(HeadBytes);
         records = records[at..];
         return true;
     }

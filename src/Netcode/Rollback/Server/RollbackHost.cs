@@ -33,8 +33,6 @@ internal sealed class RollbackHost
     // A session gets its next replay when the last one would have arrived at this rate, and a second has passed.
     private const int ReplayBytesPerSecond = 32 * 1024;
 
-    private const int PartBytesMax = 32 * 1024;
-
     // After a restart, the match waits this long for its players. A client's pause between two attempts is shorter.
     private const int ReturnMsMax = 10_000;
 
@@ -42,7 +40,6 @@ internal sealed class RollbackHost
     private readonly TickRunner _ticks;
     private readonly MatchJournal _journal;
     private readonly PartWriter _message = new();
-    private readonly byte[] _part = new byte[1 + PartBytesMax];
     private readonly List<PeerId> _awaited = [];
     private long _awaitedUntilMs;
 
@@ -175,7 +172,7 @@ internal sealed class RollbackHost
         Recorder.WriteKeyframe(_message);
         SendOnSocket(session, Kind.Keyframe);
         Keyframes++;
-        _world.Transactor.Sessions.Find(session.Id)?.Feed.Simulates = true;
+        _world.Transactor.Sessions.Find(session.Id)?.Viewer.Simulates = true;
         session.Inputs!.Viewer = new RollbackViewer(Recorder.Tick, nowMs);
     }
 
@@ -250,18 +247,8 @@ internal sealed class RollbackHost
         Recorder.WriteConfirmation(from, _message);
     }
 
-    private void SendOnSocket(Session session, Kind kind)
-    {
-        var rest = _message.Written.Span;
-        do
-        {
-            var length = Math.Min(rest.Length, PartBytesMax);
-            _part[0] = (byte)(length == rest.Length ? kind : Kind.None);
-            rest[..length].CopyTo(_part.AsSpan(1));
-            _world.Sender.SendOrDefer(session, Kind.Part, _part.AsSpan(0, 1 + length));
-            rest = rest[length..];
-        } while (!rest.IsEmpty);
-    }
+    private void SendOnSocket(Session session, Kind kind) =>
+        _world.Sender.SendInParts(session, kind, _message.Written.Span);
 }
 
 /// <summary>What one connection to a rollback room has been sent, since its last keyframe.</summary>

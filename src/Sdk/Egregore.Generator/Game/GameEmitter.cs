@@ -195,7 +195,7 @@ internal static partial class GameEmitter
                     + Sharing(table)
                     + (table.Smoothing.Length > 0 ? $".Smooth({table.Smoothing})" : "")
                     + owner
-                    + (table.Visibility.Length > 0 ? $".VisibleTo((v, r, _) => @{table.Visibility}(v, r))" : "")
+                    + table.Replication
                     + $"{(table.IsPrivate ? ".Hidden()" : "")}{(table.WasPrivate ? ".WasPrivate()" : "")};"
             );
             if (table.Managed is var (field, manager))

@@ -27,6 +27,7 @@ internal sealed class GameErrorKind(string id, string title)
     public static readonly GameErrorKind Owner = new("EGGAME016", "A field that cannot identify a row's owner");
     public static readonly GameErrorKind Visibility = new("EGGAME017", "A method that cannot decide who sees a row");
     public static readonly GameErrorKind Migration = new("EGGAME018", "A method that cannot convert stored rows");
+    public static readonly GameErrorKind Replication = new("EGGAME020", "A field that cannot be replicated that way");
     public static readonly GameErrorKind Effect = new("EGGAME030", "A method that cannot be an effect");
     public static readonly GameErrorKind EffectCallback = new(
         "EGGAME031",

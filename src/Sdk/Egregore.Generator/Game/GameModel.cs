@@ -96,6 +96,9 @@ internal sealed record TableModel(
     /// <summary>The name of its visibility method; empty if it has none.</summary>
     public string Visibility { get; init; } = "";
 
+    /// <summary>The calls on its definition that say who gets which rows and fields, apart from its owner.</summary>
+    public string Replication { get; init; } = "";
+
     /// <summary>The member of <c>Egregore.Scope</c>; empty for a room's table.</summary>
     public string Scope { get; init; } = "";
 

@@ -52,7 +52,7 @@ internal static class Smoothing
     }
 
     /// <summary>Code for a member's value at the fraction t between the rows a and b; null if it has none.</summary>
-    private static string? Blend(ITypeSymbol type, string member)
+    public static string? Blend(ITypeSymbol type, string member)
     {
         var between = Between(member);
         switch (type.SpecialType)

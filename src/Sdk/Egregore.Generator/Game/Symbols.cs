@@ -48,21 +48,19 @@ internal static class Symbols
             || DerivesFrom(parent, name)
         );
 
-    public static AttributeData? Find(ISymbol symbol, string attribute) =>
-        symbol
-            .GetAttributes()
-            .FirstOrDefault(candidate =>
-                candidate.AttributeClass?.ToDisplayString() == $"Egregore.{attribute}Attribute"
-            );
+    public static AttributeData? Find(ISymbol symbol, string attribute) => FindAll(symbol, attribute).FirstOrDefault();
+
+    public static IEnumerable<AttributeData> FindAll(ISymbol symbol, string attribute) =>
+        symbol.GetAttributes().Where(one => one.AttributeClass?.ToDisplayString() == $"Egregore.{attribute}Attribute");
 
     /// <summary>The names in a symbol's <c>[RenamedFrom]</c>, separated by commas.</summary>
     public static string RenamedFrom(ISymbol symbol) => string.Join(",", Names(symbol, "RenamedFrom"));
 
     public static IEnumerable<string> Names(ISymbol symbol, string attribute) =>
-        Find(symbol, attribute) is { ConstructorArguments.Length: 1 } found
-        && found.ConstructorArguments[0] is { Kind: TypedConstantKind.Array, IsNull: false } names
-            ? names.Values.Select(name => name.Value).OfType<string>()
-            : [];
+        FindAll(symbol, attribute)
+            .SelectMany(found => found.ConstructorArguments)
+            .Where(names => names is { Kind: TypedConstantKind.Array, IsNull: false })
+            .SelectMany(names => names.Values.Select(name => name.Value).OfType<string>());
 
     public static bool IsPartial(INamedTypeSymbol type) =>
         type.DeclaringSyntaxReferences.All(reference =>

@@ -84,6 +84,7 @@ internal sealed class TableReader(DeclarationContext context)
                 EarlierNames = MigrationReader.EarlierNamesOf(record),
                 HasAutoKey = key is not null && IsAuto(key),
                 Smoothing = Smoothing.Of(context, fields),
+                Replication = ReplicationReader.Of(context, record, members, attribute),
                 Managed = ManagedFields.Of(context, record, fields, scope),
             }
         );
@@ -154,14 +155,15 @@ internal sealed class TableReader(DeclarationContext context)
         {
             return "";
         }
-        if (cells.Length == 1 && TypeOf(cells[0]).ToDisplayString() == "Egregore.Cell")
+        if (cells.Length == 1 && TypeOf(cells[0]).ToDisplayString() is "Egregore.Cell" or "Egregore.Position")
         {
             return cells[0].Name;
         }
         context.Fail(
             GameErrorKind.Key,
             cells[cells.Length - 1],
-            $"a row of {record.Name} must have exactly one cell: write [Cell] before one field or property of type Cell"
+            $"a row of {record.Name} must have exactly one cell: write [Cell] before one field or property of type "
+                + "Position or Cell"
         );
         return "";
     }

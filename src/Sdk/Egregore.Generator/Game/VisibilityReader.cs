@@ -8,13 +8,17 @@ namespace Egregore.Generator.Game;
 /// <summary>Reads who sees the rows of a table: its <c>[Owner]</c> field and its <c>[Visibility]</c> method.</summary>
 internal static class VisibilityReader
 {
-    /// <summary>The error for an <c>[Owner]</c> that is not on a table's field, where it would hide nothing.</summary>
-    public static GameError? MisplacedOwner(ISymbol parameter) =>
+    /// <summary>Whether a parameter is a field of a table.</summary>
+    public static bool IsField(ISymbol parameter) =>
         parameter.ContainingSymbol is IMethodSymbol { MethodKind: MethodKind.Constructor } constructor
         && Find(constructor.ContainingType, "Table") is not null
         && !constructor.DeclaringSyntaxReferences.Any(reference =>
             reference.GetSyntax() is ConstructorDeclarationSyntax
-        )
+        );
+
+    /// <summary>The error for an <c>[Owner]</c> that is not on a table's field, where it would hide nothing.</summary>
+    public static GameError? MisplacedOwner(ISymbol parameter) =>
+        IsField(parameter)
             ? null
             : new GameError(
                 GameErrorKind.Owner,
@@ -84,19 +88,29 @@ internal static class VisibilityReader
     /// <returns>The error message, or null if the method is valid.</returns>
     private static string? TryAssign(DeclarationContext context, List<TableModel> tables, IMethodSymbol method)
     {
+        var parameters = method.Parameters.Skip(TakesContext(method) ? 1 : 0).ToArray();
+        var row = (parameters, method.ReturnType) switch
+        {
+            ({ Length: 2 }, { SpecialType: SpecialType.System_Boolean }) => parameters[1].Type,
+            ({ Length: 1 }, INamedTypeSymbol { Name: "IEnumerable" or "IReadOnlyList" or "List", Arity: 1 } rows) =>
+                rows.TypeArguments[0],
+            _ => null,
+        };
+        var isByTeam = row is not null && parameters[0].Type.SpecialType == SpecialType.System_Int32;
         if (
-            method is not { ReturnType.SpecialType: SpecialType.System_Boolean, Arity: 0, Parameters.Length: 2 }
-            || method.Parameters[0].Type.ToDisplayString() != PlayerType
+            row is null
+            || method.Arity > 0
+            || (!isByTeam && parameters[0].Type.ToDisplayString() != PlayerType)
             || HasRefParameters(method)
         )
         {
-            return $"declare it as 'bool {method.Name}(PeerId viewer, Row row)', with a table's record in place of Row";
+            return $"declare it as 'bool {method.Name}(PeerId viewer, Row row)' or as 'IEnumerable<Row> {method.Name}("
+                + "PeerId viewer)', with a table's record in place of Row. 'int team' may replace the viewer, and "
+                + "'ReducerContext ctx' may come first";
         }
-        var row = method.Parameters[1].Type;
         if (Find(row, "Table") is null || !SymbolEqualityComparer.Default.Equals(row.ContainingType, context.Game))
         {
-            return $"{row.Name} is not a table of {context.Game.Name}: make the second parameter one of its "
-                + "[Table] records";
+            return $"{row.Name} is not a table of {context.Game.Name}: use one of its [Table] records";
         }
         var at = tables.FindIndex(table => table.Record == row.Name);
         // The table has an error of its own.
@@ -112,7 +126,68 @@ internal static class VisibilityReader
         {
             return $"{other} already decides who sees a row of {row.Name}: combine both methods into one";
         }
-        tables[at] = tables[at] with { Visibility = method.Name };
+        if (isByTeam && tables[at].Owner.Length > 0)
+        {
+            return $"a team sees the same rows of {row.Name}, whoever owns them: remove [Owner], or take a PeerId";
+        }
+        var arguments =
+            (TakesContext(method) ? "global::Egregore.ReducerContext.Current, " : "")
+            + (isByTeam ? "v.Team" : "v.Player");
+        var kind = $"{(isByTeam ? "true" : "false")}, {(TakesContext(method) ? "true" : "false")}";
+        var call =
+            parameters.Length == 1
+                ? $".VisibleRows(v => @{method.Name}({arguments}), {kind})"
+                : $".VisibleTo((v, r, _) => @{method.Name}({arguments}, r), {kind}, "
+                    + $"{InputsDiffer(method, parameters[1])})";
+        tables[at] = tables[at] with { Visibility = method.Name, Replication = tables[at].Replication + call };
         return null;
+    }
+
+    /// <summary>
+    /// Code that compares two rows in the fields that a visibility method reads, so that it need not run when others
+    /// change. It is <c>null</c> unless the method uses its row for nothing but reading simple fields.
+    /// </summary>
+    private static string InputsDiffer(IMethodSymbol method, IParameterSymbol row)
+    {
+        if (
+            method.IsVirtual
+            || method.IsOverride
+            || method.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() is not MethodDeclarationSyntax syntax
+            || ((SyntaxNode?)syntax.Body ?? syntax.ExpressionBody) is not { } body
+        )
+        {
+            return "null";
+        }
+        var fields = body.DescendantNodes()
+            .OfType<IdentifierNameSyntax>()
+            .Where(name => name.Identifier.ValueText == row.Name)
+            .Select(name =>
+                name.Parent is MemberAccessExpressionSyntax access && access.Expression == name
+                    ? row
+                        .Type.GetMembers(access.Name.Identifier.ValueText)
+                        .OfType<IPropertySymbol>()
+                        .FirstOrDefault(IsSimpleField)
+                        ?.Name
+                    : null
+            )
+            .Distinct()
+            .ToArray();
+        var differences = fields.Select(name => $"a.@{name} != b.@{name}").DefaultIfEmpty("false");
+        return fields.Contains(null) ? "null" : $"static (a, b) => {string.Join(" || ", differences)}";
+
+        static bool IsSimpleField(IPropertySymbol property) =>
+            property.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() is ParameterSyntax
+            && (
+                property.Type.SpecialType
+                    is >= SpecialType.System_Boolean
+                        and <= SpecialType.System_UInt64
+                        or SpecialType.System_String
+                || property.Type.TypeKind == TypeKind.Enum
+                || property.Type.ToDisplayString()
+                    is PlayerType
+                        or PlayerType + "?"
+                        or "Egregore.Position"
+                        or "Egregore.Cell"
+            );
     }
 }

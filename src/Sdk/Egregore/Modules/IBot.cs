@@ -21,11 +21,13 @@ public interface IBot
     /// <summary>Chooses its input in each tick, and must not throw. Null: it takes no steps.</summary>
     IBotDriver? Driver { get; set; }
 
-    /// <summary>Adds the nearest players and the nearest bots that it may see, nearest first.</summary>
-    /// <param name="units">The range. The server's range of interest also applies.</param>
-    /// <param name="countMax">The maximum number of players, and separately of bots; 1 to 256.</param>
+    /// <summary>Adds all players and bots that it may see within a range, in no particular order.</summary>
+    /// <param name="units">The range. It sees no farther than a player.</param>
     /// <param name="seen">Receives them.</param>
-    void FindNearby(int units, int countMax, List<(PeerId Id, Position At, bool IsBot)> seen);
+    void FindNearby(int units, List<(PeerId Id, Position At, bool IsBot)> seen);
+
+    /// <summary>A player or a bot, if a player in this one's place could see it; otherwise null.</summary>
+    (Position At, bool IsBot)? Locate(PeerId other);
 
     /// <summary>Runs a reducer with the checks that apply to a player's call.</summary>
     /// <returns>
@@ -76,14 +78,7 @@ public interface IClientBot : IBotDriver
 /// <summary>Helpers that a module's reducers call for bots, which have no session.</summary>
 public static class BotRules
 {
-    /// <summary>Stores a bot's name, unless that would evict another. Bots' names are evicted first.</summary>
-    public static void NameBot(ReducerContext ctx, PeerId bot, string name)
-    {
-        if (ctx.Db.Table<KeptName, string>() is { Count: < StoredNames.NamesMax } names)
-            names.Put(new KeptName { Player = bot.ToString(), Name = name });
-    }
-
-    /// <summary>Deletes a bot's name.</summary>
+    /// <summary>Deletes the name that an earlier version of the engine has stored for a bot.</summary>
     public static void ForgetName(ReducerContext ctx, PeerId bot) =>
         ctx.Db.Table<KeptName, string>().Delete(bot.ToString());
 

@@ -38,6 +38,12 @@ public interface IWorldHost
     /// </param>
     void Call(ReducerCall call, Action<CallOutcome>? done = null);
 
+    /// <summary>
+    /// Runs a function of the game that reads this world's tables by their names, as <c>Game.Visibility</c> does. It
+    /// has the step budget of a reducer, and cannot write. Its exceptions reach the caller.
+    /// </summary>
+    T Read<T>(Func<T> read);
+
     /// <summary>Runs a short function on game-scoped tables, between transactions.</summary>
     /// <param name="read">Must write nothing. It may return rows, but not tables or lazy queries.</param>
     /// <exception cref="InvalidOperationException">
@@ -51,6 +57,31 @@ public interface IWorldHost
     /// <returns>False if the player is not connected, or was disconnected because its send queue is full.</returns>
     /// <exception cref="ArgumentException">The message is too long.</exception>
     bool Send(PeerId player, ReadOnlySpan<byte> message);
+
+    /// <summary>
+    /// Sends a message to <see cref="WorldModule.ReceiveFromZone"/> of this module in the other zones that have players
+    /// near a player of this one. It may be lost, and may reach further zones. Without zones, it does nothing.
+    /// </summary>
+    /// <param name="player">A player of this zone.</param>
+    /// <param name="distance">In units. It counts only as far as players see across a border.</param>
+    /// <param name="message">At most 60,000 bytes.</param>
+    /// <exception cref="ArgumentException">The message is too long.</exception>
+    void SendToZones(PeerId player, double distance, ReadOnlySpan<byte> message);
+
+    /// <summary>The message for a player that the game or an operator has muted; null if it is not muted.</summary>
+    string? FindMute(PeerId player);
+
+    /// <summary>
+    /// Whether the game has fog of war, and the viewer's client is not sent the target now. A module must not reveal
+    /// such a player. The target may be in a neighbouring zone.
+    /// </summary>
+    bool IsHidden(PeerId viewer, PeerId target);
+
+    /// <summary>
+    /// The STUN and TURN servers for WebRTC connections that a module opens on a player's client, with a login that
+    /// lasts an hour. <c>RelayOnly</c> is set if the game hides addresses or the operator allows no direct links.
+    /// </summary>
+    IceServers IceServersOf(PeerId player);
 
     /// <summary>The bytes in a player's send queue, for backpressure; 0 if the player is not connected.</summary>
     int BytesQueued(PeerId player);

@@ -36,6 +36,14 @@ public abstract class WorldModule
     /// <param name="nowMs">The current time.</param>
     public virtual void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs) { }
 
+    /// <summary>Handles a message of <see cref="IWorldHost.SendToZones"/>. Its zone may run another version.</summary>
+    /// <param name="message">Valid until the method returns.</param>
+    /// <param name="nowMs">The current time.</param>
+    public virtual void ReceiveFromZone(ReadOnlySpan<byte> message, long nowMs) { }
+
+    /// <summary>A player has connected: it has joined, resumed its session, or come from another zone.</summary>
+    public virtual void PlayerJoined(PeerId player) { }
+
     /// <summary>A player's connection has ended. The player may still resume its session.</summary>
     public virtual void PlayerLeft(PeerId player) { }
 

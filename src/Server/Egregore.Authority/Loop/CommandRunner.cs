@@ -69,13 +69,6 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
     public bool HasUsedLoopTime(Session session) =>
         !world.Loop.IsFinishing && budgets.HasUsedLoopTime(session.Connection?.Address ?? session.Address);
 
-    public void OnSubscribe(Session session, ReadOnlySpan<byte> payload)
-    {
-        var code = session.IsMoving ? RefusalCode.None : _transactor.Replicator.Subscribe(session.Id, payload);
-        if (code != RefusalCode.None)
-            ServerMeter.Refused(code);
-    }
-
     public void OnModuleMessage(Session session, ReadOnlySpan<byte> payload, long nowMs)
     {
         if (ModuleMessageView.TryRead(payload, out var message) != VerifyError.None)

@@ -1,5 +1,5 @@
 using Egregore.Wire;
-using Egregore.World.Feeds;
+using Egregore.World.Replication;
 
 namespace Egregore.Authority.Routing;
 
@@ -15,12 +15,6 @@ internal sealed class Allowance(AuthorityOptions limits, long nowMs)
 {
     private const int ReportsPerSecond = 30;
     private const int JoinBurst = 20;
-
-    // How often a client may load each table, and catch up after a reconnect, without charge.
-    private const int FreeLoadMs = 30_000;
-
-    // How often it may move its area of each table by up to three cells without charge: 20 units a second.
-    private const int FreeAreaStepMs = 1_500;
 
     public TokenBucket Messages = new(limits.MessagesPerSecond, 2 * limits.MessagesPerSecond, nowMs);
     public TokenBucket Bytes = new(
@@ -42,6 +36,5 @@ internal sealed class Allowance(AuthorityOptions limits, long nowMs)
     public long IntroductionsDueMs { get; set; }
 
     /// <summary>For the world's loop only.</summary>
-    public SubscriptionBudget Subscriptions { get; } =
-        new(limits.SubscriptionBytesPerSecond, FreeLoadMs, FreeAreaStepMs);
+    public RowBudget Rows { get; } = new(limits.RowBytesPerSecond);
 }

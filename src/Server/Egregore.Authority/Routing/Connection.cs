@@ -1,6 +1,7 @@
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Wire;
+using Egregore.World.Replication;
 
 namespace Egregore.Authority.Routing;
 
@@ -57,6 +58,9 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
     /// The rate limits: the connection's own until the hello is accepted, and then those of the player's key.
     /// </summary>
     public Allowance Allowance { get; set; } = new(limits, nowMs);
+
+    /// <summary>The flow control of its deltas. For the world's loop only.</summary>
+    public SendWindow Window => field ??= new();
 
     /// <summary>Its key in its world's <see cref="SessionTable"/>.</summary>
     public long Number { get; set; }

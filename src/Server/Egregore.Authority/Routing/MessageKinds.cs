@@ -26,9 +26,6 @@ internal enum Urgency : byte
 {
     Now,
     NextTick,
-
-    /// <summary>A joining player waits for its rows. A moving one sees far enough ahead to wait for the tick.</summary>
-    NowWhileJoining,
 }
 
 /// <summary>How the server handles one kind of message from a player.</summary>
@@ -114,10 +111,12 @@ internal static class MessageKinds
                 world.Commands.OnCall(session, payload, isExcess: true, nowMs),
             IsForSpectators = true,
         },
-        new(Kind.Subscribe, "subscription")
+        new(Kind.DeltaAck, "acknowledgement")
         {
-            OnLoop = (world, session, payload, _) => world.Commands.OnSubscribe(session, payload),
-            Urgency = Urgency.NowWhileJoining,
+            IsValid = (_, payload) => payload.Length == sizeof(uint),
+            OnLoop = (_, session, payload, nowMs) =>
+                session.Connection?.Window.Acknowledge(BitConverter.ToUInt32(payload), nowMs),
+            Urgency = Urgency.NextTick,
             IsForSpectators = true,
         },
         new(Kind.Module, "module message")

@@ -20,8 +20,6 @@ internal sealed partial class MessageRouter(
     ZoneGhosts? ghosts
 ) : IConnectionHost
 {
-    private const int JoiningMs = 10_000;
-
     private const int RefusalIntervalMs = 100;
 
     // How far a message's timestamp may be ahead of the server's clock.
@@ -163,9 +161,7 @@ internal sealed partial class MessageRouter(
         }
         else if (kind.OnConnection is null)
         {
-            var isJoining = connection.LastReceivedMs - connection.OpenedMs < JoiningMs;
-            var wakes = kind.Urgency == Urgency.Now || (kind.Urgency == Urgency.NowWhileJoining && isJoining);
-            Queue(connection, session, header, payload, wakes, CommandType.Message);
+            Queue(connection, session, header, payload, wakes: kind.Urgency == Urgency.Now, CommandType.Message);
         }
         else if (!kind.OnConnection(this, connection, session, header, payload))
         {

@@ -131,17 +131,23 @@ internal sealed class Admission(
         {
             if (nowMs < session.TurnRenewedMs)
                 continue;
-            var turn = CreateTurnLogin(session);
-            var servers = new IceServers
-            {
-                Urls = [.. options.IceServers],
-                StunPort = session.Connection?.StunPort ?? 0,
-                RelayOnly = world.Links.Policy == LinkPolicy.Hidden,
-                TurnUsername = turn.Username,
-                TurnPassword = turn.Password,
-            };
-            session.Send(Kind.IceServers, servers.ToArray());
+            ScheduleTurnRenewal(session);
+            session.Send(Kind.IceServers, IceServersOf(session.Peer).ToArray());
         }
+    }
+
+    /// <summary>The ICE servers for a player's links, with a new TURN login.</summary>
+    public IceServers IceServersOf(PeerId player)
+    {
+        var turn = CreateTurnLogin(player);
+        return new IceServers
+        {
+            Urls = [.. options.IceServers],
+            StunPort = _sessions.Find(player)?.Connection?.StunPort ?? 0,
+            RelayOnly = world.Links.Policy == LinkPolicy.Hidden,
+            TurnUsername = turn.Username,
+            TurnPassword = turn.Password,
+        };
     }
 
     private void Join(Connection connection, VerifiedHello greeting, Session? old, HelloStage stage, long now)
@@ -170,7 +176,7 @@ internal sealed class Admission(
         }
 
         ReducerCall? join = hello.IsSpectator ? Presence.Spectate(peer, name) : null;
-        var opening = _transactor.Sessions.Open(peer, hello.Session, hello.LastTransaction, now, join);
+        var opening = _transactor.Sessions.Open(peer, hello.Session, now, join);
         // A reload keeps the handle, by which shots at the player are rewound.
         if (old is not null && old.Id != opening.Session && old.Id != opening.Replaces)
             world.Motion?.Hide(old);
@@ -221,37 +227,29 @@ internal sealed class Admission(
         session.IsOpen = true;
         session.IsThin = hello.IsThin;
         connection.Allowance = session.Allowance ??= _sessions.FindAllowance(peer) ?? connection.Allowance;
-        var feed = _transactor.Sessions.Find(session.Id)!.Feed;
-        feed.Budget = connection.Allowance.Subscriptions;
-        if (session.IsSpectator && world.Game.SpectatorDelaySeconds > 0)
-            feed.IsWithheld = IsPartOfMatch;
+        var viewer = _transactor.Sessions.Find(session.Id)!.Viewer;
+        (viewer.Budget, viewer.Window) = (connection.Allowance.Rows, connection.Window);
+        viewer.IsDelayed = session.IsSpectator && world.Game.SpectatorDelaySeconds > 0;
+        viewer.Skips =
+            viewer.IsDelayed ? IsPartOfMatch
+            : session is { IsThin: false, IsSpectator: false } ? static table => table.IsSimulated
+            : null;
         connection.Session = session;
         session.Connection = connection;
         world.Seats?.Joined(session, now);
         world.Motion?.Attach(session, opening, storedMs, _downSinceMs, now);
         world.Departures.ReportPresence(peer, isDropped: false, now);
-        Welcome(session, opening.Resumed);
+        Welcome(session);
         world.Motion?.Join(session, world.Zone?.Ghosts.Release(peer));
         if (opening.Replaces != 0 || (hello.IsThin && world.Links.Policy != LinkPolicy.None))
             world.Motion?.Reintroduce(session);
-        if (hello.SubscribesAll)
-            SubscribeToAll(session);
+        if (!session.IsSpectator)
+            world.Modules.PlayerJoined(peer);
         world.Sender.FlushLater(session);
     }
 
     private static bool IsPartOfMatch(TableDefinition table) =>
         table is { IsSimulated: true, Name: not (StoredNames.TableName or Presence.SpectatorsName) };
-
-    private void SubscribeToAll(Session session)
-    {
-        var id = 0u;
-        foreach (var table in world.Definition.Tables.Where(table => !table.IsHidden))
-        {
-            id++;
-            if (!table.HasCells)
-                world.Commands.OnSubscribe(session, new Subscribe { Id = id, TableName = table.Name }.ToArray());
-        }
-    }
 
     /// <summary>Returns when the player's position was stored; null if the game's motion failed to spawn it.</summary>
     private long? PrepareMotion(PeerId player, Session? old)
@@ -370,9 +368,10 @@ internal sealed class Admission(
         return null;
     }
 
-    private void Welcome(Session session, bool resumed)
+    private void Welcome(Session session)
     {
-        var turn = session.IsSpectator ? new TurnLogin("", "") : CreateTurnLogin(session);
+        var turn = session.IsSpectator ? new TurnLogin("", "") : CreateTurnLogin(session.Peer);
+        ScheduleTurnRenewal(session);
         var callsPerSecond = Math.Min(options.CallsPerSecond, options.MessagesPerSecond / 4);
         var welcome = new Welcome
         {
@@ -384,7 +383,6 @@ internal sealed class Admission(
             TickRateHz = (byte)world.SendRateHz,
             Time = (ulong)world.NowMs,
             Transaction = _transactor.DurableTransaction,
-            Resumed = resumed,
             CallsPerSecond = (ushort)Math.Clamp(callsPerSecond, 1, WorldLimits.AnswersMax),
             MessagesPerSecond = (uint)options.MessagesPerSecond,
             BytesPerSecond = (uint)options.BytesPerSecond,
@@ -404,12 +402,14 @@ internal sealed class Admission(
         session.Send(Kind.Welcome, welcome.ToArray());
     }
 
-    private TurnLogin CreateTurnLogin(Session session)
+    private TurnLogin CreateTurnLogin(PeerId player) =>
+        options.TurnSecret.Length == 0
+            ? new TurnLogin(options.TurnUsername, options.TurnPassword)
+            : TurnLogin.Of(player, options.TurnSecret, (world.NowMs / 1000) + TurnLogin.LifetimeSeconds);
+
+    private void ScheduleTurnRenewal(Session session)
     {
-        if (options.TurnSecret.Length == 0)
-            return new TurnLogin(options.TurnUsername, options.TurnPassword);
-        var now = world.NowMs;
-        session.TurnRenewedMs = now + (TurnLogin.LifetimeSeconds * 1000L / 2);
-        return TurnLogin.Of(session.Peer, options.TurnSecret, (now / 1000) + TurnLogin.LifetimeSeconds);
+        if (options.TurnSecret.Length > 0 && !session.IsSpectator)
+            session.TurnRenewedMs = world.NowMs + (TurnLogin.LifetimeSeconds * 1000L / 2);
     }
 }

@@ -51,9 +51,13 @@ internal sealed class ChatHost(
         }
     }
 
+    /// <summary>The message for a player that an operator or the game has muted; null if it is not muted.</summary>
+    public string? FindMute(PeerId player, long nowMs) =>
+        sanctions.FindMute(player, nowMs) ?? Sanctions.FindMute(transactor, player);
+
     public void OnChat(WorldAuthority world, Session sender, ReadOnlySpan<byte> text)
     {
-        if ((sanctions.FindMute(sender.Peer, world.NowMs) ?? Sanctions.FindMute(transactor, sender.Peer)) is { } mute)
+        if (FindMute(sender.Peer, world.NowMs) is { } mute)
         {
             Refuse(sender, mute);
             return;

@@ -165,6 +165,9 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>When its relevant set was last updated; 0 if never.</summary>
     public long RelevanceUpdatedMs { get; set; }
 
+    /// <summary>Whether this tick sends its connection the first players in sight.</summary>
+    public bool IsJoining { get; set; }
+
     /// <summary>Whether a nearby player has joined or left since the last update of its relevant set.</summary>
     public bool IsRelevanceStale { get; set; }
 

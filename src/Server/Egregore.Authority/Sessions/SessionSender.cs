@@ -1,3 +1,4 @@
+using System.Buffers;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Telemetry;
 using Egregore.Wire;
@@ -10,6 +11,9 @@ namespace Egregore.Authority.Sessions;
 /// </summary>
 internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, WorldLog log, TimeProvider time)
 {
+    /// <summary>A longer message is sent in parts.</summary>
+    public const int PartBytesMax = 32 * 1024;
+
     private const int StalledMs = 10_000;
 
     // The total backlog limit for all sessions. Above it, the session with the largest backlog is closed.
@@ -54,6 +58,21 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
         _backlogBytes += payload.Length;
         if (_backlogBytes > BacklogBytesMax)
             Disconnect(_backlogged.MaxBy(other => other.Backlog!.Bytes)!, "the world's send backlog is full");
+    }
+
+    /// <summary>Sends a message of any length, in order with deltas and events.</summary>
+    public void SendInParts(Session session, Kind kind, ReadOnlySpan<byte> payload)
+    {
+        var part = ArrayPool<byte>.Shared.Rent(1 + PartBytesMax);
+        do
+        {
+            var length = Math.Min(payload.Length, PartBytesMax);
+            part[0] = (byte)(length == payload.Length ? kind : Kind.None);
+            payload[..length].CopyTo(part.AsSpan(1));
+            SendOrDefer(session, Kind.Part, part.AsSpan(0, 1 + length));
+            payload = payload[length..];
+        } while (!payload.IsEmpty);
+        ArrayPool<byte>.Shared.Return(part);
     }
 
     public void FlushLater(Session session) => _unflushed.Add(session);

@@ -8,6 +8,29 @@ namespace Egregore.Authority.Zones;
 // Neighbouring zones replicate the rows and players near their border to each other.
 internal sealed partial class ZoneHost
 {
+    /// <summary>Modules' messages are dropped while this many bytes wait for a neighbour.</summary>
+    private const int ModuleBytesQueuedMax = 512 * 1024;
+
+    private const int CellUnits = 16;
+
+    /// <summary>Queues a module's message for the neighbours that may have players near one of this zone.</summary>
+    public void SendModuleMessage(PeerId player, double distance, ReadOnlySpan<byte> payload)
+    {
+        if (_sessions.Find(player) is not { } session || CellOf(session) is not { } cell)
+            return;
+        // A neighbour's players may stand a little beyond its border.
+        var cells = Math.Min(_borderCells, Math.Ceiling(distance / CellUnits) + HysteresisCells);
+        foreach (var (next, neighbour) in _neighbours)
+        {
+            var isListening = neighbour is { Watch: not null, ModuleBytes: < ModuleBytesQueuedMax };
+            if (!isListening || _map.Outside(next, cell) > cells)
+                continue;
+            var bytes = new byte[EnvelopeCodec.SizeMax(payload.Length)];
+            neighbour.Relays.Add(bytes[..EnvelopeCodec.Write(bytes, Kind.Module, 0, payload)]);
+            neighbour.ModuleBytes += bytes.Length;
+        }
+    }
+
     private void UpdateNeighbours(long nowMs)
     {
         var relays = Ghosts.TakeRelays();
@@ -50,16 +73,20 @@ internal sealed partial class ZoneHost
         foreach (var peer in message.Gone)
             Ghosts.Forget(from, Read(peer));
         foreach (var relay in message.Relays)
-            Relay(relay.Envelope.Span);
+            Relay(relay.Envelope.Span, nowMs);
     }
 
-    private void Relay(ReadOnlySpan<byte> bytes)
+    private void Relay(ReadOnlySpan<byte> bytes, long nowMs)
     {
         if (EnvelopeCodec.TryRead(bytes, out var envelope) != VerifyError.None)
             return;
         if (envelope.Header.Kind == Kind.Chat)
         {
             ChatHost.Deliver(_sessions, envelope);
+        }
+        else if (envelope.Header.Kind == Kind.Module)
+        {
+            _modules.ReceiveFromZone(envelope.Payload, nowMs);
         }
         else if (_sessions.Find(envelope.Target) is { } session)
         {
@@ -132,6 +159,7 @@ internal sealed partial class ZoneHost
             Relays = [.. neighbour.Relays.Select(envelope => new ZoneRelay { Envelope = envelope })],
         };
         neighbour.Relays.Clear();
+        neighbour.ModuleBytes = 0;
         neighbour.IsSending = true;
         _messenger.Post(
             next,
@@ -217,5 +245,8 @@ internal sealed partial class ZoneHost
         public long GhostsSentMs { get; set; }
 
         public List<byte[]> Relays { get; } = [];
+
+        /// <summary>The size of the modules' messages among <see cref="Relays"/>.</summary>
+        public int ModuleBytes { get; set; }
     }
 }

@@ -43,6 +43,7 @@ internal sealed partial class ZoneHost
     private readonly ZoneMap _map;
     private readonly MotionHost _motion;
     private readonly SessionTable _sessions;
+    private readonly ModuleSet _modules;
     private readonly AuthorityServices _services;
     private readonly ZoneMessenger _messenger;
     private readonly ZoneRegions _regions;
@@ -82,6 +83,7 @@ internal sealed partial class ZoneHost
         _map = _partition.Map;
         _motion = world.Motion!;
         _sessions = world.Sessions;
+        _modules = world.Modules;
         _services = services;
         _borderCells = options.BorderCells;
         _sessionsMax = options.SessionsMax;

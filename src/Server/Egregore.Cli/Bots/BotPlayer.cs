@@ -16,7 +16,6 @@ internal sealed class BotPlayer : IAsyncDisposable
     private readonly Func<long, long>? _motionClock;
     private readonly EcdsaP256 _key;
     private readonly OwnMotion _player;
-    private readonly RelevantRows _rows;
     private readonly byte[] _input;
     private readonly IEnumerable<(PeerId, Position, bool)> _others;
 
@@ -59,7 +58,6 @@ internal sealed class BotPlayer : IAsyncDisposable
         _others = ClientCore
             .Neighbours.Where(other => !other.Track.IsEmpty)
             .Select(other => (other.Peer, _motion.Position(other.Track.Newest), other.IsBot));
-        _rows = new RelevantRows(ClientCore, world.Tables.Where(table => !table.IsHidden));
         ClientCore.IceServersReceived += host.UseIce;
     }
 
@@ -74,8 +72,7 @@ internal sealed class BotPlayer : IAsyncDisposable
         ClientCore.Tick(nowMs);
         if (_player.HasBegun)
         {
-            _rows.Follow(_player.Position);
-            if (_rows.IsComplete)
+            if (ClientCore.HasRows)
                 Play(nowMs);
             _player.Advance(_motionClock?.Invoke(nowMs) ?? nowMs, _input);
         }

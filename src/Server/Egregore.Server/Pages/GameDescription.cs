@@ -110,22 +110,8 @@ internal sealed record GameDescription(
             table.Name,
             KeyOf(row, table.Schema),
             Fields(table.Schema, row),
-            table.SmoothFields,
-            KeyTypeOf(table),
-            table.HasCells
+            table.SmoothFields
         );
-    }
-
-    /// <summary>How a delete encodes a key. Null if only the game's code can convert the key field to it.</summary>
-    public static string? KeyTypeOf(TableDefinition table)
-    {
-        var (row, key) = (table.GetType().GenericTypeArguments[0], table.GetType().GenericTypeArguments[1]);
-        var name = KeyOf(row, table.Schema);
-        var declared = PropertyOf(row, table.Schema.Fields.First(field => field.Name == name)).PropertyType;
-        return key == typeof(PeerId) ? "peer"
-            : key != declared ? null
-            : key == typeof(Cell) ? "cell"
-            : ScalarOf(key);
     }
 
     private static EventDescription DescribeEvent(EventDefinition declared) =>
@@ -312,9 +298,7 @@ internal sealed record TableDescription(
     string Name,
     string Key,
     ImmutableArray<FieldDescription> Fields,
-    IReadOnlyList<string> Smooth,
-    string? KeyType,
-    bool HasCells
+    IReadOnlyList<string> Smooth
 );
 
 /// <summary>An event that reducers emit.</summary>

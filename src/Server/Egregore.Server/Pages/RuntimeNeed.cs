@@ -22,14 +22,8 @@ internal static class RuntimeNeed
 
     public static string Of(Game game, WorldDefinition world)
     {
-        if (
-            world.Motion is IStateCompression
-            || world.Tables.Any(table => !table.IsHidden && GameDescription.KeyTypeOf(table) is null)
-        )
-        {
+        if (world.Motion is IStateCompression)
             return Required;
-        }
-
         if (world.Queries.Any() || game.ActiveModules.Any(StartsWithPage))
             return First;
         return world.UsesMesh || world.Reducers.Any(reducer => reducer.IsPredicted) ? Later : Never;

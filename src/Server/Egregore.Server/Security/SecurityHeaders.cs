@@ -30,9 +30,15 @@ internal sealed class SecurityHeaders
     /// </summary>
     private const string NodeSources = "connect-src http: https: ws: wss:";
 
+    /// <summary>A feature that is not listed is allowed for the page's own origin.</summary>
+    private const string Permissions = "camera=(), geolocation=(), payment=(), usb=()";
+
+    private const string StrictPermissions = Permissions + ", microphone=()";
+
     private readonly string _strictPolicy;
     private readonly string _gamePolicy;
     private readonly bool _allowsFrames;
+    private readonly bool _allowsMicrophone;
     private readonly string _resourcePolicy;
     private readonly HashSet<string> _protectedPages;
 
@@ -43,6 +49,7 @@ internal sealed class SecurityHeaders
             StringComparer.OrdinalIgnoreCase
         );
         _allowsFrames = options.FrameAncestors.Count > 0;
+        _allowsMicrophone = modules.Any(module => module.UsesMicrophone);
         _strictPolicy = Widen(DefaultPolicy, isAlone ? [] : [NodeSources]);
         _gamePolicy = Widen(
             _strictPolicy,
@@ -99,7 +106,7 @@ internal sealed class SecurityHeaders
         headers["Referrer-Policy"] = "no-referrer";
         headers["Cross-Origin-Opener-Policy"] = "same-origin";
         headers["Cross-Origin-Resource-Policy"] = _resourcePolicy;
-        headers["Permissions-Policy"] = "camera=(), geolocation=(), payment=(), usb=()";
+        headers["Permissions-Policy"] = isGames && _allowsMicrophone ? Permissions : StrictPermissions;
     }
 
     /// <summary>

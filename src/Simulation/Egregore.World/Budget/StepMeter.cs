@@ -34,10 +34,13 @@ public sealed class StepMeter
     /// <summary>Begins code that runs for each row, player or tick, with a hundredth of the steps.</summary>
     /// <param name="throttle">The throttle for that code.</param>
     /// <exception cref="StepBudgetException">It has exceeded the budget so often that it has to pause.</exception>
-    public StepScope BeginShort(StepThrottle throttle) =>
+    public StepScope BeginShort(StepThrottle throttle) => Begin(throttle, ShortDivisor);
+
+    /// <summary>Begins code that runs again and again, with a fraction of the steps.</summary>
+    internal StepScope Begin(StepThrottle throttle, int divisor = 1) =>
         throttle.Cause is { } cause && Clock is not null && throttle.IsClosed(NowMs)
             ? throw new StepBudgetException($"It was skipped after repeated failures: {cause.Message}")
-            : new(this, StepCounter.Frame.Push(Budget, Budget.StepsMax / ShortDivisor, Clock), throttle);
+            : new(this, StepCounter.Frame.Push(Budget, Budget.StepsMax / divisor, Clock), throttle);
 
     [StackTraceHidden]
     internal void End(StepFrame frame, StepThrottle? throttle)

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using Egregore.Wire;
+using Egregore.World.Journal;
+using Egregore.World.Replication;
 using Egregore.World.Rollback;
 
 namespace Egregore.World.Client;
@@ -20,12 +22,9 @@ public sealed class ClientCache
     private readonly PeerId _self;
     private readonly Avatars _statesAtCall;
     private readonly List<PendingCall> _pending = [];
-    private readonly List<byte[]> _batch = [];
+    private readonly DeltaReader _deltas;
     private readonly List<TableWatch> _watches = [];
-    private int _batchBytes;
-    private bool _batchIsOpen;
-    private bool _resync;
-    private ulong _batchTransaction;
+    private bool _awaitsReset = true;
     private uint _request;
     private Replica? _replica;
 
@@ -38,11 +37,11 @@ public sealed class ClientCache
         _options = options ?? new ClientCacheOptions();
         _self = self;
         Simulation = new Simulation(new Database(definition)) { IsPrediction = true };
-        Subscriptions = new ClientSubscriptions(Db);
+        _deltas = new DeltaReader(Db, _options.RowsMax);
         _statesAtCall = new Avatars(definition.Motion);
         foreach (var table in Db.Tables)
         {
-            table.Known = [];
+            table.Known = CellRange.None;
             _watches.Add(table.CreateWatch());
         }
     }
@@ -50,8 +49,8 @@ public sealed class ClientCache
     /// <summary>The rows as the screen shows them: confirmed ones with pending predictions on top.</summary>
     public Database Db => Simulation.Db;
 
-    /// <summary>The subscriptions that select which rows the server sends.</summary>
-    public ClientSubscriptions Subscriptions { get; }
+    /// <summary>Whether the server's first rows have arrived. During a reconnect, the old ones stay.</summary>
+    public bool IsLoaded { get; private set; }
 
     /// <summary>Runs the predictions.</summary>
     public Simulation Simulation { get; }
@@ -61,20 +60,18 @@ public sealed class ClientCache
     /// </summary>
     public Avatars States => Simulation.Avatars;
 
-    /// <summary>The server's last transaction in the cache, for the next Hello; 0 during a resync.</summary>
+    /// <summary>The server's last transaction in the cache; 0 until a connection's first rows have arrived.</summary>
     public ulong Transaction { get; private set; }
 
     /// <summary>
     /// While watchers are called with a batch from the server: the server time of its smoothed fields, in milliseconds.
-    /// Otherwise 0, as for predictions and for the first rows of a subscription. In a rollback room, it is the time of
+    /// Otherwise 0, as for predictions and for the first rows of a connection. In a rollback room, it is the time of
     /// the newest tick, negated if the changes correct that tick instead of following it.
     /// </summary>
     public long SmoothTimeMs { get; private set; }
 
-    /// <summary>
-    /// The total size of all Deltas received, whether or not they were applied. It grows while a large batch arrives.
-    /// </summary>
-    public long ReceivedBytes { get; private set; }
+    /// <summary>Called with the number of each delta that the server wants acknowledged.</summary>
+    public Action<uint>? Acknowledge { get; set; }
 
     /// <summary>The maximum argument size that the server accepts, in bytes. A larger call is never sent.</summary>
     public int ArgumentBytesMax { get; set; } = int.MaxValue;
@@ -98,7 +95,7 @@ public sealed class ClientCache
     public Replica BeginRollback()
     {
         foreach (var table in Db.Tables)
-            table.Known = table.Definition.IsSimulated ? null : table.Known;
+            table.Known = table.Definition.IsSimulated ? CellRange.All : table.Known;
         return _replica = new Replica(Db, _self) { Failed = OnReplicaFailed };
     }
 
@@ -232,22 +229,10 @@ public sealed class ClientCache
         return request;
     }
 
-    /// <summary>
-    /// Handles a subscription that the server refused (Refusal.subscription). It is not requested again, and a resync
-    /// stops waiting for its first rows. An earlier subscription with the same id keeps receiving rows until the
-    /// session ends.
-    /// </summary>
-    /// <returns>None, or the reason why the buffered rows were rejected.</returns>
-    public RefusalCode SubscriptionRefused(uint id)
-    {
-        // A batch that is still arriving is applied when it is complete.
-        return Subscriptions.Remove(id) && _resync && !Subscriptions.IsAwaited && !_batchIsOpen
-            ? ApplyBatch(_batchTransaction)
-            : RefusalCode.None;
-    }
-
     /// <summary>Handles a Delta or CallResult payload from the server.</summary>
-    /// <returns>None, or the reason for rejecting it, in which case the cache is unchanged.</returns>
+    /// <returns>
+    /// None, or the reason for rejecting it. After a rejected delta, the rows stay until a reconnect.
+    /// </returns>
     public RefusalCode Receive(Kind kind, ReadOnlySpan<byte> payload) =>
         kind switch
         {
@@ -257,41 +242,20 @@ public sealed class ClientCache
         };
 
     /// <summary>
-    /// Returns the messages to send after a welcome, in order. They repeat the subscriptions. If those were not
-    /// resumed, the cache waits for all their first rows before it changes. <see cref="NextToSend"/> returns the
+    /// Call it after a welcome. The rows stay until the first delta replaces them. <see cref="NextToSend"/> returns the
     /// unanswered calls again; in a new session, those that were sent end with an unknown outcome.
     /// </summary>
     /// <param name="sameSession">Whether Welcome.session is the session that the Hello requested.</param>
-    /// <param name="resumed">The value of Welcome.resumed.</param>
-    public IReadOnlyList<(Kind Kind, byte[] Payload)> Connected(bool sameSession, bool resumed)
+    public void Connected(bool sameSession)
     {
-        _batch.Clear();
-        _batchBytes = 0;
-        _batchIsOpen = false;
-        _batchTransaction = Transaction;
-        // A resync that the last connection has not finished begins again.
-        _resync |= !resumed && (Subscriptions.Count > 0 || Transaction > 0);
-        var send = Subscriptions.Reconnect(resumed, _resync);
-        if (Subscriptions.IsAwaited)
-        {
-            // The old number may be another world's, so the next hello must not ask for the changes since then.
-            Transaction = 0;
-        }
-        if (!resumed)
-        {
-            // Another server may number its transactions differently. Confirmed calls' rows come with the resync.
-            _pending.FindAll(action => action.Transaction != 0).ForEach(action => action.Transaction = 1);
-        }
+        (_awaitsReset, Transaction) = (true, 0);
+        // Another server may number its transactions differently. The first delta has the rows of confirmed calls.
+        _pending.FindAll(action => action.Transaction != 0).ForEach(action => action.Transaction = 1);
         if (!sameSession)
         {
             ForgetPending();
         }
         SendAgain();
-        if (_resync && !Subscriptions.IsAwaited)
-        {
-            ApplyBatch(Transaction);
-        }
-        return send;
     }
 
     /// <summary>
@@ -411,7 +375,7 @@ public sealed class ClientCache
                     + "or a zone handoff.",
             };
         }
-        if (result.Transaction > (_resync ? 0 : Transaction))
+        if (result.Transaction > Transaction)
         {
             // The call is confirmed, but its rows arrive in a later Delta. The prediction stays in place until then.
             _pending[at].Transaction = result.Transaction;
@@ -433,51 +397,29 @@ public sealed class ClientCache
 
     private RefusalCode ReceiveDelta(ReadOnlySpan<byte> payload)
     {
-        if (DeltaView.TryRead(payload, out var delta) != VerifyError.None)
+        var reader = new PartReader(payload);
+        var header = DeltaHeader.Read(ref reader);
+        if (reader.Failed || (_awaitsReset && !header.IsReset))
         {
             return RefusalCode.Malformed;
         }
-        if (_batchBytes + payload.Length > _options.BatchBytesMax)
-        {
-            return RefusalCode.TooLarge;
-        }
-        _batch.Add(payload.ToArray());
-        _batchBytes += payload.Length;
-        ReceivedBytes += payload.Length;
-        _batchIsOpen = delta.More;
-        if (delta.More)
-        {
-            return RefusalCode.None;
-        }
-        _batchTransaction = delta.Transaction;
-        Subscriptions.OnAnswered(delta.Initial);
-        return Subscriptions.IsAwaited ? RefusalCode.None : ApplyBatch(delta.Transaction, delta.SmoothTime);
-    }
-
-    private RefusalCode ApplyBatch(ulong transaction, long smoothTimeMs = 0)
-    {
         UndoPending();
         List<PendingCall>? done = null;
-        var applier = new BatchApplier(Db, _options.RowsMax, skipsSimulated: _replica is { Tick: > 0 });
-        var code = applier.Apply(_batch, _resync);
-        foreach (var table in applier.Unread)
-        {
-            Subscriptions.RequestFullRows(table.Definition.Name);
-        }
-        _batch.Clear();
-        _batchBytes = 0;
+        var code = _deltas.Apply(ref reader, header.IsReset, skipsSimulated: _replica is { Tick: > 0 });
+        _awaitsReset = code != RefusalCode.None;
         if (code == RefusalCode.None)
         {
-            // After a resync, the server may be behind the cache, if its journal was damaged.
-            Transaction = _resync ? transaction : Math.Max(Transaction, transaction);
-            Subscriptions.OnApplied();
-            _resync = false;
+            (Transaction, IsLoaded) = (header.Transaction, true);
             done = _pending.FindAll(action => action.Transaction != 0 && action.Transaction <= Transaction);
             _pending.RemoveAll(done.Contains);
         }
         RunPending();
-        RaiseChanges(smoothTimeMs);
+        RaiseChanges(header.SmoothTimeMs);
         done?.ForEach(action => RaiseSettled(action.Result!));
+        if (header.Ack != 0)
+        {
+            Acknowledge?.Invoke(header.Ack);
+        }
         return code;
     }
 

@@ -17,11 +17,13 @@ public sealed record ClientCacheOptions
     public int PendingMax { get; init; } = 256;
 
     /// <summary>
-    /// The maximum number of cached rows. A batch that exceeds it is rejected. Default 1,100,000: a million of the
+    /// The maximum number of cached rows. A delta that exceeds it is rejected. Default 1,100,000: a million of the
     /// game's, and room for the engine's own, such as the players' names.
     /// </summary>
     public int RowsMax { get; init; } = 1_100_000;
 
-    /// <summary>The maximum size of a batch that spans several messages, in bytes. Default 512 MiB.</summary>
+    /// <summary>
+    /// The maximum size of a delta or a keyframe, which may span many messages, in bytes. Default 512 MiB.
+    /// </summary>
     public int BatchBytesMax { get; init; } = 512 * 1024 * 1024;
 }

@@ -24,6 +24,18 @@ internal sealed class PartWriter
 
     public void Int64(long value) => BinaryPrimitives.WriteInt64LittleEndian(Append(8), value);
 
+    /// <summary>Writes seven bits in each byte, the lowest first. The high bit says that more bytes follow.</summary>
+    public void Varint(ulong value)
+    {
+        GetSpan(10);
+        for (; value >= 0x80; value >>= 7)
+            _bytes[Length++] = (byte)(value | 0x80);
+        _bytes[Length++] = (byte)value;
+    }
+
+    /// <summary>Writes a varint with the sign in its lowest bit, so that small negative numbers are short.</summary>
+    public void Signed(int value) => Varint((uint)((value << 1) ^ (value >> 31)));
+
     public void Text(string value)
     {
         UInt16(Encoding.UTF8.GetByteCount(value));
@@ -87,6 +99,31 @@ internal ref struct PartReader(ReadOnlySpan<byte> bytes)
     }
 
     public long Int64() => (long)UInt64();
+
+    public ulong Varint()
+    {
+        var value = 0UL;
+        for (var i = 0; i < _rest.Length && i < 10; i++)
+        {
+            value |= (ulong)(_rest[i] & 0x7F) << (7 * i);
+            if (_rest[i] >= 0x80)
+                continue;
+            _rest = _rest[(i + 1)..];
+            return value;
+        }
+
+        Raw(uint.MaxValue);
+        return 0;
+    }
+
+    /// <summary>Reads a varint as a number that is never negative.</summary>
+    public int Count() => (int)Math.Min(Varint(), int.MaxValue);
+
+    public int Signed()
+    {
+        var bits = (uint)Varint();
+        return (int)(bits >> 1) ^ -(int)(bits & 1);
+    }
 
     public string Text() => Encoding.UTF8.GetString(Raw(UInt16()));
 

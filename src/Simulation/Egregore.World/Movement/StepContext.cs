@@ -32,7 +32,11 @@ public readonly ref struct StepContext
     internal StepMeter? Meter => _world?.Meter;
 
     /// <summary>All players, including the one who moves. Null outside of a simulation.</summary>
-    internal Avatars? Avatars { get; init; }
+    internal Avatars? Avatars
+    {
+        get => Read() is null ? null : field;
+        init;
+    }
 
     /// <summary>A public table.</summary>
     /// <exception cref="KeyNotFoundException">The game has no table with these row and key types.</exception>
@@ -41,7 +45,7 @@ public readonly ref struct StepContext
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey>
     {
-        var table = _world?.LocalTable<TRow, TKey>();
+        var table = Read()?.LocalTable<TRow, TKey>();
         table?.IsReadBySteps = true;
         if (table is { Definition: { IsPrivate: false, IsSimulated: false } } && _world!.Definition.IsRollback)
         {
@@ -51,17 +55,26 @@ public readonly ref struct StepContext
             );
         }
 
-        return table is not { Definition.IsPrivate: true }
+        return table is not { Definition.HasSecrets: true }
             ? new StepTable<TRow, TKey>(table)
             : throw new InvalidOperationException(
-                $"A step reads the table {table.Definition.Name}, whose rows are hidden from players. Clients predict "
+                $"A step reads the table {table.Definition.Name}, which has hidden rows or fields. Clients predict "
                     + "steps, so keep what a step needs in a table without Private, [Owner] and [Visibility]."
             );
     }
 
     /// <summary>How far the world's <see cref="IObstacles"/> let a player move along an axis, in 1/4096 unit.</summary>
     public int Sweep(in Extent player, int axis, int distance) =>
-        distance == 0 ? 0 : _world?.Obstacles?.Sweep(TimeMs, player, axis, distance) ?? distance;
+        distance == 0 || _world?.Obstacles is null
+            ? distance
+            : Read()!.Obstacles!.Sweep(TimeMs, player, axis, distance);
+
+    /// <summary>The world, of which clients have only an approximate copy.</summary>
+    private Database? Read()
+    {
+        _world?.IsReadBySteps = true;
+        return _world;
+    }
 }
 
 /// <summary>A read-only table, for a motion's step.</summary>

@@ -9,6 +9,12 @@ namespace Egregore;
 /// <param name="Max">The corner with the highest coordinates. It is inclusive.</param>
 public sealed record Area(string Name, Position Min, Position Max)
 {
+    /// <summary>
+    /// Whether <c>OnEnter</c> also runs for a player who is teleported into the area. Set it if the game counts who is
+    /// inside, since <c>OnExit</c> runs in either case. Default false, so that a pair of doors does not bounce.
+    /// </summary>
+    public bool IsEnteredByTeleport { get; init; }
+
     /// <summary>Whether a position is inside.</summary>
     public bool Contains(Position position) =>
         position.RawX >= Min.RawX

@@ -65,17 +65,14 @@ public sealed class Avatars
 
     internal Position PositionOf(ReadOnlySpan<byte> state) => _rules!.Position(state);
 
-    /// <summary>The players at most <paramref name="distance"/> away, in 1/256 unit.</summary>
-    internal PeerId[] Near(Position middle, int distance)
+    /// <summary>Adds the players who are in the world, in the order in which they joined.</summary>
+    internal void ListPositions(List<(PeerId Player, Position At)> positions)
     {
-        var near = new List<PeerId>();
         foreach (var avatar in All)
         {
-            if (avatar.IsPresent && PositionOf(avatar.State).IsWithinRaw(distance, middle))
-                near.Add(avatar.Id);
+            if (avatar.IsPresent)
+                positions.Add((avatar.Id, PositionOf(avatar.State)));
         }
-
-        return [.. near];
     }
 
     /// <summary>

@@ -13,10 +13,13 @@ internal sealed class Crossings(AreaTriggers triggers)
     /// <summary>Tests the whole path of a step, so that a fast player cannot skip a thin area.</summary>
     public void Find(Avatar avatar, Position from, Position to)
     {
+        var isFirstStep = avatar.IsInside is null;
         avatar.IsInside ??= new bool[triggers.Areas.Count];
         for (var i = 0; i < triggers.Areas.Count; i++)
         {
             var area = triggers.Areas[i];
+            // Only a reducer can have put it there.
+            avatar.IsInside[i] |= !isFirstStep && !area.IsEnteredByTeleport && area.Contains(from);
             var (wasInside, isInside) = (avatar.IsInside[i], area.Contains(to));
             if (isInside == wasInside && (isInside || from == to))
                 continue;

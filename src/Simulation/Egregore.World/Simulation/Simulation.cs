@@ -46,7 +46,7 @@ public sealed class Simulation
     {
         (Db, _server, _motion) = (db, server, db.Definition.Motion);
         Avatars = new Avatars(_motion);
-        Context = new ReducerContext(db);
+        (Context, db.Simulation) = (new ReducerContext(db), this);
         _clock = new MotionClock(_motion?.TickRateHz ?? 1);
         _input = new byte[_motion?.InputSizeBytes ?? 0];
         _next = new byte[_motion?.StateSizeBytes ?? 0];

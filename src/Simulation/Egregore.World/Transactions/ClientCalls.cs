@@ -90,7 +90,7 @@ public sealed class ClientCalls
     internal void OnDurable(in PendingAnswer pending)
     {
         pending.Session.MarkGiven(pending.Answer.Request);
-        pending.Session.Feed.Answered = true;
+        pending.Session.Viewer.IsAnswered = true;
         Send(pending.Session.Id, pending.Answer);
     }
 
@@ -118,6 +118,12 @@ public sealed class ClientCalls
         if (context.HitAfterMs is not null || context.CouldKnow is not null)
             _output.Noted(state.Id, context.HitAfterMs, context.CouldKnow);
         state.Request = view.Request;
+        foreach (var change in _transactor.Db.Changes)
+        {
+            if (change is { After: not null, Table.Definition.IsRanked: true } && state.Viewer.Views is not null)
+                state.Viewer.Written.Enqueue((outcome.Transaction, change));
+        }
+
         var group = _transactor.Journal.NewestGroup;
         var answer = new Answer(view.Request, outcome.Transaction, outcome.Code, outcome.Text, IsGiven: group is null)
         {
@@ -129,7 +135,7 @@ public sealed class ClientCalls
             group.Answers.Add(new PendingAnswer(state, RecordKind.Action, previous, answer));
             return true;
         }
-        state.Feed.Answered |= answer.Transaction != 0;
+        state.Viewer.IsAnswered |= answer.Transaction != 0;
         Send(state.Id, answer);
         return true;
     }
@@ -152,7 +158,7 @@ public sealed class ClientCalls
         }
         else if (known.IsGiven)
         {
-            state.Feed.Answered = true;
+            state.Viewer.IsAnswered = true;
             Send(state.Id, known);
         }
         return true;

@@ -228,7 +228,7 @@ public sealed class JournalQueue
     private void Publish(ulong transaction, List<RowChange> changes, List<EmittedEvent> events, long smoothTimeMs)
     {
         DurableTransaction = transaction;
-        _transactor.Replicator.Publish(transaction, changes, events, smoothTimeMs);
+        _transactor.Replicator.Publish(changes, events, smoothTimeMs);
         _transactor.Zone?.Borders.Record(changes);
     }
 

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using Egregore.Wire;
-using Egregore.World.Feeds;
 using Egregore.World.Journal;
+using Egregore.World.Replication;
 
 namespace Egregore.World;
 
@@ -47,14 +47,13 @@ public sealed class SessionRegistry
     /// </summary>
     /// <param name="peer">The peer, which the host has authenticated.</param>
     /// <param name="session">The session to resume.</param>
-    /// <param name="lastTransaction">The next flush sends a resumed session what it has missed since then.</param>
     /// <param name="nowMs">The host's clock.</param>
     /// <param name="join">Runs instead of <c>OnJoin</c>.</param>
-    public SessionOpening Open(PeerId peer, ulong session, ulong lastTransaction, long nowMs, ReducerCall? join = null)
+    public SessionOpening Open(PeerId peer, ulong session, long nowMs, ReducerCall? join = null)
     {
         _transactor.Advance(nowMs);
         if (FindOpen(session) is { } known && known.Peer == peer)
-            return Resume(known, lastTransaction);
+            return Resume(known);
         if (IsFull)
             return new(RefusalCode.Overloaded, "the world is full");
         var earlier = Find(peer);
@@ -81,10 +80,10 @@ public sealed class SessionRegistry
         );
         if (outcome.Code != RefusalCode.None)
             return new(outcome.Code, outcome.Text) { Beyond = _transactor.Zone?.TargetZone };
-        var state = new SessionState(id, peer) { HasFeed = true };
-        (state.Feed.OpenedAt, state.Feed.SentTransaction) = (outcome.Transaction, _transactor.DurableTransaction);
+        var state = new SessionState(id, peer);
+        state.Viewer.OpenedAt = outcome.Transaction;
         _sessions.Add(id, state);
-        _publisher.Sessions.Add(state.Feed);
+        _publisher.Connect(state.Viewer);
         _transactor.Journal.Await(state, RecordKind.Connect);
         return new(RefusalCode.None, "", id) { Replaces = earlier?.Id ?? 0 };
     }
@@ -191,17 +190,12 @@ public sealed class SessionRegistry
         }
     }
 
-    private SessionOpening Resume(SessionState state, ulong lastTransaction)
+    private SessionOpening Resume(SessionState state)
     {
         _disconnected.Remove(state);
         state.DisconnectedMs = null;
-        var hadFeed = state.HasFeed;
-        if (hadFeed)
-            (state.Feed.Connected, state.Feed.ResumeFrom) = (true, lastTransaction);
-        else
-            _publisher.Sessions.Add(state.Feed);
-        state.HasFeed = true;
-        return new(RefusalCode.None, "", state.Id, SameSession: true, Resumed: hadFeed)
+        _publisher.Connect(state.Viewer);
+        return new(RefusalCode.None, "", state.Id, SameSession: true)
         {
             CameMs = state.ArrivedMs + _transactor.Simulation.LagMs,
         };
@@ -212,7 +206,7 @@ public sealed class SessionRegistry
         if (state.DisconnectedMs is not null)
             return;
         state.DisconnectedMs = _transactor.WorldTimeMs;
-        (state.Feed.Connected, state.Feed.ResumeFrom) = (false, null);
+        _publisher.Disconnect(state.Viewer);
         _disconnected.Add(state);
     }
 
@@ -254,7 +248,7 @@ public sealed class SessionRegistry
     {
         _sessions.Remove(state.Id);
         _disconnected.Remove(state);
-        _publisher.Remove(state.Feed);
+        _publisher.Disconnect(state.Viewer);
     }
 
     private ulong NewId()
@@ -269,15 +263,8 @@ public sealed class SessionRegistry
 /// <param name="Text">The reason.</param>
 /// <param name="Session">The session's id.</param>
 /// <param name="SameSession">Whether it is the session asked for, so that unanswered calls may be sent again.</param>
-/// <param name="Resumed">Whether its subscriptions are still active. Otherwise the client subscribes again.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct SessionOpening(
-    RefusalCode Code,
-    string Text,
-    ulong Session = 0,
-    bool SameSession = false,
-    bool Resumed = false
-)
+public readonly record struct SessionOpening(RefusalCode Code, string Text, ulong Session = 0, bool SameSession = false)
 {
     /// <summary>When its player came from another zone, on the host's clock; null if the session began here.</summary>
     public long? CameMs { get; init; }

@@ -13,10 +13,7 @@ internal sealed class SessionState(ulong id, PeerId peer)
 
     public PeerId Peer { get; } = peer;
 
-    public Feeds.SessionFeed Feed { get; } = new(id, peer);
-
-    /// <summary>Whether the server has its subscriptions. They do not survive a restart.</summary>
-    public bool HasFeed { get; set; }
+    public Replication.Viewer Viewer { get; } = new(id, peer);
 
     /// <summary>The highest request number accepted.</summary>
     public uint Request { get; set; }
@@ -56,7 +53,7 @@ internal sealed class SessionState(ulong id, PeerId peer)
         }
     }
 
-    /// <summary>Writes the session without its subscriptions.</summary>
+    /// <summary>Writes what the journal stores of the session.</summary>
     public void Write(Journal.PartWriter part)
     {
         part.UInt64(Id);

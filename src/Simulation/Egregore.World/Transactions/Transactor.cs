@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using Egregore.Wire;
-using Egregore.World.Feeds;
 using Egregore.World.Journal;
+using Egregore.World.Replication;
 using Egregore.World.Zones;
 
 namespace Egregore.World;
@@ -45,12 +45,12 @@ public sealed class Transactor
             WorldTimeMs = at.WorldTimeMs,
         };
         (Context.Events, Context.EventBytesMax, Context.DrawnAtMs) = ([], EventBytesMax, DrawnAtMs);
-        var publisher = new Publisher(Db, options, _output, at.Transaction);
+        var publisher = new Publisher(Db, _output);
         Journal = new JournalQueue(this, at, loaded.Retained);
         Sessions = new SessionRegistry(this, _output, publisher, _random, [.. loaded.Sessions]);
         Calls = new ClientCalls(this, _output);
         Scheduler = new CallScheduler(this, _output);
-        Replicator = new Replicator(this, _output, publisher);
+        Replicator = new Replicator(this, publisher);
     }
 
     /// <summary>The state and the rules.</summary>

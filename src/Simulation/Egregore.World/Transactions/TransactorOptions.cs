@@ -19,15 +19,6 @@ public sealed record TransactorOptions
     /// </summary>
     public long ResumeWithinMs { get; init; } = 120_000;
 
-    /// <summary>The maximum number of subscriptions per session. Default 64.</summary>
-    public int SubscriptionsPerSessionMax { get; init; } = 64;
-
-    /// <summary>
-    /// The number of recent row changes that are kept for resuming sessions. A session that has missed more gets all
-    /// rows. Default 65,536.
-    /// </summary>
-    public int RecentChangesMax { get; init; } = 65_536;
-
     /// <summary>
     /// The secret from which session ids and the keys of <see cref="ReducerContext.Random"/> are derived. A host passes
     /// 32 new random bytes at each start, and never stores them. Default empty, which is predictable: for tests only.

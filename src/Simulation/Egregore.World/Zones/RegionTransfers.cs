@@ -17,16 +17,18 @@ public sealed class RegionTransfers
     private readonly Transactor _transactor;
     private readonly Database _db;
     private readonly ZoneMap _map;
-    private readonly bool _splits;
 
     // The last transaction that wrote an ownership record.
     private ulong _ownershipTransaction;
 
     internal RegionTransfers(Transactor transactor, ZoneMap map, bool splits)
     {
-        (_transactor, _db, _map, _splits) = (transactor, transactor.Db, map, splits);
+        (_transactor, _db, _map, Splits) = (transactor, transactor.Db, map, splits);
         ReadOwnerships();
     }
+
+    /// <summary>Whether zones may split, so that regions move between them.</summary>
+    public bool Splits { get; }
 
     /// <summary>The ownership records of this zone and its quadrants; none while one is not durable.</summary>
     public IReadOnlyList<Ownership> Ownerships =>
@@ -143,7 +145,7 @@ public sealed class RegionTransfers
     /// </summary>
     internal void RecordCallCells(PeerId sender, ScheduledId running)
     {
-        if (_splits && _db.Changes.Exists(IsCall))
+        if (Splits && _db.Changes.Exists(IsCall))
             RecordCallCells(_db.Changes.FindAll(IsCall), CellOfTransaction(sender, running));
 
         static bool IsCall(RowChange change) => (change.After ?? change.Before) is ScheduledCall;

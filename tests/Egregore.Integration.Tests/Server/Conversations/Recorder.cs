@@ -73,15 +73,9 @@ internal sealed class Recorder
                 Add("close", []);
             Add("open", []);
             Hello.TryRead(envelope.Payload, out var hello);
-            send(Envelopes.Write(Kind.Hello, 0, (hello! with { IsThin = true, SubscribesAll = true }).ToArray()));
+            send(Envelopes.Write(Kind.Hello, 0, (hello! with { IsThin = true }).ToArray()));
         }
-        else if (envelope.Header.Kind == Kind.Subscribe)
-        {
-            Subscribe.TryRead(envelope.Payload, out var subscribe);
-            if (subscribe!.Area)
-                send(Envelopes.Write(Kind.Subscribe, 0, (subscribe with { RowSchema = 0 }).ToArray()));
-        }
-        else if (envelope.Header.Kind is Kind.Call or Kind.Inputs or Kind.Ping)
+        else if (envelope.Header.Kind is Kind.Call or Kind.Inputs or Kind.Ping or Kind.DeltaAck)
         {
             send(message);
         }

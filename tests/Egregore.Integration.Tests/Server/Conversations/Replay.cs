@@ -8,7 +8,6 @@ namespace Egregore.Server.Tests.Conversations;
 internal sealed class Replay : IClientCoreHost
 {
     private readonly ClientCore _core;
-    private readonly RelevantRows _rows;
     private readonly List<string> _lines = [];
 
     public Replay(byte[] key, long nowMs)
@@ -16,7 +15,6 @@ internal sealed class Replay : IClientCoreHost
         var world = WorldDefinition.Of(new Bazaar());
         var tables = world.Tables.Where(table => !table.IsHidden).ToArray();
         _core = new ClientCore(key, "Ada", world, new(), seed: 1, this, nowMs);
-        _rows = new RelevantRows(_core, tables);
         foreach (var table in tables)
         {
             _core.Cache.Watch(table, (row, exists) =>
@@ -33,9 +31,8 @@ internal sealed class Replay : IClientCoreHost
     public void TakeOver(byte[] takeover, byte[] known, long nowMs)
     {
         Assert.Equal(VerifyError.None, Takeover.TryRead(takeover, out var session));
-        _rows.Follow(Position.FromRaw(session!.AreaX, session.AreaY, session.AreaZ), session.AreaCells);
-        _core.TakeOver(session, known, nowMs);
-        Assert.True(_rows.IsComplete);
+        _core.TakeOver(session!, known, nowMs);
+        Assert.True(_core.HasRows);
         Assert.Equal(0, _core.Stats.ServerMessagesRefused);
     }
 
@@ -52,8 +49,6 @@ internal sealed class Replay : IClientCoreHost
         else
             _core.Call(new ReducerCall(step.What["call ".Length..], step.Bytes), step.AtMs);
         _core.Tick(step.AtMs);
-        // Also before the welcome, so that the first rows of all tables are applied together, as in a page.
-        _rows.Follow(_core.Player.Position);
         return [.. _lines];
     }
 
@@ -63,7 +58,7 @@ internal sealed class Replay : IClientCoreHost
         if (envelope.Header.Kind == Kind.Call && CallRequest.TryRead(envelope.Payload, out var call) == default)
             _lines.Add($"send {call!.Request} {call.Reducer}");
         if (envelope.Header.Kind == Kind.Hello && Hello.TryRead(envelope.Payload, out var hello) == default)
-            _lines.Add($"hello {hello!.Game} {hello.Protocol} {hello.Session} {hello.LastTransaction}");
+            _lines.Add($"hello {hello!.Game} {hello.Protocol} {hello.Session}");
     }
 
     public void SendLink(PeerId peer, LinkChannel channel, ReadOnlySpan<byte> message) { }

@@ -1,4 +1,6 @@
 using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Client;
 using Egregore.World.Interest;
 
 namespace Egregore.Server.Tests.Support;
@@ -49,5 +51,51 @@ internal sealed record Received(Kind Kind, uint Sequence, byte[] Payload, PeerId
             bodies.Add((handle, position.RawX, position.RawZ, packed.ToArray()));
         Assert.True(records.IsEmpty);
         return bodies;
+    }
+}
+
+/// <summary>The deltas of one connection. They are decoded only if a test asks for the table <c>marks</c>.</summary>
+internal sealed class ReceivedDeltas
+{
+    private static readonly Lazy<WorldDefinition> Definition = new(() => WorldDefinition.Of(new LineGame()));
+
+    private readonly Queue<byte[]> _unread = [];
+    private readonly List<byte> _parts = [];
+    private ClientCache? _cache;
+
+    /// <summary>The client's rows after all deltas so far, without the tables that a line game lacks.</summary>
+    public ClientCache Cache
+    {
+        get
+        {
+            _cache ??= new ClientCache(Definition.Value, default);
+            while (_unread.TryDequeue(out var delta))
+                Assert.Equal(RefusalCode.None, _cache.Receive(Kind.Delta, delta));
+            return _cache;
+        }
+    }
+
+    /// <summary>In the order of their ids.</summary>
+    public Mark[] Marks => [.. Cache.Db.Table<Mark, uint>().Rows];
+
+    /// <summary>Takes any message. Returns the number that the server wants acknowledged, or 0.</summary>
+    public uint Add(Received message)
+    {
+        var (kind, payload) = (message.Kind, message.Payload);
+        if (kind == Kind.Part)
+        {
+            _parts.AddRange(payload.AsSpan(1));
+            kind = (Kind)payload[0];
+            if (kind == Kind.None)
+                return 0;
+            payload = [.. _parts];
+            _parts.Clear();
+        }
+
+        if (kind != Kind.Delta)
+            return 0;
+        _unread.Enqueue(payload);
+        using var header = new BinaryReader(new MemoryStream(payload, 1, payload.Length - 1));
+        return (uint)header.Read7BitEncodedInt();
     }
 }

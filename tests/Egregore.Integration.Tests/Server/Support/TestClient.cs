@@ -12,8 +12,10 @@ internal sealed class TestClient : IAsyncDisposable
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ClientWebSocket _socket = new();
+    private readonly ReceivedDeltas _deltas = new();
     private byte[] _buffer = new byte[4_096]; // grows up to the longest message: tests measure memory
     private uint _sequence;
+    private ulong _markedAt;
 
     public TestClient(TestKey? key = null) => Key = key ?? new TestKey();
 
@@ -32,7 +34,6 @@ internal sealed class TestClient : IAsyncDisposable
         TestKey? key = null,
         ulong session = 0,
         string name = "",
-        ulong lastTransaction = 0,
         string? address = null,
         Uri? at = null,
         string path = "/ws"
@@ -48,7 +49,6 @@ internal sealed class TestClient : IAsyncDisposable
                 Protocol = ProtocolLimits.Version,
                 Session = session,
                 Name = name,
-                LastTransaction = lastTransaction,
             }
         );
         client.Welcome = (await client.ReceiveAsync(Kind.Welcome)).As<Welcome>();
@@ -179,20 +179,36 @@ internal sealed class TestClient : IAsyncDisposable
     public async Task MarkAsync(uint id, string text)
     {
         await SendCallAsync(id, "set_mark", new SetMark { Id = id, Text = text }.ToArray());
-        Assert.Equal(RefusalCode.None, (await ReceiveAsync(Kind.CallResult)).As<CallResult>().Code);
+        var result = (await ReceiveAsync(Kind.CallResult)).As<CallResult>();
+        Assert.Equal(RefusalCode.None, result.Code);
+        _markedAt = result.Transaction;
     }
 
-    /// <summary>All marks in the world of a <see cref="MarkGame"/>.</summary>
-    public async Task<IEnumerable<string>> MarksAsync()
+    /// <summary>The marks in its world, once it has the first rows and those of <see cref="MarkAsync"/>.</summary>
+    /// <param name="until">A further condition to wait for.</param>
+    public async Task<IEnumerable<string>> MarksAsync(Func<Mark[], bool>? until = null)
     {
-        await SendAsync(Kind.Subscribe, new Subscribe { Id = 9, TableName = "marks" });
-        var delta = (await ReceiveAsync(Kind.Delta, r => r.As<Delta>().Initial == 9)).As<Delta>();
-        return delta
-            .Tables.SelectMany(table => table.Upserts)
-            .Select(row => Mark.TryRead(row.Bytes.Span, out var mark) == VerifyError.None ? mark!.Text : "?");
+        while (!HasRows() || until?.Invoke(_deltas.Marks) == false)
+            Assert.True(await ReceiveAsync() is not null, "The server has closed the connection.");
+        return _deltas.Marks.Select(mark => mark.Text);
+
+        bool HasRows() => _deltas.Cache.IsLoaded && _deltas.Cache.Transaction >= _markedAt;
     }
 
-    /// <summary>The next message, or null when the server closed.</summary>
+    /// <summary>Acknowledges the deltas up to a number, unless the connection is gone.</summary>
+    public async Task AcknowledgeAsync(uint number)
+    {
+        try
+        {
+            await SendAsync(Kind.DeltaAck, BitConverter.GetBytes(number));
+        }
+        catch (WebSocketException)
+        {
+            // The next read reports it.
+        }
+    }
+
+    /// <summary>The next message, or null when the server closed. A delta is acknowledged if it asks for it.</summary>
     public async Task<Received?> ReceiveAsync()
     {
         using var timeout = new CancellationTokenSource(WaitTimeout);
@@ -216,7 +232,10 @@ internal sealed class TestClient : IAsyncDisposable
             length += result.Count;
             if (!result.EndOfMessage)
                 continue;
-            return Received.Of(_buffer.AsSpan(0, length));
+            var received = Received.Of(_buffer.AsSpan(0, length));
+            if (_deltas.Add(received) is > 0 and var number)
+                await AcknowledgeAsync(number);
+            return received;
         }
     }
 

@@ -211,11 +211,11 @@ public sealed class HelperTests
     }
 
     [Fact]
-    public async Task A_request_for_world_data_is_refused_and_penalized()
+    public async Task A_call_into_the_world_is_refused_and_penalized()
     {
         await using var server = await StartAsync();
         await using var curious = await TestHelper.JoinAsync(server);
-        await curious.Client.SendAsync(Kind.Subscribe, new Subscribe { Id = 1, TableName = "players" });
+        await curious.Client.SendCallAsync(1, "set-mark", new SetMark { Id = 1 }.ToArray());
         var refusal = (await curious.Client.ReceiveAsync(Kind.Refusal)).As<Refusal>();
         Assert.Equal(RefusalCode.Forbidden, refusal.Code);
         await server.WaitAsync(report =>

@@ -42,7 +42,7 @@ internal static class CounterProgram
         using var running = host;
         var now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
         var opening = await inbox.InvokeAsync(
-            (transactor, _) => transactor.Sessions.Open(new PeerId(1, 1), session, 0, now)
+            (transactor, _) => transactor.Sessions.Open(new PeerId(1, 1), session, now)
         );
         Console.Out.WriteLine($"session {opening.Session} {world.Transactor.Transaction}");
         while (true)

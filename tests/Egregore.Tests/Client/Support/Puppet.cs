@@ -11,8 +11,6 @@ namespace Egregore.Peer.Tests.Support;
 /// </summary>
 internal sealed class Puppet : IClientCoreHost
 {
-    private const ushort Blocks = 1;
-
     private readonly Arena _arena;
 
     public Puppet(Arena arena, VirtualClient client, string name)
@@ -28,8 +26,6 @@ internal sealed class Puppet : IClientCoreHost
             this,
             NowMs
         );
-        // Movement prediction reads the blocks table.
-        ClientCore.Subscribe(new Subscribe { Id = Blocks, TableName = "blocks" });
     }
 
     public VirtualClient Client { get; }
@@ -43,7 +39,7 @@ internal sealed class Puppet : IClientCoreHost
     /// <summary>The time on its own clock.</summary>
     public long NowMs => Client.NowMs;
 
-    public bool HasJoined => ClientCore.IsLive && ClientCore.Cache.Subscriptions.IsComplete(Blocks);
+    public bool HasJoined => ClientCore.IsLive && ClientCore.HasRows;
 
     public VoxelArenaGame Game { get; }
 
@@ -67,9 +63,6 @@ internal sealed class Puppet : IClientCoreHost
 
     /// <summary>The links in its newest report.</summary>
     public MeshLink[] Links => [.. Sent<MeshReport>(Kind.MeshReport).Last().Links];
-
-    /// <summary>Its subscriptions, except the one to the blocks table.</summary>
-    public List<Subscribe> Subscribes => [.. Sent<Subscribe>(Kind.Subscribe).Where(one => one.Id != Blocks)];
 
     public static Kind? KindOf(byte[] message) =>
         EnvelopeCodec.TryRead(message, out var view) == VerifyError.None ? view.Header.Kind : null;

@@ -127,10 +127,10 @@ public sealed class GoldenTests
     [Fact]
     public void A_table_with_children()
     {
-        var delta = new Delta
+        var shelf = new Shelf
         {
-            Transaction = 9,
-            Tables = [new TableDelta { Name = "player", Upserts = [new Row { Bytes = new byte[] { 1, 2 } }] }],
+            Id = 9,
+            Cartons = [new Carton { Name = "player", Parcels = [new Parcel { Bytes = new byte[] { 1, 2 } }] }],
         };
         Assert.Equal(
             "0C000000"
@@ -140,16 +140,16 @@ public sealed class GoldenTests
                 + "0C00"
                 + "08000000"
                 + "0900000000000000"
-                + "04000000" // Delta
+                + "04000000" // Shelf
                 + "01000000"
-                + "0C000000" // tables: one, 12 bytes later
+                + "0C000000" // cartons: one, 12 bytes later
                 + "0800"
                 + "0C00"
                 + "0400"
                 + "0800"
                 + "08000000"
                 + "08000000"
-                + "10000000" // TableDelta
+                + "10000000" // Carton
                 + "06000000"
                 + "706C617965720000" // "player"
                 + "01000000"
@@ -161,8 +161,8 @@ public sealed class GoldenTests
                 + "06000000"
                 + "04000000"
                 + "02000000"
-                + "0102", // Row
-            Convert.ToHexString(delta.ToArray())
+                + "0102", // Parcel
+            Convert.ToHexString(shelf.ToArray())
         );
     }
 
@@ -176,8 +176,8 @@ public sealed class GoldenTests
     }
 
     /// <summary>
-    /// wire-ids.txt lists every enum value and field that has ever existed. Lines may be added, but never changed or
-    /// removed.
+    /// wire-ids.txt lists every enum value and field of the schema. Lines may be added, but never changed or removed,
+    /// except when a new protocol version drops a message: its kind becomes reserved, and its tables go.
     /// </summary>
     [Fact]
     public void Ids_are_only_ever_appended()

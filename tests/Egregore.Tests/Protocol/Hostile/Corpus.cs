@@ -32,7 +32,7 @@ internal static class Corpus
         kind switch
         {
             Kind.None or Kind.Motion or Kind.Inputs or Kind.Chat or Kind.Batch or Kind.Upgrade => null,
-            Kind.Snapshot or Kind.SnapshotAck or Kind.Announcement => null,
+            Kind.Snapshot or Kind.SnapshotAck or Kind.Announcement or Kind.Delta or Kind.DeltaAck => null,
             Kind.RollbackInputs or Kind.Confirmation or Kind.Keyframe or Kind.Part or Kind.Replay => null,
             _ when kind.ToString().StartsWith("Reserved", StringComparison.Ordinal) => null,
             Kind.Call => Of(typeof(CallRequest)),

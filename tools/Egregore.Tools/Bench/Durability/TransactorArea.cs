@@ -73,7 +73,7 @@ public sealed class TransactorArea : IBenchArea
             "SQLite, group commit",
             PerSecond(groups),
             $"{settings}; {PerGroup(ours):0} and {PerGroup(groups):0} calls per commit; the peer updates a row with a "
-                + $"prepared statement: no permissions, subscriptions or replay. Without callers, in a loop of our "
+                + $"prepared statement: no permissions, replication or replay. Without callers, in a loop of our "
                 + $"group size, SQLite does {Figure.Of(bare).Middle:#,0}"
         );
         yield return Measure.MoreIsBetter(
@@ -112,7 +112,7 @@ public sealed class TransactorArea : IBenchArea
     {
         var game = new Bank();
         var transactor = new Transactor(WorldDefinition.Of(game), new TransactorOptions(), new NullOutput());
-        var session = transactor.Sessions.Open(new PeerId(1, 1), 0, 0, 1).Session;
+        var session = transactor.Sessions.Open(new PeerId(1, 1), 0, 1).Session;
         var buffer = new byte[256];
         var started = Stopwatch.GetTimestamp();
         const uint count = 400_000;
@@ -192,7 +192,7 @@ public sealed class TransactorArea : IBenchArea
         for (var i = 0; i < count; i++)
         {
             callers[i] = new Caller((ulong)i + 1);
-            sessions[callers[i]] = transactor.Sessions.Open(new PeerId(1, callers[i].Account), 0, 0, 1).Session;
+            sessions[callers[i]] = transactor.Sessions.Open(new PeerId(1, callers[i].Account), 0, 1).Session;
             answers.Add(sessions[callers[i]], callers[i]);
         }
         host.Start();

@@ -26,9 +26,9 @@ internal static partial class HiddenCost
                 .InterleavedAsync(
                     context.Repeats,
                     warmUps: 2,
-                    () => Run(open, "open_hands", Cards.Calls.PlayOpen()),
-                    () => Run(owned, "own_hands", Cards.Calls.PlayOwn()),
-                    () => Run(byRule, "team_hands", Cards.Calls.PlayTeam())
+                    () => Run(open, Cards.Calls.PlayOpen()),
+                    () => Run(owned, Cards.Calls.PlayOwn()),
+                    () => Run(byRule, Cards.Calls.PlayTeam())
                 )
                 .ConfigureAwait(false);
             rooms.Add((players, Over(owned), Over(byRule)));
@@ -40,9 +40,9 @@ internal static partial class HiddenCost
             Figure Over(List<double> runs) =>
                 Figure.Of(runs.Zip(open, (one, other) => one / other).TakeLast(context.Repeats));
 
-            Task<double> Run(List<double> runs, string table, ReducerCall call)
+            Task<double> Run(List<double> runs, ReducerCall call)
             {
-                runs.Add(Play(players, table, call));
+                runs.Add(Play(players, call));
                 return Task.FromResult(runs[^1]);
             }
         }
@@ -64,23 +64,15 @@ internal static partial class HiddenCost
         );
 
     /// <returns>CPU microseconds for each call.</returns>
-    private static double Play(int players, string table, ReducerCall call)
+    private static double Play(int players, ReducerCall call)
     {
         var output = new Output();
         var transactor = new Transactor(WorldDefinition.Of(new Cards()), new TransactorOptions(), output);
-        var schema = transactor.Db.Find(table)!.Definition.Schema.Hash;
-        var subscribe = new Subscribe
-        {
-            Id = 1,
-            TableName = table,
-            RowSchema = schema,
-        }.ToArray();
         long nowMs = 0;
         var sessions = new ulong[players];
         for (var i = 0; i < players; i++)
         {
-            sessions[i] = transactor.Sessions.Open(new PeerId(1, (ulong)i + 1), 0, 0, nowMs).Session;
-            transactor.Replicator.Subscribe(sessions[i], subscribe);
+            sessions[i] = transactor.Sessions.Open(new PeerId(1, (ulong)i + 1), 0, nowMs).Session;
         }
 
         var requests = Enumerable

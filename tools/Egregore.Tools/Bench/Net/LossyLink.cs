@@ -27,6 +27,7 @@ internal sealed class LossyLink : IDisposable
     private readonly SafeFileHandle[] _ends;
     private readonly Thread _thread;
     private volatile bool _isStopped;
+    private long _directBytes;
     private volatile Egress _sent = new(0, 0, 0);
 
     /// <summary>Connects two processes of <see cref="Start"/>, once both have written a line.</summary>
@@ -43,6 +44,9 @@ internal sealed class LossyLink : IDisposable
 
     /// <summary>The traffic that the server's kernel has sent so far.</summary>
     public Egress Sent => _sent;
+
+    /// <summary>The IP bytes that players have sent to each other so far.</summary>
+    public long DirectBytes => Volatile.Read(ref _directBytes);
 
     /// <exception cref="BenchException">This machine cannot make such a link.</exception>
     public static async Task RequireAsync(CancellationToken cancellation)
@@ -118,6 +122,7 @@ internal sealed class LossyLink : IDisposable
                 if (i == 0)
                     _sent = _sent.Add(length, isTcp: buffer[9] == (int)ProtocolType.Tcp);
                 var isDirect = buffer.AsSpan(12, 4).SequenceEqual(buffer.AsSpan(16, 4));
+                Interlocked.Add(ref _directBytes, isDirect ? length : 0);
                 var (to, delayMs) = isDirect ? (_ends[i], directMs) : (_ends[1 - i], DelayMs);
                 if (random.NextDouble() >= loss)
                     flying.Enqueue((to, buffer[..length]), Libc.NowUs + (delayMs * 1_000));

@@ -6,8 +6,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Egregore.Bench.Net;
 
 /// <summary>
-/// The processes that the areas <c>net</c>, <c>play</c> and <c>cluster</c> start. Each writes a line when it is ready.
-/// Most answer each line of their input with a line of JSON, and exit when their input closes.
+/// The processes that the areas <c>net</c>, <c>play</c>, <c>world</c> and <c>cluster</c> start. Each writes a line when
+/// it is ready. Most answer each line of their input with a line of JSON, and exit when their input closes.
 /// </summary>
 public static class NetProgram
 {
@@ -26,6 +26,8 @@ public static class NetProgram
             ["match", var setup, var data] => Setup.Parse(setup).ServeAsync(data),
             ["bots", var setup] => Bot.PlayAsync(Setup.Parse(setup)),
             ["kicks", var setup] => Kicks.PlayAsync(Setup.Parse(setup)),
+            ["world", var setup, var data] => Worlds.WorldSetup.Parse(setup).ServeAsync(data),
+            ["adventurers", var setup] => Worlds.WorldSetup.Parse(setup).PlayAsync(),
             ["accounts", var database, var data] => Nodes.AccountLoads.ServeAsync(database, data),
             _ => throw new ArgumentException("There is no such process.", nameof(arguments)),
         };

@@ -47,8 +47,8 @@ internal static class AccountLoads
         string[] urls = [await node.ReadAsync("http", StartTimeout, cancellation)];
         var startSeconds = Stopwatch.GetElapsedTime(started).TotalSeconds;
 
-        using var bystanders = new PlayerCrowd { Subscribes = true };
-        using var writers = new PlayerCrowd { Subscribes = true };
+        using var bystanders = new PlayerCrowd();
+        using var writers = new PlayerCrowd();
         await writers.JoinAsync(urls, Paths("shop", context.Scaled(Rooms)), RoomPlayers, cancellation);
         await bystanders.JoinAsync(urls, Paths("quiet", BystanderRooms), playersEach: 1, cancellation);
         await bystanders.CallAsync(Bazaar.Calls.StartBeat(), TimeSpan.Zero, cancellation);

@@ -21,6 +21,7 @@ internal sealed class LeanPlayer : IDisposable
     private uint _request;
     private uint _answered;
     private uint _ping;
+    private uint _ack;
 
     private LeanPlayer() { }
 
@@ -31,7 +32,6 @@ internal sealed class LeanPlayer : IDisposable
     /// <param name="address">
     /// The player's apparent address. The benchmark acts as a proxy on the server's machine.
     /// </param>
-    /// <param name="subscribes">Whether it receives the rows of all tables.</param>
     /// <param name="cancellation">Cancels the join.</param>
     /// <exception cref="BenchException">The server refused.</exception>
     public static async Task<LeanPlayer> JoinAsync(
@@ -39,7 +39,6 @@ internal sealed class LeanPlayer : IDisposable
         Uri world,
         HttpMessageInvoker sockets,
         string address,
-        bool subscribes,
         CancellationToken cancellation
     )
     {
@@ -51,12 +50,7 @@ internal sealed class LeanPlayer : IDisposable
             player._socket.Options.KeepAliveInterval = TimeSpan.Zero;
             player._socket.Options.SetRequestHeader("X-Forwarded-For", address);
             await player._socket.ConnectAsync(world, sockets, cancellation).ConfigureAwait(false);
-            var hello = new Hello
-            {
-                Ticket = ticket,
-                Protocol = ProtocolLimits.Version,
-                SubscribesAll = subscribes,
-            }.ToArray();
+            var hello = new Hello { Ticket = ticket, Protocol = ProtocolLimits.Version }.ToArray();
             await player.SendAsync(Kind.Hello, hello, cancellation).ConfigureAwait(false);
             while (await player.ReceiveAsync(cancellation).ConfigureAwait(false) != Kind.Welcome) { }
             return player;
@@ -146,8 +140,12 @@ internal sealed class LeanPlayer : IDisposable
             if (part.MessageType == WebSocketMessageType.Close)
                 throw new BenchException($"the server closed a socket: {_socket.CloseStatusDescription}");
             length += part.Count;
-            if (part.EndOfMessage)
-                return Read(length);
+            if (!part.EndOfMessage)
+                continue;
+            var kind = Read(length);
+            if (kind == Kind.Delta && _ack != 0)
+                await SendAsync(Kind.DeltaAck, BitConverter.GetBytes(_ack), cancellation).ConfigureAwait(false);
+            return kind;
         }
     }
 
@@ -163,6 +161,13 @@ internal sealed class LeanPlayer : IDisposable
                 if (result.Code != RefusalCode.None)
                     throw new BenchException($"a reducer call was refused: {result.Code} {result.Text}");
                 _answered = result.Request;
+                break;
+            case Kind.Delta:
+                // After its first byte, a delta has the number to acknowledge, as a varint.
+                var header = envelope.Payload[1..];
+                var at = 0;
+                for (_ack = header[0] & 0x7Fu; header[at] >= 0x80; at++)
+                    _ack |= (header[at + 1] & 0x7Fu) << (7 * (at + 1));
                 break;
         }
 

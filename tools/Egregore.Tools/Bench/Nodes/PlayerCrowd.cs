@@ -24,9 +24,6 @@ internal sealed class PlayerCrowd : IDisposable
     /// <summary>The number of players.</summary>
     public int Count => _players.Count;
 
-    /// <summary>Whether the players receive rows.</summary>
-    public bool Subscribes { get; init; }
-
     /// <summary>The number of worlds on each node, by the node's address.</summary>
     public SortedDictionary<string, int> WorldsByNode { get; } = new(StringComparer.Ordinal);
 
@@ -147,7 +144,7 @@ internal sealed class PlayerCrowd : IDisposable
         for (var i = 0; i < players; i++)
         {
             var player = await LeanPlayer
-                .JoinAsync(login, socket, _sockets, address, Subscribes, cancellation)
+                .JoinAsync(login, socket, _sockets, address, cancellation)
                 .ConfigureAwait(false);
             lock (_players)
                 _players.Add(player);

@@ -10,10 +10,10 @@ internal abstract class Bot(GameClient client, int seed)
     private const int ReactionMsMin = 150;
     private const int ReactionMsMax = 350;
 
-    // What all bots of this process have done, by name.
-    private static readonly ConcurrentDictionary<string, long> Counts = new();
-
     private long _decidesAtMs;
+
+    /// <summary>What all bots of this process have done, by name.</summary>
+    public static ConcurrentDictionary<string, long> Counts { get; } = new();
 
     protected GameClient Client => client;
 
@@ -51,26 +51,31 @@ internal abstract class Bot(GameClient client, int seed)
         {
             if (bots[index] is not { } bot)
                 return;
-            if (NowMs >= bot._decidesAtMs)
-            {
-                bot._decidesAtMs = NowMs + bot.Random.Next(ReactionMsMin, ReactionMsMax);
-                bot.Decide();
-            }
-
-            bot.OnFrame();
-            bot.Client.Update();
+            bot.Frame();
             isConnected[index] = setup.IsConnected(bot.Client, index);
         }
     }
 
-    protected static void Count(string name, long amount = 1) =>
+    public void Frame()
+    {
+        if (NowMs >= _decidesAtMs)
+        {
+            _decidesAtMs = NowMs + Random.Next(ReactionMsMin, ReactionMsMax);
+            Decide();
+        }
+
+        OnFrame();
+        client.Update();
+    }
+
+    public static void Count(string name, long amount = 1) =>
         Counts.AddOrUpdate(name, amount, (_, sum) => sum + amount);
 
     /// <summary>The key to hold on one axis: -1, 0 or 1.</summary>
     protected static sbyte Toward(double distance) => (sbyte)(Math.Abs(distance) < 0.4 ? 0 : Math.Sign(distance));
 
     /// <summary>Calls a reducer, and counts the call once the server has accepted it.</summary>
-    protected void Call(string name, ReducerCall call) =>
+    public static void Call(GameClient client, string name, ReducerCall call) =>
         client
             .CallAsync(call)
             .ContinueWith(
@@ -79,6 +84,8 @@ internal abstract class Bot(GameClient client, int seed)
                 TaskContinuationOptions.ExecuteSynchronously,
                 TaskScheduler.Default
             );
+
+    protected void Call(string name, ReducerCall call) => Call(client, name, call);
 
     protected abstract void Decide();
 

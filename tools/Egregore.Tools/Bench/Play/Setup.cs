@@ -42,8 +42,19 @@ internal sealed record Setup(PlayPart Part)
     /// <param name="command">The players' process. It writes "waiting", reads a line, and writes "playing".</param>
     /// <param name="measure">Gets the server, the players and their link.</param>
     /// <param name="cancellation">Ends both processes.</param>
-    public async Task<T> RunAsync<T>(
+    public Task<T> RunAsync<T>(
         string[] command,
+        Func<ChildProcess, ChildProcess, LossyLink, Task<T>> measure,
+        CancellationToken cancellation
+    ) => RunAsync([.. NetProgram.Command, "match", Json], command, DirectMs, measure, cancellation);
+
+    /// <summary>
+    /// The same for any server's command line, which gets a folder for its data as its last argument.
+    /// </summary>
+    public static async Task<T> RunAsync<T>(
+        string[] arguments,
+        string[] command,
+        int directMs,
         Func<ChildProcess, ChildProcess, LossyLink, Task<T>> measure,
         CancellationToken cancellation
     )
@@ -51,21 +62,12 @@ internal sealed record Setup(PlayPart Part)
         var data = Directory.CreateTempSubdirectory("egregore-bench-");
         try
         {
-            string[] serve =
-            [
-                "env",
-                EarlyTiering,
-                LastingCompiler,
-                .. NetProgram.Command,
-                "match",
-                Json,
-                data.FullName,
-            ];
+            string[] serve = ["env", EarlyTiering, LastingCompiler, .. arguments, data.FullName];
             await using var server = LossyLink.Start(LossyLink.ServerAddress, serve);
             await using var players = LossyLink.Start(LossyLink.PlayersAddress, command);
             await server.ReadAsync("listening", NetProgram.WaitTimeout, cancellation).ConfigureAwait(false);
             await players.ReadAsync("waiting", NetProgram.WaitTimeout, cancellation).ConfigureAwait(false);
-            using var link = new LossyLink(server, players, directMs: DirectMs);
+            using var link = new LossyLink(server, players, directMs: directMs);
             await players.WriteAsync("").ConfigureAwait(false);
             await players.ReadAsync("playing", NetProgram.WaitTimeout, cancellation).ConfigureAwait(false);
             return await measure(server, players, link).ConfigureAwait(false);
@@ -107,8 +109,11 @@ internal sealed record Setup(PlayPart Part)
         }
 
         await using var server = await EgregoreServer.StartAsync(game, options).ConfigureAwait(false);
-        NetProgram.Answer("listening", () => Environment.CpuUsage.TotalTime.TotalSeconds - CompilerSeconds());
+        NetProgram.Answer("listening", CpuSeconds);
     }
+
+    /// <summary>This process's CPU time, without that of tiered compilation.</summary>
+    public static double CpuSeconds() => Environment.CpuUsage.TotalTime.TotalSeconds - CompilerSeconds();
 
     /// <summary>A player who cannot link still exchanges datagrams with the server.</summary>
     public Task<GameClient> JoinAsync(int index) =>

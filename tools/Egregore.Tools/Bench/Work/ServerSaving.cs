@@ -48,7 +48,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
         context.Log("work: the same with a helper ...");
         var helped = await MeasureAsync(hasHelper: true, cancellation).ConfigureAwait(false);
 
-        var blasts = $"{Rooms * BlastsEach} blasts in {Rooms} rooms of the arena, whose players subscribe to no rows";
+        var blasts = $"{Rooms * BlastsEach} blasts in {Rooms} rooms of the arena";
         var paths =
             $"{PathTasks} tasks of {TripsEach} trips of the village's NPCs, {helped[1].MegafuelEach} M fuel each";
         yield return Saving("work.server_saving", alone[0] + alone[1], helped[0] + helped[1], $"{blasts}, and {paths}");
@@ -177,7 +177,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
         var login = new ServerLogin(http);
         var world = await login.FindAsync($"/ws/{room}", cancellation).ConfigureAwait(false);
         using var player = await LeanPlayer
-            .JoinAsync(login, world, sockets, "127.0.0.1", subscribes: false, cancellation)
+            .JoinAsync(login, world, sockets, "127.0.0.1", cancellation)
             .ConfigureAwait(false);
         for (var i = 0; i < count; i++)
         {

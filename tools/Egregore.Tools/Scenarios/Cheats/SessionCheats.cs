@@ -89,7 +89,7 @@ internal sealed class Accusers : Modification
         player.Client.Filter = (_, message, send) =>
         {
             EnvelopeCodec.TryRead(message, out var envelope);
-            if (!envelope.HasTarget && envelope.Header.Kind is Kind.Hello or Kind.Ping or Kind.Subscribe)
+            if (!envelope.HasTarget && envelope.Header.Kind is Kind.Hello or Kind.Ping or Kind.DeltaAck)
                 send(message);
         };
         return player;

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
+using Egregore.World.Replication;
 
 namespace Egregore.World.Journal;
 
@@ -115,6 +116,33 @@ internal sealed class FieldShape
             _ => Convert.ToString(value, CultureInfo.InvariantCulture)!,
         };
 
+    /// <summary>The numbers that a value consists of.</summary>
+    /// <param name="path">The value's name, to which the names of struct members are appended with dots.</param>
+    /// <param name="offset">The value's offset.</param>
+    /// <param name="perUnit">See <see cref="Number.PerUnit"/>.</param>
+    public IEnumerable<Number> Numbers(string path, int offset = 0, int perUnit = 1)
+    {
+        if (IsStruct)
+        {
+            perUnit = Declared!.Name.Split('.')[^1] == nameof(Position) ? Position.RawPerUnit : 1;
+            return _fields.SelectMany(
+                (field, i) => field.Shape.Numbers($"{path}.{Declared.Members[i].Name}", offset + field.Offset, perUnit)
+            );
+        }
+
+        var type = (_encoding, Size) switch
+        {
+            (Encoding.Real, _) => Size == sizeof(float) ? LaneType.Float32 : LaneType.Float64,
+            (Encoding.Signed, _) => Size == 1 ? LaneType.Int8
+            : Size == 2 ? LaneType.Int16
+            : LaneType.Int32,
+            _ => Size == 1 ? LaneType.UInt8
+            : Size == 2 ? LaneType.UInt16
+            : LaneType.UInt32,
+        };
+        return [new Number(path, offset, Size, type, perUnit)];
+    }
+
     public object Read(ReadOnlySpan<byte> bytes)
     {
         switch (_encoding)
@@ -165,4 +193,12 @@ internal sealed class FieldShape
     }
 
     private static int Align(int offset, int alignment) => (offset + alignment - 1) / alignment * alignment;
+
+    /// <summary>A number within a value.</summary>
+    /// <param name="Path">Its name, as in <c>at.x</c>.</param>
+    /// <param name="Offset">In bytes.</param>
+    /// <param name="Size">In bytes.</param>
+    /// <param name="Type">For an integer of 64 bits, that of 32.</param>
+    /// <param name="PerUnit">256 for a coordinate of a position, which counts in such parts; otherwise 1.</param>
+    public readonly record struct Number(string Path, int Offset, int Size, LaneType Type, int PerUnit);
 }

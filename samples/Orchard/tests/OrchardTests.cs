@@ -1,0 +1,112 @@
+using Egregore;
+using Egregore.Testing;
+using Xunit;
+using static Orchard;
+
+/// <summary>The real server and real clients, on a virtual clock and network. Run: dotnet test tests</summary>
+public sealed class OrchardTests
+{
+    private static readonly Position SlimesLair = Valley.Map.Find('s').MinBy(Valley.Well.DistanceTo);
+
+    private readonly TestWorld<Orchard> _world = new(options: new() { Network = new() { DirectLinks = false } });
+
+    [Fact]
+    public void A_hero_defeats_a_slime_and_keeps_its_reward_through_a_restart()
+    {
+        var ada = _world.Join("Ada");
+        Walk([ada], SlimesLair);
+        var slime = Nearest(ada, Kind.Slime);
+
+        for (var i = 0; i < 20 && ada.PositionOf(slime) is { } at; i++)
+        {
+            Walk([ada], at);
+            ada.BeginCall(Calls.Strike(slime));
+            _world.Advance(StrikeMs / 1_000.0);
+        }
+
+        var hero = ada.Sees<Hero>(ada.Id)!;
+        Assert.Equal((5, 3), (hero.Xp, hero.Left));
+        Assert.True(hero.Gold > 0 || ada.Rows<Purse>().Count == 1);
+        _world.Restart();
+        _world.AdvanceUntil(() => ada.IsConnected);
+        Assert.Equal(5, ada.Sees<Hero>(ada.Id)?.Xp);
+    }
+
+    [Fact]
+    public void A_monster_pursues_its_attacker_through_a_crowd()
+    {
+        var heroes = Enumerable.Range(0, 20).Select(i => _world.Join($"Hero {i}")).ToArray();
+        var ada = heroes[^1];
+        Walk(heroes, SlimesLair);
+        var slime = Nearest(ada, Kind.Slime);
+        Walk(heroes, ada.PositionOf(slime)!.Value);
+        Walk([ada], ada.PositionOf(slime)!.Value);
+
+        ada.Call(Calls.Strike(slime));
+        ada.Move(ClickToMoveInput.To(Position.At(ada.Position.X, ada.Position.Y - 9)));
+        _world.Advance(7);
+
+        var hurt = ada.Rows<Fighter>().Where(one => one.Kind == Kind.Hero && one.Health < one.HealthMax);
+        Assert.Equal(ada.Id, Assert.Single(hurt).Id);
+    }
+
+    [Fact]
+    public void The_road_leads_to_the_cave_where_the_Rotking_grows_with_each_attacker()
+    {
+        TestPlayer[] heroes = [_world.Join("Ada"), _world.Join("Bob")];
+        for (var second = 0; second < 120 && heroes.Any(hero => hero.Position.Y < 280); second++)
+        {
+            foreach (var hero in heroes)
+                hero.Move(hero.Position.Y < 280 ? ClickToMoveInput.To(Ahead(hero.Position)) : default);
+            _world.Advance(1);
+        }
+
+        var boss = Nearest(heroes[0], Kind.Rotking);
+        _world.AdvanceUntil(() =>
+        {
+            foreach (var hero in heroes)
+                hero.Move(ClickToMoveInput.To(hero.PositionOf(boss) ?? hero.Position));
+            return heroes.All(hero => hero.PositionOf(boss)?.DistanceTo(hero.Position) < 2);
+        });
+        Array.ForEach(heroes, hero => hero.Call(Calls.Strike(boss)));
+
+        Assert.Equal(3_500, heroes[1].Sees<Fighter>(boss)?.HealthMax);
+
+        static Position Ahead(Position at) =>
+            at.Y > 210 ? Valley.Entrance : Valley.Map.Find('.').First(road => road.Y > at.Y + 14);
+    }
+
+    [Fact]
+    public void A_hero_receives_only_its_own_character_and_the_fighters_in_sight()
+    {
+        var (ada, bob) = (_world.Join("Ada"), _world.Join("Bob"));
+        _world.Advance(3);
+
+        Assert.Equal(ada.Id, Assert.Single(ada.Rows<Hero>()).Player);
+        Assert.NotNull(ada.Sees<Fighter>(bob.Id));
+        Assert.InRange(ada.Rows<Fighter>().Count, 2, 30);
+        Assert.Empty(ada.Rows<Lair>());
+    }
+
+    [Fact]
+    public void Skills_and_swords_must_be_earned()
+    {
+        var ada = _world.Join("Ada");
+
+        Assert.Contains("level 2", Assert.Throws<ReducerRejectedException>(() => ada.Call(Calls.Whirl())).Message);
+        Assert.Contains("10 gold", Assert.Throws<ReducerRejectedException>(() => ada.Call(Calls.Forge())).Message);
+    }
+
+    private static PeerId Nearest(TestPlayer hero, Kind kind) =>
+        hero.Rows<Fighter>()
+            .Where(one => one.Kind == kind)
+            .MinBy(one => hero.PositionOf(one.Id)?.DistanceTo(hero.Position))!
+            .Id;
+
+    private void Walk(TestPlayer[] heroes, Position to)
+    {
+        Array.ForEach(heroes, hero => hero.Move(ClickToMoveInput.To(to)));
+        _world.AdvanceUntil(() => heroes.All(hero => hero.Position.DistanceTo(to) < 1));
+        Array.ForEach(heroes, hero => hero.Stop());
+    }
+}

@@ -1,0 +1,106 @@
+using System.Globalization;
+using System.Text;
+using Microsoft.CodeAnalysis;
+using static Egregore.Generator.Game.Symbols;
+
+namespace Egregore.Generator.Game;
+
+/// <summary>Reads how far, how exactly and how urgently a table's rows are sent.</summary>
+internal static class ReplicationReader
+{
+    /// <summary>The attributes that only a table's fields can have.</summary>
+    public static readonly string[] Attributes = ["Private", "Precision", "Nearby"];
+
+    /// <summary>The attributes whose fields clients need.</summary>
+    private static readonly string[] Public = ["Key", "Owner", "Nearby", "Cell", "Smooth", "Precision", "Ranked"];
+
+    /// <summary>The error for one of these attributes outside of a table, where it would do nothing.</summary>
+    public static GameError? Misplaced(ISymbol parameter, string attribute) =>
+        VisibilityReader.IsField(parameter)
+            ? null
+            : new GameError(
+                GameErrorKind.Replication,
+                SourceLocation.Of(parameter),
+                $"[{attribute}] does nothing on {parameter.Name}: put it on a field of a [Table] record"
+            );
+
+    /// <summary>The calls on the table's definition, as code.</summary>
+    /// <param name="context">Receives errors.</param>
+    /// <param name="record">The table.</param>
+    /// <param name="members">Its fields and computed properties.</param>
+    /// <param name="table">Its attribute.</param>
+    public static string Of(DeclarationContext context, INamedTypeSymbol record, ISymbol[] members, AttributeData table)
+    {
+        var code = new StringBuilder(Argument(table, "Atomic") is true ? ".Atomic()" : "");
+        var isValid = true;
+        var hasCell = With("Cell").Any() || members.Any(member => ManagedFields.Managed(TypeOf(member)) is not null);
+        if (Argument(table, "Range") is int range)
+        {
+            code.Append($".WithinRange({range})");
+            Check(record, hasCell, $"the Range of {record.Name} needs a [Cell] on a field of type Position or Cell");
+            Check(record, range is >= 1 and <= 256, $"the Range of {record.Name} is {range}: use 1 to 256");
+        }
+
+        foreach (var (field, i) in With("Nearby").Select((field, i) => (field, i)))
+        {
+            code.Append(Find(field, "Key") is null ? $".NearPlayer(static row => row.@{field.Name})" : ".NearPlayer()");
+            Check(
+                field,
+                TypeOf(field).ToDisplayString() == PlayerType,
+                $"{field.Name} must be a PeerId to be [Nearby]"
+            );
+            Check(field, i == 0 && !hasCell, $"a row of {record.Name} has one place: use one [Nearby] or one [Cell]");
+        }
+
+        foreach (var (member, i) in With("Priority").Select((member, i) => (member, i)))
+        {
+            code.Append($".Priority(static row => row.@{member.Name})");
+            var isNumber =
+                TypeOf(member).SpecialType
+                is >= SpecialType.System_SByte
+                    and <= SpecialType.System_Double
+                    and not SpecialType.System_Decimal;
+            Check(member, i == 0 && isNumber, $"give {record.Name} one [Priority], on a number");
+        }
+
+        foreach (var field in With("Precision"))
+        {
+            var step = Find(field, "Precision")!.ConstructorArguments.FirstOrDefault().Value as double? ?? 0;
+            code.Append(
+                $".Precision(\"{GameNames.Snake(field.Name)}\", {step.ToString("R", CultureInfo.InvariantCulture)})"
+            );
+            Check(field, step is > 0 and < double.PositiveInfinity, $"the precision of {field.Name} must be above 0");
+            Check(
+                field,
+                Find(field, "Key") is null && Smoothing.Blend(TypeOf(field), field.Name) is not null,
+                $"{field.Name} cannot be quantized: use float, double, an integer of up to 32 bits, or a struct of "
+                    + "these such as Position, not nullable and not the key"
+            );
+        }
+
+        foreach (var field in With("Private"))
+        {
+            var other = Public.FirstOrDefault(name => Find(field, name) is not null);
+            other ??= ManagedFields.Managed(TypeOf(field)) is null ? null : "Smooth";
+            Check(field, other is null, $"clients need {field.Name}, because it is [{other}]: remove [Private]");
+        }
+
+        var cleared = string.Join(", ", With("Private").Select(field => $"@{field.Name} = {EmptyOf(TypeOf(field))}"));
+        code.Append(cleared.Length == 0 ? "" : $".PrivateFields(static row => row with {{ {cleared} }})");
+        return isValid ? code.ToString() : "";
+
+        IEnumerable<ISymbol> With(string attribute) => members.Where(member => Find(member, attribute) is not null);
+
+        void Check(ISymbol symbol, bool holds, string problem)
+        {
+            isValid &= holds;
+            if (!holds)
+                context.Fail(GameErrorKind.Replication, symbol, problem);
+        }
+    }
+
+    private static string EmptyOf(ITypeSymbol type) =>
+        type.SpecialType == SpecialType.System_String ? "\"\""
+        : type is IArrayTypeSymbol || type.Name == "ImmutableArray" ? "[]"
+        : "default";
+}

@@ -1,0 +1,117 @@
+namespace Egregore;
+
+/// <summary>
+/// Paths on a <see cref="TileMap"/>: A* over its tiles (Hart, Nilsson and Raphael, 1968), and then string pulling,
+/// which drops each corner that a straight line can skip. It uses only integers, and no two candidates rank equally, so
+/// all machines find the same path.
+/// </summary>
+/// <param name="map">The tiles.</param>
+/// <param name="step">The tables that open doors in a motion's step.</param>
+/// <param name="isDoorOpen">Opens doors outside of a step; otherwise null.</param>
+internal readonly ref struct TilePaths(TileMap map, StepContext step, Func<int, int, bool>? isDoorOpen = null)
+{
+    /// <summary>A search ends after this many tiles, which takes about 0.3 ms on a server.</summary>
+    public const int VisitedMax = 2_048;
+
+    private const int Straight = 10;
+    private const int Diagonal = 14;
+
+    private readonly StepContext _step = step;
+
+    /// <summary>
+    /// The centres of the tiles of a path, without the start. The last point is the goal, if reached.
+    /// </summary>
+    public List<Position> Search(Position from, Position to)
+    {
+        if (IsWalkable(from, to))
+            return [to];
+        var (start, goal) = (TileOf(from), TileOf(to));
+        var reached = new Dictionary<int, (int Cost, int Previous)> { [start] = (0, start) };
+        var open = new PriorityQueue<int, long>();
+        var best = start;
+        open.Enqueue(start, 0);
+        for (var visited = 0; visited < VisitedMax && best != goal && open.TryDequeue(out var tile, out _); visited++)
+        {
+            best = Estimate(tile, goal) < Estimate(best, goal) ? tile : best;
+            var (x, y, cost) = (tile % map.Width, tile / map.Width, reached[tile].Cost);
+            for (var i = 0; i < 9; i++)
+            {
+                var (dx, dy) = ((i % 3) - 1, (i / 3) - 1);
+                var (next, nextCost) = (tile + (dy * map.Width) + dx, cost + (dx * dy == 0 ? Straight : Diagonal));
+                var isCheaper = !reached.TryGetValue(next, out var known) || nextCost < known.Cost;
+                if (
+                    !isCheaper
+                    || !IsFree(x + dx, y + dy)
+                    || (dx * dy != 0 && !(IsFree(x + dx, y) && IsFree(x, y + dy)))
+                )
+                {
+                    continue;
+                }
+                reached[next] = (nextCost, tile);
+                // Among equal totals, the tile nearest to the goal comes first.
+                var left = Estimate(next, goal);
+                open.Enqueue(next, ((long)(nextCost + left) << 44) | ((long)Math.Min(left, 0xFFFF) << 28) | (uint)next);
+            }
+        }
+
+        List<Position> path = [best == goal && IsFree(to.RawX >> 8, to.RawY >> 8) ? to : CentreOf(best)];
+        for (var tile = reached[best].Previous; tile != start; tile = reached[tile].Previous)
+            path.Add(CentreOf(tile));
+        path.Reverse();
+        return path;
+    }
+
+    /// <summary>The index of the last point of a path that a straight walk reaches, from a given index on.</summary>
+    public int Pull(Position from, List<Position> path, int first)
+    {
+        while (first + 1 < path.Count && IsWalkable(from, path[first + 1]))
+            first++;
+        return first;
+    }
+
+    /// <summary>Whether a player's box touches only free tiles on a straight walk.</summary>
+    public bool IsWalkable(Position from, Position to)
+    {
+        const int Half = MotionEffects.HalfWidth - 1;
+        (from, to) = from.RawX <= to.RawX ? (from, to) : (to, from);
+        for (var x = (from.RawX - Half) >> 8; x <= (to.RawX + Half) >> 8; x++)
+        {
+            // The heights of the box's centre when it begins and ends to overlap this column.
+            var (first, last) = (HeightAt((x << 8) - Half, from.RawY), HeightAt((x << 8) + 255 + Half, to.RawY));
+            for (var y = (Math.Min(first, last) - Half) >> 8; y <= (Math.Max(first, last) + Half) >> 8; y++)
+            {
+                if (!IsFree(x, y))
+                    return false;
+            }
+        }
+
+        return true;
+
+        int HeightAt(int x, int ifVertical) =>
+            from.RawX == to.RawX
+                ? ifVertical
+                : from.RawY
+                    + (int)(
+                        ((long)to.RawY - from.RawY)
+                        * (Math.Clamp(x, from.RawX, to.RawX) - (long)from.RawX)
+                        / ((long)to.RawX - from.RawX)
+                    );
+    }
+
+    private bool IsFree(int x, int y) => map.IsWalkable(_step, x, y, isDoorOpen);
+
+    private int TileOf(Position at) =>
+        (Math.Clamp(at.RawY >> 8, 0, map.Height - 1) * map.Width) + Math.Clamp(at.RawX >> 8, 0, map.Width - 1);
+
+    private Position CentreOf(int tile) => Position.At((tile % map.Width) + 0.5, (tile / map.Width) + 0.5);
+
+    /// <summary>The octile distance.</summary>
+    private int Estimate(int from, int to)
+    {
+        var (dx, dy) = (
+            Math.Abs((from % map.Width) - (to % map.Width)),
+            Math.Abs((from / map.Width) - (to / map.Width))
+        );
+        return (Straight * Math.Max(dx, dy)) + ((Diagonal - Straight) * Math.Min(dx, dy));
+    }
+}

@@ -1,0 +1,322 @@
+using System.Runtime.InteropServices;
+using Egregore.Wire;
+
+namespace Egregore.World.Replication;
+
+/// <summary>The part of a <see cref="Feed"/> that reads the table's rows.</summary>
+internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> table) : Feed(publisher, table)
+    where TRow : class, IFlatTable<TRow>
+    where TKey : notnull, IComparable<TKey>
+{
+    // A longer step of the clock would say nothing about a row's speed.
+    private const int StepMsMax = 1_000;
+
+    // With unbounded weights, a row could wait for ever.
+    private const double PriorityMin = 0.1;
+    private const double PriorityMax = 10;
+
+    // How often a visibility rule that reads positions runs again.
+    private const int PositionsMs = 100;
+
+    private readonly TableDefinition<TRow, TKey> _type = table.Typed;
+
+    // The changes since the last flush: each row before all of them, and after all of them.
+    private readonly Dictionary<TKey, (TRow? Before, TRow? After)> _changes = [];
+    private readonly Dictionary<TKey, Entry> _entries = [];
+    private readonly HashSet<Entry> _moving = [];
+
+    // The changed rows whose place or audience may be different now.
+    private readonly List<(TKey Key, TRow? Row)> _displaced = [];
+    private readonly HashSet<Audience> _toEvaluate = [];
+
+    // By ordinal: the tables that the rule has ever read.
+    private readonly bool[] _ruleReads = new bool[table.Typed.HasRule ? table.Database.Tables.Length : 0];
+    private readonly StepThrottle _throttle = new();
+    private long _evaluations;
+    private long _evaluatedMs;
+    private long _steppedMs;
+
+    public override void Record(in RowChange change)
+    {
+        if (Views.Count == 0)
+            return;
+        var key = _type.Key((TRow)(change.After ?? change.Before)!);
+        ref var known = ref CollectionsMarshal.GetValueRefOrAddDefault(_changes, key, out var exists);
+        known = (exists ? known.Before : (TRow?)change.Before, (TRow?)change.After);
+    }
+
+    public override void Encode(bool[] changedTables, long smoothTimeMs, long nowMs)
+    {
+        var stepMs = _changes.Count > 0 && Encoder.Layout.SmoothCount > 0 ? Step(smoothTimeMs) : 0;
+        foreach (var (key, (before, after)) in _changes)
+        {
+            if (after is not null && _entries.TryGetValue(key, out var entry))
+                Update(entry, after, stepMs);
+            if (before is null || after is null || IsDisplaced(before, after))
+                _displaced.Add((key, after));
+        }
+
+        if (stepMs > 0)
+        {
+            // Clients would move these rows on.
+            foreach (var entry in _moving)
+            {
+                if (!_changes.ContainsKey(_type.Key((TRow)entry.Row)))
+                    Update(entry, (TRow)entry.Row, stepMs);
+            }
+
+            foreach (var view in Views)
+            {
+                if (view.MovingCount > 0)
+                    view.MarkDue();
+            }
+        }
+
+        var isStale = _type.Rule is { ReadsPositions: true } && nowMs - _evaluatedMs >= PositionsMs;
+        for (var i = 0; i < _ruleReads.Length; i++)
+            isStale |= _ruleReads[i] && changedTables[i];
+        _changes.Clear();
+        if (!isStale || Views.Count == 0)
+            return;
+        _evaluatedMs = nowMs;
+        for (var i = 0; _type.Rule!.IsByTeam && i < Views.Count; i++)
+            SetAudience(Views[i], ObserverOf(Views[i].Viewer.Player));
+        _toEvaluate.UnionWith(Audiences.Values);
+    }
+
+    public override void Distribute()
+    {
+        foreach (var (key, row) in _displaced)
+            Assign(key, row);
+        foreach (var channel in Loading)
+        {
+            if (channel.Views.Count == 0 || _toEvaluate.Contains(channel.Audience))
+                continue;
+            if (_type.Rule?.Select is not null)
+                _toEvaluate.Add(channel.Audience);
+            else
+                Fill(channel, evaluation: 0);
+        }
+
+        foreach (var audience in _toEvaluate)
+            Evaluate(audience);
+        Loading.ForEach(static channel => channel.IsLoading = false);
+        Loading.Clear();
+        _displaced.Clear();
+        _toEvaluate.Clear();
+    }
+
+    public override double PriorityOf(Entry entry)
+    {
+        var weight = _type.PriorityOf is null ? 1 : Run((TRow)entry.Row, static (feed, row) => feed.MeterPriority(row));
+        return weight > PriorityMin ? Math.Min(weight, PriorityMax) : PriorityMin;
+    }
+
+    public override IEnumerable<object> RowsOf(View view) =>
+        view.Audience is not { } audience
+            ? []
+            : table
+                .Rows.Where(row =>
+                    Find(row) is { } entry
+                    && audience.Members.GetValueOrDefault(entry)?.Channel.Views.Contains(view) == true
+                )
+                .Select(_type.ForClients);
+
+    protected override Entry? Find(object row) => _entries.GetValueOrDefault(_type.Key((TRow)row));
+
+    protected override void Forget(Entry entry)
+    {
+        _entries.Remove(_type.Key((TRow)entry.Row));
+        _moving.Remove(entry);
+    }
+
+    protected override Observer? ObserverOf(PeerId player) =>
+        !_type.IsPrivate ? default(Observer)
+        : _type.Rule is not { IsByTeam: true } ? new Observer(player, 0)
+        : Run(player, static (feed, player) => feed.Table.ObserverOf(player, feed._throttle));
+
+    private Table<TRow, TKey> Table => table;
+
+    /// <summary>
+    /// Advances the clock if this flush has a step of the loop that moves the rows, and not just a call that has moved
+    /// a few. Returns by how much.
+    /// </summary>
+    private long Step(long smoothTimeMs)
+    {
+        var moved = 0;
+        foreach (var (before, after) in _changes.Values)
+            moved += before is not null && after is not null && _type.DiffersSmoothly(before, after) ? 1 : 0;
+        var stepMs = Math.Min(smoothTimeMs - _steppedMs, StepMsMax);
+        if (moved == 0 || stepMs <= 0 || (2 * moved < _moving.Count && stepMs < StepMsMax))
+            return 0;
+        (_steppedMs, ClockMs) = (smoothTimeMs, ClockMs + stepMs);
+        return stepMs;
+    }
+
+    private RowVersion Encode(TRow row, RowVersion? last, double[] motion, long stepMs)
+    {
+        row = _type.ForClients(row);
+        table.Database.Scratch.Clear();
+        var bytes = table.Database.Scratch.GetSpan(row.SizeMax);
+        return Encoder.Encode(bytes[..row.Write(bytes)], last, motion, ClockMs, stepMs);
+    }
+
+    private void Update(Entry entry, TRow row, long stepMs)
+    {
+        var had = entry.Version;
+        (entry.Row, entry.Version) = (row, Encode(row, had, entry.Motion, stepMs));
+        if (entry.Version == had)
+            return;
+        if (entry.Version.IsMoving != had.IsMoving)
+            _ = had.IsMoving ? _moving.Remove(entry) : _moving.Add(entry);
+        foreach (var member in entry.Members)
+        {
+            foreach (var view in member.Channel.Views)
+                view.Change(member, had);
+        }
+    }
+
+    private bool IsDisplaced(TRow before, TRow after) =>
+        PlaceOf(before) != PlaceOf(after)
+        || _type.OwnerOf?.Invoke(before) != _type.OwnerOf?.Invoke(after)
+        || (_type.Rule is { Test: not null } rule && rule.InputsDiffer?.Invoke(before, after) != false);
+
+    private Place PlaceOf(TRow row) =>
+        _type.Range > 0 ? Place.Of(_type.CellOf!(row))
+        : _type.NearPlayerOf is { } playerOf ? Place.Of(playerOf(row))
+        : default;
+
+    /// <summary>Decides which audiences see a changed row, and where. The row is null if it was deleted.</summary>
+    private void Assign(TKey key, TRow? row)
+    {
+        var entry = _entries.GetValueOrDefault(key);
+        var place = row is null ? default : PlaceOf(row);
+        if (row is not null && _type.Rule is not null)
+        {
+            foreach (var audience in Audiences.Values)
+            {
+                if (!_toEvaluate.Contains(audience))
+                    Show(audience, row, ChannelFor(audience, row, place), evaluation: 0);
+            }
+
+            return;
+        }
+
+        var observer = row is null ? (Observer?)null : new Observer(_type.OwnerOf?.Invoke(row) ?? default, 0);
+        var target =
+            observer is { } some && (!_type.IsPrivate || !some.Player.IsNone)
+                ? Audiences.GetValueOrDefault(some)
+                : null;
+        for (var i = (entry?.Members.Count ?? 0) - 1; i >= 0; i--)
+        {
+            if (entry!.Members[i].Channel.Audience is var audience && audience != target)
+                Move(audience, entry, to: null);
+        }
+
+        if (target is not null)
+            Show(target, row!, target.Channels.GetValueOrDefault(place), evaluation: 0);
+    }
+
+    /// <summary>The channel in which an audience sees a row; null if it does not.</summary>
+    private Channel? ChannelFor(Audience audience, TRow row, Place place)
+    {
+        if (!audience.Channels.TryGetValue(place, out var channel))
+            return null;
+        if (_type.Rule?.Select is null)
+            return Sees(audience, row) ? channel : null;
+        // Such a rule has no answer for one row.
+        _toEvaluate.Add(audience);
+        return Find(row) is { } entry && audience.Members.ContainsKey(entry) ? channel : null;
+    }
+
+    private bool Sees(Audience audience, TRow row) =>
+        !_type.IsPrivate
+        || (_type.OwnerOf?.Invoke(row) == audience.Observer.Player)
+        || (
+            _type.Rule?.Test is not null
+            && Run((audience.Observer, row), static (feed, on) => feed.Table.Test(on.Observer, on.row, feed._throttle))
+        );
+
+    private void Show(Audience audience, TRow row, Channel? channel, long evaluation)
+    {
+        var key = _type.Key(row);
+        if (!_entries.TryGetValue(key, out var entry) && channel is not null)
+        {
+            var motion = Encoder.Layout.SmoothCount == 0 ? [] : new double[2 * Encoder.Layout.SmoothCount];
+            _entries.Add(key, entry = new Entry(row, Encode(row, null, motion, 0), motion));
+        }
+
+        if (entry is not null)
+            Move(audience, entry, channel, evaluation);
+    }
+
+    /// <summary>
+    /// Adds the visible rows of a place to its channel, without a rule that selects all rows at once.
+    /// </summary>
+    private void Fill(Channel channel, long evaluation)
+    {
+        Publisher.ShowDurableState();
+        var rows =
+            _type.Range > 0 ? table.Cells!.Rows(channel.Place.Cell)
+            : _type.IsNearPlayer ? table.RowsNear(channel.Place.Player)
+            : _type.Rule is null && _type.IsPrivate ? table.RowsOwnedBy(channel.Audience.Observer.Player)
+            : table.Rows;
+        foreach (var row in rows)
+        {
+            if (Sees(channel.Audience, row))
+                Show(channel.Audience, row, channel, evaluation);
+        }
+    }
+
+    /// <summary>Runs the rule for all rows in an audience's places.</summary>
+    private void Evaluate(Audience audience)
+    {
+        var evaluation = ++_evaluations;
+        if (_type.Rule!.Select is null)
+        {
+            foreach (var channel in audience.Channels.Values)
+                Fill(channel, evaluation);
+        }
+        else if (audience.Channels.Count > 0)
+        {
+            var rows = Run(audience.Observer, static (feed, observer) => feed.Table.Select(observer, feed._throttle));
+            if (_type.OwnerOf is not null)
+                (rows ??= []).AddRange(table.RowsOwnedBy(audience.Observer.Player));
+            foreach (var row in rows ?? [])
+                Show(audience, row, audience.Channels.GetValueOrDefault(PlaceOf(row)), evaluation);
+        }
+
+        // A dictionary may lose items while it is enumerated.
+        foreach (var (entry, member) in audience.Members)
+        {
+            if (member.Evaluation != evaluation)
+                Move(audience, entry, to: null);
+        }
+    }
+
+    private double MeterPriority(TRow row)
+    {
+        using var scope = table.Database.Meter.BeginShort(_throttle);
+        return _type.PriorityOf!(row);
+    }
+
+    /// <summary>Runs the game's code. A bug in it must neither stop the world nor reveal a row.</summary>
+    private TResult? Run<TArgument, TResult>(TArgument argument, Func<Feed<TRow, TKey>, TArgument, TResult> code)
+    {
+        Publisher.ShowDurableState();
+        table.Database.RuleReads = _ruleReads.Length > 0 ? _ruleReads : null;
+        try
+        {
+            return code(this, argument);
+        }
+        catch (Exception exception) when (exception is not OutOfMemoryException)
+        {
+            Publisher.Output.VisibilityFailed(_type.Name, exception);
+            return default;
+        }
+        finally
+        {
+            table.Database.RuleReads = null;
+        }
+    }
+}

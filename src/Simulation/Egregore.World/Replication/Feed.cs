@@ -1,0 +1,238 @@
+using System.Runtime.InteropServices;
+
+namespace Egregore.World.Replication;
+
+/// <summary>Tracks which viewers should hold which rows of one table, and in which version.</summary>
+/// <remarks>
+/// <para>
+/// Viewers who may see the same rows form an <see cref="Audience"/>, whose rows are grouped into channels by their
+/// <see cref="Place"/>. A <see cref="View"/> covers some channels. A changed row is encoded once, and then noted in
+/// the views of its channels. Only rows in covered places are tracked, so unwatched parts of a world cost nothing.
+/// </para>
+/// <para>
+/// Loads and visibility rules read the durable state of the tables. Otherwise a rule could reveal a row that the same
+/// transaction has deleted, or act on a call that is then rolled back.
+/// </para>
+/// </remarks>
+/// <param name="publisher">Its world's.</param>
+/// <param name="table">A table that is not hidden.</param>
+internal abstract class Feed(Publisher publisher, Table table)
+{
+    /// <summary>What reading a row or opening a channel costs a <see cref="RowBudget"/>.</summary>
+    public const int BytesPerRead = 32;
+
+    /// <summary>
+    /// A cell is dropped only this much beyond the range, in 1/256 unit, so that it does not flicker.
+    /// </summary>
+    private const int HysteresisRaw = 8 * Position.RawPerUnit;
+
+    public Publisher Publisher => publisher;
+
+    public TableDefinition Definition => table.Definition;
+
+    public RowEncoder Encoder => field ??= new RowEncoder(Definition);
+
+    /// <summary>Advances with each step of the table's smoothed fields, in milliseconds.</summary>
+    public long ClockMs { get; protected set; }
+
+    protected List<View> Views { get; } = [];
+
+    protected Dictionary<Observer, Audience> Audiences { get; } = [];
+
+    /// <summary>The channels that have been opened in this flush.</summary>
+    protected List<Channel> Loading { get; } = [];
+
+    /// <summary>Adds a durable change to the next flush.</summary>
+    public abstract void Record(in RowChange change);
+
+    /// <summary>The first phase of a flush: encodes the changed rows.</summary>
+    /// <param name="changedTables">By ordinal, the tables that have changed.</param>
+    /// <param name="smoothTimeMs">The server time of the newest change of a smoothed field.</param>
+    /// <param name="nowMs">The world's time.</param>
+    public abstract void Encode(bool[] changedTables, long smoothTimeMs, long nowMs);
+
+    /// <summary>The last phase, after the views have moved: decides where each row is seen.</summary>
+    public abstract void Distribute();
+
+    /// <summary>What the game says about a row's importance; above 0.</summary>
+    public abstract double PriorityOf(Entry entry);
+
+    /// <summary>Makes a row go into a view's next delta, if it is waiting.</summary>
+    public void Hurry(View view, object row)
+    {
+        if (Find(row) is { } entry && view.Audience?.Members.GetValueOrDefault(entry) is { } member)
+        {
+            if (view.Pending.TryGetValue(member, out var pending))
+                view.Pending[member] = pending with { IsUrgent = true };
+        }
+    }
+
+    public View Open(Viewer viewer)
+    {
+        var view = new View(viewer, this);
+        Views.Add(view);
+        if (Definition.Range == 0)
+            view.Places.Add(Definition.IsNearPlayer ? Place.Of(viewer.Player) : default);
+        SetAudience(view, ObserverOf(viewer.Player));
+        // The cost must not depend on which hidden rows exist, or a player could search for them by its delay.
+        viewer.LoadedBytes += Definition.HasRule ? table.Count * (long)BytesPerRead : 0;
+        return view;
+    }
+
+    public void Close(View view)
+    {
+        Views.Remove(view);
+        view.Viewer.DueViews.Remove(view);
+        view.IsDue = true;
+        SetAudience(view, null);
+    }
+
+    /// <summary>Moves a view of a table with cells.</summary>
+    /// <param name="view">The view.</param>
+    /// <param name="at">The viewer's position.</param>
+    /// <param name="mayLoad">If false, it only loses cells.</param>
+    public void Follow(View view, Position at, bool mayLoad)
+    {
+        var range = (long)Definition.Range * Position.RawPerUnit;
+        var cells = view.Cells.Intersect(CellRange.Around(at, range + HysteresisRaw, Definition.IsFlat));
+        var wanted = CellRange.Around(at, range, Definition.IsFlat);
+        cells =
+            !mayLoad ? cells
+            : cells == CellRange.None ? wanted
+            : cells.Union(wanted);
+        if (cells == view.Cells)
+            return;
+        foreach (var cell in view.Cells.Except(cells))
+            Leave(view, Place.Of(cell));
+        foreach (var cell in cells.Except(view.Cells))
+            Enter(view, Place.Of(cell));
+        (view.Cells, view.Unsent) = (cells, view.Unsent | SectionParts.Cells);
+        // Only a client's steps need to know of an empty cell at once.
+        if (table.IsReadBySteps || view.Viewer.IsReset)
+            view.MarkDue();
+    }
+
+    /// <summary>Moves a view of a table whose rows follow players.</summary>
+    public void Follow(View view, List<PeerId> neighbours)
+    {
+        var wanted = publisher.Places;
+        wanted.Clear();
+        wanted.Add(Place.Of(view.Viewer.Player));
+        foreach (var player in neighbours)
+            wanted.Add(Place.Of(player));
+        // A hash set may lose items while it is enumerated.
+        foreach (var place in view.Places)
+        {
+            if (!wanted.Remove(place))
+                Leave(view, place);
+        }
+
+        foreach (var place in wanted)
+            Enter(view, place);
+    }
+
+    /// <summary>The rows that a view's client holds or is about to get, without their private fields.</summary>
+    public abstract IEnumerable<object> RowsOf(View view);
+
+    protected abstract Entry? Find(object row);
+
+    protected abstract void Forget(Entry entry);
+
+    /// <summary>The audience of a player; null if it sees nothing.</summary>
+    protected abstract Observer? ObserverOf(PeerId player);
+
+    protected void SetAudience(View view, Observer? observer)
+    {
+        if (view.Audience?.Observer == observer)
+            return;
+        foreach (var place in view.Places)
+            Unlisten(view, place);
+        if (view.Audience is { } old && --old.ViewCount == 0)
+            Audiences.Remove(old.Observer);
+        view.Audience = observer is { } next
+            ? CollectionsMarshal.GetValueRefOrAddDefault(Audiences, next, out _) ??= new Audience(next)
+            : null;
+        view.Audience?.ViewCount += 1;
+        foreach (var place in view.Places)
+            Listen(view, place);
+    }
+
+    /// <summary>Puts a row into a channel, or takes it from its audience if the channel is null.</summary>
+    protected void Move(Audience audience, Entry entry, Channel? to, long evaluation = 0)
+    {
+        if (!audience.Members.TryGetValue(entry, out var member))
+        {
+            if (to is null)
+                return;
+            audience.Members.Add(entry, member = new Member(entry, audience.TakeHandle()));
+            entry.Members.Add(member);
+        }
+
+        var from = (Channel?)member.Channel;
+        member.Evaluation = evaluation;
+        if (from == to)
+            return;
+        from?.Members.Remove(member);
+        foreach (var view in from?.Views ?? [])
+        {
+            if (to?.Views.Contains(view) != true)
+                view.Remove(member);
+        }
+
+        if (to is null)
+        {
+            audience.Members.Remove(entry);
+            audience.Free(member.Handle);
+            if (entry.Members.Remove(member) && entry.Members.Count == 0)
+                Forget(entry);
+            return;
+        }
+
+        (member.Channel = to).Members.Add(member);
+        foreach (var view in to.Views)
+        {
+            if (from?.Views.Contains(view) != true)
+                view.Change(member, had: null, to.IsLoading);
+        }
+    }
+
+    private void Enter(View view, Place place)
+    {
+        view.Places.Add(place);
+        Listen(view, place);
+    }
+
+    private void Leave(View view, Place place)
+    {
+        view.Places.Remove(place);
+        Unlisten(view, place);
+    }
+
+    private void Listen(View view, Place place)
+    {
+        if (view.Audience is not { } audience)
+            return;
+        if (!audience.Channels.TryGetValue(place, out var channel))
+            Loading.Add(audience.Channels[place] = channel = new Channel(audience, place));
+        channel.Views.Add(view);
+        view.Viewer.LoadedBytes += BytesPerRead;
+        foreach (var member in channel.Members)
+            view.Change(member, had: null, isLoad: true);
+    }
+
+    private void Unlisten(View view, Place place)
+    {
+        if (view.Audience is not { } audience || audience.Channels[place] is not { } channel)
+            return;
+        channel.Views.Remove(view);
+        foreach (var member in channel.Members)
+        {
+            view.Remove(member);
+            if (channel.Views.Count == 0)
+                Move(audience, member.Entry, to: null);
+        }
+
+        if (channel.Views.Count == 0)
+            audience.Channels.Remove(place);
+    }
+}

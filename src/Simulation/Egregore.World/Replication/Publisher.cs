@@ -1,0 +1,353 @@
+using Egregore.Wire;
+using Egregore.World.Journal;
+
+namespace Egregore.World.Replication;
+
+/// <summary>Sends each viewer one delta per flush, within its budget and its window.</summary>
+/// <remarks>
+/// A delta has all changes of the tables that travel whole, all removals, the effects of the viewer's own calls and the
+/// places that have come into range. The other changes share what is left, by priority times age, so none starves. This
+/// is the priority accumulator of Tribes (Frohnmayer and Gift, 2000), which Iris and Netcode for Entities use too.
+/// </remarks>
+internal sealed class Publisher
+{
+    // A page applies this many rows well within a frame.
+    private const int RankedRowsMax = 4_096;
+
+    // However much else a delta has, ranked rows get this much.
+    private const int RankedBytesMin = 256;
+
+    // Beyond this, waiting events are sent although the window is closed.
+    private const int EventBytesMax = 256 * 1_024;
+
+    // An envelope, and the header of its WebSocket frame.
+    private const int MessageOverheadBytes = 36;
+
+    // A larger buffer is released after the flush that needed it.
+    private const int BufferBytesMax = 1 << 20;
+
+    private readonly Database _db;
+    private readonly Feed?[] _feeds;
+    private readonly bool[] _changedTables;
+    private readonly List<RowVersion> _recorded = [];
+    private readonly List<(View View, Member Member)> _ranked = [];
+    private readonly PriorityQueue<(View View, Member Member), double> _queue = new();
+    private PartWriter _records = new();
+    private PartWriter _sections = new();
+    private PartWriter _message = new();
+    private List<RowChange> _inFlight = [];
+    private bool _isDurableShown;
+
+    public Publisher(Database db, ITransactorOutput output)
+    {
+        (_db, Output) = (db, output);
+        (_feeds, _changedTables) = (new Feed?[db.Tables.Length], new bool[db.Tables.Length]);
+        for (var i = 0; i < _feeds.Length; i++)
+        {
+            _feeds[i] = db.Tables[i].Definition is { IsSystem: false, IsHidden: false }
+                ? db.Tables[i].CreateFeed(this)
+                : null;
+        }
+    }
+
+    public ITransactorOutput Output { get; }
+
+    /// <summary>The connected viewers.</summary>
+    public List<Viewer> Viewers { get; } = [];
+
+    /// <summary>The server time of the last change of a smoothed field.</summary>
+    public long SmoothTimeMs { get; set; }
+
+    /// <summary>The position around which a player is sent rows with cells; null while it has none.</summary>
+    public Func<PeerId, Position?> ViewpointOf { get; set; } = static _ => null;
+
+    public long FlushCount { get; private set; }
+
+    /// <summary>Whether the last flush has left something to send.</summary>
+    public bool HasBacklog { get; private set; }
+
+    /// <summary>Scratch space for the feeds.</summary>
+    public HashSet<Place> Places { get; } = [];
+
+    /// <summary>Starts a connection. Its first delta has all its rows.</summary>
+    public void Connect(Viewer viewer)
+    {
+        Disconnect(viewer);
+        (viewer.IsConnected, viewer.IsReset) = (true, true);
+        Viewers.Add(viewer);
+    }
+
+    public void Disconnect(Viewer viewer)
+    {
+        if (!viewer.IsConnected)
+            return;
+        Viewers.Remove(viewer);
+        viewer.Views?.ForEach(static view => view.Feed.Close(view));
+        (viewer.IsConnected, viewer.Views, viewer.At, viewer.EventBytes) = (false, null, null, 0);
+        viewer.Events.Clear();
+        viewer.Written.Clear();
+    }
+
+    /// <summary>Ends a viewer's views of the tables that it now skips. Its client keeps the rows that it has.</summary>
+    public static void CloseSkipped(Viewer viewer)
+    {
+        foreach (var view in viewer.Views?.FindAll(view => viewer.Skips!(view.Feed.Definition)) ?? [])
+        {
+            view.Feed.Close(view);
+            viewer.Views!.Remove(view);
+        }
+    }
+
+    /// <summary>Records a durable change.</summary>
+    public void Record(in RowChange change)
+    {
+        _changedTables[change.Table.Definition.Ordinal] = true;
+        _feeds[change.Table.Definition.Ordinal]?.Record(change);
+    }
+
+    /// <summary>Puts all tables back to their durable state, until the end of the flush.</summary>
+    public void ShowDurableState()
+    {
+        if (_isDurableShown)
+            return;
+        _isDurableShown = true;
+        _db.BeginReading();
+        for (var i = _inFlight.Count - 1; i >= 0; i--)
+            _inFlight[i].Table.Swap(_inFlight[i].After, _inFlight[i].Before);
+    }
+
+    /// <param name="transaction">The last durable transaction.</param>
+    /// <param name="inFlight">The changes that are not durable yet, oldest first.</param>
+    /// <param name="nowMs">The host's clock.</param>
+    public void Flush(ulong transaction, List<RowChange> inFlight, long nowMs)
+    {
+        (FlushCount, _inFlight, HasBacklog) = (FlushCount + 1, inFlight, false);
+        foreach (var feed in _feeds)
+            feed?.Encode(_changedTables, SmoothTimeMs, nowMs);
+        Array.Clear(_changedTables);
+        foreach (var viewer in Viewers)
+            MoveViews(viewer, transaction, nowMs);
+        foreach (var feed in _feeds)
+            feed?.Distribute();
+        for (var i = 0; _isDurableShown && i < inFlight.Count; i++)
+            inFlight[i].Table.Swap(inFlight[i].Before, inFlight[i].After);
+        // Priorities read no tables, so they need not undo anything.
+        _isDurableShown = true;
+        for (var i = 0; i < Viewers.Count; i++)
+            Send(Viewers[i], transaction, nowMs);
+        _isDurableShown = false;
+        _recorded.ForEach(static version => version.Record = null);
+        _recorded.Clear();
+        Recycle(ref _records);
+    }
+
+    private static void Recycle(ref PartWriter writer)
+    {
+        writer = writer.Length > BufferBytesMax ? new() : writer;
+        writer.Clear();
+    }
+
+    private void MoveViews(Viewer viewer, ulong transaction, long nowMs)
+    {
+        var mayLoad = viewer.Budget?.Loads.TryTake(0, nowMs) != false && viewer.Window is not { Room: <= 0 };
+        if (viewer.Views is null)
+        {
+            if (!mayLoad || viewer.OpenedAt > transaction)
+                return;
+            viewer.Views =
+            [
+                .. _feeds
+                    .OfType<Feed>()
+                    .Where(feed => viewer.Skips?.Invoke(feed.Definition) != true)
+                    .Select(feed => feed.Open(viewer)),
+            ];
+        }
+
+        var at = ViewpointOf(viewer.Player);
+        if (at == viewer.At && viewer.NewNeighbours is null)
+            return;
+        foreach (var view in viewer.Views)
+        {
+            if (view.Feed.Definition.Range > 0 && at is not null && at != viewer.At)
+                view.Feed.Follow(view, at.Value, mayLoad);
+            else if (view.Feed.Definition.IsNearPlayer && viewer.NewNeighbours is { } neighbours)
+                view.Feed.Follow(view, neighbours);
+        }
+
+        (viewer.At, viewer.NewNeighbours) = (mayLoad ? at : null, null);
+        HasBacklog |= !mayLoad;
+    }
+
+    private void Send(Viewer viewer, ulong transaction, long nowMs)
+    {
+        HasBacklog |= viewer.Views is null && viewer.OpenedAt <= transaction;
+        if (viewer.Views is null)
+            return;
+        var loadedBytes = viewer.LoadedBytes;
+        viewer.Budget?.Loads.Charge((int)Math.Min(loadedBytes, int.MaxValue));
+        viewer.LoadedBytes = 0;
+        for (; viewer.Written.TryPeek(out var own) && own.Transaction <= transaction; viewer.Written.Dequeue())
+        {
+            foreach (var view in viewer.DueViews)
+            {
+                if (view.Feed.Definition == own.Change.Table.Definition)
+                    view.Feed.Hurry(view, own.Change.After!);
+            }
+        }
+
+        if (viewer is { DueViews.Count: 0, Events.Count: 0, IsAnswered: false, IsReset: false })
+            return;
+        var budget = viewer.Budget?.Changes.Refill(nowMs) ?? long.MaxValue;
+        var room = Math.Min(viewer.Window?.Portion ?? long.MaxValue, budget);
+        var isAwaited = viewer.IsAnswered && budget > 0 && viewer.Window is not { TakesAnswer: false };
+        if (room > 0 || isAwaited || viewer.IsReset || viewer.EventBytes > EventBytesMax)
+            SendDelta(viewer, transaction, room, loadedBytes, nowMs);
+        else if (viewer.Window?.Probe(nowMs) is > 0 and var ack)
+            SendMessage(viewer, new DeltaHeader(IsReset: false, ack, viewer.SentTransaction, SmoothTimeMs: 0));
+        HasBacklog |= room <= 0 || viewer.DueViews.Count > 0;
+    }
+
+    private void SendDelta(Viewer viewer, ulong transaction, long room, long loadedBytes, long nowMs)
+    {
+        _ranked.Clear();
+        foreach (var view in viewer.DueViews)
+        {
+            var isWhole = viewer.IsReset || !view.Feed.Definition.IsRanked;
+            foreach (var (member, pending) in view.Pending)
+            {
+                if (isWhole || pending.IsUrgent)
+                    room -= Choose(view, member, pending.Had);
+                else
+                    _ranked.Add((view, member));
+            }
+        }
+
+        ChooseRanked(viewer, Math.Max(room - viewer.EventBytes, RankedBytesMin));
+        var isSmooth = false;
+        foreach (var view in viewer.DueViews)
+            isSmooth |= WriteSection(view) && view.Feed.Definition.SmoothFields.Count > 0;
+        viewer.DueViews.RemoveAll(static view => !(view.IsDue = view.Pending.Count > 0));
+        var bytes = _sections.Length + viewer.EventBytes + ((1 + viewer.Events.Count) * MessageOverheadBytes);
+        viewer.Budget?.Changes.Charge(viewer.IsReset ? 0 : (int)Math.Clamp(bytes - loadedBytes, 0, int.MaxValue));
+        var ack = viewer.Window?.Add(bytes, nowMs) ?? 0;
+        if (_sections.Length > 0 || ack != 0 || viewer.IsAnswered || viewer.IsReset)
+            SendMessage(viewer, new(viewer.IsReset, ack, transaction, isSmooth && !viewer.IsReset ? SmoothTimeMs : 0));
+        foreach (var message in viewer.Events)
+            Output.Send(viewer.Session, Kind.Event, message);
+        viewer.Events.Clear();
+        (viewer.IsReset, viewer.IsAnswered, viewer.EventBytes) = (false, false, 0);
+    }
+
+    /// <summary>Chooses all ranked rows if they fit, and otherwise the most important ones.</summary>
+    private void ChooseRanked(Viewer viewer, long room)
+    {
+        var left = _ranked.Count > RankedRowsMax ? -1 : room;
+        for (var i = 0; i < _ranked.Count && left >= 0; i++)
+        {
+            left -= SizeOf(
+                RecordOf(_ranked[i].View, _ranked[i].Member, _ranked[i].View.Pending[_ranked[i].Member].Had)
+            );
+        }
+        var at =
+            viewer.At is { } position && _ranked.Count > 0
+                ? Cell.Of(position, _ranked[0].View.Feed.Definition.IsFlat)
+                : default;
+        foreach (var (view, member) in _ranked)
+        {
+            var pending = view.Pending[member];
+            if (left >= 0)
+            {
+                Choose(view, member, pending.Had);
+                continue;
+            }
+
+            var distance = view.Feed.Definition.Range > 0 ? member.Channel.Place.Cell.DistanceTo(at) : 0;
+            var age = 1 + FlushCount - pending.SinceFlush;
+            _queue.Enqueue((view, member), -view.Feed.PriorityOf(member.Entry) * age / (1 + distance));
+        }
+
+        for (var count = 0; room > 0 && count < RankedRowsMax && _queue.TryDequeue(out var next, out _); count++)
+            room -= Choose(next.View, next.Member, next.View.Pending[next.Member].Had);
+        _queue.Clear();
+    }
+
+    /// <summary>Adds a pending row to the delta, and returns its size.</summary>
+    private int Choose(View view, Member member, RowVersion? had)
+    {
+        var record = RecordOf(view, member, had);
+        view.Pending.Remove(member);
+        view.Chosen.Add((member.Handle, record));
+        view.MovingCount += (member.Entry.Version.IsMoving ? 1 : 0) - (had is { IsMoving: true } ? 1 : 0);
+        return SizeOf(record);
+    }
+
+    /// <summary>Viewers who hold the same version share one record.</summary>
+    private Range RecordOf(View view, Member member, RowVersion? had)
+    {
+        var version = member.Entry.Version;
+        if (version.Record is var (known, bytes) && known == had)
+            return bytes;
+        var start = _records.Length;
+        view.Feed.Encoder.WriteRecord(had, version, view.Feed.ClockMs, _records);
+        if (version.Record is null)
+            _recorded.Add(version);
+        version.Record = (had, start.._records.Length);
+        return start.._records.Length;
+    }
+
+    /// <summary>A handle usually takes one or two more bytes.</summary>
+    private static int SizeOf(Range record) => record.End.Value - record.Start.Value + 2;
+
+    /// <summary>Returns false if the view has nothing to say in this delta.</summary>
+    private bool WriteSection(View view)
+    {
+        var feed = view.Feed;
+        var parts = view.Unsent | (view.ClockMs == feed.ClockMs ? 0 : SectionParts.Clock);
+        var hasNews = parts.HasFlag(SectionParts.Cells) || (parts.HasFlag(SectionParts.Clock) && view.MovingCount > 0);
+        if (!hasNews && view.Removed.Count + view.Chosen.Count == 0)
+            return false;
+        _sections.Varint((ulong)((feed.Definition.Ordinal << 3) | (int)parts));
+        if (parts.HasFlag(SectionParts.Layout))
+        {
+            _sections.Text(feed.Definition.Name);
+            feed.Encoder.Layout.Write(_sections);
+        }
+
+        if (parts.HasFlag(SectionParts.Clock))
+            _sections.Varint((ulong)feed.ClockMs);
+        if (parts.HasFlag(SectionParts.Cells))
+        {
+            foreach (
+                var edge in (ReadOnlySpan<long>)[view.Cells.LowX, view.Cells.HighX, view.Cells.LowZ, view.Cells.HighZ]
+            )
+            {
+                _sections.Signed((int)edge);
+            }
+        }
+
+        _sections.Varint((ulong)view.Removed.Count);
+        for (var i = 0; i < view.Removed.Count; i++)
+            _sections.Signed(view.Removed[i] - (i == 0 ? 0 : view.Removed[i - 1]));
+        _sections.Varint((ulong)view.Chosen.Count);
+        var records = _records.Written.Span;
+        for (var i = 0; i < view.Chosen.Count; i++)
+        {
+            _sections.Signed(view.Chosen[i].Handle - (i == 0 ? 0 : view.Chosen[i - 1].Handle));
+            _sections.Raw(records[view.Chosen[i].Bytes]);
+        }
+
+        (view.Unsent, view.ClockMs) = (SectionParts.None, feed.ClockMs);
+        view.EndDelta();
+        return true;
+    }
+
+    private void SendMessage(Viewer viewer, in DeltaHeader header)
+    {
+        header.Write(_message);
+        _message.Raw(_sections.Written.Span);
+        viewer.SentTransaction = header.Transaction;
+        Output.Send(viewer.Session, Kind.Delta, _message.Written.Span);
+        Recycle(ref _sections);
+        Recycle(ref _message);
+    }
+}

@@ -1,0 +1,230 @@
+namespace Egregore.World.Replication;
+
+/// <summary>Where a row is relevant: in a cell, near a player, or everywhere (the default value).</summary>
+internal readonly record struct Place(ulong High, ulong Low)
+{
+    public static Place Of(Cell cell) => new((ulong)cell.X, (ulong)cell.Z);
+
+    public static Place Of(PeerId player) => new(player.High, player.Low);
+
+    public Cell Cell => new((int)High, (int)Low);
+
+    public PeerId Player => new(High, Low);
+}
+
+/// <summary>A row that at least one audience may see.</summary>
+internal sealed class Entry(object row, RowVersion version, double[] motion)
+{
+    public object Row { get; set; } = row;
+
+    /// <summary>What every viewer holds, unless its view says otherwise.</summary>
+    public RowVersion Version { get; set; } = version;
+
+    /// <summary>See <see cref="RowEncoder.Encode"/>.</summary>
+    public double[] Motion => motion;
+
+    public List<Member> Members { get; } = new(1);
+}
+
+/// <summary>A row within one audience.</summary>
+/// <param name="entry">The row.</param>
+/// <param name="handle">Its number on the wire. Each audience counts its own, so they reveal no hidden row.</param>
+internal sealed class Member(Entry entry, int handle)
+{
+    public Entry Entry => entry;
+
+    public int Handle => handle;
+
+    public Channel Channel { get; set; } = null!;
+
+    /// <summary>The last evaluation of the visibility rule that has kept it.</summary>
+    public long Evaluation { get; set; }
+}
+
+/// <summary>One audience's rows in one place, and the views that cover it.</summary>
+internal sealed class Channel(Audience audience, Place place)
+{
+    public Audience Audience => audience;
+
+    public Place Place => place;
+
+    public HashSet<Member> Members { get; } = [];
+
+    public HashSet<View> Views { get; } = [];
+
+    /// <summary>Whether it was opened in this flush, and still has to be filled.</summary>
+    public bool IsLoading { get; set; } = true;
+}
+
+/// <summary>The viewers who may see the same rows of a table: everybody, a team or one player.</summary>
+internal sealed class Audience(Observer observer)
+{
+    private readonly Stack<int> _freeHandles = new();
+    private int _handles;
+
+    public Observer Observer => observer;
+
+    /// <summary>The places that its views cover.</summary>
+    public Dictionary<Place, Channel> Channels { get; } = [];
+
+    public Dictionary<Entry, Member> Members { get; } = [];
+
+    public int ViewCount { get; set; }
+
+    public int TakeHandle() => _freeHandles.TryPop(out var handle) ? handle : _handles++;
+
+    public void Free(int handle) => _freeHandles.Push(handle);
+}
+
+/// <summary>What one client holds of one table.</summary>
+/// <remarks>
+/// The invariant: the client holds the current version of each row in the view's channels and no other row, except as
+/// <see cref="Pending"/> and <see cref="Removed"/> say. So a client that is up to date costs no memory for each row,
+/// and one that lags costs at most one entry for each, however often the row changes.
+/// </remarks>
+internal sealed class View(Viewer viewer, Feed feed)
+{
+    public Viewer Viewer => viewer;
+
+    public Feed Feed => feed;
+
+    /// <summary>Null while the player has no team, in a table that teams see.</summary>
+    public Audience? Audience { get; set; }
+
+    public HashSet<Place> Places { get; } = [];
+
+    /// <summary>In a table with cells, those among <see cref="Places"/>.</summary>
+    public CellRange Cells { get; set; } = CellRange.None;
+
+    /// <summary>The rows that the client has not been sent yet, or only in an older version.</summary>
+    public Dictionary<Member, PendingRow> Pending { get; } = [];
+
+    /// <summary>The handles of rows that the client has to drop. They never wait for their priority.</summary>
+    public List<int> Removed { get; } = [];
+
+    /// <summary>The records for the delta that is being written.</summary>
+    public List<(int Handle, Range Bytes)> Chosen { get; } = [];
+
+    /// <summary>What the next section has to say besides rows.</summary>
+    public SectionParts Unsent { get; set; } = SectionParts.Layout;
+
+    /// <summary>The reading of the table's clock that the client has.</summary>
+    public long ClockMs { get; set; }
+
+    /// <summary>How many of the client's rows have a velocity.</summary>
+    public int MovingCount { get; set; }
+
+    /// <summary>Whether it is in <see cref="Viewer.DueViews"/>.</summary>
+    public bool IsDue { get; set; }
+
+    public void MarkDue()
+    {
+        if (!IsDue)
+            viewer.DueViews.Add(this);
+        IsDue = true;
+    }
+
+    /// <summary>Records that a row differs from the version that the client holds.</summary>
+    /// <param name="member">The row.</param>
+    /// <param name="had">That version; null if it holds none.</param>
+    /// <param name="isLoad">Whether the row is part of a place that has come into range.</param>
+    public void Change(Member member, RowVersion? had, bool isLoad = false)
+    {
+        Pending.TryAdd(member, new PendingRow(had, feed.Publisher.FlushCount, isLoad));
+        viewer.LoadedBytes += isLoad ? Feed.BytesPerRead + member.Entry.Version.Tail.Length : 0;
+        MarkDue();
+    }
+
+    /// <summary>Call it after a section was written. It releases the memory of a large load.</summary>
+    public void EndDelta()
+    {
+        const int CapacityMax = 16_384;
+        Removed.Clear();
+        Chosen.Clear();
+        if (Pending.Count > 0)
+            return;
+        // Without this, the dictionary would reuse its entries in reverse, and the gaps between handles would grow.
+        Pending.Clear();
+        if (Chosen.Capacity + Removed.Capacity <= CapacityMax)
+            return;
+        Chosen.Capacity = Removed.Capacity = 0;
+        Pending.TrimExcess();
+    }
+
+    public void Remove(Member member)
+    {
+        if ((Pending.Remove(member, out var pending) ? pending.Had : member.Entry.Version) is not { } had)
+            return;
+        MovingCount -= had.IsMoving ? 1 : 0;
+        Removed.Add(member.Handle);
+        MarkDue();
+    }
+}
+
+/// <param name="Had">The version that the client holds; null if none.</param>
+/// <param name="SinceFlush">The flush since which it has waited.</param>
+/// <param name="IsUrgent">Whether it goes into the next delta whatever its priority.</param>
+internal readonly record struct PendingRow(RowVersion? Had, long SinceFlush, bool IsUrgent);
+
+/// <summary>What one session is sent.</summary>
+internal sealed class Viewer(ulong session, PeerId player)
+{
+    public ulong Session => session;
+
+    public PeerId Player => player;
+
+    /// <summary>Nothing is sent while it is false.</summary>
+    public bool IsConnected { get; set; }
+
+    /// <summary>Whether its client runs a rollback room's simulation, and so emits simulated events itself.</summary>
+    public bool Simulates { get; set; }
+
+    /// <summary>Whether it gets no events, as for a delayed spectator.</summary>
+    public bool IsDelayed { get; set; }
+
+    /// <summary>The tables that its client is not sent. It may grow during a connection, but not shrink.</summary>
+    public Predicate<TableDefinition>? Skips { get; set; }
+
+    /// <summary>Whether a call was answered since the last delta. The client then awaits that transaction.</summary>
+    public bool IsAnswered { get; set; }
+
+    /// <summary>
+    /// The transaction of its player's join. Its first rows wait for that, so they include its changes.
+    /// </summary>
+    public ulong OpenedAt { get; set; }
+
+    /// <summary>The transaction of the last delta.</summary>
+    public ulong SentTransaction { get; set; }
+
+    /// <summary>Null for no limit.</summary>
+    public RowBudget? Budget { get; set; }
+
+    /// <summary>Null if the client need not acknowledge anything.</summary>
+    public SendWindow? Window { get; set; }
+
+    /// <summary>The players that it sees, or null if that has not changed since the last flush.</summary>
+    public List<PeerId>? NewNeighbours { get; set; }
+
+    /// <summary>Null until the connection's first rows are loaded.</summary>
+    public List<View>? Views { get; set; }
+
+    /// <summary>The views that have something to send.</summary>
+    public List<View> DueViews { get; } = [];
+
+    /// <summary>Where it was when its views were last moved.</summary>
+    public Position? At { get; set; }
+
+    /// <summary>Whether the next delta is the connection's first.</summary>
+    public bool IsReset { get; set; }
+
+    /// <summary>The cost of the loads of this flush.</summary>
+    public long LoadedBytes { get; set; }
+
+    /// <summary>The changes of its own calls, which must not wait for their priority.</summary>
+    public Queue<(ulong Transaction, RowChange Change)> Written { get; } = new();
+
+    /// <summary>The events that follow the next delta.</summary>
+    public List<byte[]> Events { get; } = [];
+
+    public long EventBytes { get; set; }
+}

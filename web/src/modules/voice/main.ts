@@ -1,0 +1,3 @@
+// The script `/modules/voice.js`; voice.d.ts documents it.
+export { voiceControl } from './control';
+export { Voice } from './voice';

@@ -1,0 +1,162 @@
+// Decodes the deltas that docs/reference/server-protocol.md describes, as DeltaReader.cs does.
+import { fromUtf8, viewOf } from '../edge/bytes';
+
+/** What a section has before its rows. The table's number is above these bits. */
+export const [HAS_LAYOUT, HAS_CLOCK, HAS_CELLS] = [1, 2, 4];
+export const MORE_MASKS = 0x80;
+const HAS_STEP = 0x10;
+
+/** By a lane's type: how it is stored, and its range. Type 0 is a velocity, which is not stored. */
+const TYPES = [
+  undefined,
+  ['setInt8', -0x80, 0x7f],
+  ['setUint8', 0, 0xff],
+  ['setInt16', -0x8000, 0x7fff],
+  ['setUint16', 0, 0xffff],
+  ['setInt32', -(2 ** 31), 2 ** 31 - 1],
+  ['setUint32', 0, 2 ** 32 - 1],
+  ['setFloat32', -Infinity, Infinity],
+  ['setFloat64', -Infinity, Infinity],
+] as const;
+
+/** Each method throws a `RangeError` at the end of the bytes. */
+export class Reader {
+  at = 0;
+  readonly bytes: Uint8Array;
+
+  constructor(bytes: Uint8Array) {
+    this.bytes = bytes;
+  }
+
+  byte(): number {
+    if (this.at >= this.bytes.length) throw new RangeError('A delta is truncated.');
+    return this.bytes[this.at++]!;
+  }
+
+  varint(): number {
+    for (let value = 0, scale = 1; ; scale *= 128) {
+      const byte = this.byte();
+      value += (byte & 0x7f) * scale;
+      if (byte < 0x80) return value;
+    }
+  }
+
+  signed(): number {
+    const bits = this.varint();
+    return (bits >>> 1) ^ -(bits & 1);
+  }
+
+  raw(length: number): Uint8Array {
+    if (this.at + length > this.bytes.length) throw new RangeError('A delta is truncated.');
+    return this.bytes.subarray(this.at, (this.at += length));
+  }
+}
+
+/** A row as the server knows this client to hold it. */
+export interface Held {
+  values: number[];
+  tail: Uint8Array;
+  /** For the cache. */
+  key?: unknown;
+}
+
+/** What the connection has brought of one table. */
+export class Section {
+  readonly name: string;
+  /** The name and the layout, as they have arrived. */
+  readonly layout: Uint8Array;
+  /** By handle. */
+  readonly rows = new Map<number, Held>();
+  clockMs = 0;
+  cells: number[] | undefined;
+  readonly #template: Uint8Array;
+  readonly #lanes: { type: (typeof TYPES)[number]; offset: number; step: number }[];
+  readonly #smoothCount: number;
+  readonly #moving = new Set<Held>();
+
+  /** Reads the layout. */
+  constructor(reader: Reader) {
+    const start = reader.at;
+    this.name = fromUtf8(reader.raw(reader.byte() | (reader.byte() << 8)));
+    this.#template = reader.raw(reader.varint()).slice();
+    this.#lanes = Array.from({ length: reader.varint() }, () => {
+      const [type, offset] = [reader.byte(), reader.varint()];
+      const step = type & HAS_STEP ? viewOf(reader.raw(8)).getFloat64(0, true) : 1;
+      return { type: TYPES[type & ~HAS_STEP], offset, step };
+    });
+    this.#smoothCount = reader.varint();
+    this.layout = reader.bytes.slice(start, reader.at);
+  }
+
+  /** Applies the rest of a section. It reports the removed rows, and returns the changed ones. */
+  read(reader: Reader, parts: number, onRemoved: (row: Held) => void): Set<Held> {
+    const changed = new Set(parts & HAS_CLOCK ? this.#advance(reader.varint()) : []);
+    if (parts & HAS_CELLS) this.cells = Array.from({ length: 4 }, () => reader.signed());
+    for (let left = reader.varint(), handle = 0; left > 0; left--) {
+      const row = this.rows.get((handle += reader.signed()))!;
+      onRemoved(row);
+      this.rows.delete(handle);
+      this.#moving.delete(row);
+      changed.delete(row);
+    }
+    const smooth = this.#smoothCount;
+    for (let left = reader.varint(), handle = 0; left > 0; left--) {
+      let row = this.rows.get((handle += reader.signed()));
+      if (!row) this.rows.set(handle, (row = { values: this.#lanes.map(() => 0), tail: new Uint8Array() }));
+      readRecord(reader, row);
+      if (row.values.some((value, i) => value && i >= smooth && i < 2 * smooth)) this.#moving.add(row);
+      else this.#moving.delete(row);
+      changed.add(row);
+    }
+    return changed;
+  }
+
+  /** Returns a row's FlatBuffer. */
+  build({ values, tail }: Held): Uint8Array {
+    const bytes = new Uint8Array(this.#template.length + tail.length);
+    const view = viewOf(bytes);
+    bytes.set(this.#template);
+    bytes.set(tail, this.#template.length);
+    // Dead reckoning and rounding can leave a field's range.
+    this.#lanes.forEach(({ type, offset, step }, i) => {
+      if (type) view[type[0]](offset, Math.max(type[1], Math.min(type[2], values[i]! * step)), true);
+    });
+    return bytes;
+  }
+
+  #advance(clockMs: number): Set<Held> {
+    const fromMs = this.clockMs % 1000;
+    const toMs = fromMs + clockMs - this.clockMs;
+    for (const { values } of this.#moving) {
+      for (let i = 0; i < this.#smoothCount; i++) {
+        const velocity = values[this.#smoothCount + i]!;
+        values[i] = (values[i]! + Math.trunc((velocity * toMs) / 1000) - Math.trunc((velocity * fromMs) / 1000)) | 0;
+      }
+    }
+    this.clockMs = clockMs;
+    return this.#moving;
+  }
+}
+
+function readRecord(reader: Reader, row: Held): void {
+  const { values } = row;
+  for (let first = 0, mask = MORE_MASKS; mask & MORE_MASKS; first += 7) {
+    mask = reader.byte();
+    for (let bits = mask & ~MORE_MASKS, i = first; bits; bits >>= 1, i++) {
+      if (!(bits & 1)) continue;
+      if (i < values.length) values[i] = (values[i]! + reader.signed()) | 0;
+      else row.tail = readTail(reader, row.tail);
+    }
+  }
+}
+
+function readTail(reader: Reader, before: Uint8Array): Uint8Array {
+  const tail = new Uint8Array(reader.varint());
+  tail.set(before.subarray(0, tail.length));
+  for (let at = 0, gap; (gap = reader.varint());) {
+    const run = reader.raw(reader.varint());
+    tail.set(run, (at += gap - 1));
+    at += run.length;
+  }
+  return tail;
+}
