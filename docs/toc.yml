@@ -35,6 +35,8 @@
       href: guides/action-games.md
     - name: Use a Tiled map
       href: guides/tiled.md
+    - name: Make a level in Blender
+      href: guides/levels.md
     - name: Choose your netcode
       href: guides/netcode.md
     - name: Write a client
@@ -65,6 +67,8 @@
       href: guides/accounts.md
     - name: Physics
       href: guides/physics.md
+    - name: 3D games
+      href: guides/3d.md
     - name: Players as helpers
       href: guides/players-help.md
     - name: NPCs

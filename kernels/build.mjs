@@ -27,6 +27,8 @@ const KERNELS = {
   spoon: { pages: 1, pagesMax: 16, folder: 'examples' },
   'short-names': { pages: 1, pagesMax: 16, folder: 'examples' },
 };
+// kernels/physics has a build of its own.
+const PHYSICS_VERSION = 2;
 const folderOf = (name) => KERNELS[name]?.folder ?? name;
 
 /**
@@ -98,7 +100,7 @@ if (!only) {
     const bytes = readFileSync(file);
     list.push({
       name,
-      version: KERNELS[name]?.version ?? 1,
+      version: name === 'physics' ? PHYSICS_VERSION : (KERNELS[name].version ?? 1),
       sha256: createHash('sha256').update(bytes).digest('hex'),
       bytes: bytes.length,
     });

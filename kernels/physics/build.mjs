@@ -17,7 +17,7 @@ const require = createRequire(import.meta.url);
 const packageOf = (name) => dirname(require.resolve(`${name}/package.json`));
 const rapier = join(packageOf('@dimforge/rapier3d-deterministic'), 'rapier_wasm3d_bg.wasm');
 const merge = join(packageOf('binaryen'), 'bin', 'wasm-merge');
-const SOURCES = ['driver.ts', 'engine.ts', 'glue.ts', 'layout.ts', 'traps.ts'];
+const SOURCES = ['driver.ts', 'engine.ts', 'glue.ts', 'layout.ts', 'queries.ts', 'step.ts', 'traps.ts', 'world.ts'];
 const PAGES_MAX = 1024;
 const EXPORTS = ['memory', 'alloc', 'run'];
 

@@ -1,11 +1,11 @@
 // What Rapier imports from its JavaScript glue, so that the linked module imports nothing. The imports that no task
 // reaches are in traps.ts. As in driver.ts, there must be no static data.
 
-import { onCollider } from './driver';
+import { onCollider } from './step';
 import { malloc } from './engine';
 
 // Stand-ins for the JavaScript objects of Rapier's glue: constants, and numbers in slots.
-const UNDEFINED: i32 = 1024;
+export const UNDEFINED: i32 = 1024;
 const GLOBAL: i32 = 1028;
 const PERFORMANCE: i32 = 1029;
 export const CALLBACK: i32 = 1030;
@@ -17,15 +17,17 @@ let numbers: i32 = 0;
 let numbersUsed: i64 = 0;
 /** The address of the float array that Rapier fills. */
 let floats: i32 = 0;
+let floatCount: i32 = 0;
 
 /** Call it before Rapier runs. */
 export function startGlue(): void {
   numbers = malloc(NUMBERS_MAX << 3, 16);
 }
 
-/** An array of up to four floats at an address, for Rapier to fill. It is valid until the next call. */
-export function floatsAt(address: i32): i32 {
+/** An array of floats at an address, for Rapier to fill. It is valid until the next call. */
+export function floatsAt(address: i32, count: i32 = 4): i32 {
   floats = address;
+  floatCount = count;
   return FLOATS;
 }
 
@@ -95,15 +97,15 @@ function canonical(value: f32): f32 {
 }
 
 export function __wbg_set_070bd465f1c195a4(index: i32, address: i32, length: i32): void {
-  if (index != FLOATS || length > 4) unreachable();
+  if (index != FLOATS || length > floatCount) unreachable();
   for (let i = 0; i < length << 2; i += 4) store<f32>(floats + i, canonical(load<f32>(address + i)));
 }
 
 export function __wbg_set_index_3a9fd81ba7ece0c0(index: i32, at: i32, value: f32): void {
-  if (index != FLOATS || u32(at) > 3) unreachable();
+  if (index != FLOATS || u32(at) >= u32(floatCount)) unreachable();
   store<f32>(floats + (at << 2), canonical(value));
 }
 
 export function __wbg_length_58572db4c38f3c3e(index: i32): i32 {
-  return index == FLOATS ? 4 : 0;
+  return index == FLOATS ? floatCount : 0;
 }

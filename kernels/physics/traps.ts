@@ -1,4 +1,4 @@
-// Imports that no task calls: snapshots, hooks, events and ray casts.
+// Imports that no task calls: snapshots, hooks, events and the rays of a world.
 export function __wbg_call_1875a20c43a36133(callback: i32, self: i32, a: i32, b: i32): i32 {
   unreachable();
   return 0;

@@ -20,9 +20,12 @@ public sealed partial class Skirmish
     [Event]
     public partial record Clank(Vec At);
 
-    [Reducer]
+    [Reducer(Predicted = true)]
     private void Lob(ReducerContext ctx, ushort angle)
     {
+        // Only with rollback does a client move bodies.
+        if (!UsesRollback && ctx.IsPrediction)
+            return;
         var thrower = Shooter(ctx);
         if (ctx.WorldTimeMs < thrower.GrenadeAtMs - JitterMs)
             throw ctx.Reject("Your next grenade is not ready.");

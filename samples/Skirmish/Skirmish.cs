@@ -111,7 +111,9 @@ public sealed partial class Skirmish : Game
     /// <summary>The kills that win a round. Default 20.</summary>
     public int KillsToWin { get; init; } = 20;
 
-    /// <summary>Whether every client simulates the players' moves. Default false.</summary>
+    /// <summary>
+    /// Whether every client simulates the players' moves, the crates and the grenades. Default false.
+    /// </summary>
     public bool UsesRollback { get; init; }
 
     public override int PlayersMax => 16;

@@ -72,6 +72,7 @@ public sealed partial class DocumentedCodeTests
     }
 
     [Theory]
+    [InlineData("docs/guides/3d.md")]
     [InlineData("docs/guides/accounts.md")]
     [InlineData("docs/guides/payments.md")]
     [InlineData("docs/guides/action-games.md")]
@@ -129,8 +130,9 @@ public sealed partial class DocumentedCodeTests
         var files = blocks
             .Select(block => Source(block, line: text.AsSpan(0, block.Groups["code"].Index).Count('\n') + 1))
             .Append(string.Concat(ImplicitUsings.Select(name => $"global using {name};\n")))
-            // A game's build writes this class from its maps.
+            // A game's build writes these classes from its maps and levels.
             .Append("""public static class TiledMaps { public static TileMap Dungeon { get; } = new("."); }""")
+            .Append("public static class Levels { public static Egregore.Physics.Level Keep { get; } = new([]); }")
             .Select(source => CSharpSyntaxTree.ParseText(source, path: page))
             .ToArray();
         var isProgram = files.Any(file => file.GetCompilationUnitRoot().Members.Any(SyntaxKind.GlobalStatement));

@@ -56,7 +56,12 @@ public sealed class EditLoopTests(BrowserFixture browser) : IClassFixture<Browse
         await ada.UntilAsync($"{World}.me.x > {start} + 2");
         await ada.EvaluateAsync<object>($"{World}.move({{}})");
 
+        // The page keeps its state. With the old motion, the server would refuse it.
+        await ada.EvaluateAsync<bool>("window.isOld = true");
+        await ApplyAsync("Speed = 8", "Speed = 1");
+        await ada.UntilAsync($"window.isOld && {World}.purses.size === 1");
         await ApplyAsync("100 / divisor", "200 / divisor");
+        Assert.True(await ada.EvaluateAsync<bool>("window.isOld"));
         await ada.EvaluateAsync<object>($"{World}.add(1)");
         await HasMarksAsync("1:100,2:200");
         Assert.True(await ada.EvaluateAsync<double>($"{World}.me.x") > start + 2);
@@ -103,9 +108,11 @@ public sealed class EditLoopTests(BrowserFixture browser) : IClassFixture<Browse
 
         async Task ApplyAsync(string from, string to)
         {
-            await ada.EvaluateAsync<bool>("window.isOld = true");
+            var rules = await ada.EvaluateAsync<int>("egregoreDev.rules");
             await EditAsync(from, to);
-            await ada.UntilAsync($"!window.isOld && {World}?.hasRuntime && {World}.status === 'live'");
+            await ada.UntilAsync(
+                $"window.egregoreDev?.rules > {rules} && {World}?.hasRuntime && {World}.status === 'live'"
+            );
         }
     }
 

@@ -145,7 +145,7 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
             await maker.ChangeAsync("page/src/Room.tsx", text => text.Replace(">Leave<", ">Go home<", Ordinal));
             await Expect(ada.Page.Locator("nav")).ToContainTextAsync("Go home");
             await maker.ChangeAsync("MyGame.cs", text => text.Replace("void Draw(", "void Fish(", Ordinal));
-            await vite.WaitForOutputAsync(Started, times: 2);
+            await vite.WaitForOutputAsync("Applied in");
             await ada.UntilAsync($"document.querySelector('.seats') && 'fish' in (await {CoinRushPlayer.World})");
             Assert.Empty(ada.Errors);
         }

@@ -79,6 +79,8 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         foreach (var player in new[] { ada, bob })
         {
             await player.UntilAsync("window.isOld === undefined");
+            // The page must join first: the test's own join has no name.
+            await player.UntilAsync("/^Ada: [1-9]/m.test(document.querySelector('#scores')?.innerText)");
             await player.UntilAsync($"(async () => (await {CoinRushPlayer.World}).shouts?.size === 0)()");
         }
 

@@ -90,7 +90,8 @@ public sealed class HelpingTests(BrowserFixture browser) : IClassFixture<Browser
         await console.Page.GetByLabel("Other load of the High-end PC").FillAsync("90");
         await console.UntilAsync($"{rows}[0].load === '0.90'");
         var before = await console.EvaluateAsync<JsonElement>($"{rows}.map(row => +row.tasks)");
-        await console.UntilAsync($"{rows}[1].tasks > {before[1]}");
+        // On a busy machine, the first blast is over by now.
+        await console.UntilAsync($"document.querySelector('#demo-blast').click(), {rows}[1].tasks > {before[1]}");
         await console.ScreenshotAsync("load-balancing", "#demo");
         Assert.Equal(before[0].GetInt32(), await console.EvaluateAsync<int>($"+{rows}[0].tasks"));
 

@@ -28,6 +28,9 @@ public sealed class NodesTests(BrowserFixture browser) : IClassFixture<BrowserFi
         using var http = new HttpClient();
         var placement = await http.GetFromJsonAsync<Placement>($"{first.Url}/where");
         var (lost, left) = placement!.Node == first.Url ? (first, second) : (second, first);
+        // A download of .NET that the kill cuts off would log errors.
+        foreach (var player in new[] { ada, bob })
+            await player.UntilAsync($"(await {CoinRushPlayer.World}).hasRuntime");
         lost.Kill();
         foreach (var player in new[] { ada, bob })
             await player.UntilAsync(CoinRushPlayer.IsConnecting);

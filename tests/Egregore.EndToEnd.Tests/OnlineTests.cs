@@ -150,6 +150,7 @@ public sealed class OnlineTests(BrowserFixture chromium, ITestOutputHelper outpu
 
         var link = (await _host.RunAsync($"{Game} console")).Split("#key=");
         Assert.Equal($"{Address}/console", link[0]);
+        Assert.DoesNotContain(link[1], await _host.RunAsync("journalctl --no-pager"), Ordinal);
         var status = $"curl -sk -o /dev/null -w '%{{http_code}}' {Address}/api/console/overview";
         Assert.Equal("401", await _host.RunAsync(status));
         Assert.Equal("200", await _host.RunAsync($"{status} -H 'Authorization: Bearer {link[1]}'"));
@@ -250,6 +251,10 @@ public sealed class OnlineTests(BrowserFixture chromium, ITestOutputHelper outpu
         await DeployAsync("root@vps --name two --domain two.local --yes", 0, "UDP ports 5180 to 5183");
         Assert.Contains("<title>third", await _host.GetAsync("https://two.local"), Ordinal);
         Assert.Equal("My blog", await _host.GetAsync("https://blog.local"));
+        await _host.RunAsync("systemctl stop 'egregore-two@*'");
+        var hook = await _host.RunAsync("curl -sk -X POST 'https://two.local/api/hooks/paid?key=HOOKSECRET'");
+        Assert.Equal("The game is not running.", hook);
+        Assert.DoesNotContain("HOOKSECRET", await _host.RunAsync("journalctl --no-pager -u caddy"), Ordinal);
         await ExpectAsync("first", notes: 1);
     }
 

@@ -32,7 +32,7 @@ public sealed class PackageTests
     [Fact]
     public void Each_library_is_in_exactly_one_package()
     {
-        string[] programs = ["Egregore.Cli", "Egregore.Tab"];
+        string[] programs = ["Egregore.Cli", "Egregore.Tab", "Egregore.Physics.Compiler"];
         var projects = "src/Protocol src/Simulation src/Server src/Client src/Sdk/Egregore.Testing libs modules"
             .Split(' ')
             .SelectMany(ProjectsIn);

@@ -45,6 +45,8 @@ public sealed class PortalTests(BrowserFixture browser) : IClassFixture<BrowserF
 
         using var webKit = await WebKit.StartAsync();
         await webKit.OpenAsync($"{game}?name=Kim");
+        // The page has to join first, since only it knows the name.
+        await webKit.UntilAsync("/\\d ms/.test(document.body.innerText)");
         await webKit.UntilAsync($"{World}.players.length === 3 && {World}.hasRuntime");
         const string KimsX = $"{World}.players.find((player) => player.name === 'Kim')?.x";
         await bob.UntilAsync($"{World}.players.length === 3");

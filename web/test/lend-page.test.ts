@@ -210,7 +210,7 @@ describe('the lending page', () => {
     await page.click('#start');
     await word(page, 'Ready');
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(390);
-    expect(await page.evaluate(() => getComputedStyle(document.body).backgroundColor)).toBe('rgb(14, 21, 29)');
+    expect(await page.evaluate(() => getComputedStyle(document.body).backgroundColor)).toBe('oklch(0.18 0.02 255)');
     await page.context().close();
   });
 });

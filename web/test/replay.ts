@@ -37,7 +37,7 @@ export async function replay(game: GameDescription, { name, key, steps }: Conver
     // A page sees all that one step causes in the same frame.
     const expected = then.map((line) => withDecodedRow(game, line)).sort();
     assert.deepEqual({ [`${name}, step ${step}`]: lines.splice(0).sort() }, { [`${name}, step ${step}`]: expected });
-    if (step % 20 !== 0 || !canTakeOver(core)) continue;
+    if (step % 8 !== 0 || !canTakeOver(core)) continue;
     const [session, known] = writeTakeover(core, identity).map(toBase64);
     switches.push({ step, calls: core.calls.pending.size, session, known });
   }

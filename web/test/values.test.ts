@@ -63,7 +63,7 @@ describe('the published types', () => {
   it('have exactly the members of the real client', () => {
     // tsc checks this: it names each member that only one side has.
     type Differing<A, B> = Exclude<A, B> | Exclude<B, A>;
-    type Members = Differing<Exclude<keyof World, 'tellsLoss'>, keyof Published.Members>;
+    type Members = Differing<Exclude<keyof World, 'tellsLoss' | 'replaceRules'>, keyof Published.Members>;
     const differing: Record<Members | Differing<keyof typeof Main, keyof typeof Published>, never> = {};
     expect(differing).toEqual({});
   });

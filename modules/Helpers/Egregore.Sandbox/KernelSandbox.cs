@@ -131,6 +131,11 @@ public sealed class KernelSandbox : IDisposable
         }
     }
 
+    /// <summary>Creates an instance of a loaded, trusted kernel that serves any number of calls.</summary>
+    /// <exception cref="KernelRefusedException">The kernel is not loaded.</exception>
+    public ResidentInstance Open(KernelHash kernel) =>
+        new(Use(kernel) ?? throw new KernelRefusedException($"kernel {kernel} is not loaded"));
+
     /// <summary>Unloads all kernels. Runs in progress finish.</summary>
     public void Dispose()
     {

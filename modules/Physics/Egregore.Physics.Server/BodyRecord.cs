@@ -4,7 +4,7 @@ using Egregore.Physics.Journal;
 namespace Egregore.Physics.Server;
 
 /// <summary>What the server knows of a body beyond its row.</summary>
-internal sealed class BodyRecord(ulong id, TrackedBody tracked, Database db)
+internal sealed class BodyRecord(ulong id, TrackedBody tracked, Database db, Surroundings surroundings)
 {
     private const int Shift = 4;
     private const float SpinMax = 200;
@@ -30,9 +30,11 @@ internal sealed class BodyRecord(ulong id, TrackedBody tracked, Database db)
 
     public static Vector3 Vector(Position value) => new((float)value.X, (float)value.Y, (float)value.Z);
 
+    public static Position Rounded(Vector3 value) => Position.At(value.X, value.Y, value.Z);
+
     public static RawVector Raw(Vector3 value)
     {
-        var rounded = Position.At(value.X, value.Y, value.Z);
+        var rounded = Rounded(value);
         return new(rounded.RawX, rounded.RawY, rounded.RawZ);
     }
 
@@ -97,12 +99,16 @@ internal sealed class BodyRecord(ulong id, TrackedBody tracked, Database db)
             {
                 BodyShape.Sphere => new(half.X),
                 BodyShape.Capsule => half with { Z = half.X },
-                _ => tuning.IsFlat ? half with { Z = Math.Min(half.X, half.Y) } : half,
+                BodyShape.Box when tuning.IsFlat => half with { Z = Math.Min(half.X, half.Y) },
+                _ => half,
             },
             Friction = body.Friction,
             Bounce = body.Bounce,
             ReportsImpacts = tracked.Kind.HasContactMethod,
-            IgnoresPlayers = !tracked.StopsPlayers,
+            Groups = body.IsSensor ? 0 : KernelBody.GroupsOf(body) & ~(tracked.StopsPlayers ? 0 : KernelBody.Players),
+            Mesh = surroundings.MeshOf(body),
+            IsKinematic = body.IsKinematic || body.IsSensor,
+            HasTag = body.Tag != 0,
             IsHidden = tracked.Table.Definition.IsPrivate,
         };
         state = state with { Density = body.Mass / state.Volume };

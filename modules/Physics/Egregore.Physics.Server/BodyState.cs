@@ -46,7 +46,19 @@ internal readonly record struct BodyState
     /// <summary>Whether its table has a contact method.</summary>
     public bool ReportsImpacts { get; init; }
 
-    public bool IgnoresPlayers { get; init; }
+    /// <summary>See <see cref="KernelBody.Groups"/>. Null: it collides with everything.</summary>
+    public uint? Groups { get; init; }
+
+    public CollisionMesh? Mesh { get; init; }
+
+    /// <summary>Whether it keeps its velocity. Sensors are kinematic too.</summary>
+    public bool IsKinematic { get; init; }
+
+    /// <summary>Whether a joint can name it. It may then turn without moving.</summary>
+    public bool HasTag { get; init; }
+
+    /// <summary>Whether an impact can move it.</summary>
+    public bool CanYield => !IsKinematic && !IsPlayer;
 
     /// <summary>Whether some players may not see it: a hidden row, or a player under fog of war.</summary>
     public bool IsHidden { get; init; }
@@ -54,15 +66,34 @@ internal readonly record struct BodyState
     /// <summary>Whether it represents a player, which is a sleeping body that never wakes.</summary>
     public bool IsPlayer { get; init; }
 
+    /// <summary>For a character: the tagged body that it stands on, and where, relative to that body.</summary>
+    public (ulong Body, Vector3 Offset)? Footing { get; init; }
+
     /// <summary>The radius of its bounding sphere, in units.</summary>
-    public float Reach => Shape == BodyShape.Box ? Half.Length() : Half.Y;
+    public float Reach => Shape is BodyShape.Box or BodyShape.Mesh ? Half.Length() : Half.Y;
 
     public float Volume =>
-        Shape == BodyShape.Box
+        Shape is BodyShape.Box or BodyShape.Mesh
             ? 8 * Half.X * Half.Y * Half.Z
             : MathF.PI * Half.X * Half.X * ((2 * Half.Y) - (2 * Half.X / 3));
 
     public float Mass => Density * Volume;
+
+    /// <summary>
+    /// A character on the pose that its footing has by now, which is later than the one that it sees.
+    /// </summary>
+    public BodyState On(in BodyState ground)
+    {
+        var arm = Vector3.Transform(Footing!.Value.Offset, ground.Rotation);
+        var shift = (arm + new Vector3(0, Half.Y, 0)) * BlockUnits;
+        return this with
+        {
+            X = ground.X + (int)shift.X,
+            Y = ground.Y + (int)shift.Y,
+            Z = ground.Z + (int)shift.Z,
+            Velocity = ground.Velocity + Vector3.Cross(ground.Spin, arm),
+        };
+    }
 
     public BodyState Asleep() => this with { Awake = false, Velocity = default, Spin = default };
 }

@@ -33,7 +33,6 @@ internal sealed class BodyWorld : IBodies
     private readonly Transactor _transactor;
     private readonly BodyIndex _index;
     private readonly CascadeTuning _tuning;
-    private readonly int _fallMax;
     private readonly Walls _walls;
     private readonly NearPlayers _players;
     private readonly MoveWriter _writer;
@@ -43,9 +42,10 @@ internal sealed class BodyWorld : IBodies
     private readonly SortedSet<ulong> _changed = [];
     private readonly SortedSet<ulong> _toWake = [];
     private readonly HashSet<Cell?> _changedWalls = [];
+    private readonly HashSet<int> _changedTags = [];
     private readonly List<BodyRecord> _kicked = [];
     private readonly List<TrackedBody> _found = [];
-    private readonly List<BodyContact> _contacts = [];
+    private readonly List<ReducerCall> _contacts = [];
     private readonly List<(PeerId Player, TrackedBody Body, Vector3 Velocity)> _pushes = [];
     private readonly Dictionary<(ulong Body, PeerId Player), long> _touchedPlayers = [];
     private HashSet<TrackedBody> _carried = [];
@@ -55,15 +55,17 @@ internal sealed class BodyWorld : IBodies
     private bool _arePlayersStale;
     private bool _needsTick;
 
-    public BodyWorld(PhysicsModule module, CascadeTuning tuning, Transactor transactor, IIslandWork work)
+    public BodyWorld(CascadeTuning tuning, Transactor transactor, IIslandWork work)
     {
         var index = (BodyIndex)transactor.Db.Obstacles!;
-        (_transactor, _index, _tuning, _fallMax) = (transactor, index, tuning, module.Options.FallMax);
-        _walls = new Walls(module, transactor, tuning);
+        (_transactor, _index, _tuning) = (transactor, index, tuning);
+        _walls = new Walls(index.Surroundings, transactor, tuning);
         _players = new NearPlayers(transactor, index, _walls, tuning);
         _writer = new MoveWriter(transactor);
         Cascade = new Cascade(this, work, tuning);
-        (index.BodyChanged, index.CountMax) = (OnChanged, module.Options.BodiesMax);
+        (index.BodyChanged, index.JointChanged) = (OnChanged, joint =>
+            _changedTags.UnionWith([joint.Tag, joint.OtherTag])
+        );
         if (tuning.Gravity > 0)
             index.WallsChanged = cell => _changedWalls.Add(cell);
         foreach (var table in transactor.Db.Tables)
@@ -81,8 +83,25 @@ internal sealed class BodyWorld : IBodies
     public bool IsIdle =>
         Cascade.IsResting
         && !_needsTick
-        && _changed.Count + _changedWalls.Count + _carried.Count == 0
-        && !_players.IsAny;
+        && _changed.Count + _changedWalls.Count + _changedTags.Count + _carried.Count == 0
+        && !_players.IsAny
+        && (_index.SensorCount == 0 || _transactor.Simulation.Avatars.Count == 0);
+
+    bool IBodies.HasBlocks => _walls.Exist;
+
+    Level IBodies.Level => _index.Surroundings.Level;
+
+    ILookup<ulong, BodyJoint>? IBodies.Joints =>
+        _index.Joints.Count == 0
+            ? null
+            : _index
+                .Joints.Select(one => new BodyJoint(
+                    one.Joint,
+                    _records[one.Body].Id,
+                    one.Other is null ? 0 : _records[one.Other].Id
+                ))
+                .SelectMany(joint => (ulong[])[joint.Body, joint.Other], (joint, id) => (joint, id))
+                .ToLookup(one => one.id, one => one.joint);
 
     public static bool HasBodies(Transactor transactor) => transactor.Db.Obstacles is not null;
 
@@ -95,6 +114,18 @@ internal sealed class BodyWorld : IBodies
         CommitDue(nowMs);
         FindPlayers();
         Push(nowMs);
+        Sense();
+        foreach (
+            var body in _index
+                .Joints.Where(one => one.Joint.MotorSpeed != 0)
+                .Select(one => one.Body)
+                .Concat(_players.Loaded(nowMs))
+        )
+        {
+            if (body.Body.IsAsleep)
+                _toWake.Add(_records[body].Id);
+        }
+
         Continue(nowMs);
     }
 
@@ -112,6 +143,8 @@ internal sealed class BodyWorld : IBodies
     {
         if (_changedWalls.Count > 0)
             CheckGround();
+        if (_changedTags.Count > 0)
+            WakeTagged();
         // Waking a body changes its row, which causes another iteration.
         while (_changed.Count + _toWake.Count > 0)
         {
@@ -152,7 +185,7 @@ internal sealed class BodyWorld : IBodies
                 bodies.Add(body.State(_tuning));
         }
 
-        _players.AddAsBodies(bounds, _tickMs, Cascade.StartingAtMs, bodies);
+        _players.AddAsBodies(bounds, _tickMs, Cascade.StartingAtMs, tracked => _records[tracked].Id, bodies);
     }
 
     bool IBodies.TryRead(ulong id, out BodyState body)
@@ -175,7 +208,8 @@ internal sealed class BodyWorld : IBodies
             _writer.Add(
                 body,
                 written,
-                IsLost(state) ? MoveKind.Removed
+                _index.Surroundings.IsLost(Position.FromRaw(state.X >> 4, state.Y >> 4, state.Z >> 4))
+                        ? MoveKind.Removed
                     : written.Awake ? MoveKind.Moved
                     : MoveKind.Slept
             );
@@ -205,7 +239,7 @@ internal sealed class BodyWorld : IBodies
     {
         if (!_records.TryGetValue(tracked, out var body))
         {
-            _records[tracked] = body = new BodyRecord(++_lastId, tracked, _transactor.Db);
+            _records[tracked] = body = new BodyRecord(++_lastId, tracked, _transactor.Db, _index.Surroundings);
             _byId[body.Id] = body;
         }
 
@@ -220,10 +254,10 @@ internal sealed class BodyWorld : IBodies
 
     private void Continue(long nowMs)
     {
-        BodyContact[] contacts = [.. _contacts];
+        ReducerCall[] contacts = [.. _contacts];
         _contacts.Clear();
         foreach (var contact in contacts)
-            _transactor.Scheduler.RunHook(new(BodyTable.ContactReducer, contact.ToArray()), player: default, nowMs);
+            _transactor.Scheduler.RunHook(contact, player: default, nowMs);
         Observe(nowMs);
         foreach (var body in _kicked)
         {
@@ -265,6 +299,7 @@ internal sealed class BodyWorld : IBodies
             _byId.Remove(body.Id);
             _awake.Remove(body.Id);
             WakeAround(known, body);
+            WakeJoined(known.Tag);
             return;
         }
 
@@ -275,7 +310,11 @@ internal sealed class BodyWorld : IBodies
         _arePlayersStale |= body.Tracked.StopsPlayers && (now != known || now.MovedAtMs == 0);
         if (now != known)
             OnChangedByGame(body, known, now);
-        if (_tuning.Gravity > 0 && now.Velocity.DistanceTo(0, 0) < SlowSpeed)
+        if (
+            _tuning.Gravity > 0
+            && now is { IsKinematic: false, IsSensor: false }
+            && now.Velocity.DistanceTo(0, 0) < SlowSpeed
+        )
         {
             var blocks = BodyRecord.BlocksOf(now, _tuning.IsFlat);
             if (body.Ground?.Blocks != blocks)
@@ -296,7 +335,9 @@ internal sealed class BodyWorld : IBodies
             && !now.IsAsleep
             && (known.At, known.Rotation, known.Size, known.Shape) == (now.At, now.Rotation, now.Size, now.Shape)
             && (known.Mass, known.Friction, known.Bounce, known.IgnoresPlayers)
-                == (now.Mass, now.Friction, now.Bounce, now.IgnoresPlayers);
+                == (now.Mass, now.Friction, now.Bounce, now.IgnoresPlayers)
+            && (known.MeshId, known.Tag, known.Layer, known.IgnoredLayers, known.IsKinematic, known.IsSensor)
+                == (now.MeshId, now.Tag, now.Layer, now.IgnoredLayers, now.IsKinematic, now.IsSensor);
         if (!isOnlyMotion || !Cascade.IsMoving(body.Id, body.Touched))
         {
             body.Touched++;
@@ -326,6 +367,38 @@ internal sealed class BodyWorld : IBodies
             _awake.Remove(body.Id);
         else
             _awake.Add(body.Id);
+    }
+
+    /// <summary>Wakes the bodies whose joints have changed.</summary>
+    private void WakeTagged()
+    {
+        _changedTags.Remove(0);
+        _toWake.UnionWith(_byId.Values.Where(body => _changedTags.Contains(body.Known.Tag)).Select(body => body.Id));
+        _changedTags.Clear();
+    }
+
+    /// <summary>
+    /// The joints of a deleted body are no longer known, so this wakes all bodies that could have one.
+    /// </summary>
+    private void WakeJoined(int tag)
+    {
+        if (tag != 0)
+        {
+            _toWake.UnionWith(
+                _byId.Values.Where(body => body.Known is { Tag: not 0, IsAsleep: true }).Select(body => body.Id)
+            );
+        }
+    }
+
+    private void Sense()
+    {
+        if (_index.SensorCount == 0)
+            return;
+        var avatars = _transactor.Simulation.Avatars;
+        foreach (var player in avatars.Present)
+            _index.Sense(player, avatars.Find(player), _contacts);
+        foreach (var id in _awake)
+            _index.Sense(_byId[id].Tracked, _contacts);
     }
 
     /// <summary>Wakes the bodies that may have rested on a body that is no longer there.</summary>
@@ -484,25 +557,6 @@ internal sealed class BodyWorld : IBodies
             return;
         }
 
-        _contacts.Add(
-            new BodyContact
-            {
-                TableName = body.Tracked.Kind.Name,
-                Key = body.Tracked.Kind.KeyOf(body.Tracked.Row),
-                OtherTableName = other?.Kind.Name ?? "",
-                OtherRow = other?.Kind.BytesOf(other.Row),
-                PlayerHigh = player.High,
-                PlayerLow = player.Low,
-                Speed = speed,
-                Normal = BodyRecord.Raw(normal),
-            }
-        );
+        _contacts.Add(BodyTable.ContactCall(body.Tracked, other, player, speed, BodyRecord.Rounded(normal)));
     }
-
-    /// <summary>
-    /// Whether a body has fallen out of the world, or is about to leave the range of its coordinates.
-    /// </summary>
-    private bool IsLost(in BodyState body) =>
-        (_tuning.Gravity > 0 && !_walls.HaveFloor && (_tuning.IsFlat ? body.Y : -body.Y) >> 12 >= _fallMax)
-        || Math.Max(Math.Abs(body.X), Math.Max(Math.Abs(body.Y), Math.Abs(body.Z))) >> 12 >= RigidBody.CoordinateMax;
 }

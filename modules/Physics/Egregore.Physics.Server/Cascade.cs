@@ -219,13 +219,14 @@ internal sealed class Cascade(IBodies bodies, IIslandWork work, CascadeTuning tu
         )
         {
             var (bounds, steps) = (islands.BoundsOf(island), island.CountSteps(tuning));
+            var canYield = island.Bodies.Take(island.Moving).Any(body => body.CanYield);
             var task = new IslandTask(
                 ++_lastKey,
                 frame.Number,
                 bounds,
                 island.Bodies,
                 island.Moving,
-                SolidBoxes.Collect(bodies.IsSolid, bounds),
+                bodies.HasBlocks && canYield ? SolidBoxes.Collect(bodies.IsSolid, bounds) : [],
                 steps,
                 tuning.FrameMs / 1000f / steps,
                 tuning.IsFlat ? -tuning.Gravity : tuning.Gravity,
@@ -233,6 +234,8 @@ internal sealed class Cascade(IBodies bodies, IIslandWork work, CascadeTuning tu
             )
             {
                 IsFlat = tuning.IsFlat,
+                Level = canYield ? bodies.Level : null,
+                Joints = [.. island.Bodies.Take(island.Moving).SelectMany(islands.JointsOf).Distinct()],
                 ImpactsMax = island.Bodies.Exists(body => body.ReportsImpacts) ? ImpactsMax : 0,
             };
             foreach (var body in island.Bodies.Where(body => body.Awake))

@@ -14,6 +14,15 @@ internal interface IBodies
     /// <summary>A body as the tables have it now; false when it is gone.</summary>
     bool TryRead(ulong id, out BodyState body);
 
+    /// <summary>Whether <see cref="IsSolid"/> can be true.</summary>
+    bool HasBlocks => true;
+
+    /// <summary>The shapes that never move; null if there is none.</summary>
+    Level? Level => null;
+
+    /// <summary>The joints, by each of their bodies.</summary>
+    ILookup<ulong, BodyJoint>? Joints => null;
+
     /// <summary>Whether a block stops bodies.</summary>
     bool IsSolid(int x, int y, int z);
 
@@ -25,6 +34,12 @@ internal interface IBodies
     /// <param name="impacts">What they have hit in this frame.</param>
     /// <param name="nowMs">The server's time.</param>
     void Commit(uint frame, ReadOnlySpan<BodyState> bodies, ReadOnlySpan<Impact> impacts, long nowMs);
+}
+
+/// <summary>A joint between two bodies, by their ids; 0 is the world.</summary>
+internal sealed record BodyJoint(Joint Joint, ulong Body, ulong Other)
+{
+    public ulong Partner(ulong id) => id == Body ? Other : Body;
 }
 
 /// <summary>A body has hit something.</summary>

@@ -35,6 +35,12 @@ internal sealed record IslandTask(
     /// <summary>Whether bodies stay in the plane z = 0.</summary>
     public bool IsFlat { get; init; }
 
+    /// <summary>Its parts within the bounds belong to the task. Null if there is none.</summary>
+    public Level? Level { get; init; }
+
+    /// <summary>The joints of the dynamic bodies.</summary>
+    public IReadOnlyList<BodyJoint> Joints { get; init; } = [];
+
     /// <summary>The maximum number of impacts in the result; 0 if no body reports them.</summary>
     public int ImpactsMax { get; init; }
 }

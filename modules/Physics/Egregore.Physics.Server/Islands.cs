@@ -28,7 +28,9 @@ internal sealed class Islands(IBodies bodies, CascadeTuning tuning)
 
     private readonly List<Member> _members = [];
     private readonly HashSet<ulong> _dynamic = [];
+    private readonly ILookup<ulong, BodyJoint>? _joints = bodies.Joints;
     private (BodyState Body, BodySphere Sphere)[] _sleepers = [];
+    private Dictionary<ulong, BodyState> _newest = [];
 
     /// <summary>The sleeping bodies that have lost their support. They wake whether they move or not.</summary>
     public HashSet<ulong> Unsupported { get; } = [];
@@ -41,7 +43,9 @@ internal sealed class Islands(IBodies bodies, CascadeTuning tuning)
     public List<Island> Find(IReadOnlyCollection<BodyState> newest, IReadOnlyCollection<BodyState> vacated)
     {
         foreach (var body in newest.Where(body => body.Awake))
-            AddDynamic(body, body.Velocity.Length());
+            AddDynamic(body, body.Velocity.Length() + (body.IsKinematic ? body.Spin.Length() * body.Reach : 0));
+        _newest = _joints is null ? _newest : newest.ToDictionary(body => body.Id);
+        AddPartners();
         List<BodyState> known = [.. newest];
         foreach (var group in Components())
         {
@@ -56,12 +60,18 @@ internal sealed class Islands(IBodies bodies, CascadeTuning tuning)
             .. known
                 .DistinctBy(body => body.Id)
                 .Where(body => !body.Awake)
+                .Select(body =>
+                    body.Footing is var (id, _) && _newest.TryGetValue(id, out var ground) ? body.On(ground) : body
+                )
                 .Select(body => (Body: body, Sphere: BodySphere.Of(body, 0)))
                 .OrderBy(sleeper => (sleeper.Sphere.MinX, sleeper.Body.Id)),
         ];
         foreach (var pose in vacated)
             AddUnsupported(pose);
+        foreach (var member in _members.FindAll(member => member.Body is { IsKinematic: true, Groups: not 0 }))
+            AddCarried(member);
         PropagateImpacts();
+        AddPartners();
         return
         [
             .. Components()
@@ -71,11 +81,15 @@ internal sealed class Islands(IBodies bodies, CascadeTuning tuning)
         ];
     }
 
+    public IEnumerable<BodyJoint> JointsOf(BodyState body) => body.HasTag ? _joints?[body.Id] ?? [] : [];
+
     /// <summary>The blocks that an island's dynamic bodies may reach in this frame.</summary>
     public BlockBounds BoundsOf(Island island)
     {
         var all = island
             .Bodies.Take(island.Moving)
+            .Where(body => !body.IsKinematic)
+            .DefaultIfEmpty(island.Bodies[0])
             .Select(body => BodySphere.Of(body, Travel(body.Awake ? body.Velocity.Length() : tuning.WakeSpeed)).Bounds)
             .Aggregate((a, b) => a.With(b));
         return all with
@@ -133,7 +147,7 @@ internal sealed class Islands(IBodies bodies, CascadeTuning tuning)
         {
             if (
                 sleeper.Id == pose.Id
-                || sleeper.IsPlayer
+                || !sleeper.CanYield
                 || (tuning.IsFlat ? sleeper.Y - pose.Y : pose.Y - sleeper.Y) > Below
             )
             {
@@ -141,6 +155,35 @@ internal sealed class Islands(IBodies bodies, CascadeTuning tuning)
             }
             Unsupported.Add(sleeper.Id);
             AddDynamic(sleeper, 0);
+        }
+    }
+
+    /// <summary>Wakes the bodies that a kinematic one carries or pushes.</summary>
+    private void AddCarried(Member platform)
+    {
+        foreach (var sleeper in StaticNear(platform).Where(sleeper => sleeper.CanYield))
+        {
+            Unsupported.Add(sleeper.Id);
+            AddDynamic(sleeper, platform.Speed);
+        }
+    }
+
+    /// <summary>The bodies at the other ends of a member's joints.</summary>
+    private IEnumerable<BodyState> PartnersOf(Member member)
+    {
+        foreach (var id in JointsOf(member.Body).Select(joint => joint.Partner(member.Body.Id)))
+        {
+            if (_newest.TryGetValue(id, out var partner) || bodies.TryRead(id, out partner))
+                yield return partner;
+        }
+    }
+
+    private void AddPartners()
+    {
+        for (var i = 0; i < _members.Count && _joints is not null; i++)
+        {
+            foreach (var partner in PartnersOf(_members[i]).Where(body => body.CanYield && !_dynamic.Contains(body.Id)))
+                AddDynamic(partner, _members[i].Speed);
         }
     }
 
@@ -155,13 +198,13 @@ internal sealed class Islands(IBodies bodies, CascadeTuning tuning)
             foreach (var sleeper in StaticNear(member))
             {
                 var speed = SpeedTowards(member, sleeper) * member.Body.Mass / (member.Body.Mass + sleeper.Mass);
-                if (speed > tuning.WakeSpeed && !sleeper.IsPlayer)
+                if (speed > tuning.WakeSpeed && sleeper.CanYield)
                     queue.Enqueue(AddDynamic(sleeper, speed));
             }
         }
     }
 
-    /// <summary>The groups of members whose spheres overlap, each ordered by id.</summary>
+    /// <summary>The groups of members whose spheres overlap or that are joined, each ordered by id.</summary>
     private IEnumerable<IEnumerable<Member>> Components()
     {
         Member[] sorted = [.. _members.OrderBy(member => member.Sphere.MinX)];
@@ -176,6 +219,13 @@ internal sealed class Islands(IBodies bodies, CascadeTuning tuning)
             }
         }
 
+        var indices = _joints is null ? [] : Enumerable.Range(0, sorted.Length).ToDictionary(i => sorted[i].Body.Id);
+        foreach (var (id, i) in indices)
+        {
+            foreach (var joint in JointsOf(sorted[i].Body))
+                parents[Root(i)] = Root(indices.GetValueOrDefault(joint.Partner(id), i));
+        }
+
         return Enumerable.Range(0, sorted.Length).OrderBy(i => sorted[i].Body.Id).GroupBy(Root, i => sorted[i]);
 
         int Root(int index)
@@ -188,7 +238,12 @@ internal sealed class Islands(IBodies bodies, CascadeTuning tuning)
 
     private Island WithStatic(Member[] members)
     {
-        var near = members.SelectMany(StaticNear).DistinctBy(body => body.Id).OrderBy(body => body.Id).Take(BodiesMax);
+        var near = members
+            .SelectMany(StaticNear)
+            .Concat(members.SelectMany(PartnersOf).Where(body => !_dynamic.Contains(body.Id)))
+            .DistinctBy(body => body.Id)
+            .OrderBy(body => body.Id)
+            .Take(BodiesMax);
         return new Island([.. members.Select(member => member.Body), .. near], members.Length);
     }
 

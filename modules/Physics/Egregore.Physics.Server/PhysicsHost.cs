@@ -38,10 +38,10 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork
     private long _byServer;
     private string? _failure;
 
-    public PhysicsHost(PhysicsModule module, CascadeTuning tuning, IWorkHost work, IWorldHost world)
+    public PhysicsHost(CascadeTuning tuning, IWorkHost work, IWorldHost world)
     {
         (_world, _work) = (world, work);
-        _bodies = new BodyWorld(module, tuning, world.Transactor, this);
+        _bodies = new BodyWorld(tuning, world.Transactor, this);
         _cascade = _bodies.Cascade;
     }
 

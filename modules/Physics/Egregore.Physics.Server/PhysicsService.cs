@@ -17,7 +17,7 @@ internal sealed class PhysicsService : IPhysicsService
         _work.Use(Kernel.Standard(PhysicsTask.KernelName), RapierIslands.Write(PhysicsHost.Sample()));
     }
 
-    public WorldModule Open(PhysicsModule module, IWorldHost world)
+    public WorldModule? Open(PhysicsModule module, IWorldHost world)
     {
         var definition = world.Transactor.Definition;
         var (motion, options) = (definition.Motion!, module.Options);
@@ -31,10 +31,15 @@ internal sealed class PhysicsService : IPhysicsService
                 ? FormattableString.Invariant($"Gravity is {gravity}; it must be 0 to 100")
             : options is not { SpeedMax: >= 1 and <= 200, FallMax: >= 1 and <= 100_000, BodiesMax: >= 1 and <= 100_000 }
                 ? "Options.SpeedMax must be 1 to 200, and Options.FallMax and Options.BodiesMax 1 to 100,000"
-            : !BodyWorld.HasBodies(world.Transactor) ? "no table has a RigidBody field; add one, or remove the module"
+            : !BodyWorld.HasBodies(world.Transactor) && motion is not Character && module.Level is null
+                ? "no table has a RigidBody field; add one, or remove the module"
             : null;
-        return problem is null
-            ? new PhysicsHost(module, new CascadeTuning(isFlat, gravity, options.SpeedMax), _work, world)
-            : throw new EgregoreEnvironmentException($"PhysicsModule: {problem}");
+        if (problem is not null)
+            throw new EgregoreEnvironmentException($"PhysicsModule: {problem}");
+        if (definition.IsRollback || motion is Character)
+            NativeRapier.Load();
+        return definition.IsRollback || !BodyWorld.HasBodies(world.Transactor)
+            ? null
+            : new PhysicsHost(new CascadeTuning(isFlat, gravity, options.SpeedMax), _work, world);
     }
 }

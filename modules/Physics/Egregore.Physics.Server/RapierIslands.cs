@@ -1,7 +1,5 @@
-using System.Numerics;
 using Egregore.Kernels;
 using Egregore.Kernels.Physics;
-using Egregore.Physics;
 using Egregore.Work;
 
 namespace Egregore.Physics.Server;
@@ -13,82 +11,44 @@ internal static class RapierIslands
 {
     private const float BlockUnits = BodyState.BlockUnits;
 
-    // The broad phase needs no list of touching pairs.
-    private const int PairsMax = 0;
-
-    // A contact has the lesser friction, which is then the body's own.
-    private const float WallFriction = 10;
-
-    // In 2D, boxes and walls are so deep along z that the shortest way out of one is always within the plane.
-    private const short HalfDepth = 8;
-
     public static KernelHash Hash { get; } = KernelModules.HashOf(PhysicsTask.KernelName);
 
+    /// <exception cref="ArgumentException">The kernel would refuse the task.</exception>
     public static byte[] Write(IslandTask task)
     {
-        var boxes = new PhysicsBox[task.Solids.Count];
-        for (var i = 0; i < boxes.Length; i++)
+        var (scene, corner) = (new Scene(), task.Bounds);
+        foreach (var solid in task.Solids)
+            scene.Add(solid.Shifted(-corner.MinX, -corner.MinY, -corner.MinZ), task.IsFlat);
+        for (var i = 0; i < task.Bodies.Count; i++)
+            scene.Add(ToKernel(task.Bodies[i], task, isMoving: i < task.Moving), task.Bodies[i].Mesh);
+        for (var player = task.Moving; player < task.Bodies.Count; player++)
         {
-            var solid = task.Solids[i];
-            boxes[i] = new PhysicsBox(
-                (short)(solid.MinX - task.Bounds.MinX),
-                (short)(solid.MinY - task.Bounds.MinY),
-                (short)(task.IsFlat ? -HalfDepth : solid.MinZ - task.Bounds.MinZ),
-                (short)(solid.MaxX - task.Bounds.MinX + 1),
-                (short)(solid.MaxY - task.Bounds.MinY + 1),
-                (short)(task.IsFlat ? HalfDepth : solid.MaxZ - task.Bounds.MinZ + 1)
-            );
+            for (var i = 0; i < task.Moving && task.Bodies[player].IsPlayer; i++)
+                scene.Bodies[i].PassIfInside(scene.Bodies[player]);
         }
 
-        var players = task.Bodies.Where(body => body.IsPlayer).ToArray();
-        var bodies = new PhysicsBody[task.Bodies.Count];
-        for (var i = 0; i < bodies.Length; i++)
+        var indices =
+            task.Joints.Count == 0 ? [] : task.Bodies.Index().ToDictionary(one => one.Item.Id, one => one.Index);
+        indices[0] = -1;
+        foreach (var (joint, body, other) in task.Joints)
         {
-            var body = task.Bodies[i];
-            var half = task.IsFlat && body.Shape == BodyShape.Box ? body.Half with { Z = HalfDepth } : body.Half;
-            bodies[i] = new PhysicsBody
-            {
-                IsImmovable = i >= task.Moving,
-                IsBall = body.Shape == BodyShape.Sphere,
-                IsCapsule = body.Shape == BodyShape.Capsule,
-                IsPlayer = body.IsPlayer,
-                IgnoresPlayers = body.IgnoresPlayers || Array.Exists(players, player => HasCentreIn(body, player)),
-                ReportsImpacts = body.ReportsImpacts,
-                HalfExtents = half,
-                Position = new Vector3(
-                    Relative(body.X, task.Bounds.MinX),
-                    Relative(body.Y, task.Bounds.MinY),
-                    Relative(body.Z, task.Bounds.MinZ)
-                ),
-                Rotation = body.Rotation,
-                LinearVelocity = body.Velocity,
-                AngularVelocity = body.Spin,
-                Density = body.Density * body.Half.Z / half.Z,
-                Friction = body.Friction,
-                Restitution = body.Bounce,
-            };
+            if (indices.TryGetValue(body, out var first) && indices.TryGetValue(other, out var second))
+                scene.Add(joint, first, second, Position.At(corner.MinX, corner.MinY, corner.MinZ));
         }
 
-        var settings = new PhysicsSettings
-        {
-            Steps = task.Steps,
-            StepSeconds = task.StepSeconds,
-            Gravity = new Vector3(0, -task.Gravity, 0),
-            StaticFriction = WallFriction,
-            HasOwnMaterials = true,
-            IsPlanar = task.IsFlat,
-            ImpactsMax = task.ImpactsMax,
-            PairsMax = PairsMax,
-        };
-        return PhysicsTask.Encode(settings, boxes, bodies);
+        if (task.Level is { } level)
+            scene.Add(level, corner, task.IsFlat);
+        var bytes = scene.ToTask(new(task.Steps, task.StepSeconds, task.Gravity, task.IsFlat, task.ImpactsMax));
+        _ = new PhysicsTask(bytes);
+        return bytes;
     }
 
     /// <summary>The bodies in the task's order, and their impacts; null if the output does not fit the task.</summary>
     public static (BodyState[] Bodies, Impact[] Impacts)? Read(IslandTask task, ReadOnlySpan<byte> output)
     {
-        if (PhysicsOutput.Read(output, out var answer) is not null || answer.BodyCount != task.Bodies.Count)
+        if (PhysicsOutput.Read(output, out var answer) is not null || answer.BodyCount < task.Bodies.Count)
             return null;
-        var states = new BodyState[answer.BodyCount];
+        var states = new BodyState[task.Bodies.Count];
         for (var i = 0; i < states.Length; i++)
         {
             var body = answer.Body(i);
@@ -110,7 +70,7 @@ internal static class RapierIslands
             impacts[i] = new Impact(
                 states[body].Id,
                 states[body].Touched,
-                other < 0 ? 0 : states[other].Id,
+                other < 0 || other >= states.Length ? 0 : states[other].Id,
                 speed,
                 normal
             );
@@ -119,9 +79,37 @@ internal static class RapierIslands
         return (states, impacts);
     }
 
-    // A body centred inside a player, such as one that was just thrown, passes through instead of being ejected.
-    private static bool HasCentreIn(in BodyState body, in BodyState player) =>
-        BodyGap.IsWithin(body with { Shape = BodyShape.Sphere, Half = default }, player, 0);
+    private static KernelBody ToKernel(in BodyState body, IslandTask task, bool isMoving)
+    {
+        var half = task.IsFlat && body.Shape == BodyShape.Box ? body.Half with { Z = KernelBody.HalfDepth } : body.Half;
+        var isCharacter = body is { IsPlayer: true, Shape: BodyShape.Capsule };
+        return new()
+        {
+            Kind =
+                (body.Shape == BodyShape.Sphere ? KernelBodyKinds.Ball : 0)
+                | (body.Shape == BodyShape.Capsule ? KernelBodyKinds.Capsule : 0)
+                | (
+                    isCharacter ? KernelBodyKinds.Upright
+                    : isMoving ? 0
+                    : KernelBodyKinds.Immovable
+                )
+                | (body.IsKinematic ? KernelBodyKinds.Kinematic : 0)
+                | (body.ReportsImpacts ? KernelBodyKinds.ReportsImpacts : 0),
+            Half = half,
+            At = new(
+                Relative(body.X, task.Bounds.MinX),
+                Relative(body.Y, task.Bounds.MinY),
+                Relative(body.Z, task.Bounds.MinZ)
+            ),
+            Rotation = new(body.Rotation.X, body.Rotation.Y, body.Rotation.Z, body.Rotation.W),
+            Velocity = body.Velocity,
+            Spin = body.Spin,
+            Density = Math.Max(1e-6f, body.Density * body.Half.Z / half.Z),
+            Friction = body.Friction,
+            Bounce = body.Bounce,
+            Groups = body.Groups ?? uint.MaxValue,
+        };
+    }
 
     // Subtracting integers first keeps rounding from revealing where in the world this is.
     private static float Relative(int units, int block) => (units - (block * BodyState.BlockUnits)) / BlockUnits;

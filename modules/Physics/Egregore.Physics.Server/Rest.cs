@@ -41,7 +41,8 @@ internal readonly record struct Rest(int Frames, int Age, BodyState? Support, Bo
     public Rest After(in BodyState before, in BodyState after, CascadeTuning tuning)
     {
         var speed = RestSpeed * Tolerance;
-        var rests = IsNear(before, after, Distance(tuning)) && after.Velocity.LengthSquared() < speed * speed;
+        var rests =
+            IsNear(before, after, Distance(tuning)) && after.Velocity.LengthSquared() < speed * speed && !Turns(after);
         var support = Support ?? (!before.Awake || Age == 0 || IsNear(before, after, SupportDistance) ? before : null);
         return support is { } pose && !IsNear(pose, after, SupportDistance)
             ? new Rest(0, Age + 1, null, pose)
@@ -51,8 +52,15 @@ internal readonly record struct Rest(int Frames, int Age, BodyState? Support, Bo
     /// <summary>Applies sleep, damping and the speed limit to the solver's result for a dynamic body.</summary>
     public BodyState Apply(in BodyState before, in BodyState solved, bool mustWake, CascadeTuning tuning)
     {
+        if (before.IsKinematic)
+        {
+            var isMoving = before.Velocity != default || before.Spin != default;
+            return solved with { Awake = isMoving, Velocity = before.Velocity, Spin = before.Spin };
+        }
+
         var hasOnlyJittered =
-            IsNear(solved, before, Math.Clamp(Distance(tuning), JitterMin, JitterMax))
+            !Turns(solved)
+            && IsNear(solved, before, Math.Clamp(Distance(tuning), JitterMin, JitterMax))
             && (tuning.Gravity > 0 || solved.Velocity.Length() < SlowSpeed);
         if (!before.Awake && !mustWake && hasOnlyJittered)
             return before;
@@ -66,6 +74,8 @@ internal readonly record struct Rest(int Frames, int Age, BodyState? Support, Bo
             Spin = WithFloorFriction(solved.Spin * tuning.SpinDamping, before.Friction / before.Reach, tuning),
         };
     }
+
+    private static bool Turns(in BodyState body) => body.HasTag && body.Spin.Length() > SlowSpeed;
 
     private static bool IsNear(in BodyState a, in BodyState b, int distance) =>
         Math.Abs(a.X - b.X) <= distance && Math.Abs(a.Y - b.Y) <= distance && Math.Abs(a.Z - b.Z) <= distance;

@@ -3,24 +3,18 @@ using Egregore.World;
 namespace Egregore.Physics.Server;
 
 /// <summary>The blocks that stop bodies: the game's, and all that belong to another zone.</summary>
-internal sealed class Walls(PhysicsModule module, Transactor transactor, CascadeTuning tuning)
+internal sealed class Walls(Surroundings surroundings, Transactor transactor, CascadeTuning tuning)
 {
-    private readonly ICollidingMotion? _motion = transactor.Definition.Motion as ICollidingMotion;
     private (Cell Cell, long Version, bool IsForeign)? _last;
 
-    /// <summary>Whether no body can fall out of the world.</summary>
-    public bool HaveFloor => tuning.IsFlat && module.IsSolid is null && (module.Map is not null || _motion is not null);
+    /// <summary>Whether any block can be solid.</summary>
+    public bool Exist => surroundings.HasBlocks || transactor.Zone is not null;
 
     public bool IsSolid(int x, int y, int z)
     {
         if (transactor.Zone is not null && IsForeign(new Cell(x >> 4, (tuning.IsFlat ? y : z) >> 4)))
             return true;
-        var step = new StepContext(transactor.Db, default, transactor.HostTimeMs);
-        if (module.IsSolid is { } rule)
-            return rule(step, x, y, z);
-        if (module.Map is { } map)
-            return (uint)x >= map.Width || (uint)y >= map.Height || map.StopsObstacles(step, x, y, tuning.Gravity > 0);
-        return _motion?.IsSolid(step, x, y, z) == true;
+        return surroundings.IsSolid(new StepContext(transactor.Db, default, transactor.HostTimeMs), x, y, z);
     }
 
     /// <summary>Changes when one of these blocks does.</summary>

@@ -13,6 +13,9 @@ public readonly record struct BlockBounds(int MinX, int MinY, int MinZ, int MaxX
     /// <summary>The box with a margin on each side.</summary>
     public BlockBounds Grown(int by) => new(MinX - by, MinY - by, MinZ - by, MaxX + by, MaxY + by, MaxZ + by);
 
+    /// <summary>The box in another place.</summary>
+    public BlockBounds Shifted(int x, int y, int z) => new(MinX + x, MinY + y, MinZ + z, MaxX + x, MaxY + y, MaxZ + z);
+
     /// <summary>The smallest box that contains both.</summary>
     public BlockBounds With(in BlockBounds other) =>
         new(

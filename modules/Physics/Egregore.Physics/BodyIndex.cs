@@ -5,8 +5,8 @@ namespace Egregore.Physics;
 
 /// <summary>All bodies of one database by position, on the server and on every client.</summary>
 /// <remarks>
-/// Movement steps collide with a body where it was <see cref="DelayMs"/> before their tick. That is about where pages
-/// draw it, and a client has those rows already, so it predicts what the server computes.
+/// In a replicated world, movement steps collide with a body where it was <see cref="DelayMs"/> before their tick. That
+/// is about where pages draw it, and a client has those rows already, so it predicts what the server computes.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BodyIndex : IObstacles
@@ -21,9 +21,16 @@ public sealed class BodyIndex : IObstacles
 
     private const int DeletedMax = 32;
 
-    // Players step over an edge of this height, such as that of a box that is not quite level.
-    private const int EdgeHeight = Extent.PerUnit / 16;
+    // Each client simulates them all, several times in a frame.
+    private const int RollbackBodiesMax = 256;
 
+    // Half the diagonal of the largest body, in units.
+    private const int ReachUnitsMax = 28;
+
+    // Players step over an edge of this height, such as that of a box that is not quite level.
+    private readonly int _edgeHeight;
+
+    private readonly Database _db;
     private readonly Dictionary<(Table Table, object Key), TrackedBody> _bodies = [];
     private readonly Dictionary<long, List<TrackedBody>> _squares = [];
     private readonly List<TrackedBody> _near = [];
@@ -33,20 +40,46 @@ public sealed class BodyIndex : IObstacles
     private readonly bool _isFlat;
     private readonly bool _hasGravity;
     private int _reachUnits;
+    private List<TrackedBody>? _ordered;
+    private List<TrackedBody>? _sensors;
+    private List<(Joint Joint, TrackedBody Body, TrackedBody? Other)>? _joints;
 
     internal BodyIndex(Database db)
     {
         _isFlat = db.Definition.Motion!.IsFlat;
         _hasGravity = db.Definition.Motion is not ICollidingMotion { ObstacleGravity: 0 };
         DelayMs = db.Definition.SmoothDelayMs + RoundTripMs;
+        (_db, Surroundings) = (db, new Surroundings(db.Definition));
+        _edgeHeight = (int)(Math.Max(1 / 16.0, (db.Definition.Motion as Character)?.StepHeight ?? 0) * Extent.PerUnit);
+        CountMax = Math.Min(
+            Surroundings.Options.BodiesMax,
+            db.Definition.IsRollback ? RollbackBodiesMax : int.MaxValue
+        );
     }
+
+    public Surroundings Surroundings { get; }
 
     public int DelayMs { get; }
 
     public int Count => _bodies.Count;
 
-    /// <summary>On the server: <see cref="CascadeOptions.BodiesMax"/>.</summary>
-    public int CountMax { get; set; } = int.MaxValue;
+    public int SensorCount { get; private set; }
+
+    /// <summary>On the server: called with a joint before and after its row has changed.</summary>
+    public Action<Joint>? JointChanged { get; set; }
+
+    /// <summary>The joints whose bodies exist, in an order that all machines share. The world is null.</summary>
+    public IReadOnlyList<(Joint Joint, TrackedBody Body, TrackedBody? Other)> Joints => _joints ??= FindJoints();
+
+    /// <summary>All bodies by their tables' names and their keys, an order that all machines share.</summary>
+    public IReadOnlyList<TrackedBody> Ordered =>
+        _ordered ??= [.. TablesOf<BodyTable>().SelectMany(table => table.Objects.Select(row => BodyOf(table, row)))];
+
+    internal int CountMax { get; }
+
+    internal int JointCount { get; private set; }
+
+    internal BodyStep Step => field ??= new BodyStep(this, _db.Definition.Motion!);
 
     /// <summary>The bodies that stop players.</summary>
     public int SolidCount { get; private set; }
@@ -67,6 +100,14 @@ public sealed class BodyIndex : IObstacles
     {
         if ((after ?? before) is not { } row)
             return;
+        if (table.Definition.Extension is JointTable joints)
+        {
+            (_joints, JointCount) = (null, JointCount + (before is null ? 1 : 0) - (after is null ? 1 : 0));
+            JointChanged?.Invoke(joints.JointOf(before ?? row));
+            JointChanged?.Invoke(joints.JointOf(row));
+            return;
+        }
+
         if (table.Definition.Extension is not BodyTable kind)
         {
             if (table.IsReadBySteps)
@@ -77,7 +118,7 @@ public sealed class BodyIndex : IObstacles
         var key = kind.BoxedKeyOf(row);
         if (!_bodies.TryGetValue((table, key), out var body))
         {
-            _bodies[(table, key)] = body = new TrackedBody(table, row);
+            _bodies[(table, key)] = body = new TrackedBody(table, row, Surroundings);
             foreach (var deleted in _deleted)
             {
                 if (deleted.Table == table && key.Equals(kind.BoxedKeyOf(deleted.Row)))
@@ -85,6 +126,7 @@ public sealed class BodyIndex : IObstacles
             }
         }
 
+        var (tag, wasSensor) = (body.Body.Tag, before is not null && body.Body.IsSensor);
         if (after is null)
         {
             _bodies.Remove((table, key));
@@ -98,6 +140,10 @@ public sealed class BodyIndex : IObstacles
             body.Update(after);
         }
 
+        var isSensor = after is not null && body.Body.IsSensor;
+        SensorCount += (isSensor ? 1 : 0) - (wasSensor ? 1 : 0);
+        if (before is null || after is null || tag != body.Body.Tag || isSensor != wasSensor)
+            (_ordered, _sensors, _joints) = (null, null, null);
         UpdateSquare(body);
         BodyChanged?.Invoke(body);
     }
@@ -114,11 +160,11 @@ public sealed class BodyIndex : IObstacles
 
     public bool IsNear(in Extent player, int units) => SolidCount > 0 && SolidsNear(player, units).Count > 0;
 
-    /// <summary>A player's box without its lowest 1/16 unit, for moves along the ground.</summary>
+    /// <summary>A player's box without the edges that it steps over, for moves along the ground.</summary>
     public Extent AboveEdges(in Extent box) =>
         !_hasGravity ? box
-        : _isFlat ? new(box.MinX, box.MinY, box.MinZ, box.MaxX, box.MaxY - EdgeHeight, box.MaxZ)
-        : new(box.MinX, box.MinY + EdgeHeight, box.MinZ, box.MaxX, box.MaxY, box.MaxZ);
+        : _isFlat ? new(box.MinX, box.MinY, box.MinZ, box.MaxX, box.MaxY - _edgeHeight, box.MaxZ)
+        : new(box.MinX, box.MinY + _edgeHeight, box.MinZ, box.MaxX, box.MaxY, box.MaxZ);
 
     /// <summary>
     /// The bodies that stop players, and may have been within this distance. Valid until the next call.
@@ -143,6 +189,106 @@ public sealed class BodyIndex : IObstacles
     {
         Collect(blocks, areSolid: true, found);
         Collect(blocks, areSolid: false, found);
+    }
+
+    /// <summary>Adds a contact for each sensor that contains an awake body.</summary>
+    public void Sense(TrackedBody body, List<ReducerCall> contacts)
+    {
+        if (SensorCount > 0 && !body.Body.IsSensor)
+            Sense(body.Solid, body, default, contacts);
+    }
+
+    /// <summary>Adds a contact for each sensor that contains a player.</summary>
+    public void Sense(PeerId player, ReadOnlySpan<byte> state, List<ReducerCall> contacts)
+    {
+        if (SensorCount == 0 || _db.Definition.Motion is not ICollidingMotion motion)
+            return;
+        var shape = KernelBody.OfPlayer(motion, state, Surroundings.IsFlat);
+        Sense(new Solid { Shape = shape, Bounds = KernelBody.BoundsOf(motion.BoxOf(state)) }, null, player, contacts);
+    }
+
+    /// <summary>Adds the bodies in a box as a character's step meets them, in any order.</summary>
+    internal void CollectFor(in Aabb box, long timeMs, List<Solid> found)
+    {
+        if (_db.Definition.IsRollback)
+        {
+            for (var i = 0; i < Ordered.Count; i++)
+            {
+                if (_ordered![i].Solid.Bounds.Meets(box) && _ordered[i].SolidAt(0, 0, 0) is { } solid)
+                    found.Add(solid);
+            }
+
+            return;
+        }
+
+        var rateHz = _db.Definition.Motion!.TickRateHz;
+        var clock = new MotionClock(rateHz);
+        var beforeMs = clock.TimeOf(clock.TickAt(timeMs) - 1);
+        _near.Clear();
+        Collect(box.Blocks(isFlat: false).Grown(TravelUnits), areSolid: true, _near);
+        foreach (var body in _near)
+        {
+            if (
+                body.SolidAt(beforeMs - DelayMs, timeMs - DelayMs, 1.0 / rateHz) is { } solid
+                && solid.Bounds.Meets(box)
+            )
+            {
+                found.Add(solid);
+            }
+        }
+    }
+
+    /// <summary>Makes the open transaction read all bodies and joints, so that its replay has them.</summary>
+    internal void NoteRead()
+    {
+        foreach (var table in _db.Tables)
+        {
+            if (table.Definition.Extension is BodyTable or JointTable)
+                _ = table.Objects;
+        }
+    }
+
+    private void Sense(Solid visitor, TrackedBody? body, PeerId player, List<ReducerCall> contacts)
+    {
+        foreach (
+            var sensor in _sensors ??= [.. Ordered.Where(static one => one.Body.IsSensor && one.Kind.HasContactMethod)]
+        )
+        {
+            if (
+                !sensor.Solid.Bounds.Meets(visitor.Bounds)
+                || !KernelBody.Collide(KernelBody.GroupsOf(sensor.Body), visitor.Shape.Groups)
+            )
+            {
+                continue;
+            }
+            var scene = Scene.Begin();
+            scene.Add(sensor.Solid.Shape, sensor.Solid.Mesh);
+            scene.Add(visitor.Shape, visitor.Mesh);
+            if (scene.Touch(0) is [var touching] && sensor.Kind.IsLocal(_db, sensor.Row))
+                contacts.Add(BodyTable.ContactCall(sensor, body, player, 0, new Vec(touching.Normal).ToPosition()));
+        }
+    }
+
+    private IEnumerable<Table> TablesOf<TKind>() =>
+        _db
+            .Tables.ToArray()
+            .Where(static table => table.Definition.Extension is TKind)
+            .OrderBy(static table => table.Definition.Name, StringComparer.Ordinal);
+
+    private List<(Joint, TrackedBody, TrackedBody?)> FindJoints()
+    {
+        if (JointCount == 0)
+            return [];
+        var tagged = Ordered.DistinctBy(static body => body.Body.Tag).ToDictionary(static body => body.Body.Tag);
+        return
+        [
+            .. TablesOf<JointTable>()
+                .SelectMany(static table => table.Objects.Select(((JointTable)table.Definition.Extension!).JointOf))
+                .Where(joint =>
+                    tagged.ContainsKey(joint.Tag) && (joint.OtherTag == 0 || tagged.ContainsKey(joint.OtherTag))
+                )
+                .Select(joint => (joint, tagged[joint.Tag], joint.OtherTag == 0 ? null : tagged[joint.OtherTag])),
+        ];
     }
 
     private static long KeyOf(int x, int z, bool isSolid) => ((long)x << 32) | ((uint)z << 1) | (isSolid ? 1u : 0);
@@ -172,7 +318,7 @@ public sealed class BodyIndex : IObstacles
         const int Shift = 8 + SquareShift;
         var (at, size) = (body.Body.At, body.Body.Size);
         var key = KeyOf(at.RawX >> Shift, (_isFlat ? at.RawY : at.RawZ) >> Shift, body.StopsPlayers);
-        _reachUnits = Math.Clamp((int)(size.DistanceTo(0, 0) / 2) + 1, _reachUnits, 8);
+        _reachUnits = Math.Clamp((int)(size.DistanceTo(0, 0) / 2) + 1, _reachUnits, ReachUnitsMax);
         if (body.Square is ({ } old, var oldKey))
         {
             if (oldKey == key && !body.IsDeleted)

@@ -13,4 +13,7 @@ public enum BodyShape : byte
     /// A capsule along its own y axis. Its diameter is the x of its size, and its whole height the y.
     /// </summary>
     Capsule = 2,
+
+    /// <summary>A <see cref="CollisionMesh"/>. Its size is that of the mesh's bounding box.</summary>
+    Mesh = 3,
 }

@@ -7,8 +7,8 @@ namespace Egregore.Physics;
 
 /// <summary>A table whose rows are rigid bodies, for code that does not know their type.</summary>
 /// <remarks>
-/// A browser may join before it has created the game's modules. So all that clients need comes from the tables and the
-/// motion, and nothing from the <see cref="PhysicsModule"/>.
+/// In a replicated world, a browser may join before it has created the game's modules. So all that it needs there comes
+/// from the tables and the motion, and nothing from the <see cref="PhysicsModule"/>.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class BodyTable : ITableExtension
@@ -16,6 +16,10 @@ public abstract class BodyTable : ITableExtension
     public const string MoveReducer = "$move_bodies";
     public const string ContactReducer = "$body_contact";
     public const float RotationOne = 16_384;
+
+    private const string StepReducer = "$step_bodies";
+    private const int DynamicSideMax = 8;
+    private const int KinematicSideMax = 32;
 
     public abstract string Name { get; }
 
@@ -32,7 +36,12 @@ public abstract class BodyTable : ITableExtension
     /// <summary>Whether a row belongs to the zone of a database.</summary>
     public abstract bool IsLocal(Database db, object row);
 
+    internal abstract TableDefinition Definition { get; }
+
     internal abstract object BoxedKeyOf(object row);
+
+    /// <summary>Gives a row another body, or deletes it.</summary>
+    internal abstract void Write(ReducerContext ctx, object row, in RigidBody body, bool isDeleted);
 
     public void Attach(Database db)
     {
@@ -49,24 +58,33 @@ public abstract class BodyTable : ITableExtension
         {
             throw new InvalidOperationException(
                 $"The table {Name} cannot add a body, because the world already has {index.Count}. Delete the bodies "
-                    + "that are no longer needed, or raise CascadeOptions.BodiesMax."
+                    + "that are no longer needed"
+                    + (db.Definition.IsRollback ? "." : ", or raise CascadeOptions.BodiesMax.")
             );
         }
 
-        if (BodyOf(row).FindProblem() is { } problem)
+        var body = BodyOf(row);
+        var sideMax = body.IsDynamic ? DynamicSideMax : KinematicSideMax;
+        var level = db.Definition.Modules.Count == 0 ? null : ((BodyIndex)db.Obstacles!).Surroundings.Level;
+        if ((level is null ? body.FindProblem(sideMax) : level.FindProblem(body, sideMax)) is { } problem)
             throw new ArgumentException($"A body in the table {Name} is invalid: {problem}.");
     }
 
     public void Complete(WorldBuilder world, IMotionRules motion, IReadOnlyList<object>? modules)
     {
-        if (modules?.Any(module => module is PhysicsModule) == false)
-            throw new ArgumentException($"The table {Name} has a RigidBody: add new PhysicsModule() to Game.Modules.");
+        RequireModule(world, Definition, nameof(RigidBody), modules);
         // Players who cannot move would only ever get the bodies near the origin.
         if (world.HasZones || motion is not Still)
             AddCells(motion.IsFlat);
         if (world.HasReducer(MoveReducer))
             return;
         (motion as ICollidingMotion)?.ExpectObstacles();
+        if (world.IsRollback)
+        {
+            world.LoadInBrowser(Rapier.Path);
+            world.Simulate(StepReducer, static ctx => ((BodyIndex)ctx.Db.Obstacles!).Step.Run(ctx));
+        }
+
         world.SystemReducer<BodyMoves>(MoveReducer, static (ctx, moves) =>
         {
             Find(ctx, moves.TableName).Move(ctx, moves);
@@ -85,6 +103,50 @@ public abstract class BodyTable : ITableExtension
                 );
             return null;
         });
+    }
+
+    /// <summary>The call of a body's contact method. A wall has neither a body nor a player.</summary>
+    public static ReducerCall ContactCall(
+        TrackedBody body,
+        TrackedBody? other,
+        PeerId player,
+        float speed,
+        Position normal
+    ) =>
+        new(
+            ContactReducer,
+            new BodyContact
+            {
+                TableName = body.Kind.Name,
+                Key = body.Kind.KeyOf(body.Row),
+                OtherTableName = other?.Kind.Name ?? "",
+                OtherRow = other?.Kind.BytesOf(other.Row),
+                PlayerHigh = player.High,
+                PlayerLow = player.Low,
+                Speed = speed,
+                Normal = new(normal.RawX, normal.RawY, normal.RawZ),
+            }.ToArray()
+        );
+
+    internal static void RequireModule(
+        WorldBuilder world,
+        TableDefinition table,
+        string field,
+        IReadOnlyList<object>? modules
+    )
+    {
+        if (modules?.Any(module => module is PhysicsModule) == false)
+        {
+            throw new ArgumentException(
+                $"The table {table.Name} has a {field}: add new PhysicsModule() to Game.Modules."
+            );
+        }
+        if (world.IsRollback && table.IsPrivate)
+        {
+            throw new ArgumentException(
+                $"Clients of a rollback room simulate every {field}, so the table {table.Name} cannot be hidden."
+            );
+        }
     }
 
     /// <summary>A body after a move.</summary>
@@ -156,7 +218,17 @@ internal sealed class BodyTable<TRow, TKey>(
 
     public override bool IsLocal(Database db, object row) => db.Table(table).IsLocal((TRow)row);
 
+    internal override TableDefinition Definition => table;
+
     internal override object BoxedKeyOf(object row) => table.Key((TRow)row);
+
+    internal override void Write(ReducerContext ctx, object row, in RigidBody body, bool isDeleted)
+    {
+        if (isDeleted)
+            ctx.Table(table).Delete(table.Key((TRow)row));
+        else
+            ctx.Table(table).Put(with((TRow)row, body));
+    }
 
     protected override void AddCells(bool isFlat)
     {

@@ -14,7 +14,7 @@ public sealed record CascadeOptions
 
     /// <summary>
     /// The maximum number of bodies, over all tables, in one room or zone. A reducer that inserts one more fails. 1 to
-    /// 100,000; default 4,096.
+    /// 100,000; default 4,096. A rollback room has at most 256.
     /// </summary>
     public int BodiesMax { get; init; } = 4_096;
 }

@@ -3,8 +3,8 @@ using Egregore.World;
 namespace Egregore.Physics;
 
 /// <summary>
-/// A body's shape at one pose, in units. It uses only + - * / and square roots of doubles, which round alike on every
-/// machine, so steps and reducers may depend on it.
+/// A body's shape at one pose, in units; a mesh counts as its box. It uses only + - * / and square roots of doubles,
+/// which round alike on every machine, so steps and reducers may depend on it.
 /// </summary>
 internal readonly struct Collider
 {
@@ -22,7 +22,7 @@ internal readonly struct Collider
 
     public Collider(in RigidBody body, Position at, Rotation rotation)
     {
-        (_shape, _centre) = (body.Shape, new Vec(at.X, at.Y, at.Z));
+        (_shape, _centre) = (body.Shape == BodyShape.Mesh ? BodyShape.Box : body.Shape, new Vec(at));
         _half = new Vec(body.Size.X / 2, body.Size.Y / 2, body.Size.Z / 2);
         (double x, double y, double z, double w) = (rotation.X, rotation.Y, rotation.Z, rotation.W);
         var s = rotation.LengthSquared > 0 ? 2 / rotation.LengthSquared : 0;
@@ -31,9 +31,13 @@ internal readonly struct Collider
         _w = new Vec(s * ((x * z) + (y * w)), s * ((y * z) - (x * w)), 1 - (s * ((x * x) + (y * y))));
     }
 
-    /// <summary>How far it reaches from its centre along each axis.</summary>
-    public (double X, double Y, double Z) Reach =>
-        (ReachAlong(Vec.Axis(0)), ReachAlong(Vec.Axis(1)), ReachAlong(Vec.Axis(2)));
+    public Aabb Bounds =>
+        Aabb.Around(
+            _centre,
+            _shape == BodyShape.Box
+                ? (_u.Abs() * _half.X) + (_v.Abs() * _half.Y) + (_w.Abs() * _half.Z)
+                : (_v.Abs() * HalfSegment) + new Vec(_half.X, _half.X, _half.X)
+        );
 
     /// <summary>Half the line between the centres of a capsule's caps; 0 for a sphere.</summary>
     private double HalfSegment => _shape == BodyShape.Capsule ? _half.Y - _half.X : 0;
@@ -106,7 +110,7 @@ internal readonly struct Collider
         if (_shape != BodyShape.Box)
         {
             // A row of spheres, half a radius apart.
-            var steps = (int)Math.Min(32, Math.Ceiling(2 * HalfSegment / _half.X));
+            var steps = DeterministicMath.ToInt(Math.Min(32, Math.Ceiling(2 * HalfSegment / _half.X)));
             for (var i = -steps; i <= steps; i++)
             {
                 if ((offset + (_v * (steps == 0 ? 0 : HalfSegment * i / steps))).DistanceToBox(half) < _half.X)
@@ -139,36 +143,4 @@ internal readonly struct Collider
         _shape == BodyShape.Box
             ? _half.Dot(new Vec(direction.Dot(_u), direction.Dot(_v), direction.Dot(_w)).Abs())
             : _half.X + (HalfSegment * Math.Abs(direction.Dot(_v)));
-
-    private readonly struct Vec(double x, double y, double z)
-    {
-        public double X => x;
-
-        public double Y => y;
-
-        public double Z => z;
-
-        public static Vec operator +(Vec a, Vec b) => new(a.X + b.X, a.Y + b.Y, a.Z + b.Z);
-
-        public static Vec operator -(Vec a, Vec b) => new(a.X - b.X, a.Y - b.Y, a.Z - b.Z);
-
-        public static Vec operator *(Vec a, double factor) => new(a.X * factor, a.Y * factor, a.Z * factor);
-
-        public static Vec Axis(int axis) => new(axis == 0 ? 1 : 0, axis == 1 ? 1 : 0, axis == 2 ? 1 : 0);
-
-        public double Dot(Vec other) => (x * other.X) + (y * other.Y) + (z * other.Z);
-
-        public Vec Cross(Vec other) =>
-            new((y * other.Z) - (z * other.Y), (z * other.X) - (x * other.Z), (x * other.Y) - (y * other.X));
-
-        public Vec Abs() => new(Math.Abs(x), Math.Abs(y), Math.Abs(z));
-
-        /// <summary>The distance to a box around the origin.</summary>
-        public double DistanceToBox(Vec half)
-        {
-            var beyond = Abs() - half;
-            beyond = new Vec(Math.Max(0, beyond.X), Math.Max(0, beyond.Y), Math.Max(0, beyond.Z));
-            return Math.Sqrt(beyond.Dot(beyond));
-        }
-    }
 }

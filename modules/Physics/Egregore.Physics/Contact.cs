@@ -4,11 +4,12 @@ namespace Egregore.Physics;
 
 /// <summary>
 /// Marks the method that runs as a reducer when a body of one table hits something, or is hit:
-/// <c>void Name(ReducerContext ctx, Row row, Contact contact)</c>. Only the server runs it, so <c>ctx.Sender</c> is not
-/// a player.
+/// <c>void Name(ReducerContext ctx, Row row, Contact contact)</c>. <c>ctx.Sender</c> is not a player. With
+/// <see cref="Netcode.Rollback"/>, clients run it too, and otherwise only the server.
 /// </summary>
 /// <remarks>
-/// A contact is an approach of at least 0.5 units a second, so a body that rests or rolls makes none.
+/// A contact is an approach of at least 0.5 units a second, so a body that rests or rolls makes none. The method of
+/// a sensor instead runs for everything inside it, in each tick, with a speed of 0.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Method)]
 [RowHandler(typeof(RigidBody), typeof(Contact))]

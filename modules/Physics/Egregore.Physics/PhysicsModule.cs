@@ -10,12 +10,13 @@ namespace Egregore.Physics;
 public delegate bool SolidRule(in StepContext step, int x, int y, int z);
 
 /// <summary>
-/// Simulates the rows that have a <see cref="RigidBody"/>, in the main world, in rooms and in zones. Helpers compute
-/// the large groups of bodies, and the server the rest.
+/// Simulates the rows that have a <see cref="RigidBody"/>, in the main world, in rooms and in zones. With
+/// <see cref="Netcode.Rollback"/>, the server and every client step them in each tick. Otherwise helpers compute the
+/// large groups of bodies, and the server the rest.
 /// </summary>
 /// <remarks>
-/// With <see cref="TopDown"/>, <see cref="Platformer"/> or a voxel motion, it needs no settings: it takes the walls and
-/// the gravity from the motion. An invalid setting stops the server from starting.
+/// With <see cref="TopDown"/>, <see cref="Platformer"/>, <see cref="Character"/> or a voxel motion, it needs no
+/// settings: it takes the walls and the gravity from the motion. An invalid setting stops the server from starting.
 /// </remarks>
 [ServerModule("Egregore.Helpers.HelpersServer, Egregore.Helpers")]
 [ServerModule("Egregore.Physics.Server.PhysicsServer, Egregore.Physics.Server")]
@@ -42,6 +43,11 @@ public sealed class PhysicsModule : Module
     /// <summary>The solid blocks, in place of the motion's and the <see cref="Map"/>. Default null.</summary>
     public SolidRule? IsSolid { get; init; }
 
+    /// <summary>
+    /// The fixed shapes and the meshes of a game whose motion is no <see cref="Character"/>. Default null.
+    /// </summary>
+    public Level? Level { get; init; }
+
     /// <summary>The limits of speed, fall and the number of bodies.</summary>
     public CascadeOptions Options { get; init; } = new();
 
@@ -54,6 +60,6 @@ public sealed class PhysicsModule : Module
 [TestService("Egregore.Physics.Server.PhysicsService, Egregore.Physics.Server")]
 public interface IPhysicsService
 {
-    /// <summary>Creates a world's part of the module.</summary>
-    WorldModule Open(PhysicsModule module, IWorldHost world);
+    /// <summary>Creates a world's part of the module; null if it needs none.</summary>
+    WorldModule? Open(PhysicsModule module, IWorldHost world);
 }

@@ -4,7 +4,8 @@ namespace Egregore.Physics;
 
 /// <summary>
 /// A rigid body. A table whose record has a field of this type is simulated by the <see cref="PhysicsModule"/>. Create
-/// one with <see cref="Box"/>, <see cref="Sphere"/> or <see cref="Capsule"/>, and change it like any other field.
+/// one with <see cref="Box"/>, <see cref="Sphere"/>, <see cref="Capsule"/> or <see cref="Of"/>, and change it like any
+/// other field.
 /// </summary>
 /// <remarks>
 /// All methods give the same result on every machine. A reducer that writes a body with a value out of range fails with
@@ -25,11 +26,25 @@ public readonly record struct RigidBody(
     bool IgnoresPlayers,
     bool IsAsleep,
     byte Revision,
-    long MovedAtMs
+    long MovedAtMs,
+    int MeshId,
+    int Tag,
+    int Fraction,
+    ushort IgnoredLayers,
+    byte Layer,
+    bool IsKinematic,
+    bool IsSensor,
+    byte RestTicks
 )
 {
     /// <summary>The limit of each coordinate, in units from the origin.</summary>
     public const int CoordinateMax = 500_000;
+
+    /// <summary>The number of collision layers.</summary>
+    public const int LayerCount = 14;
+
+    private const int FractionBits = 10;
+    private const double FinePerUnit = Position.RawPerUnit << FractionBits;
 
     // Pages take the layout from the order of these properties, which must be that of the parameters.
 
@@ -39,7 +54,7 @@ public readonly record struct RigidBody(
     public Position At
     {
         get;
-        init => (field, IsAsleep) = (value, false);
+        init => (field, IsAsleep, Fraction) = (value, false, 0);
     } = At;
 
     /// <summary>The orientation. Pages interpolate it. Setting it wakes the body.</summary>
@@ -65,7 +80,10 @@ public readonly record struct RigidBody(
         init => (field, IsAsleep, Revision) = (value, false, (byte)(Revision + 1));
     } = Spin;
 
-    /// <summary>The width, height and depth before rotation, each 0.1 to 8 units. Setting it wakes the body.</summary>
+    /// <summary>
+    /// The width, height and depth before rotation, each 0.1 to 8 units, or to 32 if it is kinematic. Setting it wakes
+    /// the body.
+    /// </summary>
     public Position Size
     {
         get;
@@ -106,15 +124,65 @@ public readonly record struct RigidBody(
     /// </summary>
     public long MovedAtMs { get; internal init; } = MovedAtMs;
 
-    /// <summary>The corners of the smallest axis-aligned box that contains the body.</summary>
+    /// <summary>The <see cref="CollisionMesh.Id"/> of its shape; 0 for the other shapes.</summary>
+    public int MeshId { get; private init; } = MeshId;
+
+    /// <summary>The number by which a <see cref="Joint"/> names it. Give each body its own. Default 0: none.</summary>
+    public int Tag { get; init; } = Tag;
+
+    /// <summary>In a rollback room: what <see cref="At"/> lacks in precision, as ten bits for each axis.</summary>
+    public int Fraction { get; private init; } = Fraction;
+
+    /// <summary>
+    /// A bit for each layer that it passes through, as in <c>1 &lt;&lt; 3</c> for layer 3. Two bodies collide only if
+    /// neither ignores the other's layer. Default 0.
+    /// </summary>
+    public ushort IgnoredLayers { get; init; } = IgnoredLayers;
+
+    /// <summary>Its collision layer, 0 to 13. Default 0.</summary>
+    public byte Layer { get; init; } = Layer;
+
+    /// <summary>
+    /// Whether it keeps its velocity and spin until the game changes them, as a moving platform does. It pushes other
+    /// bodies, and nothing stops it. Default false.
+    /// </summary>
+    public bool IsKinematic { get; init; } = IsKinematic;
+
+    /// <summary>
+    /// Whether it stops nothing, and only reports the players and awake bodies inside it to its contact method, in each
+    /// tick. A sensor is always kinematic. Default false.
+    /// </summary>
+    public bool IsSensor { get; init; } = IsSensor;
+
+    /// <summary>In a rollback room: for how many ticks it has barely moved.</summary>
+    public byte RestTicks { get; internal init; } = RestTicks;
+
+    /// <summary>The corners of the smallest axis-aligned box that contains the body; for a mesh, its box.</summary>
     public (Position Min, Position Max) Bounds
     {
         get
         {
-            var (x, y, z) = new Collider(this).Reach;
-            return (Position.At(At.X - x, At.Y - y, At.Z - z), Position.At(At.X + x, At.Y + y, At.Z + z));
+            var bounds = new Collider(this).Bounds;
+            return (bounds.Min.ToPosition(), bounds.Max.ToPosition());
         }
     }
+
+    internal bool IsDynamic => !IsKinematic && !IsSensor;
+
+    /// <summary>The centre with its <see cref="Fraction"/>.</summary>
+    internal Vec Centre => new(Fine(At.RawX, 22), Fine(At.RawY, 12), Fine(At.RawZ, 2));
+
+    /// <summary>
+    /// A body at rest with the shape of a mesh, which the game's <see cref="Level"/> must list. Only a kinematic body
+    /// can be a mesh of triangles.
+    /// </summary>
+    /// <param name="mesh">The shape.</param>
+    /// <param name="origin">Where the origin of its vertices lies. <see cref="At"/> is the centre of its box.</param>
+    public static RigidBody Of(CollisionMesh mesh, Position origin = default) =>
+        Create(BodyShape.Mesh, (new Vec(origin) + new Vec(mesh.Centre)).ToPosition(), mesh.Size) with
+        {
+            MeshId = mesh.Id,
+        };
 
     /// <summary>A box at rest. Its sides are 0.1 to 8 units; a 2D game leaves out the depth.</summary>
     public static RigidBody Box(Position at, double width, double height, double depth = 1) =>
@@ -143,10 +211,15 @@ public readonly record struct RigidBody(
             )
             : Pushed(impulse, 0, 0);
 
-    /// <summary>The distance from a point to the body's surface, in units; 0 inside the body.</summary>
+    /// <summary>
+    /// The distance from a point to the body's surface, in units; 0 inside. A mesh counts as its box.
+    /// </summary>
     public double DistanceTo(Position point) => new Collider(this).DistanceTo(point.X, point.Y, point.Z);
 
-    /// <summary>Finds where a straight line first meets the body, within 1/32 unit; null if it does not.</summary>
+    /// <summary>
+    /// Finds where a straight line first meets the body, within 1/32 unit; null if it does not. A mesh counts as its
+    /// box. <see cref="Rays.Raycast"/> tests the whole world, and is exact.
+    /// </summary>
     public Position? Raycast(Position from, Position to)
     {
         const double StepMin = 1.0 / 32;
@@ -169,18 +242,26 @@ public readonly record struct RigidBody(
     }
 
     /// <summary>Describes the first value that is out of range; null if there is none.</summary>
-    internal string? FindProblem()
+    internal string? FindProblem(int sideMax)
     {
         var (shortest, longest) = (
             Math.Min(Size.X, Math.Min(Size.Y, Size.Z)),
             Math.Max(Size.X, Math.Max(Size.Y, Size.Z))
         );
-        if (shortest < 0.099 || longest > 8)
-            return $"its Size is {Size}; each side must be 0.1 to 8. Create it with RigidBody.Box, Sphere or Capsule";
-        if (Shape > BodyShape.Capsule || (Shape == BodyShape.Capsule && Size.Y <= Size.X))
-            return "it must be a box, a sphere, or a capsule that is taller than twice its radius";
+        if (shortest < 0.099 || longest > sideMax)
+            return $"its Size is {Size}; each side must be 0.1 to {sideMax}. Create it with RigidBody.Box or the like";
+        if (
+            Shape > BodyShape.Mesh
+            || Shape == BodyShape.Mesh != (MeshId != 0)
+            || (Shape == BodyShape.Capsule && Size.Y <= Size.X)
+        )
+        {
+            return "it must be a box, a sphere, a mesh, or a capsule that is taller than twice its radius";
+        }
         if (Math.Max(Math.Abs(At.X), Math.Max(Math.Abs(At.Y), Math.Abs(At.Z))) > CoordinateMax)
             return $"it is at {At}; each coordinate must be within {CoordinateMax} of 0";
+        if (Layer >= LayerCount)
+            return $"its Layer is {Layer}; it must be 0 to {LayerCount - 1}";
         return Rotation.LengthSquared is not (> 0.8 and < 1.2) ? "its Rotation is not a quaternion of length 1"
             : Mass is not (>= 0.01f and <= 1_000)
                 ? FormattableString.Invariant($"its Mass is {Mass}; it must be 0.01 to 1000")
@@ -192,24 +273,47 @@ public readonly record struct RigidBody(
 
     /// <summary>The body with another pose and motion, and the same <see cref="Revision"/>.</summary>
     internal RigidBody With(Position at, Rotation rotation, Position velocity, Position spin, bool isAsleep) =>
-        new(
-            at,
-            rotation,
-            velocity,
-            spin,
-            Size,
-            Mass,
-            Friction,
-            Bounce,
-            Shape,
-            IgnoresPlayers,
-            isAsleep,
-            Revision,
-            MovedAtMs
-        );
+        this with
+        {
+            At = at,
+            Rotation = rotation,
+            Velocity = velocity,
+            Spin = spin,
+            IsAsleep = isAsleep,
+            Revision = Revision,
+            Fraction = at == At ? Fraction : 0,
+        };
+
+    /// <summary>The body with another <see cref="Centre"/>. It stays asleep.</summary>
+    internal RigidBody WithCentre(Vec centre)
+    {
+        var (x, y, z) = (ToFine(centre.X), ToFine(centre.Y), ToFine(centre.Z));
+        const int Mask = (1 << FractionBits) - 1;
+        return this with
+        {
+            At = Position.FromRaw(Raw(x), Raw(y), Raw(z)),
+            Fraction = (int)((x & Mask) | ((y & Mask) << FractionBits) | ((z & Mask) << (2 * FractionBits))),
+            IsAsleep = IsAsleep,
+        };
+
+        static long ToFine(double units) => DeterministicMath.ToLong(Math.Round(units * FinePerUnit));
+
+        static int Raw(long fine) => (int)((fine + (1 << (FractionBits - 1))) >> FractionBits);
+    }
 
     private static RigidBody Create(BodyShape shape, Position at, Position size) =>
-        new(at, Rotation.Identity, default, default, size, 1, 0.8f, 0, shape, false, false, 0, 0);
+        default(RigidBody) with
+        {
+            Shape = shape,
+            At = at,
+            Rotation = Rotation.Identity,
+            Size = size,
+            Mass = 1,
+            Friction = 0.8f,
+        };
+
+    private double Fine(int raw, int shift) =>
+        (((long)raw << FractionBits) + ((Fraction << shift) >> 22)) / FinePerUnit;
 
     private RigidBody Pushed(double x, double y, double z) =>
         With(

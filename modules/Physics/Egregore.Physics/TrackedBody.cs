@@ -5,7 +5,7 @@ namespace Egregore.Physics;
 
 /// <summary>One row's body in a <see cref="BodyIndex"/>, with the poses of its last frames.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TrackedBody(Table table, object row)
+public sealed class TrackedBody(Table table, object row, Surroundings surroundings)
 {
     // A step is computed or replayed for up to two seconds after its tick.
     private const int HistoryMs = 2_500;
@@ -20,6 +20,9 @@ public sealed class TrackedBody(Table table, object row)
     /// <summary>A thrown body stops players from its first frame on, so that it does not block its thrower.</summary>
     private long _solidSinceMs = long.MaxValue;
 
+    private readonly Solid _solid = new();
+    private bool _isSolidStale;
+
     public Table Table => table;
 
     public BodyTable Kind { get; } = (BodyTable)table.Definition.Extension!;
@@ -31,7 +34,19 @@ public sealed class TrackedBody(Table table, object row)
     public bool IsDeleted { get; internal set; }
 
     /// <summary>Clients lack hidden rows, so they could not predict being stopped by one.</summary>
-    public bool StopsPlayers => !Body.IgnoresPlayers && !table.Definition.IsPrivate;
+    public bool StopsPlayers => Body is { IgnoresPlayers: false, IsSensor: false } && !table.Definition.IsPrivate;
+
+    /// <summary>The body as it is now. The object changes with it.</summary>
+    internal Solid Solid
+    {
+        get
+        {
+            if (_isSolidStale)
+                _solid.Set(Body, surroundings.MeshOf(Body), surroundings.IsFlat);
+            _isSolidStale = false;
+            return _solid;
+        }
+    }
 
     /// <summary>The index's list that contains it, and that list's key.</summary>
     internal (List<TrackedBody>? Bodies, long Key) Square { get; set; }
@@ -52,7 +67,11 @@ public sealed class TrackedBody(Table table, object row)
     {
         var before = Body;
         (Row, Body) = (row, Kind.BodyOf(row));
-        if (_solidSinceMs == long.MaxValue && (Body.IsAsleep || Body.MovedAtMs > 0))
+        _isSolidStale = true;
+        // Clients of a rollback room have the current pose, but a keyframe has none of the earlier ones.
+        if (table.Definition.IsSimulated)
+            return;
+        if (_solidSinceMs == long.MaxValue && (Body.IsAsleep || Body.MovedAtMs > 0 || Body.IsKinematic))
             _solidSinceMs = before.Mass > 0 ? Body.MovedAtMs : 0;
         if (StopsPlayers && Body.MovedAtMs > before.MovedAtMs && before.Mass > 0)
         {
@@ -74,22 +93,58 @@ public sealed class TrackedBody(Table table, object row)
     /// </summary>
     public int Sweep(long timeMs, in Extent box, int axis, int distance)
     {
-        // Clients of a rollback room have the current pose, but a keyframe has none of the earlier ones.
-        if (table.Definition.IsSimulated)
-            return Body.IsAsleep || Body.MovedAtMs > 0 ? new Collider(Body).Sweep(box, axis, distance) : distance;
-        return distance == 0 || timeMs < _solidSinceMs ? distance : ColliderAt(timeMs).Sweep(box, axis, distance);
+        if (distance == 0 || !IsSolidAt(timeMs))
+            return distance;
+        var (at, rotation) = PoseAt(timeMs);
+        return new Collider(Body, at, rotation).Sweep(box, axis, distance);
     }
 
-    private Collider ColliderAt(long timeMs)
+    /// <summary>The part of a player's wished velocity that the body stops within a reach, in 1/4096 unit.</summary>
+    public Position Stopped(long timeMs, in Extent box, Position wish, int reach) =>
+        Position.FromRaw(
+            Stopped(timeMs, box, 0, wish.RawX, reach),
+            Stopped(timeMs, box, 1, wish.RawY, reach),
+            Stopped(timeMs, box, 2, wish.RawZ, reach)
+        );
+
+    /// <summary>
+    /// The body as a character meets it, with the motion that has brought it there; null if it is not solid.
+    /// </summary>
+    internal Solid? SolidAt(long beforeMs, long timeMs, double seconds)
+    {
+        if (!StopsPlayers || !IsSolidAt(timeMs))
+            return null;
+        if (table.Definition.IsSimulated)
+            return Solid;
+        var ((from, turned), (at, rotation)) = (PoseAt(beforeMs), PoseAt(timeMs));
+        var turn = turned.Inverse().Then(rotation);
+        _solid.Set(Body with { At = at, Rotation = rotation }, surroundings.MeshOf(Body), isFlat: false);
+        _solid.Shape.Velocity = ((new Vec(at) - new Vec(from)) * (1 / seconds))
+            .Limited(Character.ForcedSpeedMax)
+            .ToFloats();
+        _solid.Shape.Spin = (turned == rotation ? default : turn.Axis * ((turn.W < 0 ? -2 : 2) / seconds)).ToFloats();
+        _isSolidStale = true;
+        return _solid;
+    }
+
+    private int Stopped(long timeMs, in Extent box, int axis, int speed, int reach) =>
+        Sweep(timeMs, box, axis, Math.Sign(speed) * reach) != Math.Sign(speed) * reach ? speed : 0;
+
+    private bool IsSolidAt(long timeMs) =>
+        table.Definition.IsSimulated
+            ? Body.IsAsleep || Body.MovedAtMs > 0 || Body.IsKinematic
+            : timeMs >= _solidSinceMs;
+
+    /// <summary>Its pose at a recent server time.</summary>
+    public (Position At, Rotation Rotation) PoseAt(long timeMs)
     {
         if (_poses.Count == 0 || timeMs >= Body.MovedAtMs)
-            return new Collider(Body);
+            return (Body.At, Body.Rotation);
         var next = _poses.Count - 1;
         while (next > 1 && _poses[next - 1].SinceMs > timeMs)
             next--;
         var (from, to) = (_poses[next - 1], _poses[next]);
         var startMs = Math.Max(from.SinceMs, to.SinceMs - GlideMs);
-        var (at, rotation) = from.Towards(to, Math.Max(0, (timeMs - startMs) / (double)(to.SinceMs - startMs)));
-        return new Collider(Body, at, rotation);
+        return from.Towards(to, Math.Max(0, (timeMs - startMs) / (double)(to.SinceMs - startMs)));
     }
 }

@@ -1,4 +1,6 @@
+using System.Reflection;
 using System.Runtime.InteropServices.JavaScript;
+using System.Runtime.Loader;
 using Egregore.Peer;
 using Egregore.Wire;
 
@@ -11,6 +13,7 @@ namespace Egregore.Tab;
 internal static partial class Frame
 {
     private static GameTab? s_tab;
+    private static Assembly? s_rules;
 
     private static GameTab Tab => s_tab ?? throw new InvalidOperationException("Start must be called first.");
 
@@ -41,11 +44,18 @@ internal static partial class Frame
         double nowMs
     )
     {
-        var game = (Game)Activator.CreateInstance(Type.GetType(type, throwOnError: true)!, nonPublic: true)!;
+        Modules.ResidentKernels.OpenInBrowser = Interop.Kernels.OpenResident;
+        var rules = s_rules?.GetType(type[..type.IndexOf(',')]) ?? Type.GetType(type, throwOnError: true)!;
+        var game = (Game)Activator.CreateInstance(rules, nonPublic: true)!;
         game.AreModulesDeferred = defersModules;
         var options = new ClientCoreOptions { IsSpectator = isSpectator, RoomOptions = roomOptions };
         s_tab = new GameTab(game, ulong.Parse(seed), name, options, room, tables, modules, (long)nowMs);
     }
+
+    /// <summary>For <c>egregore dev</c>: loads a new build of the game's assembly, which later starts use.</summary>
+    [JSExport]
+    internal static void LoadRules(byte[] assembly) =>
+        s_rules = new AssemblyLoadContext(name: null).LoadFromStream(new MemoryStream(assembly));
 
     [JSExport]
     internal static void TakeOver(byte[] session, byte[] known, double nowMs) =>

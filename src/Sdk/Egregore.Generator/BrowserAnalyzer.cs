@@ -275,7 +275,10 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
 
     /// <summary>Whether it is a hook that clients run, because its game's netcode may be rollback.</summary>
     private static bool IsSimulated(ISymbol symbol) =>
-        symbol is IMethodSymbol { IsOverride: true, Name: "OnTick" or "OnEnter" or "OnExit" }
+        (
+            symbol is IMethodSymbol { IsOverride: true, Name: "OnTick" or "OnEnter" or "OnExit" }
+            || (symbol is IMethodSymbol && ManagedFields.HandlerAttributeOf(symbol) is not null)
+        )
         && symbol
             .ContainingType.GetMembers("Netcode")
             .SelectMany(member => member.DeclaringSyntaxReferences)

@@ -39,6 +39,9 @@ public interface IMotion : IMotionRules, IMotionStore
     /// <returns>The height at which a player stands there, in units, or null for a wall.</returns>
     int? GroundHeight(in StepContext step, int x, int z, int nearHeight) => nearHeight;
 
+    /// <summary>The navmesh on which bots walk, in place of <see cref="GroundHeight"/>. Default null.</summary>
+    INavMesh? NavMesh => null;
+
     internal static NotSupportedException CannotSteer(IMotion motion) =>
         new($"A bot wants to walk, but {motion.GetType().Name} does not override Steer.");
 
@@ -49,6 +52,23 @@ public interface IMotion : IMotionRules, IMotionStore
     /// <param name="fraction">0 at the earlier state, and 1 at the later one.</param>
     /// <param name="state">Holds the later state, and receives the state to draw.</param>
     void Interpolate(ReadOnlySpan<byte> previous, double fraction, Span<byte> state) { }
+}
+
+/// <summary>The surfaces of a 3D world on which a player can walk. It is immutable, and safe on any thread.</summary>
+public interface INavMesh
+{
+    /// <summary>The radius of a player, in units. Its edges keep this distance from walls and drops.</summary>
+    double Radius { get; }
+
+    /// <summary>Its nearest point, preferably a lower one. It may be null if none is within a unit sideways.</summary>
+    Position? Nearest(Position at);
+
+    /// <summary>Finds the path to the reachable point that is nearest to a target.</summary>
+    /// <param name="from">The start.</param>
+    /// <param name="target">The target.</param>
+    /// <param name="corners">Receives the corners after the start, of which the last is that point.</param>
+    /// <returns>The cost of the search, in visited polygons.</returns>
+    int FindPath(Position from, Position target, List<Position> corners);
 }
 
 /// <summary>A motion with settings that its constructor cannot check, because they are not initialized yet.</summary>

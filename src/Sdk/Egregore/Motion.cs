@@ -65,6 +65,9 @@ public abstract class Motion<
     public virtual bool FollowsOrders => false;
 
     /// <inheritdoc/>
+    public virtual INavMesh? NavMesh => null;
+
+    /// <inheritdoc/>
     Type IMotionRules.StateType => typeof(TState);
 
     bool IMotionRules.MetersItself => true;

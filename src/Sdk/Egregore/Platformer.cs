@@ -112,6 +112,8 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IColl
     {
         var x = Math.Clamp(state.RawX, 0, Width * Unit);
         var y = Math.Clamp(state.RawY, 0, Height * Unit);
+        if (Map?.FindWayOut(step, x, y - 1, Math.Min(HalfWidth, Speed * Unit / TickRateHz)) is var (outX, outY))
+            return state with { RawX = x + outX, RawY = y + outY, RawFall = 0 };
         var fall = Math.Clamp(state.RawFall, -RiseSpeedMax, FallSpeedMax);
         var push = Added(state.RawPushX, 0);
         if (state.StunMs > 0)

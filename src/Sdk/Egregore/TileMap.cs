@@ -211,6 +211,38 @@ public sealed class TileMap
     internal bool IsWalkable(in StepContext step, Position from, Position to) =>
         new TilePaths(this, step).IsWalkable(from, to);
 
+    /// <summary>
+    /// For a point inside a wall, as after a change of the map: a move of at most a distance along one axis towards the
+    /// nearest free tile. Null for any other point. All values are in 1/256 unit.
+    /// </summary>
+    internal (int X, int Y)? FindWayOut(in StepContext step, int x, int y, int distance)
+    {
+        const int TilesMax = 64;
+        var (map, column, row) = (At(step), x >> 8, y >> 8);
+        for (var tiles = 1; map[column, row] == '#' && tiles <= TilesMax; tiles++)
+        {
+            for (var dy = -tiles; dy <= tiles; dy++)
+            {
+                var dx = tiles - Math.Abs(dy);
+                if (
+                    (
+                        IsFree(column - dx, row + dy) ? -dx
+                        : IsFree(column + dx, row + dy) ? dx
+                        : (int?)null
+                    ) is
+                    { } side
+                )
+                {
+                    return side != 0 ? (Math.Sign(side) * distance, 0) : (0, Math.Sign(dy) * distance);
+                }
+            }
+        }
+
+        return null;
+
+        bool IsFree(int tileX, int tileY) => (uint)tileX < Width && (uint)tileY < Height && map[tileX, tileY] != '#';
+    }
+
     /// <summary>Whether a path may lead through a tile. <paramref name="isDoorOpen"/> replaces the step.</summary>
     internal bool IsWalkable(in StepContext step, int x, int y, Func<int, int, bool>? isDoorOpen = null) =>
         (uint)x < Width

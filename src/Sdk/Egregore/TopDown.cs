@@ -74,6 +74,8 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, ICollidingMoti
     internal TopDownState Walk(TopDownState state, TopDownInput input, in StepContext step)
     {
         var (x, y) = Within(state.RawX, state.RawY);
+        if (Map?.FindWayOut(step, x, y, Math.Min(HalfWidth, Speed * Unit / TickRateHz)) is var (outX, outY))
+            return state with { RawX = x + outX, RawY = y + outY };
         var (dx, dy) = Wish(state, input, TickRateHz);
         (dx, dy) = (dx + (state.RawPushX / TickRateHz), dy + (state.RawPushY / TickRateHz));
         if (Map is not null && dy == 0)

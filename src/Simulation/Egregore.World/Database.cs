@@ -70,6 +70,9 @@ public sealed partial class Database
     /// </summary>
     internal string? UsedSecret { get; set; }
 
+    /// <summary>What the last step rule has returned; see <see cref="WorldBuilder.Simulate"/>.</summary>
+    internal IReadOnlyList<ReducerCall> FollowUps { get; set; } = [];
+
     /// <summary>Set by a module whose rows stop players. Default null.</summary>
     public IObstacles? Obstacles { get; set; }
 

@@ -66,19 +66,26 @@ public sealed partial class ReducerContext
     /// </summary>
     /// <inheritdoc cref="Input{TInput}(PeerId)"/>
     public IReadOnlyList<(PeerId Player, TInput Input)> Inputs<TInput>()
-        where TInput : unmanaged
+        where TInput : unmanaged => Array.ConvertAll(Players(), player => (player, Input<TInput>(player)!.Value));
+
+    /// <summary>Every player and bot in the world, in the order in which they joined.</summary>
+    public PeerId[] Players()
     {
         HasReadStates = true;
-        var players = _states.All.FindAll(static avatar => avatar.IsPresent);
+        var players = _states.All.FindAll(static avatar => avatar.IsPresent).ConvertAll(static avatar => avatar.Id);
+        PeerId[] ordered = [.. players];
         if (Db is { Reads: null, Recorded: null })
-            return players.ConvertAll(avatar => (avatar.Id, Input<TInput>(avatar.Id)!.Value));
-        List<Avatar> byId = [.. players];
-        byId.Sort(static (left, right) => left.Id.CompareTo(right.Id));
+            return ordered;
+        List<PeerId> byId = [.. players];
+        byId.Sort(static (left, right) => left.CompareTo(right));
         // A replay does not know the server's order, so the journal stores it.
-        var inputs = new (PeerId, TInput)[players.Count];
-        foreach (var avatar in byId)
-            inputs[Db.RecordOrReplay(players.IndexOf(avatar))] = (avatar.Id, Input<TInput>(avatar.Id)!.Value);
-        return inputs;
+        foreach (var player in byId)
+        {
+            ordered[Db.RecordOrReplay(players.IndexOf(player))] = player;
+            State(player);
+        }
+
+        return ordered;
     }
 
     /// <summary>

@@ -22,6 +22,8 @@ public sealed class WorldBuilder
     private readonly List<QueryDefinition> _queries = [];
     private readonly List<EventDefinition> _events = [];
     private readonly List<(string Name, string Kind, string Owner)> _names = [];
+    private readonly List<ReducerDefinition> _stepRules = [];
+    private string[] _browserKernels = [];
     private string[] _removedTables = [];
     private IMotionRules? _motion;
 
@@ -56,7 +58,8 @@ public sealed class WorldBuilder
     /// <summary>Whether this defines the journal of the shared tables, and not a world.</summary>
     internal bool IsSharedJournal { get; set; }
 
-    internal bool IsRollback { get; set; }
+    /// <summary>Whether the game's netcode is rollback.</summary>
+    public bool IsRollback { get; internal set; }
 
     /// <summary>The game's <c>TeamOf</c>; null if it has none.</summary>
     internal Func<PeerId, int?>? TeamOf { get; set; }
@@ -168,6 +171,22 @@ public sealed class WorldBuilder
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey> =>
         Add(new TableDefinition<TRow, TKey>(name, _tables.Count, key, KeyCodec.For<TKey>()) { IsSystem = true });
+
+    /// <summary>
+    /// Registers a module's part of each tick of a rollback room. The server and every client run it as a transaction,
+    /// after the players' calls and before their steps.
+    /// </summary>
+    /// <param name="name">It begins with <c>$</c>.</param>
+    /// <param name="step">Returns the calls that follow it, each as a transaction of its own.</param>
+    public void Simulate(string name, Func<ReducerContext, IReadOnlyList<ReducerCall>> step)
+    {
+        Lifecycle(name, ctx => ctx.Db.FollowUps = step(ctx));
+        _stepRules.Add(_reducers[^1]);
+    }
+
+    /// <summary>Makes browsers load a kernel before the game starts; see <c>ResidentKernels</c>.</summary>
+    /// <param name="path">The path under which the server has it.</param>
+    public void LoadInBrowser(string path) => _browserKernels = [.. _browserKernels.Union([path])];
 
     /// <summary>Whether a reducer with this name has been registered.</summary>
     public bool HasReducer(string name) => _reducers.Exists(reducer => reducer.Name == name);
@@ -302,6 +321,8 @@ public sealed class WorldBuilder
             Budget = Budget,
             RemovedTables = _removedTables,
             Modules = Modules,
+            StepRules = [.. _stepRules],
+            BrowserKernels = _browserKernels,
         };
     }
 

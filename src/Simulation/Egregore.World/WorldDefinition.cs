@@ -100,6 +100,12 @@ public sealed class WorldDefinition
     /// <summary>The instances of the game's modules that own these reducers.</summary>
     public IReadOnlyList<object> Modules { get; internal init; } = [];
 
+    /// <summary>See <see cref="WorldBuilder.Simulate"/>.</summary>
+    internal ReducerDefinition[] StepRules { get; init; } = [];
+
+    /// <summary>See <see cref="WorldBuilder.LoadInBrowser"/>.</summary>
+    internal string[] BrowserKernels { get; init; } = [];
+
     internal ImmutableArray<TableDefinition> AllTables { get; }
 
     /// <summary>The tables that the journal knows.</summary>
@@ -159,6 +165,7 @@ public sealed class WorldDefinition
             Budget = Budget,
             RemovedTables = RemovedTables,
             Modules = Modules,
+            BrowserKernels = BrowserKernels,
             Moved = moved,
         };
 

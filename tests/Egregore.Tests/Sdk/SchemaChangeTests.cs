@@ -69,7 +69,7 @@ public sealed class SchemaChangeTests : IDisposable
     [InlineData("Wet = 1, Hot = 2 -> Wet = 2, Hot = 1", "Write 'Wet = 1'")]
     [InlineData("[Flags] public -> public", "put [Flags] back")]
     [InlineData("int X, int Y -> float X, float Y", "struct Spot was (int X, int Y) and is now (float X, float Y)")]
-    [InlineData("int X, int Y -> int X, int Y, int Z", "routes: struct Spot was (int X, int Y)")]
+    [InlineData("int X, int Y -> int X, int Z, int Y", "routes: struct Spot was (int X, int Y)")]
     [InlineData("int X, int Y -> int Y, int X", "struct Spot was (int X, int Y) and is now (int Y, int X)")]
     [InlineData("int X, int Y -> int X, int Z", "[RenamedFrom(\"Y\")] before Z")]
     [InlineData("int High, int Low -> int Low, int High", "struct Code was")]
@@ -128,6 +128,27 @@ public sealed class SchemaChangeTests : IDisposable
                 SchemaDigest.Of(WorldDefinition.Of(FirstGame()))
             )
         );
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_struct_that_has_grown_at_its_end_keeps_its_values_and_gets_zeros(bool fromSnapshot)
+    {
+        Play(fromSnapshot);
+
+        var route = Open(Compile("int X, int Y -> int X, int Y, long Z"))
+            .Transactor.Db.Find("routes")!
+            .Objects.Single();
+
+        var legs = (System.Collections.IEnumerable)route.GetType().GetProperty("Legs")!.GetValue(route)!;
+        Assert.Equal(
+            [
+                "Leg { From = Spot { X = 3, Y = 4, Z = 0 }, Mark = Hot }",
+                "Leg { From = Spot { X = 5, Y = 6, Z = 0 }, Mark = Wet }",
+            ],
+            legs.Cast<object>().Select(leg => $"{leg}")
+        );
+    }
 
     [Fact]
     public void One_refusal_lists_everything_that_has_to_change()

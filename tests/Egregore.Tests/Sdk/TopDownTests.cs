@@ -42,4 +42,20 @@ public sealed class TopDownTests
 
         Assert.Equal(reachedX, player.Position.X, tolerance: 0.4);
     }
+
+    [Fact]
+    public void A_player_inside_a_new_wall_leaves_it_by_the_shortest_way()
+    {
+        var map = new TileMap("......\n.#####\n######\n######\n######");
+        var walker = new Mover<TopDownState, TopDownInput>(new TopDown { Map = map });
+        var jumper = new Mover<PlatformerState, PlatformerInput>(new Platformer { Map = map });
+        walker.Teleport(Position.At(4.5, 3.5));
+        jumper.Teleport(Position.At(4.5, 3.5));
+
+        walker.Step(default, ticks: 40);
+        jumper.Step(default, ticks: 60);
+
+        Assert.Equal(Position.At(4.5, 1), jumper.Position);
+        Assert.InRange(walker.Position.DistanceTo(4.5, 0.8), 0, 0.2);
+    }
 }

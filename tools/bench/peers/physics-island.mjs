@@ -9,9 +9,9 @@
 import { createInterface } from 'node:readline';
 import { RAPIER, stateOf, stepOnly } from './rapier.mjs';
 
-const HEADER = 64,
+const HEADER = 72,
   BOX = 12,
-  BODY = 80,
+  BODY = 88,
   BALL = 2;
 
 class Island {

@@ -12,6 +12,7 @@ export class Cores {
   runtime: RuntimeCore | null = null;
   #thin: ThinCore | null = null;
   readonly #create: (runtime: Runtime) => RuntimeCore;
+  #dotnet: Runtime | undefined;
   #lastFrame: Frame | undefined;
   #drawnFrame: Frame | undefined;
   #switched: Promise<RuntimeCore> | undefined;
@@ -19,7 +20,7 @@ export class Cores {
 
   /** With `runtime`, there is no thin core. */
   constructor(identity: Identity, host: CoreHost, socket: Socket, runtime: Runtime | undefined) {
-    this.#create = (runtime) => runtime(identity, host, socket);
+    this.#create = (runtime) => (this.#dotnet = runtime)(identity, host, socket);
     if (runtime) this.#switched = Promise.resolve((this.runtime = this.#create(runtime)));
     else this.#thin = new ThinCore(identity, host);
   }
@@ -44,6 +45,12 @@ export class Cores {
       this.#waiting = null;
       throw startError(error);
     }));
+  }
+
+  /** Replaces the core of .NET with a new one, which has no session and no rows. */
+  restart(): void {
+    this.runtime!.stop();
+    this.runtime = this.#create(this.#dotnet!);
   }
 
   step(nowMs: number, input: Uint8Array): Frame {

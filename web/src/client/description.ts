@@ -8,6 +8,8 @@ export interface GameDescription {
   files: string[];
   /** The assemblies that are loaded only when the page loads a module. */
   onDemand: string[];
+  /** The paths of the kernels that the game's simulation uses. */
+  kernels?: string[];
   /** The names of the game's modules. */
   modules: string[];
   /** Identifies the game's build. The page reloads when it changes. */

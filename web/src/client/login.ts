@@ -34,13 +34,15 @@ export function logInEarly(hasKey: Promise<unknown>): void {
 /**
  * If the world runs another version of the game, the page calls `onReload`, and reloads with that version's files.
  * While `wouldLoseState` is true, the login is refused instead, so that the page can tell its player first.
+ * If `replaceRules` succeeds, the page goes on without a reload.
  */
 export function pageLogin(
-  { hash, modules }: GameDescription,
+  own: GameDescription,
   wouldLoseState: () => boolean,
   onReload: () => void,
+  replaceRules: (game: GameDescription) => Promise<boolean> | undefined,
 ): Login {
-  pinBuild(hash);
+  pinBuild(own.hash);
   return {
     address: (path) => sessionAddress(path),
     async ticket(path, onFound) {
@@ -49,7 +51,7 @@ export function pageLogin(
       if (first && clockNow() - first.atMs < FRESH_MS && (await first.isAlone)) {
         onFound();
         // A sign-in may have replaced the device's key.
-        return modules.includes('accounts') ? sessionTicket() : first.ticket;
+        return own.modules.includes('accounts') ? sessionTicket() : first.ticket;
       }
       // The order matters, because the server may restart in between. A server without a description reports changes
       // itself.
@@ -59,8 +61,9 @@ export function pageLogin(
         if (error instanceof Refused && error.errorCode !== 'rate-limited') return null;
         throw error;
       });
-      if (!game || game.hash === hash) return ticket;
+      if (!game || game.hash === own.hash) return ticket;
       pinBuild(game.hash);
+      if (await replaceRules(game)) return ticket;
       // Without cookies, the page may get another version's files again, and would reload for ever.
       if ((await describe()).hash !== game.hash) throw new Refused(RefusalCode.Overloaded, UPGRADING, 'unreachable');
       if (!wouldLoseState()) {

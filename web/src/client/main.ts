@@ -347,10 +347,17 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   const self = await playerId(playerKey());
   const identity = { game, self, name, room: room?.room ?? null, isSpectator: options.spectate ?? false, roomOptions };
   const runtime = runtimeOf(game, options);
+  // The script of `egregore dev`.
+  const dev = (globalThis as { egregoreDev?: object }).egregoreDev;
   const prepareReload = () =>
     setResumed({ name, room: room?.room, spectate: options.spectate, hideAddress, options: options.options });
   const entered = await enterWorld(identity, {
-    login: pageLogin(game, () => !!world?.tellsLoss, prepareReload),
+    login: pageLogin(
+      game,
+      () => !dev && !!world?.tellsLoss,
+      prepareReload,
+      (next) => dev && world?.replaceRules(next),
+    ),
     run: runInPage,
     runtime: runtime === 'never' ? undefined : dotnet.loaded,
     loadRuntime: () => sleep(FIRST_FRAMES_MS).then(() => loadRuntime(game)),
@@ -370,8 +377,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   world = entered;
   if (options.name) rememberName(options.name);
   setResumed(null);
-  // The script of `egregore dev` reloads the page after an edit.
-  Object.assign((globalThis as { egregoreDev?: object }).egregoreDev ?? {}, { world, prepareReload });
+  Object.assign(dev ?? {}, { world, prepareReload });
   player = entered.self;
   offerOverlay(entered);
   if (runtime === 'later') entered.loadRuntime().catch((error) => entered.status === 'refused' || console.warn(error));

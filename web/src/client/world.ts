@@ -181,6 +181,7 @@ export class World {
   #entering: Entering | null;
   #refusals = 0;
   #wasOpen = false;
+  #isReplacing = false;
   #retryInMs = 0;
 
   constructor(identity: Identity, options: EnterOptions, entering: Entering) {
@@ -273,6 +274,19 @@ export class World {
   async loadRuntime(): Promise<void> {
     this.#throwIfEnded();
     await this.#cores.upgrade(this.#options.loadRuntime);
+  }
+
+  /** For `egregore dev`: switches to another build of the game's code. False if that needs a reload. */
+  async replaceRules(next: GameDescription): Promise<boolean> {
+    if (!(await this.#cores.runtime?.loadRules(next))) return false;
+    this.#cores.restart();
+    for (const { reject } of this.#calls.values())
+      reject(new EgregoreError('outcome-unknown', 'The rules have changed.'));
+    this.#calls.clear();
+    // The old rows stay until the new core has all of its own.
+    for (const table of this.#live) for (const row of table) this.#reported.push(() => table.change(row, false));
+    this.#isReplacing = true;
+    return true;
   }
 
   /** Watches the room's match again, or its last seconds, or a file. The live game continues meanwhile. */
@@ -567,7 +581,8 @@ export class World {
       return;
     }
     if (frame.isSilent) this.#connection.dropSilent();
-    this.#show(frame);
+    this.#isReplacing &&= !frame.isReady && this.#connection.state !== 'refused';
+    if (!this.#isReplacing) this.#show(frame);
   }
 
   /** Applies the whole frame before it notifies any listener. */

@@ -1,4 +1,8 @@
 import type { ByteView } from './bytes';
+import { send } from './http';
+
+/** The physics kernel has 1 MB when compressed. */
+const DOWNLOAD_MS_MAX = 300_000;
 
 interface KernelExports {
   memory: WebAssembly.Memory;
@@ -8,6 +12,7 @@ interface KernelExports {
 }
 
 const modules: WebAssembly.Module[] = [];
+const resident: { path: string; module: WebAssembly.Module; exports?: KernelExports }[] = [];
 
 /** Compiles one of the game's kernels, and returns its index. */
 export function kernelLoad(kernel: ByteView): number {
@@ -19,16 +24,46 @@ export function kernelLoad(kernel: ByteView): number {
  * traps or returns too much. Untrusted kernels run in workers instead.
  */
 export function kernelRun(kernel: number, input: ByteView, fuel: number, outputMax: number): Uint8Array | null {
+  return run(() => instantiate(modules[kernel]!), input, fuel, outputMax)?.slice() ?? null;
+}
+
+/** Downloads and compiles the kernels of the game's simulation. */
+export async function kernelsFetch(paths: string[], addressOf: (path: string) => string): Promise<void> {
+  for (const path of paths) {
+    const response = send(addressOf(path), { timeoutMs: DOWNLOAD_MS_MAX });
+    resident.push({ path, module: await WebAssembly.compileStreaming(response) });
+  }
+}
+
+/** Replaces the instance of a downloaded kernel, and returns its index, or -1 for an unknown path. */
+export function kernelOpen(path: string): number {
+  const index = resident.findIndex((kernel) => kernel.path === path);
+  delete resident[index]?.exports;
+  return index;
+}
+
+/** Calls a kernel's lasting instance. Returns the output's length, or -1 if the call fails. */
+export function kernelCall(index: number, input: ByteView, output: ByteView, fuel: number): number {
+  const kernel = resident[index]!;
+  const answer = run(() => (kernel.exports ??= instantiate(kernel.module)), input, fuel, output.byteLength);
+  if (answer) output.set(answer);
+  return answer?.length ?? -1;
+}
+
+function instantiate(module: WebAssembly.Module): KernelExports {
+  return new WebAssembly.Instance(module).exports as unknown as KernelExports;
+}
+
+/** Returns a view of the kernel's memory. */
+function run(open: () => KernelExports, input: ByteView, fuel: number, outputMax: number): Uint8Array | null {
   try {
-    const exports = new WebAssembly.Instance(modules[kernel]!).exports as unknown as KernelExports;
+    const exports = open();
     exports['egregore:fuel'].value = BigInt(fuel);
     const at = exports.alloc(input.byteLength) >>> 0;
     new Uint8Array(exports.memory.buffer).set(input.slice(), at);
     const answer = exports.run(at, input.byteLength);
     const size = Number(answer & 0xffffffffn);
-    return answer < 0n || size > outputMax
-      ? null
-      : new Uint8Array(exports.memory.buffer, Number(answer >> 32n), size).slice();
+    return answer < 0n || size > outputMax ? null : new Uint8Array(exports.memory.buffer, Number(answer >> 32n), size);
   } catch {
     return null;
   }

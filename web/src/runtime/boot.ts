@@ -38,6 +38,8 @@ export interface Booted {
   tab: TabExports;
   /** Loads an assembly that was left for later, once. */
   load(assembly: string): Promise<boolean>;
+  /** The address of `/_egregore/`. */
+  folder: string;
 }
 
 /** Starts .NET with the functions that C# imports. Rejects with a sentence for the player. */
@@ -67,6 +69,7 @@ export async function bootTab({ game, folder, loader, onProgress }: Page, import
   if (!frame) throw new Error("The game's .NET part has no Frame: its version differs from this page's.");
   return {
     tab: lowerInitials(frame as Record<string, unknown>) as unknown as TabExports,
+    folder,
     load: (assembly) => runtime.INTERNAL.loadLazyAssembly(assembly),
   };
 }

@@ -1,7 +1,9 @@
 import type { Core, CoreHost, Frame, Identity, LinkMetrics } from '../client/core';
+import type { GameDescription } from '../client/description';
 import type { Point } from '../client/players';
 import { toUtf8 } from '../edge/bytes';
 import { EgregoreError } from '../edge/errors';
+import { send } from '../edge/http';
 import { onArrival, RecordQueue } from '../edge/queue';
 import { rtcLinks, rtcWaiting } from '../edge/rtc';
 import { nextTask } from '../edge/task';
@@ -84,6 +86,21 @@ export class RuntimeCore implements Core {
     if (thin.camera) this.lookAt(thin.camera);
     this.#glide.from(shown.players, shown.timeMs);
     this.#glides = true;
+    return true;
+  }
+
+  /**
+   * For `egregore dev`: loads another build of the game, which the next core runs. Returns false if the page has to
+   * reload instead, because more than the code has changed, or because it has started modules on demand.
+   */
+  async loadRules(next: GameDescription): Promise<boolean> {
+    const { game } = this.#identity;
+    if (JSON.stringify({ ...next, hash: game.hash }) !== JSON.stringify(game)) return false;
+    if (game.onDemand.length > 0 && this.#areModulesStarted) return false;
+    const response = await send(`${this.#booted.folder}game/${game.files[0]}`, { cache: 'no-cache' });
+    if (!response.ok) return false;
+    this.tab.loadRules(new Uint8Array(await response.arrayBuffer()));
+    game.hash = next.hash;
     return true;
   }
 

@@ -16,6 +16,8 @@ export interface TabExports {
     roomOptions: Uint8Array,
     nowMs: number,
   ): void;
+  /** Loads a new build of the game's assembly, which later calls of `start` use. */
+  loadRules(assembly: Uint8Array): void;
   /** See takeover.ts. */
   takeOver(session: Uint8Array, known: Uint8Array, nowMs: number): void;
   step(nowMs: number, queues: number, input: Uint8Array): Uint8Array;

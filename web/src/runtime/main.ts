@@ -4,7 +4,8 @@ import type { GameDescription } from '../client/description';
 import type { ByteView } from '../edge/bytes';
 import { setTransmit, type Transmit } from '../edge/carry';
 import { cryptoRandom, cryptoVerify } from '../edge/crypto';
-import { kernelLoad, kernelRun } from '../edge/kernel';
+import { messageOf } from '../edge/errors';
+import { kernelCall, kernelLoad, kernelOpen, kernelRun, kernelsFetch } from '../edge/kernel';
 import { rtcClose, rtcConfigure, rtcDrain, rtcHideAddress, rtcOffer, rtcSend, rtcSignal } from '../edge/rtc';
 import type { Socket } from '../edge/socket';
 import { bootTab } from './boot';
@@ -32,11 +33,16 @@ export async function boot(page: Page): Promise<Runtime> {
   let core: RuntimeCore;
   let socket: Socket;
   setTransmit(page.carry);
-  const booted = await bootTab(page, {
+  const kernels = kernelsFetch(page.game.kernels ?? [], (path) => `${page.folder}..${path}`).catch((error: unknown) => {
+    throw new Error(`A kernel of the game did not load (${messageOf(error)}).`);
+  });
+  const tab = bootTab(page, {
     ...page.imports,
     cryptoRandom,
     cryptoVerify,
+    kernelCall,
     kernelLoad,
+    kernelOpen,
     kernelRun,
     rtcClose,
     rtcDrain,
@@ -54,6 +60,7 @@ export async function boot(page: Page): Promise<Runtime> {
     socketDrain: (destination: ByteView) => core.queue.drain(destination),
     socketSend: (message: ByteView) => socket.send(message.slice()),
   });
+  const [booted] = await Promise.all([tab, kernels]);
   return (identity, host, own) => {
     socket = own;
     if (core) core.isReplaced = true;

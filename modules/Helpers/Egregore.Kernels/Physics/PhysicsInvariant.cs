@@ -11,6 +11,7 @@ namespace Egregore.Kernels.Physics;
 /// <remarks>
 /// Implausible motion raises doubt but proves nothing, because the solver pushes overlapping bodies apart. Tasks should
 /// therefore not overlap bodies by more than a few centimetres. The check compares each body with each box.
+/// Joints, kinematic bodies and moving meshes can add energy, so only audits check the motion of their tasks.
 /// </remarks>
 public sealed class PhysicsInvariant : IInvariant
 {
@@ -125,6 +126,13 @@ public sealed class PhysicsInvariant : IInvariant
 
     private static InvariantVerdict? CheckMotion(in PhysicsTask task, in PhysicsOutput answer)
     {
+        if (
+            task.HasJoints
+            || Array.Exists(task.Bodies, static body => body is { IsIrregular: true, IsImmovable: false })
+        )
+        {
+            return null;
+        }
         var settings = task.Settings;
         var seconds = settings.Steps * (double)settings.StepSeconds;
         double gravity = settings.Gravity.Length();

@@ -44,7 +44,7 @@ public readonly ref struct PhysicsOutput
     {
         output = default;
         if (!MemoryMarshal.TryRead<Header>(bytes, out var header) || header.Version != PhysicsTask.Version)
-            return "The header's version is not 1";
+            return "The header's version is not 2";
         var (_, bodies, pairs, found, atRest, impacts, reserved) = header;
         if (bodies is 0 or > PhysicsTask.BodiesMax || pairs > PhysicsTask.PairsMax || impacts > PhysicsTask.ImpactsMax)
             return "A count is out of bounds";

@@ -8,14 +8,17 @@ public readonly ref struct PhysicsTask
 {
     public const string KernelName = "physics";
 
-    internal const int Version = 1;
-    internal const int BodiesMax = 1024;
+    internal const int Version = 2;
+    internal const int BodiesMax = 4096;
     internal const int PairsMax = 8192;
     internal const int ImpactsMax = 1024;
     private const int BoxesMax = 8192;
     private const int ImpulsesMax = 1024;
     private const int BlastsMax = 64;
+    private const int JointsMax = 1024;
+    private const int InputBytesMax = 4 << 20;
     private const float CoordinateMax = 8192;
+    private const float PositionMax = 1 << 20;
     private const float SpeedMax = 1000;
     private const float ImpulseMax = 10_000_000;
 
@@ -43,6 +46,10 @@ public readonly ref struct PhysicsTask
             reader.I32("limit of impacts", 0, ImpactsMax)
         );
         var mode = reader.I32("mode", 0, 3);
+        var (joints, meshBytes) = (
+            reader.I32("number of joints", 0, JointsMax),
+            reader.I32("size of the meshes", 0, InputBytesMax)
+        );
         Settings = settings with
         {
             StaticFriction = friction,
@@ -52,10 +59,15 @@ public readonly ref struct PhysicsTask
             HasOwnMaterials = (mode & 2) != 0,
         };
         Boxes = reader.Array<PhysicsBox>(boxes);
+        var highestMesh = 0;
         for (var i = 0; i < Bodies.Length; i++)
-            Bodies[i] = ReadBody(ref reader);
+            Bodies[i] = ReadBody(ref reader, ref highestMesh);
         Impulses = reader.Array<PhysicsImpulse>(impulses);
         Blasts = reader.Array<PhysicsBlast>(blasts);
+        HasJoints = joints > 0;
+        for (var i = 0; i < joints; i++)
+            ReadJoint(ref reader, Bodies.Length);
+        LayoutReader.InRange("body's mesh", highestMesh, 0, CountMeshes(reader.Array<byte>(meshBytes)));
         reader.End();
         foreach (var box in Boxes)
             LayoutReader.Require(box.MinX < box.MaxX && box.MinY < box.MaxY && box.MinZ < box.MaxZ, "A box is empty.");
@@ -76,6 +88,8 @@ public readonly ref struct PhysicsTask
 
     internal PhysicsSettings Settings { get; }
 
+    internal bool HasJoints { get; }
+
     internal float VoxelMetres { get; }
 
     internal ReadOnlySpan<PhysicsBox> Boxes { get; }
@@ -89,7 +103,7 @@ public readonly ref struct PhysicsTask
     /// <summary>Encodes an input. Its voxels have an edge of one metre, and no restitution.</summary>
     /// <param name="settings">The task's header.</param>
     /// <param name="boxes">At most 8,192.</param>
-    /// <param name="bodies">1 to 1,024.</param>
+    /// <param name="bodies">1 to 4,096.</param>
     /// <param name="impulses">At most 1,024.</param>
     /// <param name="blasts">At most 64.</param>
     /// <exception cref="ArgumentException">A value is out of bounds.</exception>
@@ -107,15 +121,13 @@ public readonly ref struct PhysicsTask
             .Write(settings.Gravity)
             .Write(1f, settings.StaticFriction, 0f)
             .Write(boxes.Length, bodies.Length, impulses.Length, blasts.Length, settings.PairsMax, settings.ImpactsMax)
-            .Write(Bits(settings.IsPlanar, settings.HasOwnMaterials))
+            .Write(Bits(settings.IsPlanar, settings.HasOwnMaterials), 0, 0)
             .Write(boxes);
         foreach (var b in bodies)
         {
-            writer.Write(
-                Bits(b.IsAsleep, b.IsBall, b.IsImmovable, b.IsCapsule, b.ReportsImpacts, b.IsPlayer, b.IgnoresPlayers)
-            );
+            writer.Write(Bits(b.IsAsleep, b.IsBall, b.IsImmovable, b.IsCapsule, b.ReportsImpacts));
             writer.Write(b.HalfExtents, b.Position).Write(b.Rotation).Write(b.LinearVelocity, b.AngularVelocity);
-            writer.Write(b.Density, b.Friction, b.Restitution);
+            writer.Write(b.Density, b.Friction, b.Restitution).Write(0, -1);
         }
 
         return writer.Write(impulses).Write(blasts).ToArray(bytes => new PhysicsTask(bytes));
@@ -125,8 +137,9 @@ public readonly ref struct PhysicsTask
         new()
         {
             Name = KernelName,
+            Version = Version,
             Hash = KernelModules.HashOf(KernelName),
-            InputBytesMax = 64 + (12 * BoxesMax) + (80 * BodiesMax) + (28 * ImpulsesMax) + (20 * BlastsMax),
+            InputBytesMax = InputBytesMax,
             OutputBytesMax = PhysicsOutput.BytesMax,
             Invariant = new PhysicsInvariant(),
         };
@@ -139,7 +152,36 @@ public readonly ref struct PhysicsTask
         return bits;
     }
 
-    private static PhysicsBody ReadBody(ref LayoutReader reader)
+    private static void ReadJoint(ref LayoutReader reader, int bodies)
+    {
+        var (first, second) = (reader.I32("joint's body", 0, bodies - 1), reader.I32("joint's other body", 0, bodies));
+        LayoutReader.Require(first != second, "A joint connects a body to itself.");
+        reader.I32("joint's locked axes", 0, 63);
+        for (var i = 0; i < 19; i++)
+            reader.F32("joint's value", -PositionMax, PositionMax);
+    }
+
+    /// <summary>It does not notice a flat hull, which the kernel refuses too.</summary>
+    private static int CountMeshes(ReadOnlySpan<byte> bytes)
+    {
+        var (count, left) = (0, bytes.Length);
+        for (var reader = new LayoutReader(bytes); left > 0; count++)
+        {
+            var (vertices, triangles) = (
+                reader.I32("number of vertices", 3, left),
+                reader.I32("number of triangles", 0, left)
+            );
+            for (var i = 0; i < vertices; i++)
+                reader.Vector("vertex", -PositionMax, PositionMax);
+            for (var i = 0; i < 3 * triangles; i++)
+                reader.I32("index", 0, vertices - 1);
+            left -= 8 + (12 * (vertices + triangles));
+        }
+
+        return count;
+    }
+
+    private static PhysicsBody ReadBody(ref LayoutReader reader, ref int highestMesh)
     {
         var flags = reader.I32("body's flags", 0, 127);
         var body = new PhysicsBody
@@ -149,10 +191,8 @@ public readonly ref struct PhysicsTask
             IsImmovable = (flags & 4) != 0,
             IsCapsule = (flags & 8) != 0,
             ReportsImpacts = (flags & 16) != 0,
-            IsPlayer = (flags & 32) != 0,
-            IgnoresPlayers = (flags & 64) != 0,
-            HalfExtents = reader.Vector("half extent", 0.01f, 64),
-            Position = reader.Vector("position", -CoordinateMax, CoordinateMax),
+            HalfExtents = reader.Vector("half extent", 0.01f, CoordinateMax),
+            Position = reader.Vector("position", -PositionMax, PositionMax),
             Rotation = new Quaternion(reader.Vector("rotation", -1.01f, 1.01f), reader.F32("rotation", -1.01f, 1.01f)),
             LinearVelocity = reader.Vector("velocity", -SpeedMax, SpeedMax),
             AngularVelocity = reader.Vector("angular velocity", -SpeedMax, SpeedMax),
@@ -160,6 +200,9 @@ public readonly ref struct PhysicsTask
             Friction = reader.F32("friction", 0, 10),
             Restitution = reader.F32("restitution", 0, 1),
         };
+        var mesh = reader.I32("body's mesh", 0, int.MaxValue);
+        reader.I32("body's groups", int.MinValue, int.MaxValue);
+        highestMesh = Math.Max(highestMesh, mesh);
         var half = body.HalfExtents;
         LayoutReader.InRange("rotation's squared length", body.Rotation.LengthSquared(), 0.98f, 1.02f);
         LayoutReader.Require(!body.IsAsleep || !body.IsImmovable, "An immovable body cannot be asleep.");
@@ -168,6 +211,6 @@ public readonly ref struct PhysicsTask
             !body.IsCapsule || (half.X == half.Z && half.Y > half.X),
             "A capsule must be round, and longest along y."
         );
-        return body;
+        return body with { IsIrregular = flags >= 32 || mesh > 0 };
     }
 }

@@ -59,16 +59,15 @@ public readonly record struct PhysicsBody()
     /// <summary>The output lists its impacts.</summary>
     public bool ReportsImpacts { get; init; }
 
-    /// <summary>It represents a player, and does not stop bodies with <see cref="IgnoresPlayers"/>.</summary>
-    public bool IsPlayer { get; init; }
+    /// <summary>
+    /// Whether it is kinematic, upright or a mesh, whose energy cannot be computed from these values.
+    /// </summary>
+    internal bool IsIrregular { get; init; }
 
-    /// <summary>It passes through bodies with <see cref="IsPlayer"/>.</summary>
-    public bool IgnoresPlayers { get; init; }
-
-    /// <summary>Half of its edges, 0.01 to 64 m.</summary>
+    /// <summary>Half of its edges, 0.01 to 8192 m.</summary>
     public Vector3 HalfExtents { get; init; } = new(0.5f);
 
-    /// <summary>Its centre, within 8192 m.</summary>
+    /// <summary>Its centre, within 1,048,576 m.</summary>
     public Vector3 Position { get; init; }
 
     /// <summary>Its rotation, a quaternion whose length is within 1 % of 1.</summary>

@@ -184,7 +184,7 @@ public sealed partial class Mind
     /// A step that walks to a position, around walls. The target may move from one thought to the next. If there is no
     /// path, or the NPC makes no progress for three seconds, the goal <see cref="Fail">fails</see>.
     /// </summary>
-    /// <param name="target">In a 3D game, its height does not count.</param>
+    /// <param name="target">Its height counts only on a navmesh, if it differs by more than 2 units.</param>
     /// <param name="within">The distance at which it has arrived, 0.25 to 1,000 units.</param>
     /// <param name="direct">Whether to walk in a straight line, without pathfinding.</param>
     public bool WalkTo(Position target, double within = 1.5, bool direct = false) =>
@@ -276,7 +276,7 @@ public sealed partial class Mind
     private bool? Walk(Position target, double within, Gait gait)
     {
         Bounds.Within(within, 0.25, 1_000, nameof(within));
-        if (BeginStep() || (_motion.GroundDistance(Here, target) <= within && FinishStep()))
+        if (BeginStep() || (_motion.GoalDistance(Here, target) <= within && FinishStep()))
             return true;
         var route = new Route(
             target.ToPoint(),

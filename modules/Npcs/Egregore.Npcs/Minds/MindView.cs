@@ -36,6 +36,9 @@ internal abstract class MindView(NpcKind kind, PeerId id)
     /// <summary>Adds the players within its sight, in no particular order.</summary>
     public abstract void FindNearby(List<(PeerId Id, Position At, bool IsBot)> seen);
 
+    /// <summary>Adds at least the players within a range, for its steering.</summary>
+    public virtual void FindClose(int units, List<(PeerId Id, Position At, bool IsBot)> seen) => FindNearby(seen);
+
     /// <inheritdoc cref="Mind.Locate"/>
     public abstract SeenPlayer? Locate(PeerId player);
 
@@ -64,6 +67,9 @@ internal abstract class MindView(NpcKind kind, PeerId id)
 /// <summary>Converts between the engine's types and those of the protocol.</summary>
 internal static class Conversions
 {
+    /// <summary>A greater difference in height means another floor, in units.</summary>
+    public const double FloorHeight = 2;
+
     public static ActorId ToActor(this PeerId id) => new(id.High, id.Low);
 
     public static PeerId ToPeer(this ActorId id) => new(id.High, id.Low);
@@ -82,4 +88,10 @@ internal static class Conversions
 
     public static double GroundDistance(this IMotionRules motion, Position from, Position to) =>
         motion.IsFlat ? from.DistanceTo(to.X, to.Y, from.Z) : from.DistanceTo(to.X, from.Y, to.Z);
+
+    /// <summary>The distance on the ground. On a navmesh, that to another floor includes the height.</summary>
+    public static double GoalDistance(this IMotion motion, Position from, Position to) =>
+        motion.NavMesh is not null && Math.Abs(from.Y - to.Y) > FloorHeight
+            ? from.DistanceTo(to)
+            : motion.GroundDistance(from, to);
 }

@@ -40,7 +40,7 @@ internal sealed class Navigator(IMotion motion, Database world)
     [(1, 0), (0, 1), (-1, 0), (0, -1), (1, 1), (-1, 1), (-1, -1), (1, -1)];
 
     /// <summary>The number of squares that it has visited or sampled so far.</summary>
-    public long Work { get; private set; }
+    public long Work { get; set; }
 
     /// <summary>The number of squares that the last search has visited.</summary>
     public int Visited { get; private set; }

@@ -32,6 +32,7 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
     private const int ObstaclesMs = 10_000;
 
     private readonly List<(int X, int Z)> _obstacles = new(ObstaclesMax);
+    private readonly MeshPath? _mesh = motion.NavMesh is { } mesh ? new(motion, mesh, npc) : null;
     private long _obstaclesUntilMs;
     private Position _target;
     private ReadOnlyMemory<byte> _held;
@@ -44,7 +45,7 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
     /// <summary>The route for which the path was found. The target may have moved a little since.</summary>
     public Route Route { get; private set; }
 
-    /// <summary>Whether it stands still until it gets a path.</summary>
+    /// <summary>Whether it waits for a path. Except on a navmesh, it stands still until then.</summary>
     public bool NeedsPath { get; private set; }
 
     /// <summary>Whether its last path has run into an obstacle.</summary>
@@ -55,6 +56,8 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
 
     /// <summary>Whether its next path may come from a helper. A chase or a stall needs one at once.</summary>
     public bool CanWaitForPath { get; set; }
+
+    private double Within => Route.Within / (double)Position.RawPerUnit;
 
     /// <summary>Whether a route needs another path than the current one.</summary>
     public static bool IsNew(Route current, Route next) =>
@@ -75,6 +78,7 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
         if (Route.Gait is Gait.Stand or Gait.Blocked)
             (_progress, _stalls) = ((motion.Position(npc.State), nowMs), 0);
         var isChase = Route.Gait != Gait.Stand && Route.Target.ToPosition().IsWithinRaw(ChasedTarget, _target);
+        _mesh?.Restart(nowMs, isChase && Route.Gait == Gait.Walk);
         (Route, CanWaitForPath) = (route, !isChase && nowMs >= _obstaclesUntilMs);
         DropPath();
     }
@@ -83,6 +87,13 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
     public bool TryFindPath(Navigator navigator, long nowMs, int? squaresMax = null)
     {
         var here = motion.Position(npc.State);
+        if (_mesh is not null)
+        {
+            NeedsPath = false;
+            Route = _mesh.Find(here, _target, Within, navigator, nowMs) ? Route : Route with { Gait = Gait.Blocked };
+            return true;
+        }
+
         if (HasStalled)
             navigator.Invalidate(here, _target);
         if (nowMs >= _obstaclesUntilMs)
@@ -123,7 +134,17 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
     /// <summary>The point to head for; null to stand still.</summary>
     private Position? NextPoint(Position here, long nowMs)
     {
-        var left = motion.GroundDistance(here, _target) - (Route.Within / (double)Position.RawPerUnit);
+        var left = motion.GoalDistance(here, _target) - Within;
+        if (_mesh is not null && Route.Gait == Gait.Walk)
+        {
+            if (left <= 0)
+                _mesh.Restart(nowMs, isChase: true);
+            var (point, needsPath) = left <= 0 ? default : _mesh.Next(here, _target, Within, nowMs);
+            Route = _mesh.IsStuck(nowMs) ? Route with { Gait = Gait.Blocked } : Route;
+            NeedsPath = Route.Gait == Gait.Walk && (NeedsPath || needsPath);
+            return point;
+        }
+
         if (left <= 0 || NeedsPath)
         {
             (_progress, _stalls) = ((here, nowMs), left <= 0 ? 0 : _stalls);

@@ -85,6 +85,9 @@ internal sealed class Agent : MindView, IBotDriver
         Body.FindNearby(Kind.Sight, seen);
     }
 
+    public override void FindClose(int units, List<(PeerId Id, Position At, bool IsBot)> seen) =>
+        Body.FindNearby(units, seen);
+
     public override SeenPlayer? Locate(PeerId player)
     {
         if (Lease.Host is not null && !_located.Contains(player))

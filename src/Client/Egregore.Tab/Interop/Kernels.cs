@@ -12,4 +12,19 @@ internal static partial class Kernels
     /// <summary>Returns the kernel's output, or null if it has failed.</summary>
     [JSImport("kernelRun", Program.ImportModule)]
     public static partial byte[]? Run(int kernel, byte[] input, int fuelMax, int outputBytesMax);
+
+    /// <summary>See <see cref="Modules.ResidentKernels.OpenInBrowser"/>.</summary>
+    public static Modules.ResidentKernel? OpenResident(string path) =>
+        Open(path) is >= 0 and var kernel ? (input, output, fuel) => Call(kernel, input, output, fuel) : null;
+
+    [JSImport("kernelOpen", Program.ImportModule)]
+    private static partial int Open(string path);
+
+    [JSImport("kernelCall", Program.ImportModule)]
+    private static partial int Call(
+        int kernel,
+        [JSMarshalAs<JSType.MemoryView>] Span<byte> input,
+        [JSMarshalAs<JSType.MemoryView>] Span<byte> output,
+        int fuel
+    );
 }

@@ -21,7 +21,10 @@ internal static class Smoothing
             if (ManagedFields.Managed(field.Type) is { } managed)
             {
                 var (name, manager) = (field.Name, GameTypes.CSharp(ManagedFields.TypeIn(managed, 0)));
-                smooth.Add((name, $"{manager}.Blend(a.{name}, b.{name}, t, row.{name})"));
+                if (managed.ConstructorArguments[1].Values.Length > 0)
+                {
+                    smooth.Add((name, $"{manager}.Blend(a.{name}, b.{name}, t, row.{name})"));
+                }
                 paths.AddRange(managed.ConstructorArguments[1].Values.Select(part => $"{name}.{part.Value}"));
                 continue;
             }

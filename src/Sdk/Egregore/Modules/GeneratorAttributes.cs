@@ -5,7 +5,7 @@ namespace Egregore.Modules;
 /// </summary>
 /// <param name="manager">
 /// A static class. Generated code calls <c>Add(table, get, with, handler)</c> to register such a table, and
-/// <c>Blend(from, to, fraction, current)</c> to interpolate the field.
+/// <c>Blend(from, to, fraction, current)</c> to interpolate the field, if it has smoothed members.
 /// </param>
 /// <param name="smoothed">The members of the struct that clients interpolate.</param>
 [AttributeUsage(AttributeTargets.Struct)]

@@ -83,8 +83,17 @@ internal sealed class ServeCommand : Command
         if (options is not { ApiKeys.Count: 0, ApiKeysFile: "" })
             return (options, "console");
         var key = OperatorKey.Load(options.DataFolder);
-        return (options with { ApiKeys = [key] }, $"console#key={key.Secret}");
+        return (options with { ApiKeys = [key] }, IsOutputKept ? "console" : $"console#key={key.Secret}");
     }
+
+    /// <summary>Whether systemd or a container's runtime stores the output, where others may read it.</summary>
+    private static bool IsOutputKept =>
+        Console.IsOutputRedirected
+        && (
+            Environment.GetEnvironmentVariable("JOURNAL_STREAM")
+            ?? Environment.GetEnvironmentVariable("DOTNET_RUNNING_IN_CONTAINER")
+        )
+            is not null;
 
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancel)
     {

@@ -70,7 +70,7 @@ start() {
   systemctl stop "$unit"
   systemctl reset-failed "$unit" 2>/dev/null
   journalctl --sync
-  journalctl -q --no-pager -o cat -n 40 --since "$since" -u "$unit" | sed 's/#key=[^ ]*//' >&2
+  journalctl -q --no-pager -o cat -n 40 --since "$since" -u "$unit" >&2
   return 1
 }
 
@@ -137,6 +137,10 @@ $domain {
 		transport http {
 			keepalive 5s
 		}
+	}
+	# Otherwise Caddy logs the URL of each failed request, and that of a webhook contains its key.
+	handle_errors {
+		respond "The game is not running." 502
 	}
 }
 END

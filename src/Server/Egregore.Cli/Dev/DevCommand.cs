@@ -7,7 +7,7 @@ namespace Egregore.Cli.Dev;
 /// <summary><c>egregore dev</c>: runs a game from its sources, and applies each edit to the running round.</summary>
 /// <remarks>
 /// A saved rule is compiled without MSBuild (<see cref="GameProject"/>), and loaded into this process
-/// (<see cref="GameBuild"/>). A new server replaces the old one (<see cref="DevServer"/>), and the pages reload
+/// (<see cref="GameBuild"/>). A new server replaces the old one (<see cref="DevServer"/>), and the pages follow
 /// (<see cref="DevPages"/>). So the round continues by the same code as after a restart in production, and a debugger
 /// stays attached.
 /// </remarks>
@@ -45,19 +45,19 @@ internal sealed class DevCommand : Command
                 await server.HandleAsync(request, cancel);
             // After a failed build, only another build can apply its changes.
             needsBuild |= changed.Exists(path => project.KindOf(path) == SourceKind.Other);
+            if (changed.Exists(path => project.KindOf(path) == SourceKind.Page))
+                pages.Reload();
             if (changed.Exists(path => project.KindOf(path) != SourceKind.Page))
             {
                 var started = Stopwatch.GetTimestamp();
+                if (needsBuild)
+                    pages.Tell("Building the game. The last rules keep running until that is done.");
                 var (library, errors) = await (needsBuild ? project.BuildAsync(cancel) : project.CompileAsync(cancel));
                 if (library is null)
                     pages.Show(new Problem("The game does not compile. The last rules keep running.", errors));
-                else if (await server.ReplaceAsync(library, cancel))
+                else if (await server.ReplaceAsync(library, !needsBuild, cancel))
                     Console.WriteLine($"Applied in {Stopwatch.GetElapsedTime(started).TotalSeconds:0.0} s");
                 needsBuild &= library is null;
-            }
-            else if (changed.Count > 0)
-            {
-                pages.Reload();
             }
 
             await Task.Delay(watcher.PauseMs, CancellationToken.None);

@@ -35,7 +35,7 @@ internal sealed class DevPages(string folder) : IStartupFilter, ILoggerProvider,
 
     private readonly Channel<PageRequest> _requests = Channel.CreateBounded<PageRequest>(RequestsMax);
     private readonly Lock _gate = new();
-    private State _state = new(Guid.NewGuid(), null, null, "", 0);
+    private State _state = new(Guid.NewGuid(), 0, null, null, "", 0);
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public ChannelReader<PageRequest> Requests => _requests.Reader;
@@ -55,15 +55,21 @@ internal sealed class DevPages(string folder) : IStartupFilter, ILoggerProvider,
     public void Show(Problem problem)
     {
         Console.Error.WriteLine($"error: {problem.Title}\n{problem.Text}");
-        Change(state => state with { Problem = problem });
+        Change(state => state with { Problem = problem, Notice = "" });
     }
+
+    public void Tell(string notice) => Change(state => state with { Notice = notice });
 
     public void Reload() => Change(state => state with { Version = Guid.NewGuid(), Notice = "", Exception = null });
 
     /// <param name="steps">What the new build has done to the stored rows.</param>
-    public void OnApplied(string steps) =>
+    /// <param name="isRulesOnly">
+    /// Whether only the game's own code has changed, which pages can replace in place.
+    /// </param>
+    public void OnApplied(string steps, bool isRulesOnly) =>
         Change(state => new State(
-            Guid.NewGuid(),
+            isRulesOnly ? state.Version : Guid.NewGuid(),
+            state.Rules + 1,
             null,
             null,
             steps.Length > 0 ? $"Stored rows:\n{steps}" : "",
@@ -188,7 +194,11 @@ internal sealed class DevPages(string folder) : IStartupFilter, ILoggerProvider,
         (response.Headers.CacheControl, response.Headers.XFrameOptions) = ("no-store", "DENY");
         using var reader = new StreamReader(file);
         await response.WriteAsync(
-            (await reader.ReadToEndAsync()).Replace("$VERSION", $"{_state.Version}", StringComparison.Ordinal)
+            (await reader.ReadToEndAsync()).Replace(
+                "$VERSION",
+                $"{_state.Version} {_state.Rules}",
+                StringComparison.Ordinal
+            )
         );
     }
 
@@ -221,9 +231,10 @@ internal sealed class DevPages(string folder) : IStartupFilter, ILoggerProvider,
     }
 
     /// <param name="Version">Pages that have loaded with another one reload.</param>
+    /// <param name="Rules">Counts the builds that have run.</param>
     /// <param name="Problem">Why the newest sources are not running.</param>
     /// <param name="Exception">The first exception in the running rules.</param>
-    /// <param name="Notice">What has happened to the rows.</param>
+    /// <param name="Notice">What is going on, or what has happened to the rows.</param>
     /// <param name="Bots">The number of bots.</param>
-    private sealed record State(Guid Version, Problem? Problem, Problem? Exception, string Notice, int Bots);
+    private sealed record State(Guid Version, int Rules, Problem? Problem, Problem? Exception, string Notice, int Bots);
 }

@@ -19,6 +19,7 @@ internal sealed class DevServer(GameProject project, DevPages pages, string[] ar
     private const string SetAsideName = "before-reset";
 
     private readonly Reloads _reloads = new();
+    private bool _needsReload;
     private GameBuild? _running;
     private GameBuild? _refused;
     private EgregoreServer? _server;
@@ -45,8 +46,11 @@ internal sealed class DevServer(GameProject project, DevPages pages, string[] ar
     }
 
     /// <summary>Replaces the running build. If the new one cannot start, the old one continues.</summary>
-    public Task<bool> ReplaceAsync(string library, CancellationToken cancel) =>
-        ReplaceAsync(new GameBuild(project, library, _running), cancel);
+    public Task<bool> ReplaceAsync(string library, bool isRulesOnly, CancellationToken cancel)
+    {
+        _needsReload |= !isRulesOnly;
+        return ReplaceAsync(new GameBuild(project, library, _running), cancel);
+    }
 
     public async Task HandleAsync(PageRequest request, CancellationToken cancel)
     {
@@ -54,6 +58,7 @@ internal sealed class DevServer(GameProject project, DevPages pages, string[] ar
         {
             await StopAsync();
             SetDataAside();
+            _needsReload = true;
             (var build, _refused) = (_refused ?? _running!, null);
             await ReplaceAsync(build, cancel);
             return;
@@ -91,7 +96,8 @@ internal sealed class DevServer(GameProject project, DevPages pages, string[] ar
             if (build != _running)
                 _running!.Dispose();
             _running = build;
-            pages.OnApplied(steps);
+            pages.OnApplied(steps, isRulesOnly: !_needsReload);
+            _needsReload = false;
             StartBots();
             WriteTypes(game);
             return true;

@@ -37,6 +37,7 @@ internal sealed partial class GameProject : IAsyncDisposable
     private readonly FileStream _lock;
     private ILookup<string, string> _settings = null!;
     private HashSet<string> _inputs = [];
+    private HashSet<string> _assets = [];
     private MethodInfo? _weaver;
     private int _copies;
 
@@ -105,7 +106,9 @@ internal sealed partial class GameProject : IAsyncDisposable
 
     public SourceKind KindOf(string path) =>
         _inputs.Contains(path) ? (File.Exists(path) ? SourceKind.Compiled : SourceKind.Other)
-        : Path.GetExtension(path) is ".tmx" or ".tmj" or ".tsx" or ".tsj" or ".tx" or ".tj" ? SourceKind.Other
+        : _assets.Contains(path) ? SourceKind.Other
+        : Path.GetExtension(path) is ".tmx" or ".tmj" or ".tsx" or ".tsj" or ".tx" or ".tj" or ".glb" or ".gltf"
+            ? SourceKind.Other
         : path.StartsWith(Path.Combine(Folder, "wwwroot") + Path.DirectorySeparatorChar, StringComparison.Ordinal)
             ? SourceKind.Page
         : SourceKind.Other;
@@ -146,10 +149,11 @@ internal sealed partial class GameProject : IAsyncDisposable
         Console.WriteLine($"Building {Path.GetFileName(_file)}");
         var (isBuilt, output) = await RunDotnetAsync(
             Folder,
-            ["build", _file, "-c", Setting("configuration"), "-v:q", "-nologo", "-clp:NoSummary;ErrorsOnly"],
+            ["build", _file, "-c", Setting("configuration"), "-v:q", "-nologo", "-clp:NoSummary"],
             cancel
         );
         ReadSettings();
+        PrintWarnings(output);
         return isBuilt ? (CopyOutput(), "") : (null, Describe(output));
     }
 
@@ -165,6 +169,7 @@ internal sealed partial class GameProject : IAsyncDisposable
             ["exec", Path.Combine(Setting("compiler"), "csc.dll"), .. shared, $"@{library}.rsp"],
             cancel
         );
+        PrintWarnings(output);
         if (isCompiled && Weave(library))
             return (library, "");
         DeleteCopy(library);
@@ -223,6 +228,14 @@ internal sealed partial class GameProject : IAsyncDisposable
         }
     }
 
+    /// <summary>Prints Egregore's own warnings, such as those about a map. An editor shows the compiler's.</summary>
+    private static void PrintWarnings(string[] output)
+    {
+        var warnings = output.Where(line => line.Contains(": warning EGGAME", StringComparison.Ordinal));
+        foreach (var line in warnings.Distinct().Take(ErrorsMax))
+            Console.WriteLine(line);
+    }
+
     private string Setting(string name) => _settings[name].First();
 
     private void ReadSettings()
@@ -237,6 +250,11 @@ internal sealed partial class GameProject : IAsyncDisposable
                 .Where(path => path.Length > 0)
                 .Select(path => Path.GetFullPath(path, Folder)),
         ];
+        // A build step, such as that of Tiled maps, lists the files that it has read.
+        var lists = Directory
+            .GetDirectories(Path.GetDirectoryName(Setting("arguments"))!)
+            .Select(step => Path.Combine(step, "inputs.txt"));
+        _assets = [.. lists.Where(File.Exists).SelectMany(File.ReadLines)];
     }
 
     private bool Weave(string library)

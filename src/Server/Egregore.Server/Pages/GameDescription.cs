@@ -56,6 +56,9 @@ internal sealed record GameDescription(
     /// <summary>When a page loads .NET; see <see cref="RuntimeNeed"/>.</summary>
     public string Runtime { get; init; } = RuntimeNeed.First;
 
+    /// <summary>The paths of the kernels that .NET in a page needs; null if there is none.</summary>
+    public IReadOnlyList<string>? Kernels { get; init; }
+
     /// <summary>Whether the game has no motion.</summary>
     public bool Still { get; init; }
 
@@ -101,6 +104,7 @@ internal sealed record GameDescription(
         )
         {
             Runtime = RuntimeNeed.Of(game, world),
+            Kernels = world.BrowserKernels is [] ? null : world.BrowserKernels,
             Still = motion is Still,
             SmoothDelayMs = game.SmoothDelayMs,
             RoomOptions = game.OptionsRecord is { } options ? Fields(options.Schema, options.Type) : null,

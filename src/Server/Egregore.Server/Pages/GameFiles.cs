@@ -67,9 +67,10 @@ internal sealed class GameFiles
         _description = new(() =>
         {
             var all = _files.Value;
-            var atStart = modules.All(RuntimeNeed.CanWait)
-                ? BrowserAssembly.Collect(assembly, other => !RuntimeNeed.IsOnDemand(other))
-                : all;
+            var atStart =
+                modules.All(RuntimeNeed.CanWait) && world.BrowserKernels.Length == 0
+                    ? BrowserAssembly.Collect(assembly, other => !RuntimeNeed.IsOnDemand(other))
+                    : all;
             return JsonSerializer.SerializeToUtf8Bytes(
                 description with
                 {

@@ -1,3 +1,4 @@
+using Egregore.Modules;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
 
@@ -193,15 +194,23 @@ internal sealed class ServerCodeStripper
         && IsGenerated(method.DeclaringType)
         && !IsRegistration(method)
         && !IsReducer(method, nameof(ReducerAttribute.Predicted))
-        && !(
-            method is { IsVirtual: true, Name: "OnTick" or "OnEnter" or "OnExit" }
-            && _types.Where(IsGame).Any(MayRollBack)
-        )
+        && !(IsSimulated(method) && _types.Where(IsGame).Any(MayRollBack))
         // A predicted reducer of another assembly could call any other virtual or visible method.
         && (
             method.IsVirtual
                 ? !method.IsNewSlot && method.DeclaringType.BaseType.FullName is "Egregore.Game" or "Egregore.Module"
                 : !IsUsedFromOutside(method)
+        );
+
+    /// <summary>Whether the clients of a rollback room run it.</summary>
+    private static bool IsSimulated(MethodDefinition method) =>
+        method is { IsVirtual: true, Name: "OnTick" or "OnEnter" or "OnExit" }
+        || (
+            method.Parameters.Count == 3
+            && method
+                .CustomAttributes.Where(attribute => attribute.AttributeType.Namespace?.Split('.')[0] != nameof(System))
+                .SelectMany(attribute => attribute.AttributeType.Resolve().CustomAttributes)
+                .Any(mark => mark.AttributeType.FullName == typeof(RowHandlerAttribute).FullName)
         );
 
     /// <summary>Whether a game has a <c>Netcode</c> that is not just the constant <c>Replicated</c>.</summary>

@@ -276,17 +276,20 @@ internal sealed class LayoutComparison
     {
         var pairs = old.Members.Zip(now.Members, (was, field) => (Was: was, Now: field)).ToArray();
         var renamed = Array.FindAll(pairs, pair => pair.Was.Name != pair.Now.Name && !pair.Now.WasNamed(pair.Was.Name));
+        var added = now.Members.Skip(old.Members.Count).Select(field => words.Name(field.Name)).ToArray();
         var hasSameBytes =
-            old.Members.Count == now.Members.Count
+            (old.Members.Count == now.Members.Count || (added.Length > 0 && _canConvert()))
             && pairs.All(pair => CompareTypes(old, pair.Was.Type, now, pair.Now.Type, words));
         if (hasSameBytes && renamed.Length == 0)
         {
+            if (added.Length > 0)
+                Add(SchemaStepKind.WidenField, $"{words.Type(now.Name)} gets {string.Join(", ", added)}, as zeros");
             return;
         }
         var renames = renamed.Select(pair => words.Rename(words.Name(pair.Was.Name), words.Name(pair.Now.Name)));
         Refuse(
-            $"struct {words.Type(now.Name)} was ({Fields(old)}) and is now ({Fields(now)}). A stored struct cannot "
-                + "change: change it back, and add a field with a new struct at the end of the record"
+            $"struct {words.Type(now.Name)} was ({Fields(old)}) and is now ({Fields(now)}). A stored struct can "
+                + "only grow at its end: change it back, or add a field with a new struct at the end of the record"
                 + (
                     hasSameBytes && renamed.All(pair => now.Named(pair.Was.Name) is null)
                         ? $". If only names changed, {string.Join(", and ", renames)}"

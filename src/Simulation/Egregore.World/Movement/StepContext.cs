@@ -32,11 +32,16 @@ public readonly ref struct StepContext
     internal StepMeter? Meter => _world?.Meter;
 
     /// <summary>All players, including the one who moves. Null outside of a simulation.</summary>
-    internal Avatars? Avatars
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Avatars? Avatars
     {
         get => Read() is null ? null : field;
-        init;
+        internal init;
     }
+
+    /// <summary>The world's <see cref="Database.Obstacles"/>; null if it has none.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public IObstacles? Obstacles => _world?.Obstacles is null ? null : Read()!.Obstacles;
 
     /// <summary>A public table.</summary>
     /// <exception cref="KeyNotFoundException">The game has no table with these row and key types.</exception>
@@ -65,9 +70,7 @@ public readonly ref struct StepContext
 
     /// <summary>How far the world's <see cref="IObstacles"/> let a player move along an axis, in 1/4096 unit.</summary>
     public int Sweep(in Extent player, int axis, int distance) =>
-        distance == 0 || _world?.Obstacles is null
-            ? distance
-            : Read()!.Obstacles!.Sweep(TimeMs, player, axis, distance);
+        distance == 0 ? 0 : Obstacles?.Sweep(TimeMs, player, axis, distance) ?? distance;
 
     /// <summary>The world, of which clients have only an approximate copy.</summary>
     private Database? Read()

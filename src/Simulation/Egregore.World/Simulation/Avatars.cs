@@ -61,6 +61,14 @@ public sealed class Avatars
     /// <summary>A player's state; empty if it is not in the world.</summary>
     public ReadOnlySpan<byte> Find(PeerId peer) => Get(peer) is { IsPresent: true } avatar ? avatar.State : [];
 
+    /// <summary>The state of the player at an index below <see cref="Count"/>; empty if it is away.</summary>
+    public ReadOnlySpan<byte> StateAt(int index, out PeerId player)
+    {
+        var avatar = All[index];
+        player = avatar.Id;
+        return avatar.IsPresent ? avatar.State : [];
+    }
+
     internal Avatar? Get(PeerId peer) => _byId.GetValueOrDefault(peer);
 
     internal Position PositionOf(ReadOnlySpan<byte> state) => _rules!.Position(state);

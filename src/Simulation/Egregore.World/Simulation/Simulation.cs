@@ -17,6 +17,7 @@ namespace Egregore.World;
 /// <list type="number">
 /// <item>scheduled calls and game loops that are due;</item>
 /// <item>the players' reducer calls, which therefore see the positions that their senders predicted;</item>
+/// <item>in a rollback room, the modules' step rules, such as physics;</item>
 /// <item>one step of each avatar, with one input;</item>
 /// <item><c>OnEnter</c> and <c>OnExit</c>, in the order of the crossings within the step;</item>
 /// <item>the game's <c>OnTick</c>, except in a rollback room without players.</item>
@@ -164,6 +165,9 @@ public sealed class Simulation
         else
             Timers.Run(host, _clock.TimeOf(tick) - LagMs);
         runCalls(tick);
+        var isPaused = Db.Definition.IsRollback && !Avatars.All.Exists(static avatar => avatar.IsPresent);
+        if (!isPaused)
+            RunStepRules(host);
         for (var i = 0; i < Avatars.All.Count; i++)
         {
             if (Avatars.All[i] is not { IsPresent: true } avatar)
@@ -182,7 +186,6 @@ public sealed class Simulation
 
         Tick = tick;
         FireCrossings(tick, host);
-        var isPaused = Db.Definition.IsRollback && !Avatars.All.Exists(static avatar => avatar.IsPresent);
         if (TickRule is { } rule && !isPaused && host.RunsLoops)
             host.RunLoop(rule, WorldTimeMs);
     }
@@ -292,6 +295,18 @@ public sealed class Simulation
     }
 
     internal void Rollback() => Db.Rollback();
+
+    private void RunStepRules(ISimulationHost host)
+    {
+        foreach (var rule in Db.Definition.StepRules)
+        {
+            Db.FollowUps = [];
+            if (host.RunsLoops)
+                host.RunLoop(rule, WorldTimeMs);
+            for (var i = 0; i < Db.FollowUps.Count; i++)
+                host.RunHook(Db.FollowUps[i], player: default);
+        }
+    }
 
     private void StepAvatar(Avatar avatar, long tick, ReadOnlySpan<byte> input, bool findsCrossings)
     {

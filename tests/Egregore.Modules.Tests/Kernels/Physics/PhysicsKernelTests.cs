@@ -289,9 +289,9 @@ public sealed class PhysicsKernelTests
         var instance = new Instance(store, module);
         _ = new FuelGauge(instance) { Fuel = 1_000_000 };
         var alloc = instance.GetFunction<int, int>("alloc")!;
-        Assert.Equal(0, alloc((1 << 20) + 1));
+        Assert.Equal(0, alloc((4 << 20) + 1));
         Assert.Equal(0, alloc(-1));
-        Assert.NotEqual(0, alloc(1 << 20));
+        Assert.NotEqual(0, alloc(4 << 20));
     }
 
     [Fact]

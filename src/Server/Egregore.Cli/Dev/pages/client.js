@@ -1,7 +1,7 @@
-// `egregore dev` adds this script to each of the game's pages. It reloads the page after an edit, and shows problems.
+// `egregore dev` adds this script to each of the game's pages. It follows the edits, and shows problems.
 // It is a classic script, so that it runs before the page's own.
 (() => {
-  const VERSION = '$VERSION';
+  const [VERSION, RULES] = '$VERSION'.split(' ');
   const RETRY_MS = 50;
   const RETRY_MS_MAX = 2000;
   const NOTICE_MS = 10_000;
@@ -24,7 +24,7 @@
   let [socket, shown, failures] = [null, '', 0];
 
   /** The engine sets `world`, and `prepareReload`, which lets the reloaded page skip its title screen. */
-  const dev = (window.egregoreDev = { send: (request) => socket.send(JSON.stringify(request)) });
+  const dev = (window.egregoreDev = { rules: Number(RULES), send: (request) => socket.send(JSON.stringify(request)) });
 
   // Frames of one tab share their sessionStorage, but each player needs its own.
   if (frameElement?.playerStorage)
@@ -42,7 +42,11 @@
   function follow(state) {
     failures = 0;
     if (dev.onState) return dev.onState(state, show);
-    if (state.version !== VERSION) {
+    const hasNewRules = state.rules !== dev.rules;
+    dev.rules = state.rules;
+    // A world that runs .NET replaces its rules when it connects again, which this event makes it do at once.
+    if (hasNewRules) dispatchEvent(new Event('online'));
+    if (state.version !== VERSION || (hasNewRules && (!dev.world?.hasRuntime || dev.world.status === 'refused'))) {
       socket.onmessage = null;
       dev.prepareReload?.();
       location.reload();

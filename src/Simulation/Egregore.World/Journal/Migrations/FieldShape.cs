@@ -171,7 +171,8 @@ internal sealed class FieldShape
         switch (_encoding)
         {
             case Encoding.Struct:
-                for (var i = 0; i < _fields.Length; i++)
+                bytes[..Size].Clear();
+                for (var i = 0; i < ((object[])value).Length; i++)
                 {
                     _fields[i].Shape.Write(((object[])value)[i], bytes[_fields[i].Offset..]);
                 }

@@ -1,7 +1,10 @@
-namespace Egregore.Physics.Server;
+using System.ComponentModel;
+
+namespace Egregore.Physics;
 
 /// <summary>Merges solid blocks into few boxes, greedily: runs along x, grown along z, and then along y.</summary>
-internal static class SolidBoxes
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class SolidBoxes
 {
     /// <summary>The limit of boxes around one island. If there are more, the highest ones are dropped.</summary>
     public const int BoxesMax = 2_048;

@@ -1,0 +1,381 @@
+using Egregore.World;
+
+namespace Egregore.Physics;
+
+/// <summary>One tick of a rollback room's bodies, which the server and every client compute.</summary>
+/// <remarks>
+/// The invariant: the rows and the motion states are the whole state. Each tick gives the kernel the awake bodies and
+/// their surroundings anew, so undoing, hashing, keyframes and replays need nothing of Rapier. Unity Physics and Photon
+/// Quantum are stateless for the same reason. Nothing in this class outlasts <see cref="Run"/>.
+/// </remarks>
+internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
+{
+    private const int SolverRateHz = 60;
+    private const int ImpactsMax = 256;
+
+    // A body sleeps when it has been slower than this for so long. In units and radians a second.
+    private const double RestSpeed = 0.15;
+    private const double RestSpin = 0.3;
+    private const int RestMs = 400;
+
+    // Nothing records what a sleeping body lies on, so each one is simulated this often, and wakes if it falls.
+    private const int ProbeMs = 200;
+
+    // Bodies whose bounds are closer than this may touch. In units.
+    private const double Margin = 0.05;
+
+    // A player cannot move a body that it would push more slowly, and a contact needs the second speed.
+    private const double PushSpeedMin = 0.2;
+    private const double ContactSpeedMin = 0.5;
+
+    // The gravity that presses bodies onto the floor of a top-down game.
+    private const double FloorGravity = 10;
+
+    private readonly Surroundings _around = index.Surroundings;
+    private readonly ICollidingMotion? _colliding = motion as ICollidingMotion;
+    private readonly double _seconds = 1.0 / motion.TickRateHz;
+    private readonly Scene _scene = new();
+    private readonly List<ReducerCall> _contacts = [];
+    private readonly List<Mover> _movers = [];
+    private readonly List<(PeerId Id, KernelBody Shape, Aabb Bounds)> _players = [];
+    private readonly List<BlockBounds> _regions = [];
+
+    // The indices of the scene's bodies, and what each stands for: a TrackedBody, a PeerId or a level's Solid.
+    private readonly Dictionary<object, int> _indices = [];
+    private readonly List<object> _sources = [];
+
+    /// <summary>Moves the bodies, and returns the calls of their contact methods.</summary>
+    public List<ReducerCall> Run(ReducerContext ctx)
+    {
+        index.NoteRead();
+        _scene.Clear();
+        _contacts.Clear();
+        _movers.Clear();
+        _players.Clear();
+        _indices.Clear();
+        _sources.Clear();
+        var bodies = index.Ordered;
+        if (bodies.Count == 0)
+            return _contacts;
+        for (var i = 0; i < bodies.Count; i++)
+        {
+            if (!bodies[i].Body.IsAsleep)
+                AddMover(bodies[i], isWoken: false);
+        }
+
+        foreach (var player in _colliding is null ? [] : ctx.Players())
+            AddPlayer(player, ctx.State(player), bodies);
+        AddProbes(bodies, new MotionClock(motion.TickRateHz).TickAt(ctx.WorldTimeMs));
+        // The list grows, so that an impact passes through a whole row of bodies.
+        for (var i = 0; i < _movers.Count; i++)
+            AddReached(_movers[i], bodies);
+        if (_movers.Count == 0)
+            return _contacts;
+        AddObstacles(ctx, bodies);
+        Solve(ctx);
+        foreach (var mover in _movers)
+        {
+            if (mover.Tracked is { IsDeleted: false, Body.IsAsleep: false })
+                index.Sense(mover.Tracked, _contacts);
+        }
+
+        return _contacts;
+    }
+
+    private Mover AddMover(TrackedBody body, bool isWoken)
+    {
+        if (!_indices.TryGetValue(body, out var at))
+        {
+            var shape = body.Solid.Shape;
+            shape.Kind |= body.Kind.HasContactMethod && !body.Body.IsSensor ? KernelBodyKinds.ReportsImpacts : 0;
+            shape.Velocity = new Vec(shape.Velocity).Limited(_around.Options.SpeedMax).ToFloats();
+            at = Add(body, shape, body.Solid.Mesh);
+            _movers.Add(new Mover(body, at));
+        }
+
+        _movers[at].IsWoken |= isWoken;
+        return _movers[at];
+    }
+
+    private int Add(object source, in KernelBody shape, CollisionMesh? mesh)
+    {
+        if (_indices.TryGetValue(source, out var at))
+            return at;
+        _sources.Add(source);
+        return _indices[source] = _scene.Add(shape, mesh);
+    }
+
+    private void AddPlayer(PeerId player, ReadOnlySpan<byte> state, IReadOnlyList<TrackedBody> bodies)
+    {
+        index.Sense(player, state, _contacts);
+        var (box, wish) = (_colliding!.BoxOf(state), _colliding.WishOf(state));
+        var (bounds, travel) = (KernelBody.BoundsOf(box), Margin + (new Vec(wish).Length * _seconds));
+        _players.Add((player, KernelBody.OfPlayer(_colliding, state, _around.IsFlat), bounds));
+        bounds = bounds.Grown(travel);
+        for (var i = 0; i < bodies.Count; i++)
+        {
+            var body = bodies[i];
+            if (!body.Solid.Bounds.Meets(bounds) || !body.StopsPlayers || !body.Body.IsDynamic)
+                continue;
+            if (body.Body.Tag != 0 && motion is Character)
+                AddMover(body, isWoken: true);
+            if (
+                body.Stopped(0, index.AboveEdges(box), wish, DeterministicMath.ToInt(travel * Extent.PerUnit))
+                    is var push
+                && push != default
+            )
+            {
+                Push(body, player, push);
+            }
+        }
+    }
+
+    private void Push(TrackedBody body, PeerId player, Position push)
+    {
+        var (direction, speed) = (new Vec(push).Normalized(), new Vec(push).Length);
+        var mover = AddMover(body, isWoken: false);
+        ref var shape = ref _scene.Bodies[mover.Index];
+        var pushedSpeed = speed / (1 + body.Body.Mass);
+        var added = pushedSpeed - new Vec(shape.Velocity).Dot(direction);
+        if (pushedSpeed >= PushSpeedMin && added > 0)
+            shape.Velocity = (new Vec(shape.Velocity) + (direction * added)).ToFloats();
+        // A body that does not yield stays awake and at rest, and so makes only one contact.
+        if (
+            body.Kind.HasContactMethod && (body.Body.IsAsleep || (body.Body.RestTicks == 0 && added >= ContactSpeedMin))
+        )
+        {
+            _contacts.Add(BodyTable.ContactCall(body, null, player, (float)speed, direction.ToPosition()));
+        }
+        mover.IsPushed = true;
+    }
+
+    private void AddProbes(IReadOnlyList<TrackedBody> bodies, long tick)
+    {
+        var period = Math.Max(1, ProbeMs * motion.TickRateHz / 1_000);
+        for (var i = (int)(tick % period); _around.Gravity > 0 && i < bodies.Count; i += period)
+        {
+            if (bodies[i].Body.IsDynamic)
+                AddMover(bodies[i], isWoken: false);
+        }
+
+        foreach (var (joint, body, _) in index.Joints)
+        {
+            if (joint.MotorSpeed != 0)
+                AddMover(body, isWoken: true);
+        }
+    }
+
+    /// <summary>Adds the bodies that are joined to a mover, and the sleeping ones that it may hit.</summary>
+    private void AddReached(Mover mover, IReadOnlyList<TrackedBody> bodies)
+    {
+        var (tracked, shape) = (mover.Tracked, _scene.Bodies[mover.Index]);
+        var (speed, spin) = (new Vec(shape.Velocity).Length, new Vec(shape.Spin).Length);
+        var turning = tracked.Body.Shape == BodyShape.Sphere ? 0 : spin * new Vec(tracked.Body.Size).Length / 2;
+        var isMoving = mover.IsWoken || (tracked.Body.IsDynamic ? !IsSlow(speed, spin) : speed + spin > 0);
+        mover.Bounds = tracked.Solid.Bounds.Grown(
+            Margin + ((speed + turning + (_around.Gravity * _seconds)) * _seconds)
+        );
+        for (var i = 0; tracked.Body.Tag != 0 && i < index.Joints.Count; i++)
+        {
+            var (_, body, other) = index.Joints[i];
+            if (
+                (
+                    body == tracked ? other
+                    : other == tracked ? body
+                    : null
+                ) is
+                { Body.IsDynamic: true } partner
+            )
+            {
+                AddMover(partner, isMoving && partner.Body.IsAsleep);
+            }
+        }
+
+        for (var i = 0; isMoving && i < bodies.Count; i++)
+        {
+            var other = bodies[i];
+            if (
+                other.Solid.Bounds.Meets(mover.Bounds)
+                && other.Body is { IsAsleep: true, IsDynamic: true }
+                && KernelBody.Collide(shape.Groups, other.Solid.Shape.Groups)
+            )
+            {
+                AddMover(other, isWoken: true);
+            }
+        }
+    }
+
+    private void AddObstacles(ReducerContext ctx, IReadOnlyList<TrackedBody> bodies)
+    {
+        _regions.Clear();
+        foreach (var mover in _movers)
+        {
+            if (!mover.Tracked.Body.IsDynamic)
+                continue;
+            for (var i = 0; i < bodies.Count; i++)
+            {
+                if (bodies[i].Solid is var solid && solid.Bounds.Meets(mover.Bounds))
+                    Add(bodies[i], solid.Shape.Fixed(), solid.Mesh);
+            }
+
+            foreach (var (player, shape, bounds) in _players)
+            {
+                if (!bounds.Meets(mover.Bounds))
+                    continue;
+                Add(player, shape, null);
+                _scene.Bodies[mover.Index].PassIfInside(shape);
+            }
+
+            _scene.Found.Clear();
+            _around.Level.Collect(mover.Bounds, _scene.Found);
+            foreach (var solid in _scene.Found)
+                Add(solid, solid.Shape, solid.Mesh);
+            if (_around.HasBlocks)
+                AddRegion(mover.Bounds.Blocks(_around.IsFlat));
+        }
+
+        foreach (var region in _regions)
+        {
+            var boxes = SolidBoxes.Collect(
+                (x, y, z) => _around.IsSolid(new(ctx.Db, default, ctx.WorldTimeMs), x, y, z),
+                region
+            );
+            foreach (var box in boxes)
+                _scene.Add(box, _around.IsFlat);
+        }
+
+        foreach (var (joint, body, other) in index.Joints)
+        {
+            if (IsMover(body) || (other is not null && IsMover(other)))
+                _scene.Add(joint, IndexOf(body), other is null ? -1 : IndexOf(other));
+        }
+
+        bool IsMover(TrackedBody body) => _indices.GetValueOrDefault(body, int.MaxValue) < _movers.Count;
+
+        int IndexOf(TrackedBody body) => Add(body, body.Solid.Shape.Fixed(), body.Solid.Mesh);
+    }
+
+    /// <summary>Merges regions that overlap, so that no body catches on a seam between two boxes of blocks.</summary>
+    private void AddRegion(BlockBounds region)
+    {
+        for (var i = 0; i < _regions.Count; i++)
+        {
+            if (!new Aabb(_regions[i]).Meets(new Aabb(region).Grown(-Margin)))
+                continue;
+            region = region.With(_regions[i]);
+            _regions.RemoveAt(i);
+            i = -1;
+        }
+
+        _regions.Add(region);
+    }
+
+    private void Solve(ReducerContext ctx)
+    {
+        var steps = (SolverRateHz + motion.TickRateHz - 1) / motion.TickRateHz;
+        var gravity = _around.IsFlat ? -_around.Gravity : _around.Gravity;
+        var results = _scene.Step(
+            new(steps, (float)(_seconds / steps), gravity, _around.IsFlat, ImpactsMax),
+            out var impacts
+        );
+        foreach (var mover in _movers)
+        {
+            if (After(mover, results[mover.Index]) is { } body)
+            {
+                mover.Tracked.Kind.Write(
+                    ctx,
+                    mover.Tracked.Row,
+                    body with
+                    {
+                        MovedAtMs = ctx.WorldTimeMs,
+                    },
+                    _around.IsLost(body.At)
+                );
+            }
+        }
+
+        foreach (var (body, other, speed, normal) in impacts)
+        {
+            var source = other < _sources.Count ? _sources[other] : null;
+            Report(_sources[body], source, speed, new Vec(normal));
+        }
+    }
+
+    private void Report(object body, object? other, float speed, Vec normal) =>
+        _contacts.Add(
+            BodyTable.ContactCall(
+                (TrackedBody)body,
+                other as TrackedBody,
+                other as PeerId? ?? default,
+                speed,
+                normal.ToPosition()
+            )
+        );
+
+    /// <summary>A body after the step; null if it goes on sleeping.</summary>
+    private RigidBody? After(Mover mover, in Scene.BodyResult result)
+    {
+        var (body, centre) = (mover.Tracked.Body, new Vec(result.At));
+        if (!body.IsDynamic)
+        {
+            var isStill = body.Velocity == default && body.Spin == default;
+            return body.With(body.At, result.Rotation, body.Velocity, body.Spin, isStill).WithCentre(centre);
+        }
+
+        var (velocity, spin) = (new Vec(result.Velocity).Limited(_around.Options.SpeedMax), new Vec(result.Spin));
+        var isSlow = IsSlow(velocity.Length, spin.Length) && !mover.IsWoken;
+        if (body.IsAsleep && isSlow && !mover.IsPushed)
+            return null;
+        // The solver separates bodies that overlap without giving them a velocity.
+        isSlow &= (centre - body.Centre).Length < RestSpeed * _seconds;
+        var restTicks =
+            !isSlow ? 0
+            : mover.IsPushed ? 1
+            : body.RestTicks + 1;
+        var isAsleep = restTicks * _seconds * 1_000 > RestMs;
+        velocity = isAsleep ? default : Slowed(velocity, _around.IsFlat ? 0.1 : 0.2, body.Friction);
+        spin = isAsleep
+            ? default
+            : Slowed(spin, _around.IsFlat ? 0.6 : 0.8, 2 * body.Friction / new Vec(body.Size).Length);
+        return body.With(body.At, result.Rotation, Truncated(velocity), Truncated(spin), isAsleep)
+            .WithCentre(centre) with
+        {
+            RestTicks = (byte)(isAsleep ? 0 : restTicks),
+        };
+
+        // Rounding to the nearest value would undo the damping of a slow body.
+        static Position Truncated(Vec value) => Position.FromRaw(Raw(value.X), Raw(value.Y), Raw(value.Z));
+
+        static int Raw(double units) => DeterministicMath.ToInt(units * Position.RawPerUnit);
+    }
+
+    /// <summary>
+    /// Applies a damping per second, and the friction of the floor that the kernel lacks in a top-down game.
+    /// </summary>
+    private Vec Slowed(Vec value, double damping, double friction)
+    {
+        var loss = _around is { IsFlat: true, Gravity: 0 } ? friction * FloorGravity * _seconds : 0;
+        return value.Limited(Math.Max(0, (value.Length * (1 - (damping * _seconds))) - loss));
+    }
+
+    /// <summary>A body that has fallen for one tick is never slow.</summary>
+    private bool IsSlow(double speed, double spin) =>
+        spin < RestSpin
+        && speed < (_around.Gravity > 0 ? Math.Min(RestSpeed, _around.Gravity * _seconds / 2) : RestSpeed);
+
+    /// <summary>A body that may move in this tick. These are the scene's first bodies.</summary>
+    private sealed class Mover(TrackedBody tracked, int index)
+    {
+        public TrackedBody Tracked => tracked;
+
+        public int Index => index;
+
+        /// <summary>All that it may reach in this tick.</summary>
+        public Aabb Bounds { get; set; }
+
+        /// <summary>Whether it counts as moving, however slow it is.</summary>
+        public bool IsWoken { get; set; }
+
+        public bool IsPushed { get; set; }
+    }
+}

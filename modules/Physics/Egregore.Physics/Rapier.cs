@@ -1,0 +1,88 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using Egregore.Modules;
+
+namespace Egregore.Physics;
+
+#pragma warning disable EGGAME103, EGGAME105, EGGAME108 // Every host runs the same kernel, and its meshes are a cache.
+
+/// <summary>
+/// A thread's instance of the physics kernel. It keeps only the meshes that it has built, so all worlds share it, and
+/// there is nothing in it to roll back, store or send.
+/// </summary>
+internal sealed class Rapier
+{
+    public const string Path = "/modules/physics/physics.wasm";
+
+    private const string NativeType = "Egregore.Physics.Server.NativeRapier, Egregore.Physics.Server";
+    private const int DefineCall = 0x51000001;
+
+    // About a second of work. A level's meshes take less.
+    private const int FuelMax = int.MaxValue;
+
+    // Beyond these, the instance is replaced. Each leaves room for one more level.
+    private const int KeptMeshesMax = Level.MeshesMax;
+    private const int KeptTrianglesMax = CollisionMesh.TrianglesMax;
+
+    [ThreadStatic]
+    private static Rapier? s_own;
+
+    private readonly ResidentKernel _kernel = Open();
+    private readonly Dictionary<CollisionMesh, int> _numbers = [];
+    private byte[] _output = [];
+    private int _triangles;
+
+    /// <summary>Returns an instance that has the meshes of some bodies, and writes their numbers into these.</summary>
+    public static Rapier With(Span<KernelBody> bodies, List<CollisionMesh?> meshes)
+    {
+        if (s_own is null || s_own._numbers.Count > KeptMeshesMax || s_own._triangles > KeptTrianglesMax)
+            s_own = new();
+        for (var i = 0; i < bodies.Length; i++)
+            bodies[i].Mesh = meshes[i] is { } mesh ? s_own.NumberOf(mesh) : 0;
+        return s_own;
+    }
+
+    public static void Write(CollisionMesh mesh, ArrayBufferWriter<byte> to)
+    {
+        to.Write(MemoryMarshal.AsBytes<int>([mesh.Vertices.Length, mesh.Indices.Length / 3]));
+        to.Write(MemoryMarshal.AsBytes(mesh.Vertices));
+        to.Write(MemoryMarshal.AsBytes(mesh.Indices));
+    }
+
+    /// <summary>Returns the output, which is valid until the next call.</summary>
+    public ReadOnlySpan<byte> Call(ArrayBufferWriter<byte> input, int outputBytesMax)
+    {
+        if (_output.Length < outputBytesMax)
+            _output = new byte[2 * outputBytesMax];
+        if (_kernel(MemoryMarshal.AsMemory(input.WrittenMemory).Span, _output, FuelMax) is >= 0 and var length)
+            return _output.AsSpan(0, length);
+        s_own = null;
+        throw new InvalidOperationException(
+            "The physics kernel has failed. Check for a flat hull, and for hundreds of bodies in the same place."
+        );
+    }
+
+    private static ResidentKernel Open() =>
+        OperatingSystem.IsBrowser()
+            ? ResidentKernels.OpenInBrowser!(Path)
+                ?? throw new NotSupportedException(
+                    "Browsers load the physics kernel only with Netcode.Rollback or a Character. Cast rays in a "
+                        + "reducer that is not predicted."
+                )
+            : Type.GetType(NativeType)?.GetMethod(nameof(Open))!.CreateDelegate<Func<ResidentKernel>>()()
+                ?? throw new NotSupportedException(
+                    "Predicted physics needs Egregore.Physics.Server.dll, which the package has only for .NET 10."
+                );
+
+    private int NumberOf(CollisionMesh mesh)
+    {
+        if (_numbers.TryGetValue(mesh, out var number))
+            return number;
+        var input = new ArrayBufferWriter<byte>();
+        input.Write(MemoryMarshal.AsBytes<int>([DefineCall]));
+        Write(mesh, input);
+        Call(input, 0);
+        _triangles += mesh.Indices.Length / 3;
+        return _numbers[mesh] = _numbers.Count + 1;
+    }
+}

@@ -1,0 +1,116 @@
+using Egregore.Client;
+using Egregore.Quarries;
+using Egregore.WebRtc.Tests.Interop;
+using Egregore.World.Rollback;
+using Xunit.Abstractions;
+
+namespace Egregore.EndToEnd.Tests;
+
+/// <summary>Rapier in a rollback room, in real browsers.</summary>
+[Trait("Suite", "Full")]
+[Collection(nameof(Alone))] // A stalled page closes its links.
+public sealed class PredictedPhysicsTests(BrowserFixture chromium, FirefoxFixture firefox, ITestOutputHelper output)
+    : IClassFixture<BrowserFixture>,
+        IClassFixture<FirefoxFixture>
+{
+    // A page logs an error when its checksum differs.
+    private const string Join = """
+        async (name) => {
+          window.errors = [];
+          console.error = (error) => errors.push(`${error}`);
+          window.world = await (await import('/egregore.js')).join({ name });
+          await world.loadRuntime();
+          return name;
+        }
+        """;
+
+    private const string Roam = """
+        async (seconds) => {
+          const timer = setInterval(() => {
+            const yaw = (Math.atan2(world.me.x, world.me.z) * 32768) / Math.PI;
+            const buttons = Math.random() < 0.2 ? 1 : 0;
+            world.move({ x: Math.random() * 254 - 127, y: -100, yaw: yaw & 0xffff, buttons });
+          }, 300);
+          await new Promise((resolve) => setTimeout(resolve, 1000 * seconds));
+          clearInterval(timer);
+          return `${world.status} ${world.players.length} ${world.tallies.get(0).contacts > 20} ${errors}`;
+        }
+        """;
+
+    /// <summary>Returns for how many milliseconds the player was drawn against the crate before that moved.</summary>
+    private const string Push = """
+        async () => {
+          let touchedMs;
+          world.move({ x: 127 });
+          return new Promise((resolve) =>
+            world.onFrame(() => {
+              if (world.me.x > 29.07) touchedMs ??= performance.now();
+              if (world.props.get(1).body.at.x > 30.004) resolve(performance.now() - (touchedMs ?? performance.now()));
+            }),
+          );
+        }
+        """;
+
+    private static string Quarry => ServerProcess.Game("Quarry", "tests");
+
+    [FirefoxFact]
+    public async Task Chromium_Firefox_and_a_native_client_compute_the_same_bits_as_the_server()
+    {
+        using var server = await ServerProcess.StartAsync(Quarry);
+        await using var ada = await chromium.VisitAsync(server.Address);
+        await ada.Page.EvaluateAsync<string>(Join, "Ada");
+        await using var bob = await firefox.OpenTabAsync(server.Address + "/health");
+        await bob.CallAsync(Join, "Bob");
+        await using var cay = await GameClient.JoinAsync(
+            new Uri(server.Address),
+            new Quarry(),
+            new GameClientOptions { Name = "Cay" }
+        );
+        List<StateDifference> differences = [];
+        cay.ClientCore.Rollback!.Replica.Differed = differences.Add;
+
+        for (var round = 0; round < 3; round++)
+        {
+            var playing = Task.WhenAll(ada.Page.EvaluateAsync<string>(Roam, 15), bob.CallAsync(Roam, "15"));
+            for (; !playing.IsCompleted; await Task.Delay(16))
+                cay.Update();
+            Assert.All(await playing, result => Assert.Equal("live 3 true ", result));
+        }
+
+        Assert.Empty(differences);
+        Assert.Empty(ada.Errors);
+        Assert.Equal(ReplicaState.Synchronized, cay.ClientCore.Rollback.Replica.State);
+        Assert.InRange(cay.ClientCore.Rollback.Rollbacks, 20, int.MaxValue);
+    }
+
+    [Fact]
+    public async Task With_a_round_trip_of_120_ms_a_crate_yields_at_once_and_a_rider_stays_on_its_platform()
+    {
+        using var server = await ServerProcess.StartInDevelopmentAsync(Quarry);
+        await using var ada = await chromium.VisitAsync(server.Address + "/?delay=120");
+        await ada.Page.EvaluateAsync<string>(Join, "Ada");
+        await ada.UntilAsync("world.latencyMs > 110");
+        await ada.Page.EvaluateAsync("world.go({ x: 26, y: 0, z: 0 })");
+        await ada.UntilAsync("world.me.x === 26");
+
+        var waitedMs = await ada.Page.EvaluateAsync<double>(Push);
+        output.WriteLine($"The crate moved {waitedMs:0} ms after the touch.");
+        Assert.InRange(waitedMs, 0, 60);
+
+        await ada.Page.EvaluateAsync("world.move({}); world.go({ x: 0, y: 1.25, z: 20 })");
+        await ada.UntilAsync("world.me.z === 20 && world.me.airMs === 0");
+        const string Slip = """
+            async () => {
+              await new Promise((resolve) => setTimeout(resolve, 2000));
+              const offsets = [];
+              world.onFrame(() => offsets.push(world.me.x - world.props.get(0).body.at.x));
+              await new Promise((resolve) => setTimeout(resolve, 8000));
+              return Math.max(...offsets) - Math.min(...offsets);
+            }
+            """;
+        var slip = await ada.Page.EvaluateAsync<double>(Slip);
+        output.WriteLine($"The rider slipped by {slip:0.000} units on the screen.");
+        Assert.InRange(slip, 0, 0.05);
+        Assert.Empty(await ada.EvaluateAsync<string[]>("errors"));
+    }
+}
