@@ -15,6 +15,7 @@ public sealed partial class ReducerContext
     private readonly HashSet<PeerId> _seenPeers = [];
     private readonly List<(PeerId Player, Position At)> _positions = [];
     private readonly Dictionary<PeerId, Move> _moves = [];
+    private readonly List<(PeerId Bot, byte[] Input)> _steered = [];
     private readonly List<(PeerId Player, string Reason)> _removals = [];
     private Avatars _states;
 
@@ -56,10 +57,9 @@ public sealed partial class ReducerContext
     /// <exception cref="ArgumentException">The game's motion has an input of a different size.</exception>
     public TInput? Input<TInput>(PeerId player)
         where TInput : unmanaged =>
-        Unsafe.SizeOf<TInput>() != _states.Rules.InputSizeBytes
-            ? throw new ArgumentException($"{typeof(TInput).Name} is not the input of the game's motion.")
-        : State(player) is { IsEmpty: false } state ? MemoryMarshal.Read<TInput>(state[^Unsafe.SizeOf<TInput>()..])
-        : null;
+        SizeOfInput<TInput>() is var size && State(player) is { IsEmpty: false } state
+            ? MemoryMarshal.Read<TInput>(state[^size..])
+            : null;
 
     /// <summary>
     /// Every player and bot in the world, with the input of its last step, in the order in which they joined.
@@ -266,12 +266,27 @@ public sealed partial class ReducerContext
         MemoryMarshal.Write(state, change(MemoryMarshal.Read<TState>(state)));
     }
 
+    /// <summary>
+    /// Makes an NPC hold an input from its next step on, in place of its mind's. With rollback, every client runs
+    /// <c>OnTick</c>, so an NPC that is steered there costs no traffic and is never mispredicted. It has no effect on a
+    /// person.
+    /// </summary>
+    /// <exception cref="ArgumentException">The game's motion has an input of a different size.</exception>
+    public void Steer<TInput>(PeerId npc, TInput input)
+        where TInput : unmanaged
+    {
+        var bytes = new byte[SizeOfInput<TInput>()];
+        MemoryMarshal.Write(bytes, input);
+        _steered.Add((npc, bytes));
+    }
+
     /// <summary>Ends a player's session after the commit.</summary>
     internal void Remove(PeerId player, string reason) => _removals.Add((player, reason));
 
     internal void DiscardMoves()
     {
         _moves.Clear();
+        _steered.Clear();
         _removals.Clear();
     }
 
@@ -285,11 +300,23 @@ public sealed partial class ReducerContext
             avatar.Changes |= move.IsTeleport ? AvatarChanges.Edited | AvatarChanges.Teleported : AvatarChanges.Edited;
             avatar.Teleports += move.IsTeleport ? (byte)1 : (byte)0;
         }
+        foreach (var (bot, input) in _steered)
+        {
+            if (_states.Get(bot) is not { IsBot: true } avatar)
+                continue;
+            input.CopyTo(avatar.State.AsSpan(^input.Length));
+            avatar.IsSteered = true;
+        }
         foreach (var (player, reason) in _removals)
         {
             Kicked?.Invoke(player, reason);
         }
     }
+
+    private int SizeOfInput<TInput>() =>
+        Unsafe.SizeOf<TInput>() == _states.Rules.InputSizeBytes
+            ? Unsafe.SizeOf<TInput>()
+            : throw new ArgumentException($"{typeof(TInput).Name} is not the input of the game's motion.");
 
     private int SizeOf<TState>() =>
         typeof(TState) == _states.Rules.StateType

@@ -186,7 +186,8 @@ public abstract class NpcKind : IClientBotFactory
     /// <exception cref="ArgumentException">It could never do what it declares.</exception>
     internal void Validate()
     {
-        if (Goals.Count == 0)
+        // A kind without any behaviour is one that the rules steer.
+        if (Goals.Count == 0 && Actions.Count > 0)
             throw new ArgumentException($"The NPC kind {Name} has no goal: call Goal(…) in its constructor.");
         foreach (var goal in Goals.Where(goal => goal.Plan == 0))
         {

@@ -124,7 +124,7 @@ internal sealed class TickRunner
     /// <summary>Steps a session's avatar from now on, with the inputs of a source. A ghost has none.</summary>
     public void Add(Session session, IInputSource? inputs)
     {
-        session.Avatar!.Inputs = inputs;
+        (session.Avatar!.Inputs, session.Avatar.IsBot) = (inputs, session.Bot is not null);
         session.History ??= Rewind.NewHistory();
         if (!_stepped.Contains(session))
             _stepped.Add(session);

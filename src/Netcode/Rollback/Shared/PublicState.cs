@@ -11,7 +11,8 @@ namespace Egregore.World.Rollback;
 /// <para>A patch has what server code has changed, and a keyframe is a patch of everything:</para>
 /// <code>
 /// patch  = u8 avatars | (u8 0: the avatar at this index is unchanged, or u8 1 | avatar)* | row changes
-/// avatar = id | u8 slot | u8 is present | u8 teleports | a bit for each area that it is inside | motion state
+/// avatar = id | u8 slot | u8 flags | u8 teleports | a bit for each area that it is inside | motion state
+/// flags  = 1: present, 2: a bot, 4: steered by the rules
 /// </code>
 /// </remarks>
 internal sealed class PublicState(Simulation simulation)
@@ -144,7 +145,8 @@ internal sealed class PublicState(Simulation simulation)
     {
         MemoryMarshal.Write(bytes, avatar.Id);
         bytes[IdBytes] = (byte)(avatar.Slot ??= FreeSlot());
-        (bytes[IdBytes + 1], bytes[IdBytes + 2]) = (avatar.IsPresent ? (byte)1 : (byte)0, avatar.Teleports);
+        bytes[IdBytes + 1] = (byte)((avatar.IsPresent ? 1 : 0) | (avatar.IsBot ? 2 : 0) | (avatar.IsSteered ? 4 : 0));
+        bytes[IdBytes + 2] = avatar.Teleports;
         for (var area = 0; area < avatar.IsInside?.Length; area++)
             bytes[HeadBytes + (area / 8)] |= (byte)(avatar.IsInside[area] ? 1 << (area % 8) : 0);
         avatar.State.CopyTo(bytes[StateOffset..]);
@@ -156,7 +158,9 @@ internal sealed class PublicState(Simulation simulation)
         {
             Slot = bytes[IdBytes],
             Inputs = inputs[bytes[IdBytes]],
-            IsPresent = bytes[IdBytes + 1] != 0,
+            IsPresent = (bytes[IdBytes + 1] & 1) != 0,
+            IsBot = (bytes[IdBytes + 1] & 2) != 0,
+            IsSteered = (bytes[IdBytes + 1] & 4) != 0,
             Teleports = bytes[IdBytes + 2],
             IsInside = new bool[_areas],
         };

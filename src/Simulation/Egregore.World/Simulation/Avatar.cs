@@ -41,6 +41,15 @@ internal sealed class Avatar(PeerId id, int stateBytes)
     /// </summary>
     public bool IsPresent { get; set; }
 
+    /// <summary>Whether it has no client.</summary>
+    public bool IsBot { get; set; }
+
+    /// <summary>
+    /// Whether it keeps the input at the end of its state, which the rules have put there, and ignores
+    /// <see cref="Inputs"/>.
+    /// </summary>
+    public bool IsSteered { get; set; }
+
     /// <summary>Null if another machine steps it.</summary>
     public IInputSource? Inputs { get; set; }
 

@@ -170,18 +170,8 @@ public sealed class Simulation
             RunStepRules(host);
         for (var i = 0; i < Avatars.All.Count; i++)
         {
-            if (Avatars.All[i] is not { IsPresent: true } avatar)
-                continue;
-            if (avatar.Inputs?.TryRead(tick, avatar.State, _input) != true)
-            {
-                // The record of a rollback room has an input for every avatar.
-                if (Recorder is null)
-                    continue;
-                Release(avatar.State, _input);
-            }
-
-            Recorder?.OnInput(avatar, tick, _input);
-            StepAvatar(avatar, tick, _input, findsCrossings: true);
+            if (Avatars.All[i] is { IsPresent: true } avatar && TryReadInput(avatar, tick))
+                StepAvatar(avatar, tick, _input, findsCrossings: true);
         }
 
         Tick = tick;
@@ -306,6 +296,22 @@ public sealed class Simulation
             for (var i = 0; i < Db.FollowUps.Count; i++)
                 host.RunHook(Db.FollowUps[i], player: default);
         }
+    }
+
+    private bool TryReadInput(Avatar avatar, long tick)
+    {
+        if (avatar.IsSteered)
+            return avatar.State.AsSpan(^_input.Length).TryCopyTo(_input);
+        if (avatar.Inputs?.TryRead(tick, avatar.State, _input) != true)
+        {
+            // The record of a rollback room has an input for every avatar.
+            if (Recorder is null)
+                return false;
+            Release(avatar.State, _input);
+        }
+
+        Recorder?.OnInput(avatar, tick, _input);
+        return true;
     }
 
     private void StepAvatar(Avatar avatar, long tick, ReadOnlySpan<byte> input, bool findsCrossings)
