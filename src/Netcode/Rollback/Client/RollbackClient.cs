@@ -35,6 +35,7 @@ public sealed class RollbackClient
     private readonly byte[] _payload;
     private double _depthMs;
     private long _rolledBackMs;
+    private bool _hasConfirmedInFrame;
 
     internal RollbackClient(
         ClientContext context,
@@ -77,6 +78,7 @@ public sealed class RollbackClient
     /// <summary>Simulates up to the present. Call it once per frame, after the player's inputs were sampled.</summary>
     internal void Advance(double nowMs, double passedMs)
     {
+        _hasConfirmedInFrame = false;
         var stepMs = DelaySlewRate * passedMs;
         if (_context.NowMs - _rolledBackMs > QuietMs)
             _depthMs = 0;
@@ -128,7 +130,12 @@ public sealed class RollbackClient
             _exchanges?.Find(neighbour.Peer)?.OnConfirmed(neighbour, Replica, from, _exchanges.IsReturning);
         }
 
-        Run(tick);
+        // Confirmations pile up during a long frame, and a rollback for each would make the next frame longer still. So
+        // those that only correct inputs share the frame's rollback.
+        var onlyCorrectsInputs = tick <= Replica.Tick && Replica.EntryTick <= from;
+        if (!_hasConfirmedInFrame || !onlyCorrectsInputs || Replica.State != ReplicaState.Synchronized)
+            Run(tick);
+        _hasConfirmedInFrame = true;
         return true;
     }
 

@@ -61,6 +61,9 @@ public sealed class Replica : ISimulationHost
 
     public long ConfirmedTick { get; private set; }
 
+    /// <summary>The newest confirmed tick with a patch, a call or an event.</summary>
+    public long EntryTick { get; private set; }
+
     /// <summary>How many ticks the next <see cref="Advance"/> has to repeat.</summary>
     public int StaleTicks => (int)Math.Max(0, Tick + 1 - _staleTick);
 
@@ -131,8 +134,9 @@ public sealed class Replica : ISimulationHost
     }
 
     /// <summary>
-    /// Applies the server's confirmed ticks, up to the given tick. Call <see cref="Advance"/> before the next
-    /// confirmation. Returns false if it is malformed, adds nothing, or starts after the confirmed tick.
+    /// Applies the server's confirmed ticks, up to the given tick. If that is beyond <see cref="Tick"/>, call
+    /// <see cref="Advance"/> before the next confirmation. Returns false if it is malformed, adds nothing, or starts
+    /// after the confirmed tick.
     /// </summary>
     public bool Confirm(long tick, ReadOnlySpan<byte> confirmation)
     {
@@ -165,7 +169,7 @@ public sealed class Replica : ISimulationHost
             var record = reader.Raw(reader.UInt32());
             if (at <= ConfirmedTick || at > tick)
                 continue;
-            InfoOf(at).Record = record.ToArray();
+            (InfoOf(at).Record, EntryTick) = (record.ToArray(), at);
             Invalidate(at);
         }
 
