@@ -1,64 +1,43 @@
 using Egregore;
 using Egregore.Npcs;
 
-// Bots and monsters are NPCs: they move by the players' motion, and attack by calling reducers.
+// Bots are NPCs whose minds run on the server. They move and attack with the same inputs as players.
 public sealed partial class Skirmish
 {
-    /// <summary>Walks from pickup to pickup. In a fight, it keeps its distance and strafes.</summary>
-    private sealed class Bot(TileMap level) : Combatant(level, speedPercent: 75)
-    {
-        protected override bool Roam(Mind npc) =>
-            npc.WalkTo(npc.Random.Pick(npc.Rows<Pickup>()).At.ToPosition(), within: 0.6);
+    private const int ThinkEveryMs = 100;
+    private const int NpcSight = 8;
 
-        protected override bool Fight(Mind npc, Fighter self, Vec toEnemy)
-        {
-            var (toward, side) = (toEnemy.Unit(), ((npc.TimeMs / 900) + self.Seat) % 2 == 0 ? 2 : -2);
-            Run(npc, (toward * (toEnemy.Length() - 4.5f)) + (toward.Sideways() * side));
-            // It misses the enemy's centre by up to one unit.
-            var angle = (toEnemy + (toward.Sideways() * (npc.Random.Next(-100, 101) / 100f))).ToAngle();
-            return npc.Wait(0.45)
-                && npc.Call(self.Ammo > 0 && npc.Random.Chance(1, 8) ? Calls.Launch(angle) : Calls.Shoot(angle));
-        }
-    }
-
-    /// <summary>Prowls, and charges at what it sees.</summary>
-    private sealed class Monster(TileMap level) : Combatant(level, speedPercent: 63)
-    {
-        protected override bool Roam(Mind npc) => npc.Wander(npc.Home, radius: 10);
-
-        protected override bool Fight(Mind npc, Fighter self, Vec toEnemy)
-        {
-            Run(npc, toEnemy.Length() > 0.8f ? toEnemy : default);
-            return npc.Wait(BiteReloadMs / 1000.0) && toEnemy.Length() < BiteRange && npc.Call(Calls.Bite());
-        }
-    }
-
-    /// <summary>Fights the nearest enemy in sight, and otherwise roams.</summary>
-    private abstract class Combatant : NpcKind
+    /// <summary>Fights the nearest enemy in sight, and otherwise walks from pickup to pickup.</summary>
+    private sealed class Bot : NpcKind
     {
         private readonly TileMap _level;
 
-        protected Combatant(TileMap level, int speedPercent)
+        public Bot(TileMap level)
         {
-            (_level, ThinkMs, Sight) = (level, 100, 8);
+            (_level, ThinkMs, Sight) = (level, ThinkEveryMs, NpcSight);
             var isAlive = Fact("alive", npc => Self(npc) is not null);
             var seesEnemy = Fact("sees an enemy", npc => ToEnemy(npc) is not null);
 
             Goal("fight", npc => Fight(npc, Self(npc)!, ToEnemy(npc)!.Value), considers: [seesEnemy]);
             Goal("roam", Roam, weight: 0.5, considers: [isAlive]);
+            // Bots are slower than players.
             Steer<TopDownInput>(
-                (_, input) => new((sbyte)(input.X * speedPercent / 100), (sbyte)(input.Y * speedPercent / 100))
+                (_, input) => input with { X = (sbyte)(input.X * 3 / 4), Y = (sbyte)(input.Y * 3 / 4) }
             );
         }
 
-        protected abstract bool Roam(Mind npc);
+        private static bool Roam(Mind npc) =>
+            npc.WalkTo(npc.Random.Pick(npc.Rows<Pickup>()).At.ToPosition(), within: 0.6);
 
-        protected abstract bool Fight(Mind npc, Fighter self, Vec toEnemy);
-
-        protected static void Run(Mind npc, Vec direction)
+        /// <summary>Keeps its distance and strafes. After a pause, it presses a button for one thought.</summary>
+        private static bool Fight(Mind npc, Fighter self, Vec toEnemy)
         {
-            var (x, y) = direction.Unit() * sbyte.MaxValue;
-            npc.Hold(new TopDownInput((sbyte)DeterministicMath.ToInt(x), (sbyte)DeterministicMath.ToInt(y)));
+            var (toward, side) = (toEnemy.Unit(), ((npc.TimeMs / 900) + self.Seat) % 2 == 0 ? 2 : -2);
+            var run = ((toward * (toEnemy.Length() - 4.5f)) + (toward.Sideways() * side)).ToInput();
+            // It misses the enemy's centre by up to one unit.
+            var aim = (toEnemy + (toward.Sideways() * (npc.Random.Next(-100, 101) / 100f))).ToAim();
+            var button = self.Ammo > 0 && npc.Random.Chance(1, 8) ? TopDownButtons.Secondary : TopDownButtons.Primary;
+            return npc.Hold(run) && npc.Wait(0.45) && npc.Hold(run with { Aim = aim, Buttons = button });
         }
 
         /// <summary>Null while it is dead, and between rounds.</summary>

@@ -31,7 +31,7 @@ public sealed partial class Skirmish
 
     /// <summary>A fighter has picked up an item.</summary>
     [Event]
-    public partial record Gain(int Seat, Item Item, Vec At);
+    public partial record Gain(int Seat, Item Item);
 
     private static int TileId(int x, int y) => (y << 16) | x;
 
@@ -44,40 +44,61 @@ public sealed partial class Skirmish
     private Vec? Impact(ReducerContext ctx, Vec from, Vec to)
     {
         var end = Level.Raycast(from.ToPosition(), to.ToPosition(), IsOpen(ctx));
+        var (middle, reach) = ((from + to) * 0.5f, from.DistanceTo(to) / 2);
         foreach (var crate in Crates.Rows)
-            end = crate.Body.Raycast(from.ToPosition(), end ?? to.ToPosition()) ?? end;
+        {
+            if (MayTouch(crate, middle, reach))
+                end = crate.Body.Raycast(from.ToPosition(), end ?? to.ToPosition()) ?? end;
+        }
+
         return end is { } at ? Vec.Of(at) : null;
     }
 
-    // A door opens early enough for the row to reach a running player's client before the player reaches the door.
-    private void OpenDoors(ReducerContext ctx, List<Target> living)
+    private void PlaceDoors()
     {
         foreach (var door in Level.Find('+'))
-        {
-            var tile = TileId((int)door.X, (int)door.Y);
-            var staysOpen = Doors.Find(tile)?.OpenUntilMs > ctx.WorldTimeMs + (DoorOpenMs / 2);
-            if (!staysOpen && living.Any(one => one.Team != Team.Monsters && IsNear(one.At - Vec.Of(door))))
-                Doors.Put(new Door(tile, ctx.WorldTimeMs + DoorOpenMs));
-        }
+            Doors.Put(new Door(TileId((int)door.X, (int)door.Y), OpenUntilMs: 0));
+    }
 
-        // A square, so that both leaves open together for a player who comes straight at them.
-        static bool IsNear(Vec offset) => Math.Max(Math.Abs(offset.X), Math.Abs(offset.Y)) < 2.5f;
+    // A door opens early, so that even a replicated client has the row before its running player reaches the door.
+    private void OpenDoors(ReducerContext ctx, List<Target> living)
+    {
+        foreach (var door in Doors.Rows)
+        {
+            var at = new Vec((door.Tile & 0xFFFF) + 0.5f, (door.Tile >> 16) + 0.5f);
+            // A square, so that both leaves open together for a player who comes straight at them.
+            if (door.OpenUntilMs <= ctx.WorldTimeMs + (DoorOpenMs / 2) && FindInSquare(living, at, 2.5f) is not null)
+                Doors.Put(door with { OpenUntilMs = ctx.WorldTimeMs + DoorOpenMs });
+        }
     }
 
     private void TakePickups(ReducerContext ctx, List<Target> living)
     {
-        foreach (var pickup in Pickups.Rows.Where(pickup => ctx.WorldTimeMs >= pickup.ReadyAtMs))
+        foreach (var pickup in Pickups.Rows)
         {
-            if (living.Find(one => one.Team != Team.Monsters && one.At.DistanceTo(pickup.At) < 0.9f) is not { } taker)
+            if (ctx.WorldTimeMs < pickup.ReadyAtMs || FindInSquare(living, pickup.At, 0.8f) is not { } taker)
                 continue;
             Pickups.Put(pickup with { ReadyAtMs = ctx.WorldTimeMs + PickupRespawnMs });
-            Give(ctx, Fighters.Find(taker.Seat)!, pickup.Item, pickup.At);
+            Give(ctx, Fighters.Find(taker.Seat)!, pickup.Item);
         }
     }
 
-    private void Give(ReducerContext ctx, Fighter fighter, Item item, Vec at)
+    /// <summary>The first player or bot that is within a distance of a point on both axes, or null.</summary>
+    private static Target? FindInSquare(List<Target> living, Vec centre, float reach)
     {
-        ctx.Emit(new Gain(fighter.Seat, item, at));
+        foreach (var one in living)
+        {
+            var at = one.At;
+            if (Math.Abs(at.X - centre.X) < reach && Math.Abs(at.Y - centre.Y) < reach && one.Team != Team.Monsters)
+                return one;
+        }
+
+        return null;
+    }
+
+    private void Give(ReducerContext ctx, Fighter fighter, Item item)
+    {
+        ctx.Emit(new Gain(fighter.Seat, item));
         if (item == Item.Health)
             Fighters.Put(fighter with { Health = 100, HitBy = null });
         else if (item == Item.Rockets)

@@ -1,13 +1,11 @@
 using Egregore;
 
-// The rifle (hitscan), rockets (projectiles), bites, damage and knockback.
+// The rifle (hitscan), rockets (projectiles), damage and knockback.
 public sealed partial class Skirmish
 {
     private const int RocketReloadMs = 600;
     private const int RocketSpeed = 13;
     private const int RocketLifeMs = 1_000;
-    private const int BiteRange = 1;
-    private const int BiteReloadMs = 600;
     private const float BlastRadius = 2.5f;
     private const float HitRadius = 0.55f;
     private const int JitterMs = 100;
@@ -19,100 +17,102 @@ public sealed partial class Skirmish
     public partial record Rocket([Key(Auto = true)] int Id, int Seat, Vec From, Vec Velocity, long FiredAtMs);
 
     /// <summary>The health with which a seat's fighter respawns, because its player left wounded.</summary>
-    [Table(Durable = false, Private = true)]
+    [Table(Durable = false)]
     public partial record Wound([Key] int Seat, int Health);
 
-    /// <summary>A rifle shot, up to where it ended.</summary>
-    [Event]
-    public partial record Shot(int Seat, Vec From, Vec To);
+    /// <summary>Where a seat's last rocket or grenade exploded.</summary>
+    [Table(Durable = false)]
+    public partial record Crater([Key] int Seat, Vec At);
 
-    /// <summary>A rocket or a grenade has exploded.</summary>
+    // Events have no positions: a late input can change those, and the event would then play twice.
+
+    /// <summary>A rifle shot. An angle of 65,536 is a full turn, clockwise from the right.</summary>
     [Event]
-    public partial record Blast(Vec At);
+    public partial record Shot(int Seat, ushort Angle);
+
+    /// <summary>A rocket or a grenade has exploded, and left the seat's <see cref="Crater"/>.</summary>
+    [Event]
+    public partial record Blast(int Seat);
 
     /// <summary>The fighter in one seat has hurt the one in another.</summary>
     [Event]
-    public partial record Hit(int By, int Seat, Vec At, int Damage, bool IsKill);
+    public partial record Hit(int By, int Seat, int Damage, bool IsKill);
 
     /// <summary>A wounded player has disconnected, so the fighter in another seat gets the kill.</summary>
     [Event]
     public partial record Desertion(int By, int Seat);
 
-    /// <summary>Fires the rifle. An angle of 65,536 is a full turn, clockwise from the right.</summary>
-    [Reducer(Predicted = true)]
+    /// <summary>
+    /// Fires once for each press of a button. Clients predict that a rival holds its input, so a weapon that kept
+    /// firing would show shots that never happen.
+    /// </summary>
+    private void Attack(ReducerContext ctx, Target self, List<Target> living)
+    {
+        var (shooter, input) = (Fighters.Find(self.Seat)!, ctx.Input<TopDownInput>(self.Player)!.Value);
+        var isPressing = input.Buttons != TopDownButtons.None;
+        if (isPressing == shooter.IsPressing)
+            return;
+        Fighters.Put(shooter = shooter with { IsPressing = isPressing });
+        if (!IsDue(ctx, shooter.ReloadedAtMs))
+            return;
+        var angle = (ushort)(input.Aim << 8);
+        if (input.Buttons == TopDownButtons.Primary)
+            FireRifle(ctx, shooter, self.At, angle, living);
+        else if (input.Buttons == TopDownButtons.Secondary && shooter.Ammo > 0)
+            Launch(ctx, shooter, self.At, angle);
+        else if (input.Buttons == TopDownButtons.Tertiary && IsDue(ctx, shooter.GrenadeAtMs))
+            Lob(ctx, shooter, self.At, angle);
+    }
+
+    /// <summary>
+    /// Fires the rifle with lag compensation, for the replicated game, whose clients draw their rivals in the past.
+    /// </summary>
+    [Reducer]
     private void Shoot(ReducerContext ctx, ushort angle)
     {
-        // Only with rollback does a client know where its targets are in this tick.
-        if (!UsesRollback && ctx.IsPrediction)
-            return;
-        var shooter = Reload(ctx, Shooter(ctx), Rifle.ReloadMs);
-        var seen = Living(ctx).Select(target => target with { At = SeenBySender(ctx, target) });
-        FireRifle(ctx, shooter, Vec.Of(ctx.Here), Vec.OfAngle(angle), seen);
-    }
-
-    [Reducer]
-    private void Launch(ReducerContext ctx, ushort angle)
-    {
-        var shooter = Shooter(ctx);
-        if (shooter.Ammo == 0)
-            throw ctx.Reject("You have no rockets.");
-        Reload(ctx, shooter with { Ammo = shooter.Ammo - 1 }, RocketReloadMs);
-        Rockets.Insert(
-            new Rocket(0, shooter.Seat, Vec.Of(ctx.Here), Vec.OfAngle(angle) * RocketSpeed, ctx.WorldTimeMs)
-        );
-    }
-
-    [Reducer]
-    private void Bite(ReducerContext ctx)
-    {
-        var (monster, here) = (Shooter(ctx), Vec.Of(ctx.Here));
-        if (monster.Team != Team.Monsters)
-            throw ctx.Reject("Only monsters bite.");
-        Reload(ctx, monster, BiteReloadMs);
-        if (Living(ctx).Find(one => one.Team != Team.Monsters && one.At.DistanceTo(here) < BiteRange) is { } prey)
-            Hurt(ctx, monster.Seat, prey, damage: 15, push: (prey.At - here).Unit() * 10);
-    }
-
-    private Fighter Shooter(ReducerContext ctx)
-    {
+        if (!IsReplicated)
+            throw ctx.Reject("With rollback, a shot is an input.");
         if (!IsPlaying || Fighters.Find(Members.Find(ctx.Sender)?.Seat ?? -1) is not { Health: > 0 } shooter)
             throw ctx.Reject("You are not in the fight.");
-        // Jitter can make a call early. Reload then counts from when it was due, so the rate of fire stays the same.
-        if (ctx.WorldTimeMs < shooter.ReloadedAtMs - JitterMs)
+        if (!IsDue(ctx, shooter.ReloadedAtMs))
             throw ctx.Reject("You are reloading.");
-        return shooter;
+        var seen = Living(ctx).ConvertAll(one => one with { At = Vec.Of(ctx.SeenBySender(one.Player)!.Value) });
+        FireRifle(ctx, shooter, Vec.Of(ctx.Here), angle, seen);
     }
 
-    private Fighter Reload(ReducerContext ctx, Fighter shooter, int forMs)
+    // Jitter can make a shot early. Reload then counts from when it was due, so the rate of fire stays the same.
+    private static bool IsDue(ReducerContext ctx, long atMs) => ctx.WorldTimeMs >= atMs - JitterMs;
+
+    private void Reload(ReducerContext ctx, Fighter shooter, int forMs)
     {
         var reloadedAtMs = Math.Max(shooter.ReloadedAtMs, ctx.WorldTimeMs) + forMs;
-        shooter = shooter with { ReloadedAtMs = reloadedAtMs, ShieldUntilMs = 0 };
-        Fighters.Put(shooter);
-        return shooter;
+        Fighters.Put(shooter with { ReloadedAtMs = reloadedAtMs, ShieldUntilMs = 0 });
     }
 
-    private Vec SeenBySender(ReducerContext ctx, Target target)
+    private void FireRifle(ReducerContext ctx, Fighter shooter, Vec from, ushort angle, List<Target> targets)
     {
-        var fighter = Fighters.Find(target.Seat)!;
-        return fighter.Player != ctx.Sender && ctx.SeenBySender(fighter.Player) is { } seen ? Vec.Of(seen) : target.At;
-    }
-
-    private void FireRifle(ReducerContext ctx, Fighter shooter, Vec from, Vec aim, IEnumerable<Target> targets)
-    {
+        Reload(ctx, shooter, Rifle.ReloadMs);
+        var aim = Vec.OfAngle(angle);
         var range = Impact(ctx, from, from + (aim * Rifle.Range))?.DistanceTo(from) ?? Rifle.Range;
         Target? nearest = null;
-        foreach (var target in targets.Where(target => target.Team != shooter.Team))
+        foreach (var target in targets)
         {
             var (along, across) = ((target.At - from).Dot(aim), (target.At - from).Dot(aim.Sideways()));
-            if (along >= 0 && along <= range && Math.Abs(across) < HitRadius)
+            if (target.Team != shooter.Team && along >= 0 && along <= range && Math.Abs(across) < HitRadius)
                 (nearest, range) = (target, along);
         }
 
-        ctx.Emit(new Shot(shooter.Seat, from, from + (aim * range)));
+        ctx.Emit(new Shot(shooter.Seat, angle));
         if (nearest is not null)
             Hurt(ctx, shooter.Seat, nearest, Rifle.Damage, push: aim * 3);
         else
             PushCrates(from + (aim * range), radius: 0.1f, _ => aim * 2);
+    }
+
+    private void Launch(ReducerContext ctx, Fighter shooter, Vec from, ushort angle)
+    {
+        Reload(ctx, shooter with { Ammo = shooter.Ammo - 1 }, RocketReloadMs);
+        Rockets.Insert(new Rocket(0, shooter.Seat, from, Vec.OfAngle(angle) * RocketSpeed, ctx.WorldTimeMs));
     }
 
     private void FlyRockets(ReducerContext ctx, List<Target> living)
@@ -121,11 +121,12 @@ public sealed partial class Skirmish
         {
             var ageMs = ctx.WorldTimeMs - rocket.FiredAtMs;
             var at = rocket.From + (rocket.Velocity * (ageMs / 1000f));
-            var before = rocket.From + (rocket.Velocity * (Math.Max(0, ageMs - TickMs) / 1000f));
-            var enemies = living.Where(target => target.Team != TeamOf(rocket.Seat));
+            // The length of a tick is rounded down.
+            var before = rocket.From + (rocket.Velocity * (Math.Max(0, ageMs - TickMs - 1) / 1000f));
+            var team = TeamOf(rocket.Seat);
             if (Impact(ctx, before, at) is { } impact)
                 at = impact - (rocket.Velocity.Unit() * 0.05f);
-            else if (ageMs < RocketLifeMs && !enemies.Any(enemy => enemy.At.DistanceTo(at) < 0.8f))
+            else if (ageMs < RocketLifeMs && !living.Exists(one => one.Team != team && one.At.DistanceTo(at) < 0.8f))
                 continue;
 
             Rockets.Delete(rocket.Id);
@@ -138,7 +139,8 @@ public sealed partial class Skirmish
     /// </summary>
     private void Explode(ReducerContext ctx, int seat, Vec at, Vec awayFrom, List<Target> living)
     {
-        ctx.Emit(new Blast(at));
+        Craters.Put(new Crater(seat, at));
+        ctx.Emit(new Blast(seat));
         foreach (var enemy in living.Where(one => one.Team != TeamOf(seat) && one.At.DistanceTo(at) < BlastRadius))
         {
             var force = Force(enemy.At);
@@ -156,10 +158,10 @@ public sealed partial class Skirmish
     {
         if (Fighters.Find(target.Seat) is not { Health: > 0 } victim || ctx.WorldTimeMs < victim.ShieldUntilMs)
             return;
-        ctx.Emit(new Hit(by, victim.Seat, target.At, damage, IsKill: damage >= victim.Health));
+        ctx.Emit(new Hit(by, victim.Seat, damage, IsKill: damage >= victim.Health));
         if (damage >= victim.Health)
         {
-            Kill(ctx, by, victim, target.At);
+            Kill(ctx, by, victim);
             return;
         }
 
@@ -176,17 +178,17 @@ public sealed partial class Skirmish
         Wounds.Put(new Wound(fighter.Seat, fighter.Health));
         if (fighter.HitBy is { } by)
             ctx.Emit(new Desertion(by, fighter.Seat));
-        Kill(ctx, fighter.HitBy, fighter, default);
+        Kill(ctx, fighter.HitBy, fighter);
     }
 
-    private void Kill(ReducerContext ctx, int? by, Fighter victim, Vec at)
+    private void Kill(ReducerContext ctx, int? by, Fighter victim)
     {
         AwaitRespawn(ctx, victim with { Deaths = victim.Deaths + 1 });
         if (Fighters.Find(by ?? -1) is not { Team: not Team.Monsters } killer || Rounds.Find(0) is not { } round)
             return;
         if (victim.Team == Team.Monsters)
         {
-            Give(ctx, killer, Item.Rockets, at);
+            Give(ctx, killer, Item.Rockets);
             return;
         }
 

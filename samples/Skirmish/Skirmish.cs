@@ -34,7 +34,8 @@ public sealed partial class Skirmish : Game
         ########################################
         """;
 
-    private const int TickMs = 50;
+    private const int TicksPerSecond = 30;
+    private const int TickMs = 1_000 / TicksPerSecond;
     private const int RoundMs = 180_000;
     private const int BreakMs = 7_000;
     private const int ShieldMs = 2_000;
@@ -105,31 +106,30 @@ public sealed partial class Skirmish : Game
         long ShieldUntilMs = 0,
         long BoostUntilMs = 0,
         int? HitBy = null,
-        long GrenadeAtMs = 0
+        long GrenadeAtMs = 0,
+        bool IsPressing = false
     );
 
     /// <summary>The kills that win a round. Default 20.</summary>
     public int KillsToWin { get; init; } = 20;
 
-    /// <summary>
-    /// Whether every client simulates the players' moves, the crates and the grenades. Default false.
-    /// </summary>
-    public bool UsesRollback { get; init; }
+    /// <summary>Whether only the server simulates the fight, for comparison. Default false.</summary>
+    public bool IsReplicated { get; init; }
 
     public override int PlayersMax => 16;
 
     public override int? RoomKeepMinutes => 0;
 
     public override IReadOnlyList<Module> Modules =>
-        [new PhysicsModule(), new NpcsModule(new Bot(_level), new Monster(_level)), Maps, Weapons];
+        [new PhysicsModule(), new NpcsModule(new Bot(_level), new Monster()), Maps, Weapons];
 
-    protected override Netcode Netcode => UsesRollback ? Netcode.Rollback : Netcode.Replicated;
+    protected override Netcode Netcode => IsReplicated ? Netcode.Replicated : Netcode.Rollback;
 
     protected override IMotion Motion =>
         new TopDown
         {
             Speed = 6,
-            TickRateHz = 30,
+            TickRateHz = TicksPerSecond,
             Map = _level,
             RewindMs = 250,
         };
@@ -140,7 +140,7 @@ public sealed partial class Skirmish : Game
     {
         if (Members.Contains(ctx.Sender))
             return;
-        // The engine limits the seats in rooms, but not in the main world.
+        // The engine limits the seats in rooms, but not in the main world of a replicated game.
         if (People(ctx).Count() == PlayersMax && Absences.Rows.FirstOrDefault() is { } absent)
         {
             ctx.Kick(absent.Player, "You were away, and another player needed the seat.");
@@ -177,6 +177,7 @@ public sealed partial class Skirmish : Game
 
         foreach (var npc in Members.Rows)
             Unseat(ctx, npc);
+        Rounds.Delete(0);
     }
 
     [Query]
@@ -185,14 +186,14 @@ public sealed partial class Skirmish : Game
     [Query]
     private int Goal() => KillsToWin;
 
-    [Reducer(EveryMs = TickMs)]
-    private void Tick(ReducerContext ctx)
+    // The server and every client run it, so it reads only public tables. Browsers repeat it in each rollback, so the
+    // code that runs in every tick avoids LINQ.
+    protected override void OnTick(ReducerContext ctx)
     {
-        var now = ctx.WorldTimeMs;
-        var round = Rounds.Find(0);
         if (Members.Count == 0)
-            Rounds.Delete(0);
-        else if (round is null || (round.Winner is not null && now >= round.EndsAtMs))
+            return;
+        var (now, round) = (ctx.WorldTimeMs, Rounds.Find(0));
+        if (round is null || (round.Winner is not null && now >= round.EndsAtMs))
             StartRound(ctx);
         else if (round.Winner is not null)
             return;
@@ -202,13 +203,13 @@ public sealed partial class Skirmish : Game
             Play(ctx);
     }
 
-    // This also runs after a restart, which empties the tables that are not durable.
     private void StartRound(ReducerContext ctx)
     {
         Rounds.Put(new Round(0, ctx.WorldTimeMs + RoundMs));
         var spots = "h*s".SelectMany((tile, kind) => Level.Find(tile).Select(at => (Kind: (Item)kind, At: Vec.Of(at))));
         foreach (var pickup in spots.Select((spot, id) => new Pickup(id, spot.Kind, spot.At, 0)))
             Pickups.Put(pickup);
+        PlaceDoors();
         PlaceCrates();
         foreach (var wound in Wounds.Rows)
             Wounds.Delete(wound.Seat);
@@ -224,6 +225,15 @@ public sealed partial class Skirmish : Game
             Rockets.Delete(rocket.Id);
         foreach (var grenade in Grenades.Rows)
             Grenades.Delete(grenade.Id);
+        foreach (var monster in Fighters.Rows.Where(fighter => fighter.Team == Team.Monsters))
+            ctx.Steer(monster.Player, default(TopDownInput));
+        ctx.OnServer(Calls.Reward(winner));
+    }
+
+    /// <summary>It runs on the server alone, since only the server has the players' accounts.</summary>
+    [Reducer(Internal = true)]
+    private void Reward(ReducerContext ctx, Team winner)
+    {
         foreach (var member in People(ctx).Where(member => TeamOf(member.Seat) == winner))
         {
             Careers.Put(new Career(member.Player, (Careers.Find(member.Player)?.Wins ?? 0) + 1));
@@ -250,8 +260,15 @@ public sealed partial class Skirmish : Game
         OpenDoors(ctx, living);
         TakePickups(ctx, living);
         FlyRockets(ctx, living);
-        foreach (var grenade in Grenades.Rows.Where(grenade => ctx.WorldTimeMs >= grenade.ExplodesAtMs))
-            Explode(ctx, grenade, living);
+        BurnFuses(ctx, living);
+        // A fighter who dies in this tick still attacks, so the order of the seats decides no duel.
+        foreach (var one in living)
+        {
+            if (one.Team != Team.Monsters)
+                Attack(ctx, one, living);
+            else if (ctx.WorldTimeMs % ThinkEveryMs < TickMs)
+                Hunt(ctx, one, living);
+        }
     }
 
     private IEnumerable<Member> People(ReducerContext ctx) => Members.Rows.Where(member => !ctx.IsNpc(member.Player));
@@ -323,11 +340,11 @@ public sealed partial class Skirmish : Game
     /// <summary>The fighters that are alive and connected, with their newest positions.</summary>
     private List<Target> Living(ReducerContext ctx)
     {
-        List<Target> living = [];
-        foreach (var fighter in Fighters.Rows.Where(fighter => fighter.Health > 0))
+        var living = new List<Target>(Fighters.Count);
+        foreach (var fighter in Fighters.Rows)
         {
-            if (ctx.PositionOf(fighter.Player) is { } at)
-                living.Add(new Target(fighter.Seat, fighter.Team, Vec.Of(at)));
+            if (fighter.Health > 0 && ctx.PositionOf(fighter.Player) is { } at)
+                living.Add(new Target(fighter.Seat, fighter.Player, fighter.Team, Vec.Of(at)));
         }
 
         return living;
@@ -335,5 +352,5 @@ public sealed partial class Skirmish : Game
 
     private static Team TeamOf(int seat) => seat >= FirstMonsterSeat ? Team.Monsters : (Team)(seat % 2);
 
-    private sealed record Target(int Seat, Team Team, Vec At);
+    private sealed record Target(int Seat, PeerId Player, Team Team, Vec At);
 }

@@ -16,8 +16,15 @@ public readonly record struct Vec(float X, float Y)
 
     internal static Vec OfAngle(ushort angle) => new Vec(IntegerMath.Cos(angle), IntegerMath.Sin(angle)).Unit();
 
-    internal ushort ToAngle() =>
-        (ushort)DeterministicMath.ToInt(Math.Round(DeterministicMath.Atan2(Y, X) / Math.Tau * 65_536));
+    /// <summary>The direction as a <see cref="TopDownInput.Aim"/>.</summary>
+    internal byte ToAim() => (byte)DeterministicMath.ToInt(Math.Round(DeterministicMath.Atan2(Y, X) / Math.Tau * 256));
+
+    /// <summary>The input that moves in this direction, at a share of the full speed.</summary>
+    internal TopDownInput ToInput(int speedPercent = 100)
+    {
+        var (x, y) = Unit() * (sbyte.MaxValue * speedPercent / 100);
+        return new((sbyte)DeterministicMath.ToInt(x), (sbyte)DeterministicMath.ToInt(y));
+    }
 
     internal Position ToPosition() => Position.At(X, Y);
 

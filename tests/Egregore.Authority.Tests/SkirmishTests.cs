@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
@@ -6,11 +7,17 @@ using Npc = Egregore.Npcs.NpcsModule.Npc;
 
 namespace Egregore.Authority.Tests;
 
-/// <summary>The rules of samples/Skirmish. On a map with one spawn point a team, two players leave no bot.</summary>
-public sealed class SkirmishTests
+/// <summary>
+/// The rules of samples/Skirmish, under both kinds of netcode. On a map with one spawn point a team, two players leave
+/// no bot.
+/// </summary>
+public abstract class SkirmishTests(bool isReplicated)
 {
-    private const ushort Right = 0;
-    private const ushort Left = 0x8000;
+    private const byte Right = 0;
+    private const byte Left = 128;
+    private const TopDownButtons RifleButton = TopDownButtons.Primary;
+    private const TopDownButtons RocketButton = TopDownButtons.Secondary;
+    private const TopDownButtons GrenadeButton = TopDownButtons.Tertiary;
 
     private TestWorld _world = null!;
     private TestPlayer _ada = null!;
@@ -27,27 +34,36 @@ public sealed class SkirmishTests
     {
         Duel(row);
 
-        _ada.Call(Calls.Shoot(Right));
+        Shoot();
 
         Assert.Single(_ada.Events<Shot>());
         Assert.Equal(health, Of(_bob).Health);
     }
 
     [Fact]
-    public void A_client_that_calls_as_fast_as_it_can_keeps_the_rate_of_fire()
+    public void A_client_that_presses_as_fast_as_it_can_keeps_the_rate_of_fire()
     {
         Duel("b...r");
 
-        var calls = new List<TestCall>();
-        for (var i = 0; i < 40; i++)
+        for (var i = 0; i < 30; i++)
+            Press(_ada, RifleButton, Left, seconds: 2 / 30.0);
+        _world.Advance(seconds: 0.5);
+
+        Assert.InRange(_bob.Events<Shot>().Count, 9, 10);
+    }
+
+    [Fact]
+    public void Two_players_who_fire_their_last_shots_in_one_tick_both_die()
+    {
+        Duel("b.r");
+
+        for (var i = 0; i < 5; i++)
         {
-            calls.Add(_ada.BeginCall(Calls.Shoot(Left)));
-            _world.Advance(seconds: 0.05);
+            Press(_ada, RifleButton, Right, seconds: 0);
+            Press(_bob, RifleButton, Left, seconds: 0.4);
         }
 
-        _world.AdvanceUntil(() => calls[^1].IsDone);
-        Assert.InRange(_ada.Events<Shot>().Count, 9, 10);
-        Assert.Contains(calls, call => call.Error == "You are reloading.");
+        Assert.Equal((1, 1), (Of(_ada).Kills, Of(_bob).Kills));
     }
 
     [Fact]
@@ -55,7 +71,7 @@ public sealed class SkirmishTests
     {
         Duel("b.b...r.r", others: 2);
 
-        _ada.Call(Calls.Shoot(Right));
+        Shoot();
 
         Assert.Equal([100, 80, 100, 100], _world.Rows<Fighter>().Select(fighter => fighter.Health));
     }
@@ -66,14 +82,14 @@ public sealed class SkirmishTests
         Duel("b......r.......");
         var before = _bob.Position.X;
 
-        _ada.Call(Calls.Launch(Right));
+        Press(_ada, RocketButton, Right);
         Assert.Equal(100, Of(_bob).Health);
         _world.Advance(seconds: 1.5);
 
         Assert.InRange(Of(_bob).Health, 20, 25);
         Assert.InRange(_bob.Position.X - before, 2.5, 4);
-        var error = Assert.Throws<ReducerRejectedException>(() => _ada.Call(Calls.Launch(Right)));
-        Assert.Equal("You have no rockets.", error.Message);
+        Press(_ada, RocketButton, Right);
+        Assert.Equal((0, 0), (Of(_ada).Ammo, _world.Rows<Rocket>().Count));
     }
 
     [Theory]
@@ -83,15 +99,15 @@ public sealed class SkirmishTests
     {
         Duel(row);
 
-        _ada.Call(Calls.Lob(Right));
+        Press(_ada, GrenadeButton, Right);
         _world.Advance(seconds: 0.8);
         Assert.Equal(bounces, _world.Rows<Grenade>().Count);
         _world.Advance(seconds: 0.7);
 
         Assert.Equal((bounces, 1), (_ada.Events<Clank>().Count, _ada.Events<Blast>().Count));
         Assert.Equal((100, health), (Of(_ada).Health, Of(_bob).Health));
-        var error = Assert.Throws<ReducerRejectedException>(() => _ada.Call(Calls.Lob(Right)));
-        Assert.Equal("Your next grenade is not ready.", error.Message);
+        Press(_ada, GrenadeButton, Right);
+        Assert.Empty(_world.Rows<Grenade>());
     }
 
     [Fact]
@@ -99,7 +115,7 @@ public sealed class SkirmishTests
     {
         Duel("b..c......r");
 
-        _ada.Call(Calls.Launch(Right));
+        Press(_ada, RocketButton, Right);
         _world.Advance(seconds: 2.5);
         var thrown = _world.Rows<Crate>()[0].Body.At.X;
         Assert.InRange(thrown, 9, 12.6);
@@ -123,10 +139,10 @@ public sealed class SkirmishTests
         _bob.Stop();
         Assert.Equal(grave, _bob.Position);
         Assert.NotEqual(spawn, grave);
-        Assert.Throws<ReducerRejectedException>(() => _bob.Call(Calls.Shoot(Left)));
+        AssertCannotAttack(_bob);
 
         _world.Advance(seconds: 1.5);
-        _ada.Call(Calls.Shoot(Right));
+        Shoot();
         Assert.Equal((spawn, 100, 1), (_bob.Position, Of(_bob).Health, Of(_bob).Deaths));
     }
 
@@ -139,7 +155,7 @@ public sealed class SkirmishTests
     {
         Duel("b.......r.");
         for (var i = 0; i < shots; i++)
-            _ada.Call(Calls.Shoot(Right));
+            Shoot();
 
         if (how == "offline")
             _bob.IsOffline = true;
@@ -150,16 +166,14 @@ public sealed class SkirmishTests
 
         Assert.Equal((shots, shots), (Of(_ada).Kills, _ada.Sees<Round>(0)!.Blue));
         Assert.Equal(shots, _ada.Events<Desertion>().Count);
-        Assert.True(
-            JournalReplay.Run(WorldDefinition.Of(new Skirmish(Corridor("b.......r."))), _world.Journal("")).IsEqual
-        );
+        Assert.True(JournalReplay.Run(WorldDefinition.Of(NewGame("b.......r.")), _world.Journal("")).IsEqual);
     }
 
     [Fact]
     public void A_wounded_player_who_rejoins_at_once_gives_its_attacker_the_kill_waits_and_is_not_healed()
     {
         Duel("b...r");
-        _ada.Call(Calls.Shoot(Right));
+        Shoot();
 
         _bob.Leave();
         var again = _world.Add("Bob", "", null, _bob.Client.Key).WaitUntilJoined();
@@ -176,7 +190,7 @@ public sealed class SkirmishTests
         Duel("b...r");
         _bob.Drop();
         _world.Advance(seconds: 1);
-        _ada.Call(Calls.Shoot(Right));
+        Shoot();
 
         var again = _bob.Reload();
 
@@ -194,8 +208,7 @@ public sealed class SkirmishTests
         Assert.Equal(0, _world.Rows<Fighter>().Single(fighter => fighter.Seat == 1).Health);
         var again = _world.Join("Bob");
 
-        var error = Assert.Throws<ReducerRejectedException>(() => again.Call(Calls.Launch(Left)));
-        Assert.Equal("You are not in the fight.", error.Message);
+        AssertCannotAttack(again);
         var spawn = again.Position;
         again.Move(new TopDownInput(-127, 0));
         _world.Advance(seconds: 1.5);
@@ -207,7 +220,10 @@ public sealed class SkirmishTests
     [Fact]
     public void Bots_do_not_crowd_out_the_snapshots_of_players()
     {
-        _world = new TestWorld(() => new Skirmish(), options: new() { Server = new() { DirectLinks = false } });
+        _world = new TestWorld(
+            () => new Skirmish { IsReplicated = isReplicated },
+            options: new() { Server = new() { DirectLinks = false } }
+        );
         (_ada, _bob) = (_world.Join("Ada"), _world.Join("Bob"));
         _world.Advance(seconds: 2);
         _ada.Move(new TopDownInput(0, -127));
@@ -231,40 +247,6 @@ public sealed class SkirmishTests
     }
 
     [Fact]
-    public void Shots_at_the_drawn_position_of_a_running_monster_hit()
-    {
-        const string Field = """
-            ################
-            #h............h#
-            #......m.......#
-            #..............#
-            #b.............#
-            ##############r#
-            ################
-            """;
-        _world = new TestWorld(() => new Skirmish(Field));
-        _ada = _world.Join("Ada", network: new() { LatencyMs = 45 });
-        _world.Join("Bob");
-        _ada.FrameMs = 1_000 / 60.0;
-        var shots = 0;
-        for (var endMs = _world.NowMs + 90_000; _world.NowMs < endMs; _world.Advance(seconds: 0.3))
-        {
-            var here = _ada.Position;
-            var monster = _world.Rows<Fighter>().Single(one => one.Team == Team.Monsters);
-            if (monster.Health == 0 || _ada.Draws(monster.Player) is not { } at || Of(_ada).Health <= 15)
-                continue;
-            var (x, y) = (at.X - here.X, at.Y - here.Y);
-            if ((x * x) + (y * y) is < 4 or > 81 || at.Y > 4.5)
-                continue;
-            _ada.Call(Calls.Shoot((ushort)(int)Math.Round(Math.Atan2(y, x) / Math.Tau * 65_536)));
-            shots++;
-        }
-
-        Assert.InRange(shots, 10, 100);
-        Assert.Equal(shots, _ada.Events<Hit>().Count(hit => hit.By == 0));
-    }
-
-    [Fact]
     public void A_player_runs_through_a_door_without_a_correction_and_takes_a_pickup()
     {
         Duel("b....+...*#r");
@@ -284,7 +266,7 @@ public sealed class SkirmishTests
         KillBob();
         _world.Advance(seconds: 0.5);
         Assert.Equal(Team.Blue, _bob.Sees<Round>(0)?.Winner);
-        Assert.Throws<ReducerRejectedException>(() => _ada.Call(Calls.Shoot(Right)));
+        AssertCannotAttack(_ada);
         _world.Advance(seconds: 7);
         Assert.True(_bob.Sees<Round>(0) is { Winner: null, Blue: 0 });
         AssertReplays();
@@ -302,7 +284,7 @@ public sealed class SkirmishTests
 
         void AssertReplays()
         {
-            var game = new Skirmish(Corridor("b...r.....")) { KillsToWin = 1 };
+            var game = NewGame("b...r.....", killsToWin: 1);
             var report = JournalReplay.Run(WorldDefinition.Of(game), _world.Journal(""));
             Assert.True(report.IsEqual, string.Join('\n', report.Mismatches));
         }
@@ -311,7 +293,7 @@ public sealed class SkirmishTests
     [Fact]
     public void Bots_fill_the_arena_and_finish_a_round_that_replays()
     {
-        _world = new TestWorld(() => new Skirmish { KillsToWin = 3 });
+        _world = new TestWorld(() => new Skirmish { KillsToWin = 3, IsReplicated = isReplicated });
         _ada = _world.Join("Ada");
         _world.Join("Bob").Leave();
 
@@ -319,7 +301,14 @@ public sealed class SkirmishTests
 
         Assert.Equal(7, _world.Rows<Npc>().Count(npc => npc.Kind == "bot"));
         Assert.Empty(_world.Log);
-        Assert.True(JournalReplay.Run(WorldDefinition.Of(new Skirmish { KillsToWin = 3 }), _world.Journal("")).IsEqual);
+        Assert.True(
+            JournalReplay
+                .Run(
+                    WorldDefinition.Of(new Skirmish { KillsToWin = 3, IsReplicated = isReplicated }),
+                    _world.Journal("")
+                )
+                .IsEqual
+        );
     }
 
     [Fact]
@@ -337,7 +326,9 @@ public sealed class SkirmishTests
     [Fact]
     public void A_bot_walks_through_a_door_to_a_pickup_and_leaves_with_the_last_player()
     {
-        _world = new TestWorld(() => new Skirmish("##############\n#b#*...+....r#\n##############"));
+        _world = new TestWorld(() =>
+            new Skirmish("##############\n#b#*...+....r#\n##############") { IsReplicated = isReplicated }
+        );
         _ada = _world.Join("Ada");
 
         _world.Advance(seconds: 2.8);
@@ -348,13 +339,11 @@ public sealed class SkirmishTests
     }
 
     [Fact]
-    public void A_monster_bites_and_a_player_cannot()
+    public void A_monster_charges_and_bites()
     {
         Duel("b..m#r");
 
         Assert.Contains(_ada.Events<Hit>(), hit => hit is { By: 100, Seat: 0, Damage: 15 });
-        var error = Assert.Throws<ReducerRejectedException>(() => _ada.Call(Calls.Bite()));
-        Assert.Equal("Only monsters bite.", error.Message);
     }
 
     private static string Corridor(string row)
@@ -368,7 +357,7 @@ public sealed class SkirmishTests
     {
         // In the standard arena, this row has a wall between them, and none behind Ada.
         var lines = Enumerable.Range(0, 24).Select(y => (y == 2 ? "#####.b....r..h" : "").PadRight(40, '#'));
-        _world = new TestWorld(() => new Skirmish());
+        _world = new TestWorld(() => new Skirmish { IsReplicated = isReplicated });
         var map = _world.Call(Content.ContentModule.Calls.AddAsset(Maps.Encode(new("Lane", string.Join('\n', lines)))));
         var weapon = _world.Call(Content.ContentModule.Calls.AddAsset(Weapons.Encode(new("Gun", 70, 8, 900))));
         (_ada, _bob) = (_world.Join("Ada", "own", options: new Picks(map, weapon)), _world.Join("Bob", "own"));
@@ -378,11 +367,15 @@ public sealed class SkirmishTests
 
         _ada.Move(new TopDownInput(-127, 0));
         _world.Advance(seconds: 2);
-        _ada.Call(Calls.Shoot(Right));
+        Shoot();
 
         Assert.InRange(_world.PositionOf(_ada.Id, "own")!.Value.X, 5, 5.5);
         Assert.Equal(30, _world.Rows<Fighter>("own").Single(fighter => fighter.Player == _bob.Id).Health);
-        Assert.True(JournalReplay.Run(WorldDefinition.Of(new Skirmish()), _world.Journal("own")).IsEqual);
+        Assert.True(
+            JournalReplay
+                .Run(WorldDefinition.Of(new Skirmish { IsReplicated = isReplicated }), _world.Journal("own"))
+                .IsEqual
+        );
         var refusal = Assert.ThrowsAny<Exception>(() => _world.Join("Eve", "late", options: new Picks(map)));
         Assert.Contains("does not have that map", refusal.Message);
     }
@@ -390,11 +383,47 @@ public sealed class SkirmishTests
     /// <summary>Ada is blue and Bob is red. Returns when both have spawned and their shields are gone.</summary>
     private void Duel(string row, int killsToWin = 20, int others = 0)
     {
-        _world = new TestWorld(() => new Skirmish(Corridor(row)) { KillsToWin = killsToWin });
+        _world = new TestWorld(() => NewGame(row, killsToWin));
         (_ada, _bob) = (_world.Join("Ada"), _world.Join("Bob"));
         for (var i = 0; i < others; i++)
             _world.Join($"Other {i}");
         _world.Advance(seconds: 4.7);
+    }
+
+    private Skirmish NewGame(string row, int killsToWin = 20) =>
+        new(Corridor(row)) { KillsToWin = killsToWin, IsReplicated = isReplicated };
+
+    /// <summary>By default, it returns when the server has run the press.</summary>
+    private void Press(TestPlayer player, TopDownButtons button, byte aim, double seconds = 0.15)
+    {
+        player.Move(new TopDownInput(0, 0, aim, button));
+        player.Stop();
+        _world.Advance(seconds);
+    }
+
+    private void Shoot()
+    {
+        if (isReplicated)
+            _ada.Call(Calls.Shoot(Right));
+        else
+            Press(_ada, RifleButton, Right);
+    }
+
+    private void AssertCannotAttack(TestPlayer player)
+    {
+        var before = Of(player);
+        Press(player, RocketButton, Left, seconds: 0.1);
+        if (isReplicated)
+        {
+            var error = Assert.Throws<ReducerRejectedException>(() => player.Call(Calls.Shoot(Right)));
+            Assert.Equal("You are not in the fight.", error.Message);
+        }
+        else
+        {
+            Press(player, RifleButton, Right);
+        }
+
+        Assert.Equal(before, Of(player));
     }
 
     private void KillBob()
@@ -402,11 +431,169 @@ public sealed class SkirmishTests
         for (var i = 0; i < 5; i++)
         {
             _world.Advance(seconds: 0.2);
-            _ada.Call(Calls.Shoot(Right));
+            Shoot();
         }
 
         Assert.Equal(0, Of(_bob).Health);
     }
 
     private Fighter Of(TestPlayer player) => _world.Rows<Fighter>().Single(fighter => fighter.Player == player.Id);
+
+    public sealed class Replicated() : SkirmishTests(isReplicated: true)
+    {
+        [Fact]
+        public void A_client_that_calls_as_fast_as_it_can_keeps_the_rate_of_fire()
+        {
+            Duel("b...r");
+
+            var calls = new List<TestCall>();
+            for (var i = 0; i < 40; i++)
+            {
+                calls.Add(_ada.BeginCall(Calls.Shoot(Left << 8)));
+                _world.Advance(seconds: 0.05);
+            }
+
+            _world.AdvanceUntil(() => calls[^1].IsDone);
+            Assert.InRange(_ada.Events<Shot>().Count, 9, 10);
+            Assert.Contains(calls, call => call.Error == "You are reloading.");
+        }
+
+        [Fact]
+        public void Shots_at_the_drawn_position_of_a_running_monster_hit()
+        {
+            const string Field = """
+                ################
+                #h............h#
+                #......m.......#
+                #..............#
+                #b.............#
+                ##############r#
+                ################
+                """;
+            _world = new TestWorld(() => new Skirmish(Field) { IsReplicated = true });
+            _ada = _world.Join("Ada", network: new() { LatencyMs = 45 });
+            _world.Join("Bob");
+            _ada.FrameMs = 1_000 / 60.0;
+            var shots = 0;
+            for (var endMs = _world.NowMs + 90_000; _world.NowMs < endMs; _world.Advance(seconds: 0.3))
+            {
+                var here = _ada.Position;
+                var monster = _world.Rows<Fighter>().Single(one => one.Team == Team.Monsters);
+                if (monster.Health == 0 || _ada.Draws(monster.Player) is not { } at || Of(_ada).Health <= 15)
+                    continue;
+                var (x, y) = (at.X - here.X, at.Y - here.Y);
+                if ((x * x) + (y * y) is < 4 or > 81 || at.Y > 4.5)
+                    continue;
+                _ada.Call(Calls.Shoot((ushort)(int)Math.Round(Math.Atan2(y, x) / Math.Tau * 65_536)));
+                shots++;
+            }
+
+            Assert.InRange(shots, 10, 100);
+            Assert.Equal(shots, _ada.Events<Hit>().Count(hit => hit.By == 0));
+        }
+    }
+
+    public sealed class WithRollback() : SkirmishTests(isReplicated: false)
+    {
+        [Fact]
+        public void A_call_cannot_shoot()
+        {
+            Duel("b...r");
+
+            Assert.Throws<ReducerRejectedException>(() => _ada.Call(Calls.Shoot(Right)));
+        }
+
+        [Fact]
+        public void A_grenade_and_a_pushed_crate_move_in_the_next_tick_of_a_client_with_a_round_trip_of_120_ms()
+        {
+            _world = new TestWorld(() => NewGame("bc......#r"), options: new() { Network = new() { LatencyMs = 60 } });
+            (_ada, _bob) = (_world.Join("Ada"), _world.Join("Bob"));
+            _world.Advance(seconds: 4.7);
+            var (replica, start) = (_ada.ClientCore.Rollback!.Replica, _ada.Position.X);
+            var crate = _ada.Rows<Crate>()[0].Body.At;
+
+            // The player is 0.75 wide and the crate 0.9, so the first step of 0.2 reaches it.
+            _ada.Move(new TopDownInput(127, 0));
+            RunTick();
+            Assert.True(_ada.Position.X > start);
+            RunTick();
+            Assert.True(_ada.Rows<Crate>()[0].Body.At.X > crate.X);
+            Assert.Equal(crate, _world.Rows<Crate>()[0].Body.At);
+
+            Press(_ada, GrenadeButton, Left, seconds: 0);
+            RunTick();
+            var thrown = Assert.Single(_ada.Rows<Grenade>()).Body.At.X;
+            RunTick();
+            Assert.InRange(thrown - _ada.Rows<Grenade>()[0].Body.At.X, 0.3, 0.4);
+            Assert.Empty(_world.Rows<Grenade>());
+
+            void RunTick()
+            {
+                var next = replica.Tick + 1;
+                while (replica.Tick < next)
+                    _world.Advance(seconds: 0.001);
+                Assert.Equal(next, replica.Tick);
+            }
+        }
+
+        [Fact]
+        public void A_slow_client_does_not_roll_back_for_each_input_of_the_bots()
+        {
+            _world = new TestWorld<Skirmish>(options: new() { Network = new() { LatencyMs = 100 } });
+            _ada = _world.Join("Ada");
+            _ada.FrameMs = 200;
+            _world.Advance(seconds: 5);
+            var before = _ada.ClientCore.Rollback!.Rollbacks;
+
+            _world.Advance(seconds: 10);
+
+            // The server sends about 280 confirmations in these 50 frames.
+            Assert.InRange(_ada.ClientCore.Rollback.Rollbacks - before, 50, 100);
+        }
+
+        [Fact]
+        public void A_fight_with_monsters_sends_no_patches_and_no_calls()
+        {
+            Duel("c.b.*..m..m..*.r.c");
+            var (bytes, entryBytes) = (_ada.Traffic.FromServerBytes, new List<int>());
+            _ada.Client.Arriving = (_, message) =>
+            {
+                EnvelopeCodec.TryRead(message, out var envelope);
+                if (envelope.Header.Kind == Kind.Confirmation)
+                    entryBytes.Add(EntryBytesOf(envelope.Payload));
+            };
+
+            for (var i = 0; i < 80; i++)
+            {
+                var button =
+                    i % 8 == 0 ? RocketButton
+                    : i % 8 == 4 ? GrenadeButton
+                    : RifleButton;
+                foreach (var (player, aim, x) in new[] { (_ada, Right, 127), (_bob, Left, -127) })
+                {
+                    Press(player, button, aim, seconds: 0);
+                    player.Move(new TopDownInput((sbyte)x, 0));
+                }
+
+                _world.Advance(seconds: 0.25);
+            }
+
+            Assert.Contains(_ada.Events<Hit>(), hit => hit is { Seat: >= 100, IsKill: true });
+            Assert.Contains(_ada.Events<Hit>(), hit => hit.By >= 100);
+            Assert.Contains(_ada.Events<Hit>(), hit => hit is { Seat: < 2, IsKill: true });
+            Assert.NotEmpty(_ada.Events<Blast>());
+            Assert.Equal([0], entryBytes.Distinct());
+            Assert.InRange(entryBytes.Count, 70, 85);
+            Assert.InRange((_ada.Traffic.FromServerBytes - bytes) / 20, 0, 1_100);
+        }
+
+        /// <summary>The size of what follows a confirmation's inputs. <c>TickRecorder</c> has the format.</summary>
+        private static int EntryBytesOf(ReadOnlySpan<byte> confirmation)
+        {
+            var at = World.Interest.SnapshotHeader.SizeBytes + 1 + sizeof(uint);
+            for (var slots = confirmation[at++]; slots > 0; slots--)
+                at += 2 + (confirmation[at + 1] * (1 + Unsafe.SizeOf<TopDownInput>()));
+            return confirmation.Length - at;
+        }
+    }
 }

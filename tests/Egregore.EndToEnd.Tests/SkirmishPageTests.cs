@@ -79,7 +79,7 @@ public sealed class SkirmishPageTests(BrowserFixture browser) : IClassFixture<Br
         }
 
         await bob.UntilAsync($"{World}.me.x > start + 1");
-        await bob.UntilAsync("window.shot && shot.to.x - shot.from.x > Math.abs(shot.to.y - shot.from.y)");
+        await bob.UntilAsync("window.shot && Math.cos((shot.angle / 65536) * 2 * Math.PI) > Math.SQRT1_2");
         Assert.Empty(bob.Errors);
     }
 

@@ -4,17 +4,20 @@ import { enter, initMenu } from './rooms.js';
 import { play } from './sound.js';
 import { COLOURS, View } from './view.js';
 
-// As in Skirmish.Weapons.cs. The server enforces them; the page uses them to show a shot at once.
+// As in Skirmish.Weapons.cs. The rules enforce them; the page uses them to draw shots and to time its presses.
 const HIT_RADIUS = 0.55;
 const ROCKET_RELOAD_MS = 600;
+// The values of TopDownButtons.
+const BUTTONS = { rifle: 1, rocket: 2, grenade: 4 };
 
 const $ = (selector) => document.querySelector(selector);
 const world = await enter();
 const view = new View(world);
 const rifle = world.loadouts.get(0);
-const RELOAD_MS = { shoot: rifle.reloadMs, launch: ROCKET_RELOAD_MS, lob: rifle.reloadMs };
+const RELOAD_MS = { rifle: rifle.reloadMs, rocket: ROCKET_RELOAD_MS, grenade: rifle.reloadMs };
 const goal = world.goal();
 const poses = new Map(); // by seat: what the page remembers of a fighter between frames
+let figures = []; // the living fighters, as last drawn
 let lastFrameMs = performance.now();
 let reloadedAtMs = 0;
 let wantsRocket = false;
@@ -27,7 +30,7 @@ const nameOf = ({ player }) => world.nameOf(player) ?? 'Guest';
 const playAt = (sound, { x, y }) => play(sound, x - world.me.x, y - world.me.y);
 const angleTo = (from, to) => Math.atan2(to.y - from.y, to.x - from.x);
 const turnBetween = (from, to) => Math.atan2(Math.sin(to - from), Math.cos(to - from));
-const poseOf = (seat) => poses.get(seat) ?? poses.set(seat, { angle: seat * Math.PI }).get(seat);
+const poseOf = (seat) => poses.get(seat) ?? poses.set(seat, { x: 0, y: 0, angle: seat * Math.PI }).get(seat);
 
 initMenu(world);
 chatBox(world, $('main'));
@@ -40,18 +43,19 @@ world.onFrame(() => {
   lastFrameMs = now;
   const [me, round] = [myself(), world.rounds.get(0)];
   const input = readInput(view.toScreen(world.me));
-  const move = view.unrotate(input.move);
-  world.move({ x: Math.round(127 * move.x), y: Math.round(127 * move.y) });
+  const direction = view.unrotate(input.move);
+  const move = { x: Math.round(127 * direction.x), y: Math.round(127 * direction.y) };
+  world.move(move);
   if (!me || !round) return;
 
-  const figures = [...world.fighters].flatMap((fighter) => figureOf(fighter, now, seconds));
+  figures = [...world.fighters].flatMap((fighter) => figureOf(fighter, now, seconds));
   const mine = figures.find((figure) => figure.seat === me.seat);
   if (mine) {
     const enemies = figures.filter((figure) => figure.team !== me.team);
     const ahead = me.team === 'Blue' ? 0 : Math.PI; // towards the other team
     const angle = input.angle === null ? ahead : input.angle - view.rotation;
     mine.angle = input.hasMouse ? angle : assist(angle, enemies);
-    if (!round.winner && world.status === 'live') fire(input, mine, enemies, now);
+    if (!round.winner && world.status === 'live') fire(input, move, mine, now);
   }
   view.draw(figures, me, seconds);
   showStatus(me, round, input, now);
@@ -78,54 +82,55 @@ function assist(angle, enemies) {
   return angle + (turns.sort((a, b) => Math.abs(a) - Math.abs(b))[0] ?? 0);
 }
 
-function fire(input, mine, enemies, now) {
+function fire(input, move, mine, now) {
   // A rocket requested while the rifle reloads is fired once the reload ends.
-  wantsRocket = mine.ammo > 0 && (wantsRocket || (input.rocket && reloadedAtMs - now <= RELOAD_MS.shoot));
+  wantsRocket = mine.ammo > 0 && (wantsRocket || (input.rocket && reloadedAtMs - now <= RELOAD_MS.rifle));
   wantsGrenade = mine.grenadeAtMs <= world.timeMs && (wantsGrenade || input.grenade);
   if (now < reloadedAtMs || !(wantsRocket || wantsGrenade || input.rifle)) return;
-  const reducer = wantsRocket ? 'launch' : wantsGrenade ? 'lob' : 'shoot';
-  [reloadedAtMs, wantsRocket, wantsGrenade] = [now + RELOAD_MS[reducer], false, false];
-  // The server rejects a shot by a player who has just died, which needs no message.
-  world[reducer](Math.round((mine.angle / (2 * Math.PI)) * 65536) & 0xffff).catch(() => {});
-  play(reducer === 'shoot' ? 'shot' : 'launch');
+  const weapon = wantsRocket ? 'rocket' : wantsGrenade ? 'grenade' : 'rifle';
+  [reloadedAtMs, wantsRocket, wantsGrenade] = [now + RELOAD_MS[weapon], false, false];
+  // A press lasts one tick, and only that tick has an aim. So moving the mouse causes no traffic and no rollback.
+  world.move({ ...move, aim: Math.round((mine.angle / (2 * Math.PI)) * 256) & 0xff, buttons: BUTTONS[weapon] });
+  world.move(move);
+  if (weapon !== 'rifle') play('launch');
   view.shake(0.08);
-  if (reducer !== 'shoot') return;
-  let range = rifle.range;
-  for (const enemy of enemies) {
-    const [turn, distance] = [
-      turnBetween(mine.angle, angleTo(mine, enemy)),
-      Math.hypot(enemy.x - mine.x, enemy.y - mine.y),
-    ];
-    if (Math.cos(turn) > 0 && Math.abs(Math.sin(turn)) * distance < HIT_RADIUS) range = Math.min(range, distance);
-  }
-  view.tracer(mine, view.trace(mine, mine.angle, range), COLOURS[mine.team]);
 }
 
-world.onShot(({ seat, from, to }) => {
-  const shooter = world.fighters.get(seat);
-  if (!shooter || shooter.player === world.self) return;
-  // Others are drawn slightly in the past, so the tracer starts at the drawn figure.
-  const pose = Object.assign(poseOf(seat), { angle: angleTo(from, to), shotAtMs: performance.now() });
-  view.tracer({ x: pose.x ?? from.x, y: pose.y ?? from.y }, to, COLOURS[shooter.team]);
-  playAt('shot', from);
+world.onShot((shot) => {
+  const shooter = figures.find(({ seat }) => seat === shot.seat);
+  if (!shooter) return;
+  const angle = (shot.angle / 65536) * 2 * Math.PI;
+  let range = rifle.range;
+  for (const enemy of figures.filter(({ team }) => team !== shooter.team)) {
+    const turn = turnBetween(angle, angleTo(shooter, enemy));
+    const distance = Math.hypot(enemy.x - shooter.x, enemy.y - shooter.y);
+    if (Math.cos(turn) > 0 && Math.abs(Math.sin(turn)) * distance < HIT_RADIUS) range = Math.min(range, distance);
+  }
+  Object.assign(poseOf(shot.seat), { angle, shotAtMs: performance.now() });
+  view.tracer(shooter, view.trace(shooter, angle, range), COLOURS[shooter.team]);
+  playAt('shot', shooter);
 });
 
-world.onBlast(({ at }) => {
+world.onBlast(({ seat }) => {
+  const at = world.craters.get(seat)?.at;
+  if (!at) return;
   view.wave(at, COLOURS.Rockets, 2.5);
   view.sparks(at, '#ffe9a8', 30, 2.2);
   view.shake(0.8 - Math.hypot(at.x - world.me.x, at.y - world.me.y) / 12);
   playAt('blast', at);
 });
 
-world.onClank(({ at }) => {
+world.onClank(({ seat }) => {
+  const at = world.grenades.find((grenade) => grenade.seat === seat)?.body.at;
+  if (!at) return;
   view.sparks(at, 'white', 3, 0.4);
   playAt('hit', at);
 });
 
-world.onHit(({ by, seat, at, damage, isKill }) => {
+world.onHit(async ({ by, seat, damage, isKill }, confirmed) => {
   const [attacker, victim] = [world.fighters.get(by), world.fighters.get(seat)];
   if (!attacker || !victim) return;
-  poseOf(seat).hitAtMs = performance.now();
+  const at = Object.assign(poseOf(seat), { hitAtMs: performance.now() });
   view.sparks(at, COLOURS[victim.team], isKill ? 30 : 6, isKill ? 1.8 : 0.8);
   if (attacker.player === world.self) {
     const scores = isKill && victim.team !== 'Monsters';
@@ -140,7 +145,8 @@ world.onHit(({ by, seat, at, damage, isKill }) => {
   if (!isKill) return;
   view.wave(at, COLOURS[victim.team], 1.3);
   playAt('death', at);
-  if (victim.team !== 'Monsters') announce(attacker, victim);
+  // A rollback can undo a kill, so the feed waits for the server.
+  if (victim.team !== 'Monsters' && (await confirmed)) announce(attacker, victim);
 });
 
 world.onDesertion(({ by }) => {
@@ -161,8 +167,8 @@ function announce(attacker, victim) {
   setTimeout(() => entry.remove(), 5000);
 }
 
-world.onGain(({ seat, item, at }) => {
-  view.wave(at, COLOURS[item], 1);
+world.onGain(({ seat, item }) => {
+  view.wave(poseOf(seat), COLOURS[item], 1);
   if (seat !== myself()?.seat) return;
   view.float(world.me, { Health: 'Full health', Rockets: '+2 rockets', Speed: 'Speed!' }[item], COLOURS[item]);
   play('gain');

@@ -29,7 +29,7 @@ public static class StoredPositions
 
     /// <summary>
     /// Writes a player's stored state and returns its time, or writes the spawn state and returns 0. Fields that were
-    /// added at the end of the state since then are 0.
+    /// added at the end of the state since then are 0, and so is an input whose size has changed.
     /// </summary>
     public static long Restore(IMotion motion, PeerId player, Database world, Span<byte> state)
     {
@@ -41,11 +41,16 @@ public static class StoredPositions
             return stored.Seen;
         }
 
-        for (var count = 1; stored is not null && count < fields.Count; count++)
+        // Without a layout, only the length tells the fields. TopDown's input then had no aim and no buttons.
+        var inputBytes = motion is TopDown ? 2 : motion.InputSizeBytes;
+        for (var count = 1; stored is not null && count <= fields.Count; count++)
         {
-            var bytes = fields[count].Offset;
-            var isPrefix = stored.Layout == 0 || stored.Layout == LayoutOf(motion, count);
-            if (!isPrefix || stored.State.Length != bytes + motion.InputSizeBytes)
+            var bytes = fields[count - 1].Offset + fields[count - 1].SizeBytes;
+            var isPrefix =
+                stored.Layout == 0
+                    ? stored.State.Length == bytes + inputBytes
+                    : stored.Layout == LayoutOf(motion, count) && stored.State.Length >= bytes;
+            if (!isPrefix)
                 continue;
             state.Clear();
             stored.State.Span[..bytes].CopyTo(state);

@@ -164,7 +164,8 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, ICollidingMoti
     {
         var (dx, dy) = ((long)target.RawX - state.RawX, (long)target.RawY - state.RawY);
         var (ahead, aside) = (((dx * last.X) + (dy * last.Y)) / 127, ((dx * last.Y) - (dy * last.X)) / 127);
-        return (last.X * last.X) + (last.Y * last.Y) >= 126 * 126
+        return last.Buttons == TopDownButtons.None
+            && (last.X * last.X) + (last.Y * last.Y) >= 126 * 126
             && ahead > Boosted(Speed, state.BoostPercent) / TickRateHz
             && Math.Abs(aside) <= Math.Max(Unit / 16, ahead / 32);
     }
@@ -207,5 +208,34 @@ public readonly record struct TopDownState(
     short BoostPercent = 0
 );
 
-/// <summary>A player's direction of movement. Each axis is -127 to 127; positive is right and down.</summary>
-public readonly record struct TopDownInput(sbyte X, sbyte Y);
+/// <summary>A <see cref="TopDown"/> player's input. The motion reads X and Y, and <c>OnTick</c> the rest.</summary>
+/// <param name="X">The direction of movement, -127 to 127; positive is right.</param>
+/// <param name="Y">The direction of movement, -127 to 127; positive is down.</param>
+/// <param name="Aim">256 for a turn, clockwise from the right. Changes cost traffic, so set it with a button.</param>
+/// <param name="Buttons">The buttons that are held down.</param>
+public readonly record struct TopDownInput(
+    sbyte X,
+    sbyte Y,
+    byte Aim = 0,
+    TopDownButtons Buttons = TopDownButtons.None
+);
+
+/// <summary>The buttons of a <see cref="TopDownInput"/>. The game defines what they do.</summary>
+[Flags]
+public enum TopDownButtons : byte
+{
+    /// <summary>No button.</summary>
+    None = 0,
+
+    /// <summary>The game's main action, such as a shot.</summary>
+    Primary = 1,
+
+    /// <summary>Its second action.</summary>
+    Secondary = 2,
+
+    /// <summary>Its third action.</summary>
+    Tertiary = 4,
+
+    /// <summary>Uses something.</summary>
+    Interact = 8,
+}

@@ -304,6 +304,7 @@ public sealed partial class ReducerContext
         {
             if (_states.Get(bot) is not { IsBot: true } avatar)
                 continue;
+            avatar.Changes |= avatar.State.AsSpan().EndsWith(input) ? 0 : AvatarChanges.Steered;
             input.CopyTo(avatar.State.AsSpan(^input.Length));
             avatar.IsSteered = true;
         }

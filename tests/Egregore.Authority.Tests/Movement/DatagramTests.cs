@@ -254,7 +254,7 @@ public sealed class DatagramTests
         _world.Advance(seconds: 1);
         ada.Client.Drops = message => Received.Of(message).Kind == Kind.Snapshot;
         ada.Client.Connection!.SendDatagram(
-            Envelopes.Write(Kind.Inputs, (uint)ada.ClientCore.Player.Tick + 2, [0, 0, 0, 0, 1, 0, 0])
+            Envelopes.Write(Kind.Inputs, (uint)ada.ClientCore.Player.Tick + 2, [0, 0, 0, 0, 1, 0, 0, 0, 0])
         );
 
         for (var tenth = 0; tenth < 40; tenth++, _world.Advance(seconds: 0.1))
@@ -330,7 +330,7 @@ public sealed class DatagramTests
         ada.Client.Filter = (_, message, send) =>
         {
             if (Received.Of(message) is { Kind: Kind.Inputs } sent)
-                ticks += InputRuns.CountTicks(sent.Payload, 2);
+                ticks += InputRuns.CountTicks(sent.Payload, 4);
             send(message);
         };
 

@@ -168,7 +168,7 @@ public sealed class ExchangeTests
         {
             // Only its newest tick, so that the audited one lies in the gap.
             if (claimsToRest && _ada.PositionOf(_mallory) != before)
-                send(Envelopes.Write(Kind.Inputs, message.Sequence, [20, 0, 0, 0, 1, 0, 0]));
+                send(Envelopes.Write(Kind.Inputs, message.Sequence, [20, 0, 0, 0, 1, 0, 0, 0, 0]));
         });
 
         _mallory.Move(new TopDownInput(0, 127));
@@ -331,7 +331,7 @@ public sealed class ExchangeTests
             var tick = (uint)(_mallory.ClientCore.Player.Tick - Math.Min(i / 2, 18));
             _ada.ClientCore.ReceiveLink(
                 _mallory.Id,
-                Envelopes.Write(Kind.Inputs, tick, [20, 0, 0, 0, 1, 0, 0]),
+                Envelopes.Write(Kind.Inputs, tick, [20, 0, 0, 0, 1, 0, 0, 0, 0]),
                 _ada.Client.NowMs
             );
             _ada.Draws(_mallory);
@@ -364,7 +364,7 @@ public sealed class ExchangeTests
     {
         Intercept(Kind.SignedInputs, (message, send) =>
         {
-            var forged = message.As<SignedInputs>() with { Inputs = new byte[] { 0, 0, 0, 0, 9, 5, 5 } };
+            var forged = message.As<SignedInputs>() with { Inputs = new byte[] { 0, 0, 0, 0, 9, 5, 5, 0, 0 } };
             send(Envelopes.Write(Kind.SignedInputs, 0, forged.ToArray()));
         });
         Play(seconds: 5);
@@ -609,7 +609,7 @@ public sealed class ExchangeTests
         Assert.Equal(NeighbourPath.Direct, bob.ClientCore.FindNeighbour(_mallory.Id)!.Path);
         Assert.Equal(
             ProtocolLimits.InputTicksMax,
-            signed.Max(one => InputRuns.CountTicks(one.As<SignedInputs>().Inputs.Span, 2))
+            signed.Max(one => InputRuns.CountTicks(one.As<SignedInputs>().Inputs.Span, 4))
         );
     }
 
@@ -672,7 +672,7 @@ public sealed class ExchangeTests
         Envelopes.Write(
             Kind.Inputs,
             message.Sequence,
-            [0, 0, 0, 0, (byte)InputRuns.CountTicks(message.Payload, 2), x, 0]
+            [0, 0, 0, 0, (byte)InputRuns.CountTicks(message.Payload, 4), x, 0, 0, 0]
         );
 
     private TestPlayer Join(string name)

@@ -150,7 +150,7 @@ public sealed class LagCompensationTests
         var (world, eve, _) = StartRaw(new Area("mirror", Position.At(4, 0), Position.At(9, 100)));
         world.Call(Yard.Calls.Send(eve.Id, 1, 50, fails: false));
         Call(eve, 1, Yard.Calls.Shoot(eve.Id), new SeenPlayer(eve.Handle, 250));
-        eve.Send(Kind.Inputs, [0, 0, 0, 0, 15, 127, 0], sequence: (uint)eve.Tick + 15);
+        eve.Send(Kind.Inputs, [0, 0, 0, 0, 15, 127, 0, 0, 0], sequence: (uint)eve.Tick + 15);
         world.Advance(seconds: 2);
 
         var notes = world.Rows<Yard.Note>();
@@ -161,7 +161,7 @@ public sealed class LagCompensationTests
     public void A_call_without_a_view_does_not_inherit_one()
     {
         var (world, eve, bob) = StartRaw();
-        bob.Send(Kind.Inputs, [0, 0, 0, 0, 15, 127, 0], sequence: (uint)bob.Tick + 15);
+        bob.Send(Kind.Inputs, [0, 0, 0, 0, 15, 127, 0, 0, 0], sequence: (uint)bob.Tick + 15);
         world.Advance(seconds: 0.5);
 
         Call(eve, 1, Yard.Calls.Shoot(bob.Id), new SeenPlayer(bob.Handle, 250));

@@ -212,7 +212,7 @@ public sealed class ModifiedClientTests
             );
 
         public void Inputs(long last, TopDownInput input, int ticks = 1) =>
-            Send(Kind.Inputs, [0, 0, 0, 0, (byte)ticks, (byte)input.X, (byte)input.Y], last);
+            Send(Kind.Inputs, [0, 0, 0, 0, (byte)ticks, (byte)input.X, (byte)input.Y, 0, 0], last);
 
         /// <summary>Sends each input just in time, and reconnects just after the tick before.</summary>
         public void Play(Func<long, TopDownInput> input, Func<long, bool> reconnects, bool isReload = false)

@@ -92,7 +92,9 @@ public sealed partial class TickTests
 
         // She steps aside and back, while her stream says that she rests.
         var tick = (uint)mallory.ClientCore.Player.Tick + 4;
-        mallory.Client.Batch(Envelopes.Write(Kind.Inputs, tick, [0, 0, 0, 0, 1, 127, 0, 1, 129, 0, 1, 0, 0]));
+        mallory.Client.Batch(
+            Envelopes.Write(Kind.Inputs, tick, [0, 0, 0, 0, 1, 127, 0, 0, 0, 1, 129, 0, 0, 0, 1, 0, 0, 0, 0])
+        );
         world.Advance(seconds: 0.35);
 
         // A fourth snapshot marks her as suspected.

@@ -61,7 +61,7 @@ public sealed class TriggerTests
         var tick = new MotionClock(10).TickAt(world.NowMs) + 3;
 
         foreach (var player in world.Players)
-            player.Client.Batch(Envelopes.Write(Kind.Inputs, (uint)tick, [0, 0, 0, 0, 1, 127, 0]));
+            player.Client.Batch(Envelopes.Write(Kind.Inputs, (uint)tick, [0, 0, 0, 0, 1, 127, 0, 0, 0]));
         world.Advance(seconds: 1);
         bob.Call(Yard.Calls.Mark());
 
@@ -147,7 +147,7 @@ public sealed class TriggerTests
         world.NextTick();
 
         // She has run through the trap in the owed ticks.
-        eve.Send(Kind.Inputs, [0, 0, 0, 0, 25, 127, 0, 1, 0, 0], sequence: (uint)eve.Tick - 2);
+        eve.Send(Kind.Inputs, [0, 0, 0, 0, 25, 127, 0, 0, 0, 1, 0, 0, 0, 0], sequence: (uint)eve.Tick - 2);
         world.Advance(seconds: 3);
 
         Assert.Equal(Position.At(1, 50), eve.Position);

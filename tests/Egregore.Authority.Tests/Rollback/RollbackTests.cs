@@ -374,7 +374,7 @@ public sealed class RollbackTests
         {
             EnvelopeCodec.TryRead(message, out var view);
             if (view.Header.Kind == Kind.Inputs && !to.IsNone)
-                message = Envelopes.Write(Kind.Inputs, view.Header.Sequence, [0, 0, 0, 0, 1, 127, 0]);
+                message = Envelopes.Write(Kind.Inputs, view.Header.Sequence, [0, 0, 0, 0, 1, 127, 0, 0, 0]);
             send(message);
         };
         var errors = new List<float>();
@@ -446,13 +446,13 @@ public sealed class RollbackTests
     [Trait("Suite", "Full")]
     public void Skirmish_runs_with_its_bots_doors_and_crates()
     {
-        var world = new TestWorld(() => new Skirmish { UsesRollback = true }, 1, new() { Network = Bad });
+        var world = new TestWorld(() => new Skirmish(), 1, new() { Network = Bad });
         TestPlayer[] players = [world.Join("Ada"), world.Join("Bob")];
         for (var i = 0; i < 200; i++, world.Advance(seconds: 0.2))
         {
-            players[i % 2]
-                .Move(new TopDownInput((sbyte)(i % 2 == 0 ? 127 : -127), (sbyte)(world.Random.Next(255) - 127)));
-            players[i % 2].BeginCall(Skirmish.Calls.Shoot((ushort)world.Random.Next(65_536)));
+            var run = new TopDownInput((sbyte)(i % 2 == 0 ? 127 : -127), (sbyte)(world.Random.Next(255) - 127));
+            players[i % 2].Move(run with { Aim = (byte)world.Random.Next(256), Buttons = TopDownButtons.Primary });
+            players[i % 2].Move(run);
         }
 
         Assert.Equal(2, HostOf(world).Keyframes);

@@ -41,10 +41,12 @@ public sealed partial class SeatShareTests
         Assert.Equal(8, Fill("2001:0db8:0002:0000::", 8).Length);
     }
 
-    [Fact]
-    public void Keys_without_sockets_do_not_fill_the_main_arena_of_Skirmish()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Keys_without_sockets_do_not_fill_the_main_arena_of_Skirmish(bool isReplicated)
     {
-        var world = new TestWorld<Skirmish>();
+        var world = new TestWorld(() => new Skirmish { IsReplicated = isReplicated });
         var keys = Enumerable.Range(0, 16).Select(_ => RawClient.Join(world)).ToArray();
         Assert.Throws<InvalidOperationException>(() => world.Join("Ada"));
         Array.ForEach(keys, key => key.Abort());

@@ -41,7 +41,7 @@ public sealed class GameFilesTests
             Assert.Single(game.GetProperty("reducers").EnumerateArray()).GetProperty("name").GetString()
         );
         var motion = game.GetProperty("motion");
-        Assert.Equal(2, motion.GetProperty("inputBytes").GetInt32());
+        Assert.Equal(4, motion.GetProperty("inputBytes").GetInt32());
         Assert.Equal(16, motion.GetProperty("stateBytes").GetInt32());
         Assert.Equal(
             [

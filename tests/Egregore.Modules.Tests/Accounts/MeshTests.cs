@@ -89,7 +89,7 @@ public sealed class MeshTests
             WorldId = world.Motion!.Id,
             WelcomeTick = received.WelcomeTick,
             LastTick = received.NewestTick,
-            Inputs = new byte[] { 0, 0, 0, 0, 1, 127, 0 },
+            Inputs = new byte[] { 0, 0, 0, 0, 1, 127, 0, 0, 0 },
             PublicKey = key,
         };
         var signed = inputs with { Signature = signer.Sign(InputProof.SigningBytes(inputs)) };

@@ -71,7 +71,7 @@ public sealed class ClockTests
         var (ada, _) = Meet(world);
         var start = ada.Position;
 
-        ada.ClientCore.Player.Advance(ada.Client.NowMs + 1_500, [127, 0]);
+        ada.ClientCore.Player.Advance(ada.Client.NowMs + 1_500, [127, 0, 0, 0]);
 
         Assert.Equal(6 * Field.StepLength, ada.Position.RawX - start.RawX);
     }
@@ -88,10 +88,10 @@ public sealed class ClockTests
         {
             EnvelopeCodec.TryRead(message, out var envelope);
             if (to.IsNone && envelope.Header.Kind == Kind.Inputs)
-                ticks += World.InputRuns.CountTicks(envelope.Payload, 2);
+                ticks += World.InputRuns.CountTicks(envelope.Payload, 4);
         };
 
-        ada.ClientCore.Player.Advance(ada.Client.NowMs + 60_000, [127, 0]);
+        ada.ClientCore.Player.Advance(ada.Client.NowMs + 60_000, [127, 0, 0, 0]);
 
         Assert.InRange(ticks, 1, 40);
     }

@@ -197,7 +197,7 @@ public sealed class InputExchangeTests
         for (var i = 0; i < peers; i++)
         {
             (exchanges[i] = new(_ada.Context, _ada.Server, _crypto, _key.Peer)).Start();
-            exchanges[i].Receive(new InputReader([0, 0, 0, 0, 1, Rest, 0], 2, Tick), _eve, hasServerCopy: true);
+            exchanges[i].Receive(new InputReader([0, 0, 0, 0, 1, Rest, 0, 0, 0], 4, Tick), _eve, hasServerCopy: true);
             for (var copy = 0; copy < 100 / peers; copy++)
                 exchanges[i].ReceiveSignature(forged);
         }
@@ -214,7 +214,7 @@ public sealed class InputExchangeTests
         var (arrivalMs, tick) = (_exchange.ArrivalMs, Tick);
 
         _world.Advance(seconds: 0.2);
-        _exchange.Receive(new InputReader([0, 0, 0, 0, 1, Rest, 0], 2, tick), _eve, hasServerCopy: true);
+        _exchange.Receive(new InputReader([0, 0, 0, 0, 1, Rest, 0, 0, 0], 4, tick), _eve, hasServerCopy: true);
 
         Assert.Equal(arrivalMs, _exchange.ArrivalMs);
     }
@@ -335,7 +335,7 @@ public sealed class InputExchangeTests
         {
             _world.Advance(seconds: 0.05);
             if (_exchange.Stream is not null)
-                _exchange.Receive(new InputReader([promisedTicks, 0, 0, 0, 1, x, 0], 2, Tick), _eve, isShown);
+                _exchange.Receive(new InputReader([promisedTicks, 0, 0, 0, 1, x, 0, 0, 0], 4, Tick), _eve, isShown);
             _exchange.Update(isShown ? _eve : null);
         }
     }
@@ -359,7 +359,7 @@ public sealed class InputExchangeTests
         var inputs = new SignedInputs
         {
             LastTick = lastTick,
-            Inputs = new byte[] { 0, 0, 0, 0, ticks, x, 0 },
+            Inputs = new byte[] { 0, 0, 0, 0, ticks, x, 0, 0, 0 },
             PublicKey = key.PublicKey,
         };
         return (inputs with { Signature = _world.Signatures.Sign(key, InputProof.SigningBytes(inputs)) }).ToArray();

@@ -164,14 +164,14 @@ public sealed partial class MotionEffectTests
 
     private readonly record struct Xyv(int X, int Y, int Fall) : IPositioned;
 
-    private sealed class Earlier<TState> : Motion<TState, TopDownInput>
+    private sealed class Earlier<TState> : Motion<TState, ushort>
         where TState : unmanaged, IPositioned
     {
         protected override double ReachPerTick => 1;
 
         protected override TState Start(PeerId peer) => default;
 
-        protected override TState Step(TState state, TopDownInput input) => state;
+        protected override TState Step(TState state, ushort input) => state;
 
         protected override Position Position(in TState state) => Egregore.Position.FromRaw(state.X, state.Y, 0);
     }

@@ -40,8 +40,10 @@ public sealed class StoredPositionsTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Positions_from_before_pushes_stuns_and_boosts_are_restored(bool hasLayout)
+    public void Positions_from_before_pushes_stuns_boosts_and_buttons_are_restored(bool hasLayout)
     {
+        var whole = new TopDownState(700, 900, 1, 2, StunMs: 3, BoostPercent: 4);
+        Assert.Equal(whole, Restored<TopDownState, TopDownState>(whole, new TopDown()));
         Assert.Equal(new TopDownState(700, 900), Restored<ShortTopDown, TopDownState>(new(700, 900), new TopDown()));
         Assert.Equal(
             new PlatformerState(700, 900, -5),

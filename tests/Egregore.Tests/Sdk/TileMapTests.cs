@@ -258,7 +258,11 @@ public sealed partial class TileMapTests
         ];
         foreach (var motion in motions)
         {
-            var (state, next, input) = (new byte[motion.StateSizeBytes], new byte[motion.StateSizeBytes], new byte[2]);
+            var (state, next, input) = (
+                new byte[motion.StateSizeBytes],
+                new byte[motion.StateSizeBytes],
+                new byte[motion.InputSizeBytes]
+            );
             for (var i = 0; i < 10_000; i++)
             {
                 // Many of these fields are at the ends of their ranges.

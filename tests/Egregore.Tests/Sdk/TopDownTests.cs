@@ -22,7 +22,7 @@ public sealed class TopDownTests
         motion.Start(default, start);
         for (var stick = 0; stick <= ushort.MaxValue; stick++)
         {
-            var (state, input) = (start.ToArray(), BitConverter.GetBytes((ushort)stick));
+            var (state, input) = (start.ToArray(), BitConverter.GetBytes(stick));
             for (var tick = 0; tick < Ticks; tick++)
                 motion.Step(state, input, default, state);
             Assert.True(motion.Position(state).IsWithinRaw(Ticks * motion.Reach(start), motion.Position(start)));

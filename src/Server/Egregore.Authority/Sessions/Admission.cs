@@ -346,15 +346,16 @@ internal sealed class Admission(
 
     /// <summary>
     /// An address without a free slot gives up its session that disconnected longest ago: the new client is present,
-    /// and the old one may be gone for good.
+    /// and the old one may be gone for good. A rollback world has so few slots that, when it is full, any address does.
     /// </summary>
     private (RefusalCode, string)? SlotRefusal(string address, long nowMs)
     {
         var slot = _sessions.CheckSlot(address);
         if (slot == SlotResult.Taken)
             return null;
+        var isScarce = slot == SlotResult.Full && world.Definition.IsRollback;
         var lost = _sessions
-            .All.Where(session => session.DetachedMs != 0 && session.Address == address)
+            .All.Where(session => session.DetachedMs != 0 && (isScarce || session.Address == address))
             .MinBy(session => session.DetachedMs);
         if (lost is null)
         {

@@ -32,7 +32,7 @@ internal sealed class UnitySource(GameApi api) : MarshallingSource(api)
                 {{Lines(4, [Api.State], fields => Struct("public", "MotionState", fields))}}
 
                 /// <summary>A player's input.</summary>
-                {{Lines(4, [Api.Input], fields => Struct("public", "MotionInput", fields))}}
+                {{Lines(4, [Api.Input], fields => Struct("public", "MotionInput", fields, initializer: " = 0"))}}
 
                 /// <summary>The tables that players see.</summary>
                 public sealed class GameTables
@@ -101,7 +101,8 @@ internal sealed class UnitySource(GameApi api) : MarshallingSource(api)
 
     private static string Local(ApiField field) => "@" + JsonNamingPolicy.CamelCase.ConvertName(field.Name);
 
-    private string Parameters(ApiField[] fields) => Commas(fields, field => $"{Managed(field.Type)} {Local(field)}");
+    private string Parameters(ApiField[] fields, string initializer = "") =>
+        Commas(fields, field => $"{Managed(field.Type)} {Local(field)}{initializer}");
 
     private string Declare(ApiType type) =>
         type switch
@@ -123,7 +124,7 @@ internal sealed class UnitySource(GameApi api) : MarshallingSource(api)
 
     private static bool IsOfMethod(StructType type) => type.Clr.DeclaringType?.Name == "Calls";
 
-    private string Struct(string access, string name, ApiField[] fields) =>
+    private string Struct(string access, string name, ApiField[] fields, string initializer = "") =>
         fields is []
             ? $"{access} struct {name} {{ }}\n"
             : $$"""
@@ -131,7 +132,7 @@ internal sealed class UnitySource(GameApi api) : MarshallingSource(api)
                 {
                     {{Lines(4, fields, field => $"public {Managed(field.Type)} {Member(name, field)};")}}
 
-                    public {{name}}({{Parameters(fields)}})
+                    public {{name}}({{Parameters(fields, initializer)}})
                     {
                         {{Lines(8, fields, field => $"this.{Member(name, field)} = {Local(field)};")}}
                     }

@@ -67,7 +67,14 @@ internal sealed class UndoLog(Simulation simulation, Table[] tables, int ticksMa
             ? table.ObjectsIn(before.Tables[index])
             : null;
 
-    private sealed record SavedAvatar(Avatar Avatar, byte[] State, bool[]? IsInside, bool IsPresent, bool IsSteered, byte Teleports);
+    private sealed record SavedAvatar(
+        Avatar Avatar,
+        byte[] State,
+        bool[]? IsInside,
+        bool IsPresent,
+        bool IsSteered,
+        byte Teleports
+    );
 
     private sealed record Entry(
         long Tick,

@@ -148,7 +148,7 @@ internal sealed record Setup(PlayPart Part)
         Part switch
         {
             PlayPart.Football => new Football { IsReplicated = IsCentral },
-            PlayPart.Skirmish => new Skirmish { UsesRollback = !IsCentral },
+            PlayPart.Skirmish => new Skirmish { IsReplicated = IsCentral },
             PlayPart.Rts => new Rts { IsReplicated = IsCentral },
             PlayPart.Chromium when IsCentral => new kick::CentralFootball(),
             _ => new kick::Football { IsReplicated = IsCentral },

@@ -4,9 +4,10 @@ namespace Egregore.Bench.Play;
 
 /// <summary>
 /// Runs at the nearest enemy and sidesteps, follows it with the mouse in every frame, and fires in bursts while it is
-/// in range. As on the page, the aim leaves the client only with a shot.
+/// in range. As on the page, the aim leaves the client only with a shot. That is a press of a button, or on a central
+/// server a call with lag compensation.
 /// </summary>
-internal sealed class SkirmishBot(GameClient client, int seed) : Bot(client, seed)
+internal sealed class SkirmishBot : Bot
 {
     // The stats of the standard rifle.
     private const int Range = 10;
@@ -17,6 +18,15 @@ internal sealed class SkirmishBot(GameClient client, int seed) : Bot(client, see
     private double _wantedAim;
     private bool _fires;
     private long _reloadedAtMs;
+
+    public SkirmishBot(GameClient client, int seed)
+        : base(client, seed)
+    {
+        client.On<Skirmish.Shot>(shot => CountOwn(shot, 1), cancelled: shot => CountOwn(shot, -1));
+
+        void CountOwn(Skirmish.Shot shot, int amount) =>
+            Count("shots", client.Table<Skirmish.Fighter, int>().Find(shot.Seat)?.Player == client.Self ? amount : 0);
+    }
 
     protected override void Decide()
     {
@@ -51,6 +61,14 @@ internal sealed class SkirmishBot(GameClient client, int seed) : Bot(client, see
         if (!_fires || NowMs < _reloadedAtMs)
             return;
         _reloadedAtMs = NowMs + ReloadMs;
-        Call("shots", Skirmish.Calls.Shoot((ushort)(long)(_aim / Math.Tau * 65_536)));
+        if (Client.ClientCore.Rollback is null)
+        {
+            Call("calls", Skirmish.Calls.Shoot((ushort)(long)(_aim / Math.Tau * 65_536)));
+            return;
+        }
+
+        var aim = (byte)(long)Math.Round(_aim / Math.Tau * 256);
+        Client.Move(_keys with { Aim = aim, Buttons = TopDownButtons.Primary });
+        Client.Move(_keys);
     }
 }

@@ -73,9 +73,14 @@ internal abstract class Contest
 
     public virtual int TriggersFired(Database server, PeerId player) => 0;
 
-    /// <summary>Holds an input. Both flat motions have two bytes.</summary>
-    public virtual void Move(TestPlayer player, ReadOnlySpan<byte> input) =>
-        player.Move(MemoryMarshal.Read<ushort>(input));
+    /// <summary>Holds an input of two or four bytes, as the flat motions have.</summary>
+    public virtual void Move(TestPlayer player, ReadOnlySpan<byte> input)
+    {
+        if (input.Length == sizeof(ushort))
+            player.Move(MemoryMarshal.Read<ushort>(input));
+        else
+            player.Move(MemoryMarshal.Read<uint>(input));
+    }
 
     protected static TopDownInput NewestInput(Contestant player) =>
         MemoryMarshal.Read<TopDownInput>(player.Core.Player.InputAt(player.Core.Player.Tick));

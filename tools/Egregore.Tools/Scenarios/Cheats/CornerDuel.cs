@@ -143,5 +143,5 @@ internal sealed class GhostPeek : Modification
         return false;
     }
 
-    private static byte[] Bytes(TopDownInput input) => [(byte)input.X, (byte)input.Y];
+    private static byte[] Bytes(TopDownInput input) => MemoryMarshal.AsBytes([input]).ToArray();
 }

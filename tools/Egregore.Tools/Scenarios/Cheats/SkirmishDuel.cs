@@ -6,8 +6,8 @@ using Egregore.World;
 namespace Egregore.Scenarios.Cheats;
 
 /// <summary>
-/// Skirmish's own rules on a map without bots. Hits push, and the dead are stunned and teleported. The score is the
-/// number of hits.
+/// Skirmish's own rules, replicated, on a map without bots. Hits push, and the dead are stunned and teleported. The
+/// score is the number of hits.
 /// </summary>
 internal abstract class SkirmishContest : Contest
 {
@@ -36,7 +36,7 @@ internal abstract class SkirmishContest : Contest
 
     public override int PlayMs => 15_000;
 
-    public override Game NewGame() => new Skirmish(Map) { KillsToWin = 1_000 };
+    public override Game NewGame() => new Skirmish(Map) { KillsToWin = 1_000, IsReplicated = true };
 
     public override void Start(TestWorld world, Contestant bystander) => _bystander = bystander.Test;
 
