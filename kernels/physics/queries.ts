@@ -3,9 +3,9 @@
 import { reserveOutput } from './driver';
 import * as rapier from './engine';
 import { floatsAt, UNDEFINED } from './glue';
-import { BALL, BODY, CAPSULE, f } from './layout';
+import { BALL, BODY, CAPSULE, COORDINATE_MAX, f, IMMOVABLE } from './layout';
 import { addObstacle, bodies, broadPhase, closeWorld, colliders, dropShape, handleOf, narrowPhase } from './world';
-import { openWorld, rotationAt, shapeOf, stepWorld, vectorAt, zero } from './world';
+import { isConvex, openWorld, rotationAt, shapeOf, stepWorld, vectorAt, zero } from './world';
 
 export const QUERY_HEADER: i32 = 48;
 const CONTACT: i32 = 32;
@@ -24,6 +24,9 @@ const OFFSET: f32 = 0.012;
 
 /** The gap at which a sweep for the ground stops. It passes the walls that the character leans on. */
 const GAP: f32 = OFFSET / 2;
+
+/** How far a character is moved out of immovable bodies in one call, in metres. */
+const EJECTION: f32 = 0.25;
 
 /** A character that hangs lower on a rim than this, the height of the contact normal, slides off. */
 const RIM_COS: f32 = 0.1;
@@ -105,9 +108,8 @@ function clipBoxes(ptr: i32, count: i32, vector: i32): void {
   }
 }
 
-export function touch(ptr: i32, count: i32): i32 {
-  const out = reserveOutput(count * CONTACT + SCRATCH),
-    scratch = out + count * CONTACT;
+/** Writes a contact for each body within a distance of the first one. Returns the address after the last. */
+function findContacts(ptr: i32, count: i32, distance: f32, out: i32, scratch: i32): i32 {
   clipBoxes(ptr, count, scratch);
   const probe = ptr + QUERY_HEADER;
   const own = shapeOf(probe),
@@ -119,7 +121,7 @@ export function touch(ptr: i32, count: i32): i32 {
     const shape = shapeOf(at),
       translation = vectorAt(at + 16),
       turned = rotationAt(at + 28);
-    const contact = rapier.contactOf(shape, translation, turned, own, ownAt, ownTurn, f(ptr + 4));
+    const contact = rapier.contactOf(shape, translation, turned, own, ownAt, ownTurn, distance);
     rapier.freeRotation(turned, 0);
     rapier.freeVector(translation, 0);
     dropShape(at, shape);
@@ -134,7 +136,65 @@ export function touch(ptr: i32, count: i32): i32 {
   rapier.freeRotation(ownTurn, 0);
   rapier.freeVector(ownAt, 0);
   dropShape(probe, own);
-  return end - out;
+  return end;
+}
+
+export function touch(ptr: i32, count: i32): i32 {
+  const out = reserveOutput(count * CONTACT + SCRATCH);
+  return findContacts(ptr, count, f(ptr + 4), out, out + count * CONTACT) - out;
+}
+
+function dot(first: i32, second: i32): f32 {
+  return f(first) * f(second) + f(first + 4) * f(second + 4) + f(first + 8) * f(second + 8);
+}
+
+/**
+ * Corrects the forced move for the bodies that the character touches: it leads out of immovable ones, and into none
+ * that can stop it. Rapier's sweep can miss a surface that is so near.
+ */
+function restrain(ptr: i32, contacts: i32, end: i32): void {
+  const forced = ptr + 4;
+  for (let at = contacts; at < end; at += CONTACT) {
+    const body = ptr + QUERY_HEADER + load<i32>(at) * BODY,
+      distance = f(at + 4);
+    if (distance > 3 * SKIN || (load<u16>(body + 86) & WALLS) == 0) continue;
+    const isStuck = (load<u32>(body) & IMMOVABLE) != 0 && distance < SKIN / 2;
+    const way = (isStuck ? min(SKIN - distance, EJECTION) : min<f32>(0, SKIN - distance)) - dot(forced, at + 20);
+    for (let i = 0; way > 0 && i < 12; i += 4) store<f32>(forced + i, f(forced + i) + f(at + 20 + i) * way);
+  }
+}
+
+/**
+ * Removes the movable bodies that the character is still inside after its forced move, which has ended at `out`. The
+ * controller would push it out of them, even through a wall.
+ */
+function removeCrushers(ptr: i32, contacts: i32, end: i32, out: i32): void {
+  for (let at = contacts; at < end; at += CONTACT) {
+    const index = load<i32>(at),
+      start = ptr + QUERY_HEADER + 16;
+    let gap = f(at + 4);
+    for (let i = 0; i < 12; i += 4) gap += (f(out + i) - f(start + i)) * f(at + 20 + i);
+    if (gap < 0 && (load<u32>(ptr + QUERY_HEADER + index * BODY) & IMMOVABLE) == 0)
+      rapier.moveCollider(colliders, handleOf(index), f(out), f(out + 4) + COORDINATE_MAX, f(out + 8));
+  }
+}
+
+/** How deep the character is in immovable bodies, according to some contacts. */
+function depthIn(ptr: i32, contacts: i32, end: i32): f32 {
+  let depth: f32 = 0;
+  for (let at = contacts; at < end; at += CONTACT)
+    if ((load<u32>(ptr + QUERY_HEADER + load<i32>(at) * BODY) & IMMOVABLE) != 0) depth = max(depth, -f(at + 4));
+  return depth;
+}
+
+/** Whether both moves are sure to touch nothing: a convex body lies behind the plane of its nearest point. */
+function isClear(ptr: i32, contacts: i32, end: i32): bool {
+  for (let at = contacts; at < end; at += CONTACT) {
+    const gap = f(at + 4) + dot(ptr + 4, at + 20);
+    if (min(f(at + 4), min(gap, gap + dot(ptr + 16, at + 20))) <= OFFSET) return false;
+    if (!isConvex(ptr + QUERY_HEADER + load<i32>(at) * BODY)) return false;
+  }
+  return true;
 }
 
 /** Moves the character, whose position is at `out`, as far as it gets along a vector, which this frees. */
@@ -278,12 +338,24 @@ function progress(ptr: i32, out: i32): f32 {
 }
 
 export function move(ptr: i32, count: i32): i32 {
-  const out = reserveOutput(2 * MOVED + SCRATCH),
+  const out = reserveOutput(2 * MOVED + SCRATCH + count * CONTACT),
     stepped = out + MOVED,
     scratch = stepped + MOVED,
     probe = ptr + QUERY_HEADER,
     stepHeight = f(ptr + 36);
-  clipBoxes(ptr, count, scratch);
+  const contacts = scratch + SCRATCH,
+    travel = sqrt(dot(ptr + 4, ptr + 4)) + sqrt(dot(ptr + 16, ptr + 16));
+  const end = findContacts(ptr, count, travel + 3 * SKIN, contacts, scratch);
+  // In a corner, leaving one wall can lead into the other.
+  for (let pass = 0; pass < 3; pass++) restrain(ptr, contacts, end);
+  // Most moves touch nothing, and building a world for the controller takes far longer than the rest.
+  if (isClear(ptr, contacts, end)) {
+    for (let i = 0; i < 12; i += 4) store<f32>(out + i, f(probe + 16 + i) + f(ptr + 4 + i) + f(ptr + 16 + i));
+    store<i32>(out + 32, 0);
+    findGround(ptr, count, f(ptr + 40) + SKIN, out, scratch);
+    return MOVED;
+  }
+
   openWorld(0);
   for (let i = 0; i < count; i++) addObstacle(probe + i * BODY);
   // Only a step fills the broad phase.
@@ -296,6 +368,7 @@ export function move(ptr: i32, count: i32): i32 {
   rapier.setSlideAngle(controller, f(ptr + 28));
   if (f(ptr + 4) != 0 || f(ptr + 8) != 0 || f(ptr + 12) != 0)
     slide(controller, vectorAt(ptr + 4), UNYIELDING, out, scratch);
+  removeCrushers(ptr, contacts, end, out);
   memory.copy(stepped, out, 12);
   walk(ptr, count, controller, f(ptr + 40), out, scratch);
 
@@ -309,5 +382,17 @@ export function move(ptr: i32, count: i32): i32 {
   }
   rapier.freeController(controller, 0);
   closeWorld();
+
+  // Whatever the controller has done, other bodies must not have pressed the character deeper into the level.
+  let meetsBody = false;
+  for (let i = 1; i < count; i++) meetsBody = meetsBody || (load<u32>(probe + i * BODY) & IMMOVABLE) == 0;
+  if (!meetsBody) return MOVED;
+  const depthBefore = depthIn(ptr, contacts, end);
+  memory.copy(stepped, probe + 16, 12);
+  memory.copy(probe + 16, out, 12);
+  if (depthIn(ptr, contacts, findContacts(ptr, count, 0, contacts, scratch)) > max(depthBefore, SKIN)) {
+    memory.copy(out, stepped, 12);
+    findGround(ptr, count, f(ptr + 40) + SKIN, out, scratch);
+  }
   return MOVED;
 }

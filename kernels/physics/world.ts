@@ -45,7 +45,8 @@ export let meshCount: i32 = 0;
 export function startWorlds(): void {
   zero = rapier.vector(0, 0, 0);
   identity = rapier.rotation(0, 0, 0, 1);
-  meshes = rapier.malloc(MESHES_MAX << 2, 4);
+  // Their shapes, and then for each whether it is convex.
+  meshes = rapier.malloc(5 * MESHES_MAX, 4);
 }
 
 /** Handles are an index with a generation, which is 0 as long as nothing has been removed. */
@@ -86,6 +87,7 @@ export function addMeshes(at: i32, end: i32): bool {
         ? rapier.convexHull(points, floats)
         : rapier.triangleMesh(points, floats, copyOf(indices, count), count, MESH_FLAGS);
     if (shape == 0) return false;
+    store<bool>(meshes + (MESHES_MAX << 2) + meshCount, count == 0);
     store<i32>(meshes + (meshCount++ << 2), shape);
     at = indices + (count << 2);
   }
@@ -110,6 +112,10 @@ export function shapeOf(at: i32): i32 {
   if ((flags & BALL) != 0) return rapier.ball(f(at + 4));
   if ((flags & CAPSULE) != 0) return rapier.capsule(f(at + 8) - f(at + 4), f(at + 4));
   return rapier.cuboid(f(at + 4), f(at + 8), f(at + 12));
+}
+
+export function isConvex(at: i32): bool {
+  return load<i32>(at + 80) == 0 || load<bool>(meshes + (MESHES_MAX << 2) + load<i32>(at + 80) - 1);
 }
 
 export function dropShape(at: i32, shape: i32): void {

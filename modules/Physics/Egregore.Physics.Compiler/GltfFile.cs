@@ -36,7 +36,9 @@ internal sealed class GltfFile
             inputs.Add(file);
             Require(new FileInfo(file) is { Exists: true, Length: > 0 }, $"{file} is missing or empty.");
             Require((_bytes += new FileInfo(file).Length) <= BytesMax, $"It is larger than {BytesMax >> 20} MiB.");
-            return File.ReadAllBytes(file);
+            var bytes = File.ReadAllBytes(file);
+            Require(!bytes.AsSpan().StartsWith("version https://git-lfs"u8), "It is a pointer. Run git lfs pull.");
+            return bytes;
         }
     }
 

@@ -60,6 +60,8 @@ internal sealed class LevelReader(GltfFile file, BinaryWriter writer, Action<str
                 $"A level can have {NodesMax} nodes, {DepthMax} deep."
             );
             var kind = node["skin"] is null ? Suffix.Match(name).Groups[1].Value.ToLowerInvariant() : "nocol";
+            if (kind == "" && FindMisspelled(name) is { } meant)
+                warn($"{Place}Its name has no known suffix. Did you mean -{meant}?");
             var (world, isSolid) = (
                 TransformOf(node) * parent,
                 kind == "" || Solid.Contains($"|{kind}|", StringComparison.Ordinal)
@@ -75,6 +77,17 @@ internal sealed class LevelReader(GltfFile file, BinaryWriter writer, Action<str
         }
 
         Place = "";
+    }
+
+    /// <summary>A suffix that has the letters of a name's last word, except for one.</summary>
+    private static string? FindMisspelled(string name)
+    {
+        var word = Regex.Match(name, @"(?i)[-_]([a-z]{4,12})([._]\d+)?$").Groups[1].Value.ToLowerInvariant();
+        return Array.Find(["nocol", "colonly", "convcol", "rigid", "kinematic", "sensor", "spawn"], suffix =>
+            word.StartsWith(suffix[0])
+            && suffix.Distinct().Sum(letter => Math.Min(word.Count(letter.Equals), suffix.Count(letter.Equals)))
+                >= Math.Max(word.Length, suffix.Length) - 1
+        );
     }
 
     private void Write(int id, JsonNode node, string name, string kind, Matrix4x4 world)
@@ -150,6 +163,10 @@ internal sealed class LevelReader(GltfFile file, BinaryWriter writer, Action<str
         Require(
             corners.TrueForAll(at => at.Length() < UnitsMax),
             "Its mesh has a vertex that is far away or no number."
+        );
+        Require(
+            isConvex || corners.Count <= 3 * CollisionMesh.TrianglesMax,
+            $"It raises the colliders to {_triangles + (corners.Count / 3)} triangles. {Simplify}"
         );
         if (local.GetDeterminant() < 0)
             corners.Reverse();

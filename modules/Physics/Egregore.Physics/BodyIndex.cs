@@ -40,7 +40,7 @@ public sealed class BodyIndex : IObstacles
     private readonly bool _isFlat;
     private readonly bool _hasGravity;
     private int _reachUnits;
-    private List<TrackedBody>? _ordered;
+    private TrackedBody[]? _ordered;
     private List<TrackedBody>? _sensors;
     private List<(Joint Joint, TrackedBody Body, TrackedBody? Other)>? _joints;
 
@@ -72,7 +72,7 @@ public sealed class BodyIndex : IObstacles
     public IReadOnlyList<(Joint Joint, TrackedBody Body, TrackedBody? Other)> Joints => _joints ??= FindJoints();
 
     /// <summary>All bodies by their tables' names and their keys, an order that all machines share.</summary>
-    public IReadOnlyList<TrackedBody> Ordered =>
+    public TrackedBody[] Ordered =>
         _ordered ??= [.. TablesOf<BodyTable>().SelectMany(table => table.Objects.Select(row => BodyOf(table, row)))];
 
     internal int CountMax { get; }
@@ -212,9 +212,9 @@ public sealed class BodyIndex : IObstacles
     {
         if (_db.Definition.IsRollback)
         {
-            for (var i = 0; i < Ordered.Count; i++)
+            foreach (var body in Ordered)
             {
-                if (_ordered![i].Solid.Bounds.Meets(box) && _ordered[i].SolidAt(0, 0, 0) is { } solid)
+                if (body.Solid.Bounds.Meets(box) && body.SolidAt(0, 0, 0) is { } solid)
                     found.Add(solid);
             }
 

@@ -28,6 +28,9 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
     private const double PushSpeedMin = 0.2;
     private const double ContactSpeedMin = 0.5;
 
+    // A faster player pushes a body a tick later. In units a second.
+    private const double WishSpeedMax = 30;
+
     // The gravity that presses bodies onto the floor of a top-down game.
     private const double FloorGravity = 10;
 
@@ -37,7 +40,10 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
     private readonly Scene _scene = new();
     private readonly List<ReducerCall> _contacts = [];
     private readonly List<Mover> _movers = [];
-    private readonly List<(PeerId Id, KernelBody Shape, Aabb Bounds)> _players = [];
+
+    // Kinematic bodies that are far from all dynamic ones. They do not need the kernel.
+    private readonly List<TrackedBody> _gliders = [];
+    private readonly List<(PeerId Id, Aabb Bounds)> _players = [];
     private readonly List<BlockBounds> _regions = [];
 
     // The indices of the scene's bodies, and what each stands for: a TrackedBody, a PeerId or a level's Solid.
@@ -51,28 +57,43 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
         _scene.Clear();
         _contacts.Clear();
         _movers.Clear();
+        _gliders.Clear();
         _players.Clear();
         _indices.Clear();
         _sources.Clear();
         var bodies = index.Ordered;
-        if (bodies.Count == 0)
+        if (bodies.Length == 0)
             return _contacts;
-        for (var i = 0; i < bodies.Count; i++)
+        var hasDynamic = Array.Exists(bodies, static body => body.IsDynamic);
+        foreach (var body in bodies)
         {
-            if (!bodies[i].Body.IsAsleep)
-                AddMover(bodies[i], isWoken: false);
+            if (body.Body.IsAsleep)
+                continue;
+            if (body.IsDynamic || body.Body.Tag != 0 || (hasDynamic && MayMeetDynamic(body, bodies)))
+                AddMover(body, isWoken: false);
+            else
+                _gliders.Add(body);
         }
 
-        foreach (var player in _colliding is null ? [] : ctx.Players())
+        foreach (var player in _colliding is null || !(hasDynamic || index.SensorCount > 0) ? [] : ctx.Players())
             AddPlayer(player, ctx.State(player), bodies);
         AddProbes(bodies, new MotionClock(motion.TickRateHz).TickAt(ctx.WorldTimeMs));
         // The list grows, so that an impact passes through a whole row of bodies.
         for (var i = 0; i < _movers.Count; i++)
             AddReached(_movers[i], bodies);
-        if (_movers.Count == 0)
-            return _contacts;
-        AddObstacles(ctx, bodies);
-        Solve(ctx);
+        if (_movers.Count > 0)
+        {
+            AddObstacles(ctx, bodies);
+            Solve(ctx);
+        }
+
+        foreach (var glider in _gliders)
+        {
+            Glide(ctx, glider);
+            if (glider is { IsDeleted: false, Body.IsAsleep: false })
+                index.Sense(glider, _contacts);
+        }
+
         foreach (var mover in _movers)
         {
             if (mover.Tracked is { IsDeleted: false, Body.IsAsleep: false })
@@ -80,6 +101,41 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
         }
 
         return _contacts;
+    }
+
+    private bool MayMeetDynamic(TrackedBody body, TrackedBody[] bodies)
+    {
+        var turning = new Vec(body.Body.Spin).Length * new Vec(body.Body.Size).Length / 2;
+        var speed = new Vec(body.Body.Velocity).Length + turning + _around.Options.SpeedMax;
+        var reach = body.Solid.Bounds.Grown((2 * Margin) + (speed * _seconds));
+        foreach (var other in bodies)
+        {
+            if (other.IsDynamic && other.Solid.Bounds.Meets(reach))
+                return true;
+        }
+
+        return false;
+    }
+
+    private void Glide(ReducerContext ctx, TrackedBody tracked)
+    {
+        var body = tracked.Body;
+        var centre = body.Centre + (new Vec(tracked.Solid.Shape.Velocity).Limited(_around.Options.SpeedMax) * _seconds);
+        var spin = new Vec(tracked.Solid.Shape.Spin);
+        var rotation = spin.IsZero
+            ? body.Rotation
+            : body.Rotation.Then(Rotation.FromAxis(spin, spin.Length * _seconds));
+        Write(ctx, tracked, Moved(body, centre, rotation));
+    }
+
+    private void Write(ReducerContext ctx, TrackedBody tracked, in RigidBody body) =>
+        tracked.Kind.Write(ctx, tracked.Row, body with { MovedAtMs = ctx.WorldTimeMs }, _around.IsLost(body.At));
+
+    /// <summary>A kinematic body in a new pose.</summary>
+    private static RigidBody Moved(in RigidBody body, Vec centre, Rotation rotation)
+    {
+        var isStill = new Vec(body.Velocity).IsZero && new Vec(body.Spin).IsZero;
+        return body.With(body.At, rotation, body.Velocity, body.Spin, isStill).WithCentre(centre);
     }
 
     private Mover AddMover(TrackedBody body, bool isWoken)
@@ -105,17 +161,21 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
         return _indices[source] = _scene.Add(shape, mesh);
     }
 
-    private void AddPlayer(PeerId player, ReadOnlySpan<byte> state, IReadOnlyList<TrackedBody> bodies)
+    private void AddPlayer(PeerId player, ReadOnlySpan<byte> state, TrackedBody[] bodies)
     {
         index.Sense(player, state, _contacts);
-        var (box, wish) = (_colliding!.BoxOf(state), _colliding.WishOf(state));
-        var (bounds, travel) = (KernelBody.BoundsOf(box), Margin + (new Vec(wish).Length * _seconds));
-        _players.Add((player, KernelBody.OfPlayer(_colliding, state, _around.IsFlat), bounds));
-        bounds = bounds.Grown(travel);
-        for (var i = 0; i < bodies.Count; i++)
+        var box = _colliding!.BoxOf(state);
+        var bounds = KernelBody.BoundsOf(box);
+        _players.Add((player, bounds));
+        var reach = bounds.Grown(Margin + (WishSpeedMax * _seconds));
+        for (var i = 0; i < bodies.Length; i++)
         {
             var body = bodies[i];
-            if (!body.Solid.Bounds.Meets(bounds) || !body.StopsPlayers || !body.Body.IsDynamic)
+            if (!body.IsDynamic || !body.Solid.Bounds.Meets(reach) || !body.StopsPlayers)
+                continue;
+            var wish = _colliding.WishOf(state);
+            var travel = Margin + (new Vec(wish).Length * _seconds);
+            if (!body.Solid.Bounds.Meets(bounds.Grown(travel)))
                 continue;
             if (body.Body.Tag != 0 && motion is Character)
                 AddMover(body, isWoken: true);
@@ -134,7 +194,7 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
     {
         var (direction, speed) = (new Vec(push).Normalized(), new Vec(push).Length);
         var mover = AddMover(body, isWoken: false);
-        ref var shape = ref _scene.Bodies[mover.Index];
+        ref var shape = ref _scene[mover.Index];
         var pushedSpeed = speed / (1 + body.Body.Mass);
         var added = pushedSpeed - new Vec(shape.Velocity).Dot(direction);
         if (pushedSpeed >= PushSpeedMin && added > 0)
@@ -149,12 +209,12 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
         mover.IsPushed = true;
     }
 
-    private void AddProbes(IReadOnlyList<TrackedBody> bodies, long tick)
+    private void AddProbes(TrackedBody[] bodies, long tick)
     {
         var period = Math.Max(1, ProbeMs * motion.TickRateHz / 1_000);
-        for (var i = (int)(tick % period); _around.Gravity > 0 && i < bodies.Count; i += period)
+        for (var i = (int)(tick % period); _around.Gravity > 0 && i < bodies.Length; i += period)
         {
-            if (bodies[i].Body.IsDynamic)
+            if (bodies[i].IsDynamic)
                 AddMover(bodies[i], isWoken: false);
         }
 
@@ -166,12 +226,12 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
     }
 
     /// <summary>Adds the bodies that are joined to a mover, and the sleeping ones that it may hit.</summary>
-    private void AddReached(Mover mover, IReadOnlyList<TrackedBody> bodies)
+    private void AddReached(Mover mover, TrackedBody[] bodies)
     {
-        var (tracked, shape) = (mover.Tracked, _scene.Bodies[mover.Index]);
+        var (tracked, shape) = (mover.Tracked, _scene[mover.Index]);
         var (speed, spin) = (new Vec(shape.Velocity).Length, new Vec(shape.Spin).Length);
         var turning = tracked.Body.Shape == BodyShape.Sphere ? 0 : spin * new Vec(tracked.Body.Size).Length / 2;
-        var isMoving = mover.IsWoken || (tracked.Body.IsDynamic ? !IsSlow(speed, spin) : speed + spin > 0);
+        var isMoving = mover.IsWoken || (tracked.IsDynamic ? !IsSlow(speed, spin) : speed + spin > 0);
         mover.Bounds = tracked.Solid.Bounds.Grown(
             Margin + ((speed + turning + (_around.Gravity * _seconds)) * _seconds)
         );
@@ -191,12 +251,12 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
             }
         }
 
-        for (var i = 0; isMoving && i < bodies.Count; i++)
+        for (var i = 0; isMoving && i < bodies.Length; i++)
         {
             var other = bodies[i];
             if (
-                other.Solid.Bounds.Meets(mover.Bounds)
-                && other.Body is { IsAsleep: true, IsDynamic: true }
+                other is { IsDynamic: true, Body.IsAsleep: true }
+                && other.Solid.Bounds.Meets(mover.Bounds)
                 && KernelBody.Collide(shape.Groups, other.Solid.Shape.Groups)
             )
             {
@@ -205,25 +265,26 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
         }
     }
 
-    private void AddObstacles(ReducerContext ctx, IReadOnlyList<TrackedBody> bodies)
+    private void AddObstacles(ReducerContext ctx, TrackedBody[] bodies)
     {
         _regions.Clear();
         foreach (var mover in _movers)
         {
-            if (!mover.Tracked.Body.IsDynamic)
+            if (!mover.Tracked.IsDynamic)
                 continue;
-            for (var i = 0; i < bodies.Count; i++)
+            for (var i = 0; i < bodies.Length; i++)
             {
                 if (bodies[i].Solid is var solid && solid.Bounds.Meets(mover.Bounds))
                     Add(bodies[i], solid.Shape.Fixed(), solid.Mesh);
             }
 
-            foreach (var (player, shape, bounds) in _players)
+            foreach (var (player, bounds) in _players)
             {
                 if (!bounds.Meets(mover.Bounds))
                     continue;
+                var shape = KernelBody.OfPlayer(_colliding!, ctx.State(player), _around.IsFlat);
                 Add(player, shape, null);
-                _scene.Bodies[mover.Index].PassIfInside(shape);
+                _scene[mover.Index].PassIfInside(shape);
             }
 
             _scene.Found.Clear();
@@ -281,17 +342,7 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
         foreach (var mover in _movers)
         {
             if (After(mover, results[mover.Index]) is { } body)
-            {
-                mover.Tracked.Kind.Write(
-                    ctx,
-                    mover.Tracked.Row,
-                    body with
-                    {
-                        MovedAtMs = ctx.WorldTimeMs,
-                    },
-                    _around.IsLost(body.At)
-                );
-            }
+                Write(ctx, mover.Tracked, body);
         }
 
         foreach (var (body, other, speed, normal) in impacts)
@@ -317,11 +368,7 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
     {
         var (body, centre) = (mover.Tracked.Body, new Vec(result.At));
         if (!body.IsDynamic)
-        {
-            var isStill = body.Velocity == default && body.Spin == default;
-            return body.With(body.At, result.Rotation, body.Velocity, body.Spin, isStill).WithCentre(centre);
-        }
-
+            return Moved(body, centre, result.Rotation);
         var (velocity, spin) = (new Vec(result.Velocity).Limited(_around.Options.SpeedMax), new Vec(result.Spin));
         var isSlow = IsSlow(velocity.Length, spin.Length) && !mover.IsWoken;
         if (body.IsAsleep && isSlow && !mover.IsPushed)

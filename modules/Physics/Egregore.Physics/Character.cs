@@ -280,8 +280,7 @@ public sealed class Character : Motion<CharacterState, CharacterInput>, ICollidi
     }
 
     /// <inheritdoc/>
-    protected override Position Position(in CharacterState state) =>
-        Egregore.Position.FromRaw((state.FineX + 8) >> 4, (state.FineY + 8) >> 4, (state.FineZ + 8) >> 4);
+    protected override Position Position(in CharacterState state) => state.Position;
 
     private static Vector2 SlopeOf(double degrees) =>
         new((float)(degrees * Math.PI / 180), (float)DeterministicMath.Cos(degrees * Math.PI / 180));

@@ -23,9 +23,15 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
     // A body that comes slower than this only moves the character aside. A faster one also throws it.
     private const double ThrowSpeed = 1;
 
+    // How far the kernel moves a character out of the level's solids in a tick.
+    private const double Ejection = 0.25;
+
+    private const uint WallGroups = (KernelBody.Walls << 16) | 0xFFFF;
+
     private readonly double _seconds = 1.0 / character.TickRateHz;
-    private readonly bool _wasGrounded = state.IsGrounded;
-    private int _firstBody;
+    private readonly CharacterState _start = state;
+
+    // The scene has the character, the bodies, the other players and the level's solids, in that order.
     private int _firstPlayer;
 
     public Vec Feet { get; private set; } = state.Feet;
@@ -38,28 +44,36 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
 
     public void Run(in StepContext step)
     {
-        var scene = Gather(step);
-        var forced = Yield(scene).Limited(Character.ForcedSpeedMax * _seconds);
+        var scene = Scene.Begin();
+        scene.Add(character.CapsuleAt(Feet));
+        var from = new Vec(scene[0].At);
+        var box = Aabb.Around(from, new Vec(scene[0].Half));
+        var forced = _start.IsGrounded ? default : Ground.Level * _seconds;
+        AddBodies(scene, step, box);
+        if (AddPlayers(scene, step, out var apart) || _firstPlayer > 1)
+            forced = Yield(scene, forced);
+        forced = (forced + apart.Limited(SeparationSpeed * _seconds)).Limited(Character.ForcedSpeedMax * _seconds);
         // The mean of the velocities before and after the tick gives the same jump at any tick rate.
         var fall = IsGrounded ? 0 : character.Gravity * _seconds;
         var own = (Velocity - new Vec(0, fall / 2, 0)) * _seconds;
         Velocity -= new Vec(0, fall, 0);
-        var from = new Vec(scene.Bodies[0].At);
         var climb = IsGrounded ? character.StepHeight : 0;
         var depth = IsGrounded ? Math.Max(climb, own.Length * character.Slope.X * 2) + Skin : Skin;
+        character.Level.Collect(box.Grown(forced.Length + own.Length + depth + Ejection + Contact), scene.Found);
+        AddFound(scene);
         var moved = scene.Move(forced, own, character.Slope, climb, depth, out var walls);
         var by = new Vec(moved.At) - from;
         foreach (var wall in walls)
             Stop(new Vec(wall), (by - forced) * (1 / _seconds));
         Feet += by;
         var lands = moved.Ground != 0 && moved.GroundNormal.Y >= character.Slope.Y;
-        IsGrounded = lands && (IsGrounded || Velocity.Y <= Math.Max(0, scene.Bodies[moved.Ground].Velocity.Y));
+        IsGrounded = lands && (IsGrounded || Velocity.Y <= Math.Max(0, scene[moved.Ground].Velocity.Y));
         if (!IsGrounded)
             return;
         // Ignoring a smaller gap lets a character who stands still keep its state.
         Land(Math.Abs(moved.Drop) > 0.001 ? Feet.Y - moved.Drop : Feet.Y);
-        if (moved.Ground >= _firstBody && moved.Ground < _firstPlayer)
-            Ground = Travel(scene.Bodies[moved.Ground], Feet) * (1 / _seconds);
+        if (moved.Ground < _firstPlayer)
+            Ground = Travel(scene[moved.Ground], Feet) * (1 / _seconds);
     }
 
     public void Land(double height) =>
@@ -71,81 +85,91 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
             .AsBytes(new ReadOnlySpan<KernelBody>(in left.Shape))
             .SequenceCompareTo(MemoryMarshal.AsBytes(new ReadOnlySpan<KernelBody>(in right.Shape)));
 
-    private static void AddFound(Scene scene, bool isSorted)
+    private static void AddFound(Scene scene)
     {
-        if (!isSorted && scene.Found.Count > 1)
-            scene.Found.Sort(Compare);
-        foreach (var solid in scene.Found)
+        for (var i = 0; i < scene.Found.Count; i++)
         {
+            var solid = scene.Found[i];
             if ((solid.Shape.Groups & KernelBody.Players) != 0)
-                scene.Add(solid.Shape with { Groups = (KernelBody.Walls << 16) | 0xFFFF }, solid.Mesh);
+                scene[scene.Add(solid.Shape, solid.Mesh)].Groups = WallGroups;
         }
 
         scene.Found.Clear();
     }
 
-    /// <summary>The character, and then the solids, the bodies and the players that it may reach.</summary>
-    private Scene Gather(in StepContext step)
+    private static void AddSorted(Scene scene)
     {
-        var scene = Scene.Begin();
-        var capsule = character.CapsuleAt(Feet);
-        scene.Add(capsule);
-        var reach = character.StepHeight + Contact + (((2 * Velocity.Length) + Character.ForcedSpeedMax) * _seconds);
-        var box = Aabb.Around(new Vec(capsule.At), new Vec(capsule.Half)).Grown(reach);
-        character.Level.Collect(box, scene.Found);
-        AddFound(scene, isSorted: true);
+        if (scene.Found.Count > 1)
+            scene.Found.Sort(Compare);
+        AddFound(scene);
+    }
 
-        _firstBody = scene.Bodies.Length;
+    /// <summary>How far it may move in this tick, if others force it at a speed.</summary>
+    private readonly double ReachAt(double forcedSpeed) =>
+        character.StepHeight + Contact + (((2 * Velocity.Length) + forcedSpeed) * _seconds);
+
+    private void AddBodies(Scene scene, in StepContext step, in Aabb box)
+    {
         if (step.Obstacles is BodyIndex index)
-            index.CollectFor(box, step.TimeMs, scene.Found);
-        AddFound(scene, isSorted: false);
+            index.CollectFor(box.Grown(ReachAt(Character.ForcedSpeedMax)), step.TimeMs, scene.Found);
+        AddSorted(scene);
+        _firstPlayer = scene.Count;
+    }
 
-        _firstPlayer = scene.Bodies.Length;
-        var avatars = character.SolidPlayers ? step.Avatars : null;
-        box = box.Grown(character.Height);
-        for (var i = 0; i < avatars?.Count; i++)
+    /// <summary>Adds the players that it may reach. Returns whether one is near enough to push it.</summary>
+    /// <remarks>Those that it overlaps do not stop it. They only give it the direction <c>apart</c>.</remarks>
+    private readonly bool AddPlayers(Scene scene, in StepContext step, out Vec apart)
+    {
+        apart = default;
+        if (!character.SolidPlayers || step.Avatars is not { } avatars)
+            return false;
+        var forcedSpeed = _firstPlayer > 1 ? Character.ForcedSpeedMax : Ground.Length + SeparationSpeed;
+        var (width, reach, touches) = (2 * character.Radius, ReachAt(forcedSpeed) + Ejection, false);
+        // Most players are far away, and integers rule them out fastest.
+        var (x, z, fineReach) = (_start.FineX, _start.FineZ, DeterministicMath.ToInt((width + reach) * 4096));
+        for (var i = 0; i < avatars.Count; i++)
         {
-            var other = avatars.StateAt(i, out var player);
-            if (
-                other.IsEmpty
-                || MemoryMarshal.Read<CharacterState>(other).Feet is var feet && !box.Meets(new(feet, feet))
-                || player == step.Player
-            )
+            var bytes = avatars.StateAt(i, out var player);
+            if (bytes.IsEmpty)
+                continue;
+            var other = MemoryMarshal.Read<CharacterState>(bytes);
+            if (Math.Abs((long)other.FineX - x) > fineReach || Math.Abs((long)other.FineZ - z) > fineReach)
+                continue;
+            var offset = other.Feet - Feet;
+            var gap = offset.Level.Length - width;
+            if (gap > reach || Math.Abs(offset.Y) > character.Height + reach || player == step.Player)
+                continue;
+            var above = Math.Max(0, Math.Abs(offset.Y) - (character.Height - Skin - width));
+            if (new Vec(offset.X, above, offset.Z).Length < width - (Skin / 2))
             {
+                // At the same spot, each takes a direction of its own.
+                var angle = (ushort)step.Player.Low;
+                apart -= (
+                    offset.Level.IsZero ? new(IntegerMath.Cos(angle), 0, IntegerMath.Sin(angle)) : offset.Level
+                ).Normalized();
                 continue;
             }
-            var shape = character.CapsuleAt(feet) with
-            {
-                Velocity = character.WishOf(other).ToFloats(),
-                Groups = uint.MaxValue,
-            };
+
+            var shape = character.CapsuleAt(other.Feet);
+            (shape.Velocity, shape.Groups) = (character.WishOf(bytes).ToFloats(), uint.MaxValue);
             scene.Found.Add(new Solid { Shape = shape });
+            touches |= gap < Contact;
         }
 
-        AddFound(scene, isSorted: false);
-        return scene;
+        AddSorted(scene);
+        return touches;
     }
 
     /// <summary>Returns the move that others force on the character, and takes on their pushes.</summary>
-    private Vec Yield(Scene scene)
+    private Vec Yield(Scene scene, Vec carried)
     {
-        var (carried, hasCarrier) = (_wasGrounded ? default : Ground.Level * _seconds, false);
-        var touching = scene.Touch(
-            _firstBody == _firstPlayer ? Contact : Contact + (Character.ForcedSpeedMax * _seconds)
-        );
+        var hasCarrier = false;
+        var touching = scene.Touch(_firstPlayer == 1 ? Contact : Contact + (Character.ForcedSpeedMax * _seconds));
         foreach (var (index, distance, _, normal) in touching)
         {
-            if (
-                !_wasGrounded
-                || hasCarrier
-                || index < _firstBody
-                || index >= _firstPlayer
-                || normal.Y < character.Slope.Y
-            )
-            {
+            if (!_start.IsGrounded || hasCarrier || index >= _firstPlayer || normal.Y < character.Slope.Y)
                 continue;
-            }
-            var travel = Travel(scene.Bodies[index], Feet);
+            var travel = Travel(scene[index], Feet);
             if (distance + travel.Dot(new Vec(normal)) > Contact || travel.IsZero)
                 continue;
             (carried, hasCarrier) = (travel, true);
@@ -159,30 +183,25 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
             var gap = distance + forced.Dot(normal);
             if (index >= _firstPlayer)
             {
-                forced += MeetPlayer(scene, index, distance, normal);
+                MeetPlayer(scene, index, distance, normal);
             }
-            else if (index < _firstBody ? distance < Skin / 2 : gap < Skin / 2)
+            else if (gap < Skin / 2)
             {
-                forced += normal * Math.Max(0, Skin - gap);
-                if (index >= _firstBody)
-                    MeetBody(scene, index, new Vec(point), normal, carried);
+                forced += normal * (Skin - gap);
+                MeetBody(scene, index, new Vec(point), normal, carried);
+                if (distance < 0)
+                    Release(scene, index);
             }
         }
 
         return forced;
     }
 
-    private Vec MeetPlayer(Scene scene, int index, double distance, Vec normal)
+    private void MeetPlayer(Scene scene, int index, double distance, Vec normal)
     {
         var away = normal.Level.Length > 0.01 ? normal.Level.Normalized() : Vec.Axis(0);
-        if (distance < -Skin / 2)
-        {
-            scene.Bodies[index].Groups = 0;
-            return away * (SeparationSpeed * _seconds);
-        }
-
         // Both have the same mass, so together they move at the mean of what they want.
-        var push = new Vec(scene.Bodies[index].Velocity).Dot(away);
+        var push = new Vec(scene[index].Velocity).Dot(away);
         var speed = (push + Math.Min(0, wish.Dot(away))) / 2;
         if (
             distance < Contact + (push * _seconds / 2)
@@ -192,12 +211,11 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
         {
             Velocity += away * (speed - Velocity.Dot(away));
         }
-        return default;
     }
 
     private void MeetBody(Scene scene, int index, Vec point, Vec normal, Vec carried)
     {
-        var speed = (Travel(scene.Bodies[index], point) - carried).Dot(normal) / _seconds;
+        var speed = (Travel(scene[index], point) - carried).Dot(normal) / _seconds;
         if (speed > 0)
             Release(scene, index);
         if (speed > ThrowSpeed && speed > Velocity.Dot(normal) && normal.Y < character.Slope.Y)
@@ -205,7 +223,7 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
     }
 
     /// <summary>Makes a body stop only the character's own move.</summary>
-    private static void Release(Scene scene, int index) => scene.Bodies[index].Groups = 0x1_FFFF;
+    private static void Release(Scene scene, int index) => scene[index].Groups = 0x1_FFFF;
 
     /// <summary>Removes the part of the velocity that a wall or a ceiling has stopped.</summary>
     private void Stop(Vec normal, Vec achieved)

@@ -72,6 +72,9 @@ public readonly record struct CharacterState(
     CharacterButtons UsedButtons = CharacterButtons.None
 )
 {
+    /// <summary>The point under the middle of its feet.</summary>
+    public Position Position => Position.FromRaw((FineX + 8) >> 4, (FineY + 8) >> 4, (FineZ + 8) >> 4);
+
     /// <summary>Whether it stands on something.</summary>
     public bool IsGrounded => AirMs == 0;
 

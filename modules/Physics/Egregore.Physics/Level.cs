@@ -65,7 +65,7 @@ public sealed class Level
     /// <summary>The meshes that its solids and the game's bodies can have.</summary>
     public IReadOnlyList<CollisionMesh> Meshes { get; }
 
-    /// <summary>Where the feet of a new <see cref="Character"/> are put. Default: the origin.</summary>
+    /// <summary>Where the feet of a new <see cref="Character"/> are put. Without any, at the origin.</summary>
     public IReadOnlyList<Position> Spawns { get; init; } = [];
 
     /// <summary>Its triggers. Return them from the game's <c>Areas</c>. Default: none.</summary>

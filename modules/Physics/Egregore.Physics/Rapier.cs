@@ -33,13 +33,14 @@ internal sealed class Rapier
     private int _triangles;
 
     /// <summary>Returns an instance that has the meshes of some bodies, and writes their numbers into these.</summary>
-    public static Rapier With(Span<KernelBody> bodies, List<CollisionMesh?> meshes)
+    public static Rapier With(Scene scene, List<(int Body, CollisionMesh Mesh)> meshes)
     {
-        if (s_own is null || s_own._numbers.Count > KeptMeshesMax || s_own._triangles > KeptTrianglesMax)
-            s_own = new();
-        for (var i = 0; i < bodies.Length; i++)
-            bodies[i].Mesh = meshes[i] is { } mesh ? s_own.NumberOf(mesh) : 0;
-        return s_own;
+        var own = s_own;
+        if (own is null || own._numbers.Count > KeptMeshesMax || own._triangles > KeptTrianglesMax)
+            s_own = own = new();
+        for (var i = 0; i < meshes.Count; i++)
+            scene[meshes[i].Body].Mesh = own.NumberOf(meshes[i].Mesh);
+        return own;
     }
 
     public static void Write(CollisionMesh mesh, ArrayBufferWriter<byte> to)
@@ -50,11 +51,11 @@ internal sealed class Rapier
     }
 
     /// <summary>Returns the output, which is valid until the next call.</summary>
-    public ReadOnlySpan<byte> Call(ArrayBufferWriter<byte> input, int outputBytesMax)
+    public ReadOnlySpan<byte> Call(Span<byte> input, int outputBytesMax)
     {
         if (_output.Length < outputBytesMax)
             _output = new byte[2 * outputBytesMax];
-        if (_kernel(MemoryMarshal.AsMemory(input.WrittenMemory).Span, _output, FuelMax) is >= 0 and var length)
+        if (_kernel(input, _output, FuelMax) is >= 0 and var length)
             return _output.AsSpan(0, length);
         s_own = null;
         throw new InvalidOperationException(
@@ -81,7 +82,7 @@ internal sealed class Rapier
         var input = new ArrayBufferWriter<byte>();
         input.Write(MemoryMarshal.AsBytes<int>([DefineCall]));
         Write(mesh, input);
-        Call(input, 0);
+        Call(MemoryMarshal.AsMemory(input.WrittenMemory).Span, 0);
         _triangles += mesh.Indices.Length / 3;
         return _numbers[mesh] = _numbers.Count + 1;
     }

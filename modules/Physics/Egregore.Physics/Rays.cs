@@ -119,7 +119,7 @@ public static class Rays
     private static bool IsRewound(ReducerContext ctx) =>
         ctx.Db.Definition is { IsRollback: false, Motion.RewindMs: > 0 } && !ctx.Sender.IsNone;
 
-    /// <summary>How far from a ray the position of a player can be whom it hits.</summary>
+    /// <summary>The greatest distance between a player's position and a ray that hits the player.</summary>
     private static double RadiusOfPlayers(ReducerContext ctx)
     {
         const int SizeMax = 12;

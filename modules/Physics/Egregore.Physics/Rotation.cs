@@ -29,8 +29,7 @@ public readonly record struct Rotation(float X, float Y, float Z, float W)
     /// <summary>A rotation about an axis, anticlockwise as seen from the axis' tip.</summary>
     /// <param name="axis">A direction of any length but 0.</param>
     /// <param name="radians">The angle.</param>
-    public static Rotation FromAxis(Position axis, double radians) =>
-        Of(new Vec(axis).Normalized() * DeterministicMath.Sin(radians / 2), DeterministicMath.Cos(radians / 2));
+    public static Rotation FromAxis(Position axis, double radians) => FromAxis(new Vec(axis), radians);
 
     /// <summary>This rotation, followed by another.</summary>
     public Rotation Then(Rotation next) =>
@@ -41,6 +40,9 @@ public readonly record struct Rotation(float X, float Y, float Z, float W)
 
     /// <summary>Rotates an offset or a direction.</summary>
     public Position Rotate(Position offset) => Rotate(new Vec(offset)).ToPosition();
+
+    internal static Rotation FromAxis(Vec axis, double radians) =>
+        Of(axis.Normalized() * DeterministicMath.Sin(radians / 2), DeterministicMath.Cos(radians / 2));
 
     internal Vec Rotate(Vec offset)
     {

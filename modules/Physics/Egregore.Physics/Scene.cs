@@ -14,6 +14,8 @@ namespace Egregore.Physics;
 public sealed class Scene
 {
     private const int Version = 2;
+    private const int BodyBytes = 88;
+    private const int QueryBytes = 48;
     private const int CastCall = 0x51000002;
     private const int TouchCall = 0x51000003;
     private const int MoveCall = 0x51000004;
@@ -24,14 +26,21 @@ public sealed class Scene
     [ThreadStatic]
     private static Scene? s_scratch;
 
-    private readonly List<KernelBody> _bodies = [];
-    private readonly List<CollisionMesh?> _meshes = [];
+    private readonly List<(int Body, CollisionMesh Mesh)> _meshes = [];
     private readonly List<short> _blocks = [];
     private readonly List<KernelJoint> _joints = [];
     private readonly ArrayBufferWriter<byte> _input = new();
 
+    // The first element is room for a query's header, so that a query copies nothing.
+    private KernelBody[] _bodies = new KernelBody[32];
+
+    /// <summary>The number of bodies.</summary>
+    public int Count { get; private set; }
+
     /// <summary>The bodies, in the order in which they were added.</summary>
-    public Span<KernelBody> Bodies => CollectionsMarshal.AsSpan(_bodies);
+    public Span<KernelBody> Bodies => new(_bodies, 1, Count);
+
+    internal ref KernelBody this[int index] => ref _bodies[index + 1];
 
     /// <summary>Room for a search.</summary>
     internal List<Solid> Found { get; } = [];
@@ -39,9 +48,12 @@ public sealed class Scene
     /// <summary>Adds a body, and returns its index.</summary>
     public int Add(in KernelBody body, CollisionMesh? mesh = null)
     {
-        _bodies.Add(body);
-        _meshes.Add(mesh);
-        return _bodies.Count - 1;
+        if (Count + 1 == _bodies.Length)
+            Array.Resize(ref _bodies, 2 * _bodies.Length);
+        _bodies[Count + 1] = body;
+        if (mesh is not null)
+            _meshes.Add((Count, mesh));
+        return Count++;
     }
 
     /// <summary>Adds a box of solid blocks, within 32,767 units of the origin.</summary>
@@ -85,11 +97,11 @@ public sealed class Scene
     /// <summary>Encodes a task that any helper can compute, because it contains its meshes.</summary>
     public byte[] ToTask(in KernelStep step)
     {
-        List<CollisionMesh> distinct = [.. _meshes.OfType<CollisionMesh>().Distinct()];
+        List<CollisionMesh> distinct = [.. _meshes.Select(static one => one.Mesh).Distinct()];
         var meshes = new ArrayBufferWriter<byte>();
         distinct.ForEach(mesh => Rapier.Write(mesh, meshes));
-        for (var i = 0; i < _bodies.Count; i++)
-            Bodies[i].Mesh = _meshes[i] is { } mesh ? distinct.IndexOf(mesh) + 1 : 0;
+        foreach (var (body, mesh) in _meshes)
+            this[body].Mesh = distinct.IndexOf(mesh) + 1;
         WriteTask(step, meshes.WrittenSpan);
         return _input.WrittenSpan.ToArray();
     }
@@ -106,7 +118,7 @@ public sealed class Scene
 
     internal void Clear()
     {
-        _bodies.Clear();
+        Count = 0;
         _meshes.Clear();
         _blocks.Clear();
         _joints.Clear();
@@ -117,11 +129,12 @@ public sealed class Scene
     internal ReadOnlySpan<BodyResult> Step(in KernelStep step, out ReadOnlySpan<Impact> impacts)
     {
         const int HeaderBytes = 32;
-        var rapier = Rapier.With(Bodies, _meshes);
+        var rapier = Rapier.With(this, _meshes);
         WriteTask(step, []);
-        var output = rapier.Call(_input, HeaderBytes + (56 * _bodies.Count) + (20 * step.ImpactsMax))[HeaderBytes..];
-        impacts = MemoryMarshal.Cast<byte, Impact>(output[(56 * _bodies.Count)..]);
-        return MemoryMarshal.Cast<byte, BodyResult>(output[..(56 * _bodies.Count)]);
+        var input = MemoryMarshal.AsMemory(_input.WrittenMemory).Span;
+        var output = rapier.Call(input, HeaderBytes + (56 * Count) + (20 * step.ImpactsMax))[HeaderBytes..];
+        impacts = MemoryMarshal.Cast<byte, Impact>(output[(56 * Count)..]);
+        return MemoryMarshal.Cast<byte, BodyResult>(output[..(56 * Count)]);
     }
 
     /// <summary>The first body on a line; empty if there is none.</summary>
@@ -146,7 +159,9 @@ public sealed class Scene
             }
         );
 
-    /// <summary>Moves the first body as a character: first as others force it to, and then by itself.</summary>
+    /// <summary>
+    /// Moves the first body as a character: out of immovable bodies and as others force it to, and then by itself.
+    /// </summary>
     /// <param name="forced">Only walls and players stop this move.</param>
     /// <param name="own">Its own move.</param>
     /// <param name="slope">The angle of the steepest slope that it climbs, and its cosine.</param>
@@ -178,16 +193,14 @@ public sealed class Scene
         return moved;
     }
 
-    private float ReachOfFirst(double travel) => (float)(new Vec(_bodies[0].Half).Length + travel + 1);
+    private float ReachOfFirst(double travel) => (float)(this[0].Half.X + this[0].Half.Y + this[0].Half.Z + travel + 1);
 
     private ReadOnlySpan<T> Query<T>(QueryHeader header)
         where T : unmanaged
     {
-        var rapier = Rapier.With(Bodies, _meshes);
-        _input.ResetWrittenCount();
-        Write(new ReadOnlySpan<QueryHeader>(in header));
-        Write<KernelBody>(Bodies);
-        return MemoryMarshal.Cast<byte, T>(rapier.Call(_input, 256 + (32 * _bodies.Count)));
+        var input = MemoryMarshal.AsBytes(new Span<KernelBody>(_bodies, 0, Count + 1))[(BodyBytes - QueryBytes)..];
+        MemoryMarshal.Write(input, header);
+        return MemoryMarshal.Cast<byte, T>(Rapier.With(this, _meshes).Call(input, 256 + (32 * Count)));
     }
 
     private void WriteTask(in KernelStep step, ReadOnlySpan<byte> meshes)
@@ -195,21 +208,11 @@ public sealed class Scene
         _input.ResetWrittenCount();
         Write([Version, step.Steps]);
         Write([step.StepSeconds, 0, -step.Gravity, 0, 1, BlockFriction, 0]);
-        Write([
-            _blocks.Count / 6,
-            _bodies.Count,
-            0,
-            0,
-            0,
-            step.ImpactsMax,
-            step.IsFlat ? 3 : 2,
-            _joints.Count,
-            meshes.Length,
-        ]);
+        Write([_blocks.Count / 6, Count, 0, 0, 0, step.ImpactsMax, step.IsFlat ? 3 : 2, _joints.Count, meshes.Length]);
         Write<short>(CollectionsMarshal.AsSpan(_blocks));
         Write<KernelBody>(Bodies);
         foreach (var joint in _joints)
-            Write([joint with { Other = joint.Other < 0 ? _bodies.Count : joint.Other }]);
+            Write([joint with { Other = joint.Other < 0 ? Count : joint.Other }]);
         Write(meshes);
     }
 

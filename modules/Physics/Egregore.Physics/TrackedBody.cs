@@ -21,6 +21,7 @@ public sealed class TrackedBody(Table table, object row, Surroundings surroundin
     private long _solidSinceMs = long.MaxValue;
 
     private readonly Solid _solid = new();
+    private RigidBody _body;
     private bool _isSolidStale;
 
     public Table Table => table;
@@ -29,7 +30,9 @@ public sealed class TrackedBody(Table table, object row, Surroundings surroundin
 
     public object Row { get; private set; } = row;
 
-    public RigidBody Body { get; private set; }
+    public ref readonly RigidBody Body => ref _body;
+
+    public bool IsDynamic { get; private set; }
 
     public bool IsDeleted { get; internal set; }
 
@@ -58,7 +61,7 @@ public sealed class TrackedBody(Table table, object row, Surroundings surroundin
     {
         if (Kind.BodyOf(Row).MovedAtMs <= deleted.Body.MovedAtMs)
             return;
-        (Body, _solidSinceMs) = (deleted.Body, deleted._solidSinceMs);
+        (_body, _solidSinceMs) = (deleted.Body, deleted._solidSinceMs);
         _poses.Clear();
         _poses.AddRange(deleted._poses);
     }
@@ -66,7 +69,8 @@ public sealed class TrackedBody(Table table, object row, Surroundings surroundin
     internal void Update(object row)
     {
         var before = Body;
-        (Row, Body) = (row, Kind.BodyOf(row));
+        (Row, _body) = (row, Kind.BodyOf(row));
+        IsDynamic = _body.IsDynamic;
         _isSolidStale = true;
         // Clients of a rollback room have the current pose, but a keyframe has none of the earlier ones.
         if (table.Definition.IsSimulated)

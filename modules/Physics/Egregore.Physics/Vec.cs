@@ -1,11 +1,14 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
+using static System.Runtime.CompilerServices.MethodImplOptions;
 
 namespace Egregore.Physics;
 
 /// <summary>
 /// A vector that rounds alike on every machine. The methods of <see cref="Vector3"/> may not, because they fuse and
-/// reorder operations.
+/// reorder operations. Browsers interpret it, and inline only tiny methods by themselves.
 /// </summary>
+[method: MethodImpl(AggressiveInlining)]
 internal readonly struct Vec(double x, double y, double z)
 {
     public readonly double X = x;
@@ -15,6 +18,7 @@ internal readonly struct Vec(double x, double y, double z)
     public Vec(Position at)
         : this(at.RawX / 256.0, at.RawY / 256.0, at.RawZ / 256.0) { }
 
+    [MethodImpl(AggressiveInlining)]
     public Vec(Vector3 value)
         : this(value.X, value.Y, value.Z) { }
 
@@ -25,10 +29,13 @@ internal readonly struct Vec(double x, double y, double z)
     /// <summary>The vector without its y.</summary>
     public Vec Level => new(X, 0, Z);
 
+    [MethodImpl(AggressiveInlining)]
     public static Vec operator +(Vec a, Vec b) => new(a.X + b.X, a.Y + b.Y, a.Z + b.Z);
 
+    [MethodImpl(AggressiveInlining)]
     public static Vec operator -(Vec a, Vec b) => new(a.X - b.X, a.Y - b.Y, a.Z - b.Z);
 
+    [MethodImpl(AggressiveInlining)]
     public static Vec operator *(Vec a, double factor) => new(a.X * factor, a.Y * factor, a.Z * factor);
 
     public static Vec Axis(int axis) => new(axis == 0 ? 1 : 0, axis == 1 ? 1 : 0, axis == 2 ? 1 : 0);
@@ -37,6 +44,7 @@ internal readonly struct Vec(double x, double y, double z)
 
     public static Vec Max(Vec a, Vec b) => new(Math.Max(a.X, b.X), Math.Max(a.Y, b.Y), Math.Max(a.Z, b.Z));
 
+    [MethodImpl(AggressiveInlining)]
     public double Dot(Vec other) => (X * other.X) + (Y * other.Y) + (Z * other.Z);
 
     public Vec Cross(Vec other) =>
@@ -55,10 +63,12 @@ internal readonly struct Vec(double x, double y, double z)
 
     public Position ToPosition() => Position.At(X, Y, Z);
 
+    [MethodImpl(AggressiveInlining)]
     public Vector3 ToFloats() => new((float)X, (float)Y, (float)Z);
 }
 
 /// <summary>An axis-aligned bounding box, in units.</summary>
+[method: MethodImpl(AggressiveInlining)]
 internal readonly struct Aabb(Vec min, Vec max)
 {
     public readonly Vec Min = min;
@@ -67,8 +77,10 @@ internal readonly struct Aabb(Vec min, Vec max)
     public Aabb(in BlockBounds blocks)
         : this(new(blocks.MinX, blocks.MinY, blocks.MinZ), new(blocks.MaxX + 1, blocks.MaxY + 1, blocks.MaxZ + 1)) { }
 
+    [MethodImpl(AggressiveInlining)]
     public static Aabb Around(Vec centre, Vec half) => new(centre - half, centre + half);
 
+    [MethodImpl(AggressiveInlining)]
     public bool Meets(in Aabb other) =>
         Min.X <= other.Max.X
         && other.Min.X <= Max.X
@@ -77,6 +89,7 @@ internal readonly struct Aabb(Vec min, Vec max)
         && Min.Y <= other.Max.Y
         && other.Min.Y <= Max.Y;
 
+    [MethodImpl(AggressiveInlining)]
     public Aabb Grown(double by) =>
         new(new(Min.X - by, Min.Y - by, Min.Z - by), new(Max.X + by, Max.Y + by, Max.Z + by));
 

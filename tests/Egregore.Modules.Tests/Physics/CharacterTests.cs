@@ -37,6 +37,83 @@ public sealed class CharacterTests
     }
 
     [Theory]
+    [InlineData(0, -1, 0.2)]
+    [InlineData(0, -6, 2)]
+    [InlineData(1, 0, 0.2)]
+    [InlineData(6, 0, 2)]
+    public void A_body_passes_through_it_instead_of_pressing_it_into_the_level(int x, int y, double thickness)
+    {
+        var world = Start(Netcode.Rollback, new Level([Floor, RigidBody.Box(Position.At(1, 2), 1, 4, 8)]));
+        var ada = world.JoinAt("Ada", 0, 0, 0);
+        var press =
+            x == 0
+                ? RigidBody.Box(Position.At(-0.5, 4), 1.9, thickness, 3)
+                : RigidBody.Box(Position.At(-3, 1.5), thickness, 3, 3);
+        ada.Call(Calls.Put(1, press with { IsKinematic = true, Velocity = Position.At(x, y) }));
+
+        for (var tick = 0; tick < 150; tick++, world.Advance(seconds: 1 / 30.0))
+        {
+            var at = world.PositionOf(ada.Id)!.Value;
+            Assert.True(at is { Y: > -0.03, X: < 0.13 }, $"In tick {tick}, it is at {at}.");
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Netcodes))]
+    public void Players_who_spawn_at_the_same_point_drift_apart(Netcode netcode)
+    {
+        var world = Start(netcode, new Level([Floor]) { Spawns = [Position.At(4, 0, 14)] });
+        var players = Enumerable.Range(0, 5).Select(i => world.Join($"Player {i}")).ToArray();
+        foreach (var player in players)
+            player.BeginCall(Calls.Go(Position.At(4, 0, 14)));
+
+        world.Advance(seconds: 2);
+
+        var places = Array.ConvertAll(players, player => world.PositionOf(player.Id)!.Value);
+        for (var i = 0; i < places.Length; i++)
+            Assert.All(places[..i], other => Assert.InRange(other.DistanceTo(places[i]), 0.78, 4));
+    }
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(30)]
+    public void No_random_body_presses_it_out_of_a_closed_room(int tickRateHz)
+    {
+        RigidBody[] walls =
+        [
+            .. from side in (int[])[-1, 1]
+            from wall in (RigidBody[])
+                [
+                    RigidBody.Box(Position.At(0, 2 + (2.1 * side)), 7, 0.2, 7),
+                    RigidBody.Box(Position.At(3.1 * side, 2), 0.2, 5, 7),
+                    RigidBody.Box(Position.At(0, 2, 3.1 * side), 7, 5, 0.2),
+                ]
+            select wall,
+        ];
+        var (world, random) = (Start(Netcode.Rollback, new Level(walls), tickRateHz: tickRateHz), new Random(1));
+        var ada = world.JoinAt("Ada", 0, 0, 0);
+        for (var round = 0; round < 120; round++)
+        {
+            var (from, speed) = (Position.At(Next(4), Next(4), Next(4)), 0.5 + random.Next(3));
+            var body = RigidBody.Box(Position.At(from.X, 2 + from.Y, from.Z), 4 + Next(3), 4 + Next(3), 4 + Next(3));
+            var velocity = Position.At(-from.X * speed, -from.Y * speed, -from.Z * speed);
+            var spin = round % 3 == 0 ? Position.At(Next(2), Next(2), Next(2)) : default;
+            ada.BeginCall(Calls.Put(round % 2, body with { IsKinematic = true, Velocity = velocity, Spin = spin }));
+            ada.Move(new CharacterInput((sbyte)(127 * random.Next(-1, 2)), 0, (ushort)random.Next()));
+            for (var tick = 0; tick < tickRateHz; tick++, world.Advance(seconds: 1.0 / tickRateHz))
+            {
+                var at = world.PositionOf(ada.Id)!.Value;
+                Assert.True(
+                    at is { X: > -2.7 and < 2.7, Y: > -0.1 and < 2.3, Z: > -2.7 and < 2.7 },
+                    $"In round {round}, it is at {at}."
+                );
+            }
+        }
+
+        double Next(int most) => random.Next(3) == 0 ? 0 : most * ((2 * random.NextDouble()) - 1);
+    }
+
+    [Theory]
     [InlineData(20, true)]
     [InlineData(44, true)]
     [InlineData(50, false)]

@@ -4,6 +4,11 @@ import { send } from './http';
 /** The physics kernel has 1 MB when compressed. */
 const DOWNLOAD_MS_MAX = 300_000;
 
+/** A `Span<byte>` of C#. Unlike `slice`, `copyTo` allocates no buffer. */
+interface SpanView extends ByteView {
+  copyTo(target: Uint8Array): void;
+}
+
 interface KernelExports {
   memory: WebAssembly.Memory;
   alloc: (length: number) => number;
@@ -23,7 +28,7 @@ export function kernelLoad(kernel: ByteView): number {
  * Runs a kernel on this thread, and therefore with little fuel (docs/guides/kernels.md). Returns null if it fails,
  * traps or returns too much. Untrusted kernels run in workers instead.
  */
-export function kernelRun(kernel: number, input: ByteView, fuel: number, outputMax: number): Uint8Array | null {
+export function kernelRun(kernel: number, input: Uint8Array, fuel: number, outputMax: number): Uint8Array | null {
   return run(() => instantiate(modules[kernel]!), input, fuel, outputMax)?.slice() ?? null;
 }
 
@@ -43,7 +48,7 @@ export function kernelOpen(path: string): number {
 }
 
 /** Calls a kernel's lasting instance. Returns the output's length, or -1 if the call fails. */
-export function kernelCall(index: number, input: ByteView, output: ByteView, fuel: number): number {
+export function kernelCall(index: number, input: SpanView, output: ByteView, fuel: number): number {
   const kernel = resident[index]!;
   const answer = run(() => (kernel.exports ??= instantiate(kernel.module)), input, fuel, output.byteLength);
   if (answer) output.set(answer);
@@ -55,12 +60,19 @@ function instantiate(module: WebAssembly.Module): KernelExports {
 }
 
 /** Returns a view of the kernel's memory. */
-function run(open: () => KernelExports, input: ByteView, fuel: number, outputMax: number): Uint8Array | null {
+function run(
+  open: () => KernelExports,
+  input: SpanView | Uint8Array,
+  fuel: number,
+  outputMax: number,
+): Uint8Array | null {
   try {
     const exports = open();
     exports['egregore:fuel'].value = BigInt(fuel);
     const at = exports.alloc(input.byteLength) >>> 0;
-    new Uint8Array(exports.memory.buffer).set(input.slice(), at);
+    const copy = new Uint8Array(exports.memory.buffer, at, input.byteLength);
+    if ('copyTo' in input) input.copyTo(copy);
+    else copy.set(input);
     const answer = exports.run(at, input.byteLength);
     const size = Number(answer & 0xffffffffn);
     return answer < 0n || size > outputMax ? null : new Uint8Array(exports.memory.buffer, Number(answer >> 32n), size);

@@ -8,16 +8,24 @@ internal sealed record AreaTriggers(IReadOnlyList<Area> Areas, Func<Area, bool, 
 /// <summary>The boundaries of areas that avatars have crossed in one tick, in the order of their crossing.</summary>
 internal sealed class Crossings(AreaTriggers triggers)
 {
+    private readonly Area[] _areas = [.. triggers.Areas];
     private readonly List<Crossing> _found = [];
 
     /// <summary>Tests the whole path of a step, so that a fast player cannot skip a thin area.</summary>
     public void Find(Avatar avatar, Position from, Position to)
     {
         var isFirstStep = avatar.IsInside is null;
-        avatar.IsInside ??= new bool[triggers.Areas.Count];
-        for (var i = 0; i < triggers.Areas.Count; i++)
+        avatar.IsInside ??= new bool[_areas.Length];
+        var (minX, maxX) = (Math.Min(from.RawX, to.RawX), Math.Max(from.RawX, to.RawX));
+        var (minY, maxY) = (Math.Min(from.RawY, to.RawY), Math.Max(from.RawY, to.RawY));
+        var (minZ, maxZ) = (Math.Min(from.RawZ, to.RawZ), Math.Max(from.RawZ, to.RawZ));
+        for (var i = 0; i < _areas.Length; i++)
         {
-            var area = triggers.Areas[i];
+            var area = _areas[i];
+            var (min, max) = (area.Min, area.Max);
+            var isFar = maxX < min.RawX || minX > max.RawX || maxY < min.RawY || minY > max.RawY;
+            if ((isFar || maxZ < min.RawZ || minZ > max.RawZ) && !avatar.IsInside[i])
+                continue;
             // Only a reducer can have put it there.
             avatar.IsInside[i] |= !isFirstStep && !area.IsEnteredByTeleport && area.Contains(from);
             var (wasInside, isInside) = (avatar.IsInside[i], area.Contains(to));
@@ -42,7 +50,7 @@ internal sealed class Crossings(AreaTriggers triggers)
                 continue;
             avatar.IsInside![area] = !isExit;
             var atMs = fromMs + (long)((toMs - fromMs) * fraction);
-            host.RunHook(triggers.CallOf(triggers.Areas[area], isExit, atMs), avatar.Id);
+            host.RunHook(triggers.CallOf(_areas[area], isExit, atMs), avatar.Id);
         }
 
         _found.Clear();

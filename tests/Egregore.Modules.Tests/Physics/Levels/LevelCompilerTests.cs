@@ -345,6 +345,22 @@ public sealed class LevelCompilerTests : IDisposable
         return log.ToString().Replace(_root + Path.DirectorySeparatorChar, "", StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("Lift-kinematc", "kinematic")]
+    [InlineData("Red_Spwan.001", "spawn")]
+    [InlineData("Wall-north", null)]
+    public void A_misspelled_suffix_is_a_warning(string name, string? meant)
+    {
+        _file.Node("Floor", [0, 0, 0], mesh: _file.Mesh(Wedge));
+        _file.Node(name, [0, 5, 0], mesh: null);
+
+        Load(
+            meant is null
+                ? ""
+                : $"a.glb: warning EGGAME053: Node '{name}': Its name has no known suffix. Did you mean -{meant}?"
+        );
+    }
+
     private Level Read() =>
         LevelFile.Read(name => name == "levels/A" ? File.OpenRead(Output + "/resources/A.level") : null, "A");
 
