@@ -13,6 +13,7 @@ const TEMPLATES = new Map([
   ['--template coinrush', 'egregore'],
   ['--template skirmish', 'egregore-skirmish'],
   ['--template football', 'egregore-football'],
+  ['--template scramble', 'egregore-scramble'],
   ['--template eights', 'egregore-eights'],
 ]);
 
@@ -31,7 +32,7 @@ export function newGame(name = '', ...options) {
   if (/^(con|prn|aux|nul|(com|lpt)\d)$/i.test(name)) fail(`Windows reserves the name ${name}: choose another one`);
   const template =
     TEMPLATES.get(options.join(' ')) ??
-    fail('the only option is --template, followed by coinrush (the default), eights, football or skirmish');
+    fail('the only option is --template, followed by coinrush (the default), eights, football, scramble or skirmish');
   const folder = resolve(name);
   if (existsSync(folder)) fail(`${name} exists already`);
   buildPackages(VERSION, { hasTool: false });

@@ -119,7 +119,12 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
             )
         );
 
-        // A live replay continues beyond the file that it began with.
+        // A live replay continues beyond the file that it began with. The game's page would replace it after a goal.
+        await bob.Page.GotoAsync(maker.Address + "/health");
+        await bob.Page.EvaluateAsync(
+            "async (room) => void (window.world = await (await import('/egregore.js')).join({ room, spectate: true }))",
+            room
+        );
         var endMs = await bob.EvaluateAsync<double>(
             "world.replay({ live: true }).then((one) => (window.live = one).endMs)"
         );

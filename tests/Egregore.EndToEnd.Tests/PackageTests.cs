@@ -70,7 +70,7 @@ public sealed class PackageTests
     [Fact]
     public void Each_game_template_has_notes_for_assistants_and_the_pages_that_they_name_are_packed()
     {
-        foreach (var template in (string[])["coinrush", "eights", "football", "skirmish"])
+        foreach (var template in (string[])["coinrush", "eights", "football", "scramble", "skirmish"])
             Assert.Contains($"content/{template}/AGENTS.md", FilesOf("Egregore.Templates"));
         var notes = File.ReadAllText(Path.Combine(ServerProcess.Root(), "src/Packages/Egregore.Templates/AGENTS.md"));
         var pages = Regex.Matches(notes, @"`([\w/-]+\.md)`").Select(match => $"docs/{match.Groups[1]}").ToArray();

@@ -37,6 +37,23 @@ public sealed class PredictedPhysicsTests(BrowserFixture chromium, FirefoxFixtur
         }
         """;
 
+    /// <summary>Weaves down the course, jumping and shoving, and counts the rounds that it sees.</summary>
+    private const string Race = """
+        async (seconds) => {
+          await world.start();
+          window.rounds ??= new Set();
+          const timer = setInterval(() => {
+            const { round } = world.races.get(0);
+            const x = Math.max(-127, Math.min(127, 30 * (100 * round - world.me.x) + Math.random() * 160 - 80));
+            world.move({ x, y: -127, buttons: Math.floor(Math.random() * 4) });
+            rounds.add(round);
+          }, 300);
+          await new Promise((resolve) => setTimeout(resolve, 1000 * seconds));
+          clearInterval(timer);
+          return `${world.status} ${world.racers.size} ${errors}`;
+        }
+        """;
+
     /// <summary>Returns for how many milliseconds the player was drawn against the crate before that moved.</summary>
     private const string Push = """
         async () => {
@@ -81,6 +98,42 @@ public sealed class PredictedPhysicsTests(BrowserFixture chromium, FirefoxFixtur
         Assert.Empty(ada.Errors);
         Assert.Equal(ReplicaState.Synchronized, cay.ClientCore.Rollback.Replica.State);
         Assert.InRange(cay.ClientCore.Rollback.Rollbacks, 20, int.MaxValue);
+    }
+
+    /// <summary>Each client compares its checksum with the server's once a second.</summary>
+    [FirefoxFact]
+    public async Task They_agree_for_ten_minutes_of_Scramble_with_loss()
+    {
+        const string Lossy = "/health?delay=80&jitter=30&loss=5";
+        using var server = await ServerProcess.StartInDevelopmentAsync(ServerProcess.Game("Scramble"));
+        await using var ada = await chromium.VisitAsync(server.Address + Lossy);
+        await ada.Page.EvaluateAsync<string>(Join, "Ada");
+        await using var bob = await firefox.OpenTabAsync(server.Address + Lossy);
+        await bob.CallAsync(Join, "Bob");
+        await using var cay = await GameClient.JoinAsync(
+            new Uri(server.Address),
+            new Scramble(),
+            new() { Name = "Cay" }
+        );
+        var rollback = cay.ClientCore.Rollback!;
+        List<StateDifference> differences = [];
+        rollback.Replica.Differed = differences.Add;
+
+        for (var round = 0; round < 40; round++)
+        {
+            var playing = Task.WhenAll(ada.Page.EvaluateAsync<string>(Race, 15), bob.CallAsync(Race, "15"));
+            cay.Move(new Physics.CharacterInput((sbyte)((round % 3 * 20) - 20), -127));
+            for (; !playing.IsCompleted; await Task.Delay(16))
+                cay.Update();
+            Assert.All(await playing, result => Assert.Equal("live 12 ", result));
+        }
+
+        output.WriteLine($"The native client rolled back {rollback.Rollbacks} times.");
+        Assert.Empty(differences);
+        Assert.DoesNotContain("differed", server.Log, StringComparison.Ordinal);
+        Assert.Equal(ReplicaState.Synchronized, rollback.Replica.State);
+        Assert.InRange(rollback.Rollbacks, 1_000, int.MaxValue);
+        Assert.True(await ada.EvaluateAsync<bool>("rounds.size === 3 && world.latencyMs > 70"));
     }
 
     [Fact]

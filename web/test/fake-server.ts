@@ -21,7 +21,7 @@ export function repliesTo(message: Uint8Array): Uint8Array[] {
   if (header.kind !== Kind.Hello) return [];
   return [
     wire.envelope(Kind.Welcome, wire.Welcome.write({ session: 1n, time })),
-    wire.envelope(Kind.OwnState, wire.OwnState.write({ state: new Uint8Array(18) })),
+    wire.envelope(Kind.OwnState, wire.OwnState.write({ state: new Uint8Array(20) })),
     // A first delta without rows.
     wire.envelope(Kind.Delta, Uint8Array.of(1, 0, 0, 0)),
   ];

@@ -101,10 +101,10 @@ describe('the breakdown of traffic', () => {
       entry(3, new Uint8Array(32), event),
     ];
     const head = [Kind.Confirmation, 0, 0, 0, 0, 9, 0, 0, 0, 0, 0, 0, 0, 0xfd, 0xff, 2, 0, 0, 0, 0];
-    const datagram = concat([Uint8Array.of(...head, 1, 0, 1, 1, 127, 0, 1), sized(concat(entries))]);
+    const datagram = concat([Uint8Array.of(...head, 1, 0, 1, 1, 127, 0, 0, 0, 1), sized(concat(entries))]);
     const onMargin = vi.fn();
     expect(listed(newBreakdown({ onMargin }).splitDatagram(datagram))).toEqual([
-      'engine Inputs 5 1',
+      'engine Inputs 7 1',
       'engine Player positions 4 1',
       'table seals 14 1',
       'engine Internal tables 11 1',

@@ -7,7 +7,7 @@ namespace Egregore.WebRtc.Sctp;
 /// </summary>
 /// <remarks>
 /// It departs from RFC 9260 in two ways, so it is not a substitute for <see cref="SctpAssociation"/>. An
-/// acknowledgement waits for outgoing data, for up to a quarter of a second. And it covers every number up to the
+/// acknowledgement waits for outgoing data, for up to 280 milliseconds. And it covers every number up to the
 /// highest received, so the client never sees a loss, and never holds a message back. DTLS has authenticated each
 /// packet, so tags, checksums and cookies are not verified.
 /// </remarks>
@@ -17,8 +17,9 @@ internal sealed class DatagramAssociation(RtcDatagramHandler send)
     /// <summary>With all headers and an acknowledgement, it fits the 1,280 bytes that every path carries.</summary>
     public const int MessageBytesMax = 1_100;
 
-    // Below the minimum retransmission timeout of browsers, 400 ms.
-    private const long AckDelayUs = 250_000;
+    // Below the minimum retransmission timeout of browsers, 400 ms. It outlasts a quarter of a second rounded up to
+    // ticks of 30 Hz, so that a sender of four messages a second needs no packet for it.
+    private const long AckDelayUs = 280_000;
 
     // Heartbeat replies need their own limit, because the caller never sees them.
     private const long HeartbeatIntervalUs = 1_000_000;

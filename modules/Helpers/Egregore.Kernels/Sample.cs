@@ -26,15 +26,15 @@ internal struct Sample
     public int Next(int bound)
     {
         _state += Odd;
-        return (int)Math.BigMul(Scramble(_state), (ulong)bound, out _);
+        return (int)Math.BigMul(Avalanche(_state), (ulong)bound, out _);
     }
 
     private static ulong Mix(ulong hash, ReadOnlySpan<byte> bytes)
     {
-        hash = Scramble(hash + (ulong)bytes.Length);
+        hash = Avalanche(hash + (ulong)bytes.Length);
         // Four independent lanes hide the latency of the multiplications; a scene has a million bytes.
-        (var a, var b) = (hash, Scramble(hash + Odd));
-        (var c, var d) = (Scramble(a + b), Scramble(a ^ b));
+        (var a, var b) = (hash, Avalanche(hash + Odd));
+        (var c, var d) = (Avalanche(a + b), Avalanche(a ^ b));
         for (; bytes.Length >= 32; bytes = bytes[32..])
         {
             a = Step(a, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
@@ -47,12 +47,12 @@ internal struct Sample
             hash = Step(hash, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
         foreach (var rest in bytes)
             hash = (hash ^ rest) * Odd;
-        return Scramble(hash);
+        return Avalanche(hash);
     }
 
     private static ulong Step(ulong hash, ulong word) => (ulong.RotateLeft(hash, 23) ^ word) * Odd;
 
-    private static ulong Scramble(ulong z)
+    private static ulong Avalanche(ulong z)
     {
         z = (z ^ (z >> 30)) * 0xBF58476D1CE4E5B9;
         z = (z ^ (z >> 27)) * 0x94D049BB133111EB;

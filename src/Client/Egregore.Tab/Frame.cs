@@ -88,7 +88,8 @@ internal static partial class Frame
     internal static double[] ExtendReplay(byte[] file) => Tab.Replay!.Extend(file);
 
     [JSExport]
-    internal static byte[] MoveReplay(double timeMs, bool isSeek) => Tab.Replay!.MoveTo(timeMs, isSeek);
+    internal static byte[] MoveReplay(double timeMs, bool isSeek, int ticksMax) =>
+        Tab.Replay!.MoveTo(timeMs, isSeek, ticksMax);
 
     [JSExport]
     internal static void LookAt(double x, double y, double z) => Core.Player.LookAt(Position.At(x, y, z));

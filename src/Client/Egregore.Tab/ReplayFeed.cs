@@ -29,9 +29,9 @@ internal sealed class ReplayFeed
     }
 
     /// <inheritdoc cref="ReplayViewer.MoveTo"/>
-    public byte[] MoveTo(double timeMs, bool isSeek)
+    public byte[] MoveTo(double timeMs, bool isSeek, int ticksMax)
     {
-        _viewer.MoveTo(timeMs, isSeek);
+        _viewer.MoveTo(timeMs, isSeek, ticksMax);
         var clock = new ClockHead
         {
             TimeMs = _viewer.TimeMs,

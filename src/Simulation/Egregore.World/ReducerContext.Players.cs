@@ -100,7 +100,8 @@ public sealed partial class ReducerContext
             return move.State;
         }
         HasReadStates = true;
-        if (_peersRead.Contains(peer))
+        // A replica has no journal.
+        if (Db.Simulation is { IsReplica: true } || _peersRead.Contains(peer))
         {
             return _states.Find(peer);
         }

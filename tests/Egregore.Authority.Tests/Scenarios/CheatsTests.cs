@@ -97,6 +97,7 @@ public sealed class CheatsTests
     [InlineData("corner")]
     [InlineData("football")]
     [InlineData("fight")]
+    [InlineData("scramble")]
     public void No_cheater_gains_more_than_two_percent(string game)
     {
         var report = Run($"--games {game}", seeds: 4);

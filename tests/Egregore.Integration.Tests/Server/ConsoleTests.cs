@@ -107,6 +107,8 @@ public sealed class ConsoleTests
         using var folder = new TestFolder();
         await using (var before = await StartAsync(folder.Path))
         {
+            // The next server's clock starts at the real time again, and its first sample must not add to this one's.
+            before.Time.Advance(TimeSpan.FromMinutes(2));
             await using var ada = await TestClient.JoinAsync(before, path: "/ws/red");
             await using var bob = await TestClient.JoinAsync(before, path: "/ws/blue");
             await UntilAsync(async () => (await GetAsync<Overview>(before, "overview")).Total.Players == 2);

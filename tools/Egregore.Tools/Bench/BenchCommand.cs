@@ -27,7 +27,7 @@ internal sealed class BenchCommand : Command
     private readonly Option<string?> _part = new("--part")
     {
         Description =
-            "Measure only one part. play: football, skirmish, rts, outcome, chromium or resimulate; cluster: "
+            "Measure only one part. play: football, skirmish, scramble, rts, outcome, chromium or resimulate; cluster: "
             + "accounts, commits or worlds; world: rpg, thin, rts, mesh or crowd",
     };
     private readonly Option<string?> _ratings = new("--ratings")

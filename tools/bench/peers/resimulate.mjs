@@ -16,6 +16,9 @@ async function measure({ ticks, durationMs }) {
   await world.loadRuntime();
   const { Frame } = (await getDotnetRuntime(0).getAssemblyExports('Egregore.Tab.dll')).Egregore.Tab;
   await pause(FIRST_TICKS_MS);
+  // Scramble is measured while its bots race.
+  await world.start?.();
+  while (world.races && world.races.get(0).phase !== 'Running') await pause(PAUSE_MS);
   const times = [];
   for (const start = performance.now(); performance.now() - start < 2 * durationMs; await pause(PAUSE_MS)) {
     const begun = performance.now();

@@ -125,9 +125,10 @@ export class RuntimeCore implements Core {
       });
     if (this.#isStopped) throw new EgregoreError('left', 'You have left.');
     this.#replay?.close();
-    this.#replay = new Viewer(this.tab, this.#identity, this.#host, bytes, seconds);
-    if (live) this.#replay.follow(() => this.#fetchReplay(LIVE_SECONDS));
-    return this.#replay;
+    const replay = (this.#replay = new Viewer(this.tab, this.#identity, this.#host, bytes));
+    await replay.begin(seconds);
+    if (live) replay.follow(() => this.#fetchReplay(LIVE_SECONDS));
+    return replay;
   }
 
   /** Responses carry no request id, so only one request is pending at a time. */

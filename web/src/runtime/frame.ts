@@ -34,7 +34,7 @@ export interface TabExports {
   /** Appends a newer file of the same match to the open replay, and returns its new start and end. */
   extendReplay(file: Uint8Array): Float64Array;
   /** Returns records, as `step` does. */
-  moveReplay(timeMs: number, isSeek: boolean): Uint8Array;
+  moveReplay(timeMs: number, isSeek: boolean, ticksMax: number): Uint8Array;
   /** Moves a spectator's camera, in units. */
   lookAt(x: number, y: number, z: number): void;
   /** An upper bound on the local player's speed, in units per second. */

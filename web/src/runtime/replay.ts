@@ -5,10 +5,12 @@ import { Players, type Player } from '../client/players';
 import { Smoother } from '../client/smooth';
 import { logError, Table } from '../client/table';
 import { EgregoreError, messageOf } from '../edge/errors';
+import { nextTask } from '../edge/task';
 import type { TabExports } from './frame';
 import { FrameReader } from './records';
 
 const SPEED_MAX = 16;
+const TICKS_PER_TASK = 4;
 /** Limits a frame's duration, so that a replay resumes where it was when the page was hidden. */
 const FRAME_MS_MAX = 250;
 /** A live replay starts this far before its end, and fetches more when only the shorter time is left. */
@@ -28,7 +30,7 @@ export class Replay {
   endMs: number;
   readonly tables: Readonly<Record<string, Table>>;
   readonly events: Readonly<Record<string, OnEvent>>;
-  isPlaying = true;
+  isPlaying = false;
   isClosed = false;
   readonly #tab: TabExports;
   readonly #reader: FrameReader;
@@ -44,7 +46,7 @@ export class Replay {
   #nextFetchMs = 0;
 
   /** Throws an EgregoreError if .NET cannot play the file. */
-  constructor(tab: TabExports, identity: Identity, host: CoreHost, bytes: Uint8Array<ArrayBuffer>, seconds: number) {
+  constructor(tab: TabExports, identity: Identity, host: CoreHost, bytes: Uint8Array<ArrayBuffer>) {
     const { tables, events, motion } = identity.game;
     [this.#tab, this.file, this.#players] = [tab, new Blob([bytes]), new Players(motion, '', '')];
     this.#smoothers = tables.map(({ smooth }) => (smooth.length ? new Smoother(smooth.map(camelCase)) : undefined));
@@ -61,7 +63,13 @@ export class Replay {
     [this.startMs, this.endMs] = orRefuse(() => [...tab.openReplay(bytes)] as [number, number]);
     for (const [member, value] of Object.entries({ ...this.events, ...this.tables }))
       if (!(member in this) && member !== 'then') Object.defineProperty(this, member, { value, enumerable: true });
-    this.seek(this.endMs - 1000 * seconds);
+  }
+
+  /** Plays its last seconds. The way from a keyframe is simulated in short tasks, so the live game keeps its frames. */
+  async begin(seconds: number): Promise<void> {
+    const timeMs = Math.max(this.startMs, this.endMs - 1000 * seconds);
+    for (; this.#timeMs < timeMs && !this.isClosed; await nextTask()) this.#moveTo(timeMs, true, TICKS_PER_TASK);
+    this.isPlaying = !this.isClosed;
   }
 
   get timeMs(): number {
@@ -140,8 +148,8 @@ export class Replay {
     if (this.#timeMs < liveMs - LIVE_LEFT_MS) this.seek(liveMs);
   }
 
-  #moveTo(timeMs: number, isSeek: boolean): void {
-    const frame = this.#reader.read(orRefuse(() => this.#tab.moveReplay(timeMs, isSeek)));
+  #moveTo(timeMs: number, isSeek: boolean, ticksMax = 2 ** 31 - 1): void {
+    const frame = this.#reader.read(orRefuse(() => this.#tab.moveReplay(timeMs, isSeek, ticksMax)));
     [this.#timeMs, this.#delayMs] = [frame.timeMs, frame.delayMs!];
     const notifications = this.#reported.splice(0).map((apply) => apply());
     this.#players.show(frame.players.map((player) => ({ ...player, name: this.nameOf(player.id) })));

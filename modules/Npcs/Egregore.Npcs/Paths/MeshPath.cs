@@ -116,7 +116,7 @@ internal sealed class MeshPath(IMotion motion, INavMesh mesh, MindView npc)
             var velocity = Vector2.Zero;
             foreach (var before in _seenBefore)
                 velocity = before.Id == id ? Flat(at, before.At) * perSecond : velocity;
-            // It does not avoid the player to whom it walks.
+            // It does not avoid the player that it is walking to.
             if (Math.Abs(at.Y - here.Y) < Conversions.FloorHeight && at.DistanceTo(target) > mesh.Radius)
                 _others.Add((Flat(at, here), velocity));
         }

@@ -13,6 +13,8 @@ internal sealed partial class MotionHost
     /// <inheritdoc cref="Modules.IWorldHost.AddBot"/>
     public ServerBot AddBot(PeerId id, string name, Position? at, ReadOnlySpan<byte> state)
     {
+        var recovered = Ticks.Rollback?.TakeRecoveredBot(id);
+        state = recovered?.State ?? state;
         using (_world.Transactor.Db.Meter.Begin())
         {
             _rules.Start(id, _state);
@@ -37,6 +39,7 @@ internal sealed partial class MotionHost
         _world.Sessions.AddBot(session);
         SetState(session, _state);
         Ticks.Add(session, session.Bot);
+        session.Avatar!.IsSteered = recovered?.IsSteered == true;
         UpdateBody(session, AvatarChanges.Edited);
         InvalidateViewersOf(session);
         return session.Bot;

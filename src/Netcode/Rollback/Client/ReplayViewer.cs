@@ -7,7 +7,7 @@ namespace Egregore.Peer;
 
 /// <summary>
 /// Plays a <see cref="ReplayFile"/> on tables of its own, by running the game's rules on the recorded inputs. A seek
-/// starts from the last keyframe before its target.
+/// starts from the last keyframe before its target, unless the current tick is nearer.
 /// </summary>
 public sealed class ReplayViewer
 {
@@ -56,14 +56,17 @@ public sealed class ReplayViewer
     /// <summary>Moves to a time. Periods in which the room did not run are skipped.</summary>
     /// <param name="timeMs">It is clamped to the replay.</param>
     /// <param name="isSeek">Whether to jump there, without events and interpolation.</param>
+    /// <param name="ticksMax">It stops early after this many ticks, and the next call continues there.</param>
     /// <exception cref="InvalidDataException">These rules do not reproduce the recorded result.</exception>
-    public void MoveTo(double timeMs, bool isSeek)
+    public void MoveTo(double timeMs, bool isSeek, int ticksMax = int.MaxValue)
     {
         timeMs = Math.Clamp(timeMs, StartMs, EndMs);
         var tick = _clock.TickAt((long)Math.Ceiling(timeMs) - 1) + 1;
         isSeek |= timeMs < TimeMs || _replica.Tick == 0;
         if (isSeek)
             LoadKeyframeBefore(tick);
+        if (tick - _replica.Tick > ticksMax)
+            timeMs = _clock.TimeOf(tick = _replica.Tick + ticksMax);
         while (_replica.Tick < tick && (_replica.Tick < _replica.ConfirmedTick || TryApplyNextPart()))
             _replica.Advance(Math.Min(tick, _replica.ConfirmedTick));
         Cache.RaiseChanges(isSeek ? 0 : _clock.TimeOf(tick));
@@ -103,6 +106,8 @@ public sealed class ReplayViewer
         var start = _parts.Count - 1;
         while (start > 0 && (_parts[start].Keyframe.IsEmpty || _parts[start].Tick > tick))
             start--;
+        if (_parts[start].Tick <= _replica.Tick && _replica.Tick < tick)
+            return;
         _replica.Load(_parts[start].Keyframe);
         _next = start + 1;
     }

@@ -41,6 +41,7 @@ internal sealed class RollbackHost
     private readonly MatchJournal _journal;
     private readonly PartWriter _message = new();
     private readonly List<PeerId> _awaited = [];
+    private readonly Dictionary<PeerId, Avatar> _recoveredBots = [];
     private long _awaitedUntilMs;
 
     public RollbackHost(WorldAuthority world, TickRunner ticks, Action<long> runCalls)
@@ -68,6 +69,8 @@ internal sealed class RollbackHost
     {
         foreach (var avatar in _journal.Recover()?.All ?? [])
         {
+            if (avatar.IsBot)
+                _recoveredBots[avatar.Id] = avatar;
             if (_world.Transactor.Sessions.Find(avatar.Id) is null)
                 continue;
             motion.Keep(_world.Transactor, avatar.Id, avatar.State, nowMs);
@@ -77,6 +80,9 @@ internal sealed class RollbackHost
 
         _awaitedUntilMs = nowMs + ReturnMsMax;
     }
+
+    /// <summary>A bot as the recovered match has left it, which is newer than what its module has stored.</summary>
+    public Avatar? TakeRecoveredBot(PeerId id) => _recoveredBots.Remove(id, out var avatar) ? avatar : null;
 
     /// <summary>Whether the recovered match is still paused, so that no player misses a part of it.</summary>
     public bool AwaitsPlayers(long nowMs)

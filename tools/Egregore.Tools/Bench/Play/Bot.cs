@@ -37,6 +37,7 @@ internal abstract class Bot(GameClient client, int seed)
             {
                 PlayPart.Football => new FootballBot(client, i),
                 PlayPart.Skirmish => new SkirmishBot(client, i),
+                PlayPart.Scramble => new ScrambleBot(client, i),
                 _ => new RtsBot(client, i),
             };
         }

@@ -20,9 +20,9 @@ public sealed class PlayArea : IBenchArea
     /// <inheritdoc/>
     public AreaHelp Help =>
         new(
-            "the hosting cost and latency of three games, against a central server",
+            "the hosting cost and latency of four games, against a central server",
             "Linux, root, ip, Node, Chromium, built pages",
-            Seconds: 600
+            Seconds: 720
         );
 
     /// <inheritdoc/>

@@ -9,6 +9,9 @@ public enum PlayPart
     /// <summary>The cost of Skirmish.</summary>
     Skirmish,
 
+    /// <summary>The cost of Scramble.</summary>
+    Scramble,
+
     /// <summary>The cost of the strategy game.</summary>
     Rts,
 

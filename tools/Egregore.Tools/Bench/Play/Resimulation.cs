@@ -8,13 +8,11 @@ using Egregore.Server;
 namespace Egregore.Bench.Play;
 
 /// <summary>
-/// How long a page takes to roll back eight ticks, resimulate them, and collect the changed rows. It runs the
+/// How long a page takes to roll back some ticks, resimulate them, and collect the changed rows. It runs the
 /// interpreter in Chromium, in a full room; tools/bench/peers/resimulate.mjs drives it.
 /// </summary>
 internal static class Resimulation
 {
-    private const int Ticks = 8;
-
     public static async IAsyncEnumerable<Measure> RunAsync(
         BenchContext context,
         [EnumeratorCancellation] CancellationToken cancellation
@@ -22,11 +20,17 @@ internal static class Resimulation
     {
         TabArea.RequirePages(context, "Football");
         await NodePeers.InstallAsync(context, cancellation).ConfigureAwait(false);
-        yield return await MeasureAsync(() => new Football(), context, cancellation).ConfigureAwait(false);
-        yield return await MeasureAsync(() => new Rts(), context, cancellation).ConfigureAwait(false);
+        yield return await MeasureAsync(() => new Football(), 8, context, cancellation).ConfigureAwait(false);
+        yield return await MeasureAsync(() => new Rts(), 8, context, cancellation).ConfigureAwait(false);
+        yield return await MeasureAsync(() => new Scramble(), 4, context, cancellation).ConfigureAwait(false);
     }
 
-    private static async Task<Measure> MeasureAsync(Func<Game> create, BenchContext context, CancellationToken stop)
+    private static async Task<Measure> MeasureAsync(
+        Func<Game> create,
+        int ticks,
+        BenchContext context,
+        CancellationToken stop
+    )
     {
         var (game, data) = (create(), Directory.CreateTempSubdirectory("egregore-bench-"));
         var others = new List<GameClient>();
@@ -37,14 +41,15 @@ internal static class Resimulation
             await using var server = await EgregoreServer
                 .StartAsync(game, options, cancellationToken: stop)
                 .ConfigureAwait(false);
-            while (others.Count < game.PlayersMax - 1)
+            // Scramble fills its seats with bots, which are more work for a page than people.
+            while (game is not Scramble && others.Count < game.PlayersMax - 1)
             {
                 var joining = GameClient.JoinAsync(server.Address, create(), cancellationToken: stop);
                 others.Add(await joining.ConfigureAwait(false));
             }
 
             var frames = Frames.RunAsync(others.Count, index => others[index].Update(), ended.Token);
-            string[] arguments = ["resimulate.mjs", $"{server.Address}", $"{Ticks}", $"{context.Scaled(10_000)}"];
+            string[] arguments = ["resimulate.mjs", $"{server.Address}", $"{ticks}", $"{context.Scaled(10_000)}"];
             await using var page = ChildProcess.Start("node", arguments, context.PeersDirectory);
             var line = await page.ReadAsync("[", NetProgram.WaitTimeout, stop).ConfigureAwait(false);
             await ended.CancelAsync().ConfigureAwait(false);
@@ -56,7 +61,7 @@ internal static class Resimulation
                 $"play.{game.Name}_resimulate_ms",
                 "ms",
                 Figure.Of(times),
-                $"{Ticks} ticks with {game.PlayersMax} players, in Chromium's interpreter; {times.Length} samples"
+                $"{ticks} ticks with {game.PlayersMax} players, in Chromium's interpreter; {times.Length} samples"
             );
         }
         finally

@@ -30,7 +30,7 @@ internal sealed record Setup(PlayPart Part)
     /// <summary>The delay between two players, one way.</summary>
     public int DirectMs { get; init; } = 20;
 
-    internal int Players => Part is PlayPart.Football or PlayPart.Skirmish ? 8 : 2;
+    internal int Players => Part is PlayPart.Football or PlayPart.Skirmish or PlayPart.Scramble ? 8 : 2;
 
     internal bool IsCentral => SnapshotHz is not null;
 
@@ -149,6 +149,7 @@ internal sealed record Setup(PlayPart Part)
         {
             PlayPart.Football => new Football { IsReplicated = IsCentral },
             PlayPart.Skirmish => new Skirmish { IsReplicated = IsCentral },
+            PlayPart.Scramble => new Scramble { IsReplicated = IsCentral },
             PlayPart.Rts => new Rts { IsReplicated = IsCentral },
             PlayPart.Chromium when IsCentral => new kick::CentralFootball(),
             _ => new kick::Football { IsReplicated = IsCentral },

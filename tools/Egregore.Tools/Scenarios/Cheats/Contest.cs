@@ -32,10 +32,13 @@ internal abstract class Contest
         (ReflexContest.Name, random => new ReflexContest(random)),
         (FootballContest.Name, random => new FootballContest(random)),
         (FightContest.Name, random => new FightContest(random)),
+        (ScrambleContest.Name, random => new ScrambleContest(random)),
     ];
 
     public static Netcode NetcodeOf(string name) =>
-        name is FootballContest.Name or FightContest.Name ? Netcode.Rollback : Netcode.Replicated;
+        name is FootballContest.Name or FightContest.Name or ScrambleContest.Name
+            ? Netcode.Rollback
+            : Netcode.Replicated;
 
     public abstract Game NewGame();
 
