@@ -38,7 +38,9 @@ internal sealed class ScrambleContest(DeterministicRandom random) : Contest
             var own = MemoryMarshal.Read<CharacterState>(state);
             var obstacles = player.Rows.Table<Scramble.Obstacle, int>().Rows;
             var next = Scramble.Think(round: 0, seat: 11, own, obstacles, _luck[tick / DecisionTicks % _luck.Length]);
-            var rival = player.Test.Draws(player.Rival.Test);
+            // Both as of the same tick. A drawn rival is older than the own state, by a time that depends on the clock.
+            var seen = player.Core.Rollback!.Replica.Simulation.Avatars.Find(player.Rival.Test.Id);
+            Position? rival = seen.IsEmpty ? null : MemoryMarshal.Read<CharacterState>(seen).Position;
             var shoves = rival?.DistanceTo(own.Position) < 1.8 && rival?.Z < own.Position.Z;
             held = (
                 tick / DecisionTicks,
