@@ -42,6 +42,7 @@ internal sealed class LevelCompiler(string output, bool bakes, TextWriter log)
                 level = new(file, writer, warning => Report(path, "warning EGGAME053", warning));
                 level.Read(scene["nodes"], Matrix4x4.Identity);
                 GltfFile.Require(level.Solids.Count > 0, "Its scene has no solid mesh.");
+                level.CheckSpawns();
                 if (bakes)
                     Recast.Bake(level, scene, target + ".navmesh");
             }

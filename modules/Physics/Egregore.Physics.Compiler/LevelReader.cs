@@ -28,6 +28,7 @@ internal sealed class LevelReader(GltfFile file, BinaryWriter writer, Action<str
     private readonly Dictionary<string, Shape> _shapes = [];
     private readonly HashSet<string> _meshes = [];
     private readonly HashSet<string> _areas = [];
+    private readonly SpawnCheck _spawns = new();
     private int _objects;
     private int _triangles;
 
@@ -52,7 +53,7 @@ internal sealed class LevelReader(GltfFile file, BinaryWriter writer, Action<str
         {
             Place = $"Node {id}: ";
             var node = file.Json["nodes"]![id]!;
-            var name = (string?)node["name"] ?? "";
+            var name = ((string?)node["name"] ?? "").Trim();
             Place = name.Length is > 0 and < TextLengthMax ? $"Node '{name}': " : Place;
             Require(_visited.Add(id), "It has two parents, or is its own ancestor.");
             Require(
@@ -78,6 +79,9 @@ internal sealed class LevelReader(GltfFile file, BinaryWriter writer, Action<str
 
         Place = "";
     }
+
+    /// <summary>Warns of misplaced spawn points. Call it after <see cref="Read"/>.</summary>
+    public void CheckSpawns() => _spawns.Report(warn);
 
     /// <summary>A suffix that has the letters of a name's last word, except for one.</summary>
     private static string? FindMisspelled(string name)
@@ -123,6 +127,11 @@ internal sealed class LevelReader(GltfFile file, BinaryWriter writer, Action<str
         if (isBody && centre.Length() > 0.02)
             warn(Place + OffCentre);
         Bounds.AddRange(kind == "navbounds" ? shape!.Points.Select(Placed) : []);
+        var faces = shape?.Faces.Select(face => Array.ConvertAll(face, Placed)) ?? [];
+        if (kind == "spawn")
+            _spawns.AddSpawn(Place, world.Translation);
+        else if (isSolid || kind is "rigid" or "kinematic")
+            _spawns.AddSolid(name, body, faces);
         writer.Write(
             isSolid ? "solid"
             : isBody ? "body"
@@ -131,7 +140,7 @@ internal sealed class LevelReader(GltfFile file, BinaryWriter writer, Action<str
         writer.Write(MemoryMarshal.AsBytes([body]));
         if (isSolid)
         {
-            Solids.Add(shape!.Faces.Select(face => Array.ConvertAll(face, Placed)));
+            Solids.Add(faces);
             Require(Solids.Count <= Level.SolidsMax, $"A level can have {Level.SolidsMax} solids. {Simplify}");
             return;
         }

@@ -10,7 +10,10 @@ namespace Egregore.Physics.Compiler;
 /// <summary>Bakes a navmesh with Recast's WebAssembly build, in the steps of its sample of a single tile.</summary>
 internal static class Recast
 {
-    private const float CellHeight = 0.05f;
+    // Recast stores a clearance in 8 bits, and a height in 13.
+    private const int AgentCellsMax = 200;
+    private const int LevelCellsMax = 8_000;
+
     private const int HeightMax = 400;
     private const int CellsMax = 3_000_000;
     private const int TrianglesMax = 1_000_000;
@@ -37,9 +40,10 @@ internal static class Recast
         );
         Require(cell <= 0.75 * radius && max.Y - min.Y <= HeightMax && (columns | rows) <= short.MaxValue, TooLarge);
         Require(count < TrianglesMax, $"It has too many triangles for a navmesh. {Simplify}");
-        var (height, climb) = ((int)Math.Ceiling(tall / CellHeight), (int)((step / CellHeight) + 0.01));
-        // On a slope, the cells before and after a cell may differ by more than a step. That is no ledge.
-        var ledge = Math.Max(climb, (int)(2 * cell * Math.Tan(slope * Math.PI / 180) / CellHeight) + 2);
+        var cellHeight = Math.Max(tall / AgentCellsMax, (max.Y - min.Y) / LevelCellsMax);
+        var height = (int)Math.Ceiling(tall / cellHeight);
+        // Neighbouring cells differ by a step or by the steepest slope, and by one more through rounding.
+        var climb = (int)(Math.Max(step, cell * Math.Tan(slope * Math.PI / 180)) / cellHeight) + 1;
 
         var lines = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Recast/names.txt"));
         var names = lines.Select(line => line.Split(' ')).ToDictionary(pair => pair[0], pair => pair[1]);
@@ -67,13 +71,14 @@ internal static class Recast
         var (field, contours) = (Call("Recast_allocHeightfield_0", recast), Call("Recast_allocContourSet_0", recast));
         var (mesh, details) = (Call("Recast_allocPolyMesh_0", recast), Call("Recast_allocPolyMeshDetail_0", recast));
         var compact = Call("Recast_allocCompactHeightfield_0", recast);
-        Step("Recast_createHeightfield_8", field, columns, rows, Copy([min]), Copy([max]), cell, CellHeight);
+        Step("Recast_createHeightfield_8", field, columns, rows, Copy([min]), Copy([max]), cell, cellHeight);
         Step("Recast_markWalkableTriangles_7", slope, points, 3 * count, indices, count, areas);
-        Step("Recast_rasterizeTriangles_8", points, 3 * count, indices, areas, count, field, 1);
+        // A cell with a tread and the next riser must stay walkable, so surfaces within a step of each other merge.
+        Step("Recast_rasterizeTriangles_8", points, 3 * count, indices, areas, count, field, climb);
         Step("Recast_filterLowHangingWalkableObstacles_3", climb, field);
-        Step("Recast_filterLedgeSpans_4", height, ledge, field);
+        Step("Recast_filterLedgeSpans_4", height, 2 * climb, field);
         Step("Recast_filterWalkableLowHeightSpans_3", height, field);
-        Step("Recast_buildCompactHeightfield_5", height, Math.Max(climb, ledge / 2), field, compact);
+        Step("Recast_buildCompactHeightfield_5", height, climb, field, compact);
         // A wall already takes each cell that it touches.
         Step("Recast_erodeWalkableArea_3", Math.Max(1, (int)Math.Round(radius / cell) - 1), compact);
         Step("Recast_buildDistanceField_2", compact);

@@ -361,6 +361,28 @@ public sealed class LevelCompilerTests : IDisposable
         );
     }
 
+    [Theory]
+    [InlineData(0, 0, null)]
+    [InlineData(0, -0.1f, null)]
+    [InlineData(3, 4, null)]
+    [InlineData(20, -1, null)]
+    [InlineData(30, 0.5f, null)]
+    [InlineData(3, 0, "It is inside 'Wall'.")]
+    [InlineData(0, -0.5f, "There is no ground below it.")]
+    [InlineData(9, 0, "There is no ground below it.")]
+    public void A_spawn_point_in_a_solid_or_over_nothing_is_a_warning(float x, float y, string? problem)
+    {
+        _file.Node("Red-spawn ", [x, y, 0], mesh: null);
+        _file.Node("Floor", [-5, 0, -5], mesh: _file.Mesh(Gltf.Grid(10, 10, (column, row) => new(column, 0, row))));
+        _file.Node("Wall", [3, 2, 0], [-1, 4, 1]);
+        _file.Node("Room", [20, 0, 0], mesh: _file.Mesh([.. Enumerable.Reverse(Cube)]));
+        _file.Node("Raft-kinematic", [30, 0, 0]);
+
+        var level = Load(problem is null ? "" : $"a.glb: warning EGGAME053: Node 'Red-spawn': {problem}");
+
+        Assert.Single(level.Spawns);
+    }
+
     private Level Read() =>
         LevelFile.Read(name => name == "levels/A" ? File.OpenRead(Output + "/resources/A.level") : null, "A");
 

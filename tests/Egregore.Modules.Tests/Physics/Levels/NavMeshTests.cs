@@ -79,6 +79,49 @@ public sealed class NavMeshTests
     }
 
     [Theory]
+    [InlineData(0.18f, 0.28f, true)]
+    [InlineData(0.25f, 0.3f, true)]
+    [InlineData(0.35f, 0.4f, true)]
+    [InlineData(0.3f, 0.5f, false)]
+    [InlineData(0.34f, 0.5f, false)]
+    [InlineData(0.35f, 0.3f, false)]
+    [InlineData(0.35f, 0.6f, false)]
+    public void An_npc_climbs_the_stairs_that_a_player_can(float rise, float tread, bool areSlabs)
+    {
+        var (file, steps) = (new Gltf(), (int)Math.Ceiling(3 / rise));
+        file.Node("Ground", [0, -0.5f, 0], [30, 1, 30]);
+        file.Node("Aside-spawn", [9, 0, 9], mesh: null);
+        for (var i = 0; i < steps; i++)
+        {
+            var (height, depth) = areSlabs ? (rise, 10 - (tread * i)) : (rise * (i + 1), tread);
+            file.Node("Step", [0, (rise * (i + 1)) - (height / 2), -(tread * i) - (depth / 2)], [2, height, depth]);
+        }
+
+        if (!areSlabs)
+            file.Node("Deck", [0, (rise * steps) - 0.1f, -(tread * steps) - 3], [6, 0.2f, 6]);
+        var world = Start(new() { Level = Bake(file).Level! });
+        var top = Position.At(0, rise * steps, -8);
+
+        var npc = world.Call(Couriers.Calls.Send(Position.At(0, 0, 5), top));
+        Finish(world, seconds: 10);
+
+        Assert.InRange(world.PositionOf(npc)!.Value.DistanceTo(top), 0, 0.7);
+    }
+
+    [Fact]
+    public void No_path_leads_up_a_step_that_is_too_high()
+    {
+        var file = new Gltf();
+        file.Node("Ground", [0, -0.5f, 0], [30, 1, 30]);
+        file.Node("Stage", [0, 0.195f, 0], [6, 0.39f, 6]);
+        List<Position> path = [];
+
+        Bake(file).Level!.NavMesh.FindPath(Position.At(9, 0), Position.At(0, 0.39), path);
+
+        Assert.InRange(path[^1].DistanceTo(0, 0), 3, 4);
+    }
+
+    [Theory]
     [InlineData(20, 3, -20)]
     [InlineData(20, 0, -20)]
     [InlineData(90, 0, 0)]
