@@ -311,17 +311,29 @@ function checkMove(ptr: i32, count: i32, out: i32, scratch: i32): void {
   rapier.freeVector(by, 0);
 }
 
+/** Appends the normals of the obstacles that the last slide has hit. */
+function addWalls(controller: i32, out: i32): void {
+  const collision = rapier.newCollision();
+  let walls = load<i32>(out + 32);
+  for (let i = 0; i < rapier.collisionCount(controller) && walls < WALLS_MAX; i++) {
+    rapier.collisionAt(controller, i, collision);
+    rapier.readCollisionNormal(collision, floatsAt(out + NORMALS + 12 * walls++));
+  }
+  store<i32>(out + 32, walls);
+  rapier.freeCollision(collision, 0);
+}
+
 /** Makes the character's own move, and writes the result. Returns the height of its contact with the ground. */
 function walk(ptr: i32, count: i32, controller: i32, depth: f32, out: i32, scratch: i32): f32 {
-  slide(controller, vectorAt(ptr + 16), ALL, out, scratch);
-  const walls = min(rapier.collisionCount(controller), WALLS_MAX),
-    collision = rapier.newCollision();
-  store<i32>(out + 32, walls);
-  for (let i = 0; i < walls; i++) {
-    rapier.collisionAt(controller, i, collision);
-    rapier.readCollisionNormal(collision, floatsAt(out + NORMALS + i * 12));
+  store<i32>(out + 32, 0);
+  // The controller lets any upward move slide up a wall, so a jump's rise is separate from its run.
+  const rise = f(ptr + 20);
+  if (rise > 0) {
+    slide(controller, rapier.vector(0, rise, 0), ALL, out, scratch);
+    addWalls(controller, out);
   }
-  rapier.freeCollision(collision, 0);
+  slide(controller, rapier.vector(f(ptr + 16), min<f32>(0, rise), f(ptr + 24)), ALL, out, scratch);
+  addWalls(controller, out);
   checkMove(ptr, count, out, scratch);
   return findGround(ptr, count, depth + SKIN, out, scratch);
 }
@@ -383,10 +395,7 @@ export function move(ptr: i32, count: i32): i32 {
   rapier.freeController(controller, 0);
   closeWorld();
 
-  // Whatever the controller has done, other bodies must not have pressed the character deeper into the level.
-  let meetsBody = false;
-  for (let i = 1; i < count; i++) meetsBody = meetsBody || (load<u32>(probe + i * BODY) & IMMOVABLE) == 0;
-  if (!meetsBody) return MOVED;
+  // Neither a body nor a sloping ceiling may press the character deeper into the level.
   const depthBefore = depthIn(ptr, contacts, end);
   memory.copy(stepped, probe + 16, 12);
   memory.copy(probe + 16, out, 12);

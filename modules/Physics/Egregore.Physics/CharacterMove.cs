@@ -23,6 +23,9 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
     // A body that comes slower than this only moves the character aside. A faster one also throws it.
     private const double ThrowSpeed = 1;
 
+    // The character's own mass, less the rounding of a body's density.
+    private const double DebrisMass = 0.999;
+
     // How far the kernel moves a character out of the level's solids in a tick.
     private const double Ejection = 0.25;
 
@@ -108,10 +111,20 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
     private readonly double ReachAt(double forcedSpeed) =>
         character.StepHeight + Contact + (((2 * Velocity.Length) + forcedSpeed) * _seconds);
 
+    /// <summary>A small, light body, such as a grenade, never stops or moves the character.</summary>
+    private readonly bool IsDebris(in KernelBody body) =>
+        2 * Math.Max(body.Half.X, Math.Max(body.Half.Y, body.Half.Z)) <= character.Radius && body.Mass < DebrisMass;
+
     private void AddBodies(Scene scene, in StepContext step, in Aabb box)
     {
         if (step.Obstacles is BodyIndex index)
             index.CollectFor(box.Grown(ReachAt(Character.ForcedSpeedMax)), step.TimeMs, scene.Found);
+        for (var i = scene.Found.Count - 1; i >= 0; i--)
+        {
+            if (IsDebris(scene.Found[i].Shape))
+                scene.Found.RemoveAt(i);
+        }
+
         AddSorted(scene);
         _firstPlayer = scene.Count;
     }
@@ -218,6 +231,8 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
         var speed = (Travel(scene[index], point) - carried).Dot(normal) / _seconds;
         if (speed > 0)
             Release(scene, index);
+        // A character has the mass 1, so a lighter body passes on only a share of its speed.
+        speed *= Math.Min(1, scene[index].Mass);
         if (speed > ThrowSpeed && speed > Velocity.Dot(normal) && normal.Y < character.Slope.Y)
             Velocity += normal.Level * (Math.Min(speed, Character.ForcedSpeedMax) - Velocity.Dot(normal));
     }

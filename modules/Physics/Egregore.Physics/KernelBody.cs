@@ -53,6 +53,12 @@ public record struct KernelBody
     /// <summary>The groups that it belongs to, in the upper half, and those that it collides with.</summary>
     public uint Groups;
 
+    /// <summary>Infinite for a kinematic body.</summary>
+    internal readonly double Mass =>
+        (Kind & KernelBodyKinds.Kinematic) != 0
+            ? double.PositiveInfinity
+            : Density * VolumeOf(new Vec(Half), (Kind & (KernelBodyKinds.Ball | KernelBodyKinds.Capsule)) != 0);
+
     public static KernelBody Of(in RigidBody body, bool isFlat)
     {
         var (half, at, turn) = (new Vec(body.Size) * 0.5, body.Centre, body.Rotation);

@@ -196,7 +196,10 @@ public readonly record struct RigidBody(
     public static RigidBody Capsule(Position at, double radius, double height) =>
         Create(BodyShape.Capsule, at, Position.At(2 * radius, height, 2 * radius));
 
-    /// <summary>The body after an impulse at its centre, which adds <c>impulse / Mass</c> to its velocity.</summary>
+    /// <summary>
+    /// The body after an impulse at its centre, which adds <c>impulse / Mass</c> to its velocity. Kinematic bodies and
+    /// sensors ignore impulses.
+    /// </summary>
     public RigidBody Push(Position impulse) => Pushed(impulse.X, impulse.Y, impulse.Z);
 
     /// <summary>
@@ -316,11 +319,13 @@ public readonly record struct RigidBody(
         (((long)raw << FractionBits) + ((Fraction << shift) >> 22)) / FinePerUnit;
 
     private RigidBody Pushed(double x, double y, double z) =>
-        With(
-            At,
-            Rotation,
-            Position.At(Velocity.X + (x / Mass), Velocity.Y + (y / Mass), Velocity.Z + (z / Mass)),
-            Spin,
-            isAsleep: false
-        );
+        !IsDynamic
+            ? this
+            : With(
+                At,
+                Rotation,
+                Position.At(Velocity.X + (x / Mass), Velocity.Y + (y / Mass), Velocity.Z + (z / Mass)),
+                Spin,
+                isAsleep: false
+            );
 }

@@ -142,6 +142,79 @@ public sealed class CharacterTests
     }
 
     [Theory]
+    [InlineData(60, 60)]
+    [InlineData(80, 10)]
+    [InlineData(120, 10)]
+    public void A_leaning_wall_neither_lifts_a_jump_nor_presses_it_into_the_floor(int degrees, int tickRateHz)
+    {
+        var lean = Rotation.FromAxis(Position.At(0, 0, 1), double.DegreesToRadians(degrees));
+        var walls =
+            from side in Enumerable.Range(0, 3)
+            let angle = side * Math.Tau / 3
+            select RigidBody.Box(Position.At(9 * Math.Cos(angle), 0, -9 * Math.Sin(angle)), 60, 0.1, 90) with
+            {
+                Rotation = lean.Then(Rotation.FromAxis(Position.At(0, 1), angle)),
+            };
+        var character = new Character
+        {
+            Level = new([Floor, .. walls]),
+            TickRateHz = tickRateHz,
+            Speed = 30,
+            Acceleration = 1_000,
+            AirAcceleration = 1_000,
+        };
+        var (walker, random) = (new Walker(character, default), new Random(1));
+
+        for (var run = 0; run < 60; run++)
+        {
+            var input = new CharacterInput(
+                0,
+                -127,
+                (ushort)random.Next(),
+                0,
+                random.Next(3) > 0 ? CharacterButtons.Jump : 0
+            );
+            walker.Hold(input, 80.0 / tickRateHz, _ => Assert.InRange(walker.At.Y, -0.1, 1.35), isTapping: true);
+            walker.Hold(default, seconds: 1);
+            Assert.True(walker.State.IsGrounded, $"It hangs at {walker.At}.");
+        }
+    }
+
+    [Theory]
+    [InlineData(Netcode.Rollback, 0.1, 0.01f, 30, 0)]
+    [InlineData(Netcode.Replicated, 0.1, 0.01f, 30, 0)]
+    [InlineData(Netcode.Rollback, 0.1, 0.3f, 20, 0)]
+    [InlineData(Netcode.Replicated, 0.1, 0.3f, 20, 0)]
+    [InlineData(Netcode.Rollback, 0.3, 0.05f, 20, 1.5)]
+    [InlineData(Netcode.Replicated, 0.3, 0.05f, 20, 1.5)]
+    public void A_light_body_hardly_moves_it(Netcode netcode, double radius, float mass, int speed, double distanceMax)
+    {
+        var world = Start(netcode, Open);
+        var ada = world.Join("Ada");
+        for (var range = 2.0; range <= 5; range += 0.2)
+        {
+            ada.Call(Calls.Go(default));
+            world.Advance(seconds: 0.5);
+            var ball = RigidBody.Sphere(Position.At(-range, 1.3), radius);
+            ada.Call(Calls.Put(1, ball with { Mass = mass, Velocity = Position.At(speed, 0) }));
+            world.Advance(seconds: 1.5);
+            Assert.InRange(ada.Position.DistanceTo(0, 0), 0, distanceMax);
+            ada.Call(Calls.Remove(1));
+        }
+    }
+
+    [Fact]
+    public void A_blast_moves_neither_a_lift_nor_a_sensor()
+    {
+        var box = RigidBody.Box(Position.At(1, 0), 1, 1);
+
+        Assert.Equal(Position.At(5, 0), box.PushFrom(default, 5).Velocity);
+        Assert.All([box with { IsKinematic = true }, box with { IsSensor = true }], body =>
+            Assert.Equal(body, body.PushFrom(default, 5))
+        );
+    }
+
+    [Theory]
     [InlineData(0.15, 0.3, 127, true)]
     [InlineData(0.3, 0.4, 127, true)]
     [InlineData(0.33, 1, 40, true)]
@@ -244,6 +317,21 @@ public sealed class CharacterTests
 
         Assert.InRange(world.NowMs - startMs, 0, 50);
         Assert.Equal(before, world.Prop(1).At);
+    }
+
+    [Theory]
+    [MemberData(nameof(Netcodes))]
+    public void It_does_not_walk_through_a_very_light_crate(Netcode netcode)
+    {
+        var world = Start(netcode, new Level([Floor, RigidBody.Box(Position.At(8, 2), 1, 4, 20)]));
+        var ada = world.JoinAt("Ada", 0, 0, 0);
+        ada.Call(Calls.Put(1, RigidBody.Box(Position.At(2, 0.5), 1, 1, 4) with { IsAsleep = true, Mass = 0.2f }));
+
+        ada.Move(Right);
+        world.Advance(seconds: 6);
+
+        Assert.Equal(7, world.Prop(1).At.X, 0.25);
+        Assert.InRange(ada.Position.X, 5.5, 6.25);
     }
 
     [Theory]
