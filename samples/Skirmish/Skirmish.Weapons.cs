@@ -16,7 +16,7 @@ public sealed partial class Skirmish
     [Table(Durable = false)]
     public partial record Rocket([Key(Auto = true)] int Id, int Seat, Vec From, Vec Velocity, long FiredAtMs);
 
-    /// <summary>The health with which a seat's fighter respawns, because its player left wounded.</summary>
+    /// <summary>The health with which a seat's fighter respawns, without a shield, after its player left.</summary>
     [Table(Durable = false)]
     public partial record Wound([Key] int Seat, int Health);
 

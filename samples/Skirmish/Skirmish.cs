@@ -309,11 +309,11 @@ public sealed partial class Skirmish : Game
 
     private void Respawn(ReducerContext ctx, Fighter fighter)
     {
-        Spawn(ctx, fighter, Wounds.Find(fighter.Seat)?.Health ?? 100);
+        Spawn(ctx, fighter, Wounds.Find(fighter.Seat)?.Health);
         Wounds.Delete(fighter.Seat);
     }
 
-    private void Spawn(ReducerContext ctx, Fighter fighter, int health = 100)
+    private void Spawn(ReducerContext ctx, Fighter fighter, int? healthLeft = null)
     {
         var isMonster = fighter.Team == Team.Monsters;
         ctx.Teleport(fighter.Player, SpawnPoint(fighter.Seat));
@@ -321,9 +321,9 @@ public sealed partial class Skirmish : Game
         Fighters.Put(
             fighter with
             {
-                Health = isMonster ? 60 : health,
+                Health = isMonster ? 60 : healthLeft ?? 100,
                 Ammo = 1,
-                ShieldUntilMs = isMonster || health < 100 ? 0 : ctx.WorldTimeMs + ShieldMs,
+                ShieldUntilMs = isMonster || healthLeft is not null ? 0 : ctx.WorldTimeMs + ShieldMs,
                 BoostUntilMs = 0,
                 HitBy = null,
                 GrenadeAtMs = ctx.WorldTimeMs + GrenadeReloadMs - RespawnMs,

@@ -185,6 +185,18 @@ public abstract class SkirmishTests(bool isReplicated)
     }
 
     [Fact]
+    public void An_unhurt_player_who_rejoins_gets_no_new_shield()
+    {
+        Duel("b...r");
+
+        _bob.Leave();
+        var again = _world.Add("Bob", "", null, _bob.Client.Key).WaitUntilJoined();
+        _world.Advance(seconds: 3);
+
+        Assert.Equal((100, 0), (Of(again).Health, Of(again).ShieldUntilMs));
+    }
+
+    [Fact]
     public void A_player_who_reloads_keeps_its_wounds_and_can_be_shot_meanwhile()
     {
         Duel("b...r");
