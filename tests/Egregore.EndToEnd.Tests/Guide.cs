@@ -31,11 +31,14 @@ internal static class Guide
         string client = "$remote_addr"
     ) =>
         StartNginxAsync([server.Authority], text =>
-            text.Replace(without + "\n", "\n", StringComparison.Ordinal)
-                .Replace("location / {", $"location {prefix} {{", StringComparison.Ordinal)
-                .Replace("//game;", prefix == "/" ? "//game;" : "//game/;", StringComparison.Ordinal)
+            UnderPrefix(text, prefix)
+                .Replace(without + "\n", "\n", StringComparison.Ordinal)
                 .Replace("$remote_addr", client, StringComparison.Ordinal)
         );
+
+    /// <summary>As the guide says: each location gets the prefix, and passes on its path without it.</summary>
+    private static string UnderPrefix(string text, string prefix) =>
+        prefix == "/" ? text : Regex.Replace(text, @"(?s)location /(\S*)( \{.*?//game);", $"location {prefix}$1$2/$1;");
 
     /// <summary>Starts nginx in front of several nodes, each given as <c>HOST:PORT</c>.</summary>
     public static Task<ServiceProcess> StartNginxAsync(string[] nodes, Func<string, string>? change = null) =>

@@ -47,8 +47,14 @@ internal sealed class ServiceProcess : IDisposable
                 await probe.ConnectAsync(IPAddress.Loopback, port);
                 return service;
             }
-            catch (SocketException) when (DateTime.UtcNow < until && !service._process.HasExited)
+            catch (SocketException)
             {
+                if (DateTime.UtcNow >= until || service._process.HasExited)
+                {
+                    service.Dispose();
+                    Assert.Fail($"{program} does not listen on port {port}:\n{string.Join('\n', service._errors)}");
+                }
+
                 await Task.Delay(50);
             }
         }
