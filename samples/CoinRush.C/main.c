@@ -19,7 +19,8 @@ static void chase(egregore_client client, egregore_position me, uint64_t *taking
   }
 
   double scale = 127 / fmax(1, distance(coin, me));
-  coin_rush_move(client, (egregore_input){(int8_t)(scale * (coin->x - me.x)), (int8_t)(scale * (coin->y - me.y))});
+  egregore_input input = {.x = (int8_t)(scale * (coin->x - me.x)), .y = (int8_t)(scale * (coin->y - me.y))};
+  coin_rush_move(client, input);
   if (distance(coin, me) < 1 && !*taking) coin_rush_call_take(client, coin->id, taking);
 }
 
