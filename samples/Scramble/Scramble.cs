@@ -162,7 +162,7 @@ public partial class Scramble : Game
     {
         if (race.Phase == Phase.Countdown)
             return race with { Phase = Phase.Running, TicksLeft = 100 * TicksPerSecond };
-        // Those who have not finished are placed by how far they have come.
+        // Racers who have not finished are placed by how far they have come.
         foreach (var racer in Racers.Rows.Where(one => one.Place == 0).OrderBy(DepthOf))
             Place(racer);
         if (race.Phase == Phase.Running)
@@ -254,7 +254,7 @@ public partial class Scramble : Game
         ctx.Change<CharacterState>(racer.Player, state => state with { StunMs = (ushort)waitMs });
     }
 
-    /// <summary>Lunges forward, and knocks whoever is in the way aside.</summary>
+    /// <summary>Lunges forward, and knocks the racers in the way aside.</summary>
     private void Shove(ReducerContext ctx, Racer racer, CharacterInput input)
     {
         if ((input.Buttons & CharacterButtons.Primary) == 0 || ctx.WorldTimeMs < Cooldowns.Find(racer.Seat)?.EndsAtMs)

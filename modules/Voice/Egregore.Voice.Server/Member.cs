@@ -19,7 +19,7 @@ internal sealed class Member(PeerId id)
 
     public HashSet<PeerId> Blocked { get; set; } = [];
 
-    /// <summary>The players that it would talk to. Those who have chosen it too are its partners.</summary>
+    /// <summary>The players that it would talk to. A mutual choice makes two players partners.</summary>
     public PeerId[] Chosen { get; set; } = [];
 
     public PeerId[] Partners { get; set; } = [];

@@ -15,7 +15,7 @@ export const secondsLeft = (race: Game.Race) => race.ticksLeft / TICKS_PER_SECON
 
 export const ordinal = (place: number) => `${place}${['st', 'nd', 'rd'][place - 1] ?? 'th'}`;
 
-/** Those who have finished, and then the others by how far they have come. */
+/** The racers who have finished, and then the others by how far they have come. */
 export function runnersOf(source: World | Replay): Runner[] {
   return source.players
     .flatMap((player) => {
