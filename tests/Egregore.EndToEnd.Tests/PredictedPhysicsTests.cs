@@ -137,6 +137,43 @@ public sealed class PredictedPhysicsTests(BrowserFixture chromium, FirefoxFixtur
     }
 
     [Fact]
+    public async Task With_a_round_trip_of_120_ms_players_who_run_into_each_other_never_overlap()
+    {
+        // The fine coordinates are the simulation's own, whereas x and z are smoothed for drawing.
+        const string Chase = """
+            async () => {
+              const gaps = [];
+              return new Promise((resolve) =>
+                world.onFrame(() => {
+                  const other = world.players.find((player) => player !== world.me);
+                  const [x, z] = [world.me.fineX - other.fineX, world.me.fineZ - other.fineZ];
+                  gaps.push(Math.hypot(x, z) / 4096);
+                  const yaw = ((Math.atan2(x, z) * 32768) / Math.PI) & 0xffff;
+                  if (gaps.length % 10 === 0) world.move({ x: (gaps.length % 70) - 30, y: -127, yaw });
+                  if (gaps.length === 600) resolve(Math.min(...gaps));
+                }),
+              );
+            }
+            """;
+        using var server = await ServerProcess.StartInDevelopmentAsync(Quarry);
+        await using var ada = await chromium.VisitAsync(server.Address + "/health?delay=120");
+        await using var bob = await chromium.VisitAsync(server.Address + "/health?delay=120");
+        Player[] players = [ada, bob];
+        foreach (var (player, z) in players.Zip([-3, 3]))
+        {
+            await player.Page.EvaluateAsync<string>(Join, z < 0 ? "Ada" : "Bob");
+            await player.Page.EvaluateAsync($"world.go({{ x: -30, y: 0, z: {z} }})");
+        }
+
+        foreach (var player in players)
+            await player.UntilAsync("world.latencyMs > 110 && world.players.filter((one) => one.x < -29).length === 2");
+        var gaps = await Task.WhenAll(players.Select(player => player.Page.EvaluateAsync<double>(Chase)));
+
+        Assert.All(gaps, gap => Assert.InRange(gap, 0.8 - 0.005, 0.9));
+        Assert.Empty(await ada.EvaluateAsync<string[]>("errors"));
+    }
+
+    [Fact]
     public async Task With_a_round_trip_of_120_ms_a_crate_yields_at_once_and_a_rider_stays_on_its_platform()
     {
         using var server = await ServerProcess.StartInDevelopmentAsync(Quarry);
