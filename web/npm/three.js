@@ -15,7 +15,7 @@ export async function loadLevel(url, onProgress) {
   const { scene, parser } = await new GLTFLoader().loadAsync(url, report);
   const nodes = await parser.getDependencies('node');
   for (const node of nodes) {
-    const { name = '' } = node.userData;
+    const name = node.userData.name?.trim() ?? '';
     // `visible` would hide the child nodes too. Other children are the parts of a mesh with several materials.
     if (HIDDEN.test(name))
       for (const part of [node, ...node.children.filter((child) => !nodes.includes(child))]) part.layers.disableAll();

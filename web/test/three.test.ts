@@ -24,7 +24,7 @@ describe('loadLevel', () => {
         { name: 'Floor', mesh: 0 },
         { name: 'Wall-colonly.001', mesh: 0, children: [2] },
         { name: 'Ivy-nocol', mesh: 0 },
-        { name: 'Gate_Spawn', mesh: 0 },
+        { name: 'Gate_Spawn ', mesh: 0 },
         { name: 'Cellar', scale: [2, 2, 2], children: [5] },
         { name: 'Barrel-rigid', mesh: 0, extras: { mass: 3 } },
       ],

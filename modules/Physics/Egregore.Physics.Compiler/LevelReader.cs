@@ -42,10 +42,26 @@ internal sealed class LevelReader(GltfFile file, BinaryWriter writer, Action<str
     public List<Vector3> Bounds { get; } = [];
 
     /// <summary>A custom property of a node or a scene.</summary>
-    public static float Number(JsonNode owner, string name, float fallback, float min, float max) =>
-        (owner["extras"] as JsonObject)?[name] is not { } value ? fallback
-        : value.GetValueKind() == JsonValueKind.Number && (float)value >= min && (float)value <= max ? (float)value
-        : throw new InvalidDataException($"Its property {name} must be a number from {min} to {max}.");
+    public float Number(JsonNode owner, string name, float fallback, float min, float max)
+    {
+        var properties = owner["extras"] as JsonObject ?? [];
+        if (properties[name] is { } value)
+        {
+            Require(
+                value.GetValueKind() == JsonValueKind.Number && (float)value >= min && (float)value <= max,
+                $"Its property {name} must be a number from {min} to {max}."
+            );
+            return (float)value;
+        }
+
+        foreach (var (key, _) in properties.Where(one => one.Value?.GetValueKind() == JsonValueKind.Number))
+        {
+            if (name.Equals(string.Concat(key.Where(char.IsLetterOrDigit)), StringComparison.OrdinalIgnoreCase))
+                warn($"{Place}The build does not know the property '{key}'. Did you mean {name}?");
+        }
+
+        return fallback;
+    }
 
     public void Read(JsonNode? nodes, Matrix4x4 parent, int depth = 1)
     {

@@ -3,7 +3,6 @@ using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using Wasmtime;
 using static Egregore.Physics.Compiler.GltfFile;
-using static Egregore.Physics.Compiler.LevelReader;
 
 namespace Egregore.Physics.Compiler;
 
@@ -24,9 +23,10 @@ internal static class Recast
     /// <summary>Writes the file that the class <c>NavMesh</c> reads.</summary>
     public static void Bake(LevelReader level, JsonNode scene, string path)
     {
-        var (radius, tall) = (Number(scene, "agentRadius", 0.4f, 0.1f, 2), Number(scene, "agentHeight", 1.8f, 0.3f, 8));
-        var step = Number(scene, "agentStepHeight", 0.35f, 0, 4);
-        var slope = Number(scene, "agentSlopeDegrees", 46, 5, 70);
+        var radius = level.Number(scene, "agentRadius", 0.4f, 0.1f, 2);
+        var tall = level.Number(scene, "agentHeight", 1.8f, 0.3f, 8);
+        var step = level.Number(scene, "agentStepHeight", 0.35f, 0, 4);
+        var slope = level.Number(scene, "agentSlopeDegrees", 46, 5, 70);
         // Players stand on either side of a triangle, so all are turned up.
         var faces = level.Solids.SelectMany(solid => solid).Take(TrianglesMax).ToList();
         var corners = faces.SelectMany(face => Shape.CrossOf(face).Y < 0 ? Enumerable.Reverse(face) : face).ToArray();

@@ -362,6 +362,19 @@ public sealed class LevelCompilerTests : IDisposable
     }
 
     [Theory]
+    [InlineData("Mass", 4, "mass")]
+    [InlineData("friction ", 4, "friction")]
+    [InlineData("Layer", "Default", null)]
+    [InlineData("mass2", 4, null)]
+    public void A_misspelled_property_is_a_warning(string key, object value, string? meant)
+    {
+        _file.Node("Floor", [0, 0, 0], extras: new Dictionary<string, object> { [key] = value });
+        var warning = $"Node 'Floor': The build does not know the property '{key}'. Did you mean {meant}?";
+
+        Load(meant is null ? "" : $"a.glb: warning EGGAME053: {warning}");
+    }
+
+    [Theory]
     [InlineData(0, 0, null)]
     [InlineData(0, -0.1f, null)]
     [InlineData(3, 4, null)]
