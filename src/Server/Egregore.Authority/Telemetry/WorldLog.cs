@@ -170,8 +170,9 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
 
     [LoggerMessage(
         LogLevel.Warning,
-        "player {Player} is being corrected all the time. Either its inputs keep arriving late (its round "
-            + "trip is {RttMs} ms), or the motion's step is not deterministic, or the client is modified"
+        "player {Player} is being corrected all the time. With a round trip of {RttMs} ms, its inputs may be late, or "
+            + "the rows that its motion reads, such as a moving platform. Otherwise, the motion's step is not "
+            + "deterministic, or the client is modified"
     )]
     private partial void LogMispredicts(PeerId player, int rttMs);
 }
