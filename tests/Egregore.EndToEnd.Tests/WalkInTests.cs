@@ -5,6 +5,20 @@ namespace Egregore.EndToEnd.Tests;
 public sealed class WalkInTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     [Fact]
+    public async Task Escape_opens_and_closes_the_menu_without_a_pointer_lock()
+    {
+        const string refuseLock = "Element.prototype.requestPointerLock = () => Promise.reject()";
+        using var server = await ServerProcess.StartAsync();
+        await using var ada = await browser.OpenAsync(server.Address, "Ada", refuseLock);
+
+        await ada.Page.Keyboard.PressAsync("Escape");
+        Assert.True(await ada.Page.IsVisibleAsync("#menu"));
+
+        await ada.Page.Keyboard.PressAsync("Escape");
+        Assert.False(await ada.Page.IsVisibleAsync("#menu"));
+    }
+
+    [Fact]
     public async Task Two_pages_see_each_other_move_over_a_direct_link_and_a_block_outlives_a_killed_server()
     {
         using var server = await ServerProcess.StartAsync();

@@ -271,6 +271,8 @@ export class Input {
     if (!down) return;
     if (event.target instanceof HTMLInputElement || event.target instanceof HTMLSelectElement) return;
     if (event.ctrlKey || event.metaKey || event.altKey) return;
+    // The browser would close the menu with the same Escape that opens it.
+    if (event.code === 'Escape' && !this.menu) event.preventDefault();
     if (!event.repeat) {
       if (event.code === 'KeyH' || event.key === '?') this.onKey('help');
       else if (event.code === 'Escape') this.onKey('menu');
