@@ -16,7 +16,7 @@ export function landscape(middleX: number, { air, paints }: Theme): Part[] {
     const [side, z, colour] = [i % 2 ? 1 : -1, 15 - 5.5 * i, colours[i % 5]!];
     const [x, farX] = [middleX + side * random(15, 25), middleX + side * random(36, 75)];
     const [y, size] = [random(0, 7), random(11, 22)];
-    const [cloudX, cloudY] = [middleX + side * random(i > 26 ? 0 : 24, 80), random(15, 30)];
+    const [cloudX, cloudY] = [middleX + side * random(24, 80), random(15, 30)];
     const lollipop: Part[] = [
       ['tube', 'white', [0.4, y - SEA_Y, 0.4], [x, (y + SEA_Y) / 2, z]],
       ['ball', 'white', [4, 4, 0.8], [x, y, z]],
