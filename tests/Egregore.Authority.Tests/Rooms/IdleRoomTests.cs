@@ -36,6 +36,29 @@ public sealed partial class IdleRoomTests
     }
 
     [Fact]
+    public void An_input_restores_the_rate_of_an_idle_rollback_room()
+    {
+        _world = new TestWorld<Metronome>();
+        var ada = _world.Join("Ada", Room);
+        var fullBeats = BeatsInFiveSeconds();
+        _world.Advance(seconds: 30);
+        Assert.InRange(BeatsInFiveSeconds(), 4, 6);
+
+        ada.Move(new TopDownInput(127, 0));
+        _world.Advance(seconds: 0.2);
+        ada.Stop();
+        _world.Advance(seconds: 1);
+        Assert.InRange(BeatsInFiveSeconds(), fullBeats - 2, fullBeats + 2);
+
+        int BeatsInFiveSeconds()
+        {
+            var before = _world.Rows<Metronome.Beat>(Room)[0].Count;
+            _world.Advance(seconds: 5);
+            return _world.Rows<Metronome.Beat>(Room)[0].Count - before;
+        }
+    }
+
+    [Fact]
     public void A_room_without_connections_slows_down_soon()
     {
         _world.Join("Ada", Room).IsOffline = true;
@@ -94,6 +117,22 @@ public sealed partial class IdleRoomTests
         var before = _world.Rows<Mill.Wheel>(room)[0].Runs;
         _world.Advance(seconds: 10);
         Assert.InRange(_world.Rows<Mill.Wheel>(room)[0].Runs - before, expected - 2, expected + 10);
+    }
+
+    public sealed partial class Metronome : Game
+    {
+        [Table(Durable = false)]
+        public partial record Beat([Key] int Id, int Count);
+
+        public override int PlayersMax => 2;
+
+        public override int? RoomIdleSeconds => 30;
+
+        protected override Netcode Netcode => Netcode.Rollback;
+
+        protected override IMotion Motion => new TopDown();
+
+        protected override void OnTick(ReducerContext ctx) => Beats.Put(new Beat(0, (Beats.Find(0)?.Count ?? 0) + 1));
     }
 
     public sealed partial class Mill : Game
