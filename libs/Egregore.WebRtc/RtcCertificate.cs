@@ -1,6 +1,13 @@
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using Egregore.WebRtc.Dtls;
+using Org.BouncyCastle.Asn1.X509;
+using Org.BouncyCastle.Asn1.X9;
+using Org.BouncyCastle.Crypto;
+using Org.BouncyCastle.Crypto.Generators;
+using Org.BouncyCastle.Crypto.Operators;
+using Org.BouncyCastle.Crypto.Parameters;
+using Org.BouncyCastle.Math;
+using Org.BouncyCastle.Security;
+using Org.BouncyCastle.X509;
 
 namespace Egregore.WebRtc;
 
@@ -10,33 +17,41 @@ namespace Egregore.WebRtc;
 /// </summary>
 public sealed class RtcCertificate
 {
-    private readonly Lazy<LoadedCertificate> _loaded;
+    internal static readonly AlgorithmIdentifier KeyAlgorithm = new(
+        X9ObjectIdentifiers.IdECPublicKey,
+        X9ObjectIdentifiers.Prime256v1
+    );
 
-    private RtcCertificate(byte[] certificate, byte[] privateKey)
+    internal RtcCertificate(byte[] der, AsymmetricKeyParameter privateKey)
     {
-        Der = certificate;
-        PrivateKeyDer = privateKey;
-        Fingerprint = FingerprintOf(certificate);
-        _loaded = new Lazy<LoadedCertificate>(() => new LoadedCertificate(this));
+        Der = der;
+        PrivateKey = privateKey;
+        Fingerprint = FingerprintOf(der);
     }
 
     internal string Fingerprint { get; }
 
     internal byte[] Der { get; }
 
-    internal byte[] PrivateKeyDer { get; }
+    internal AsymmetricKeyParameter PrivateKey { get; }
 
-    internal LoadedCertificate Loaded => _loaded.Value;
-
-    /// <summary>Creates an ECDSA P-256 certificate with a random name (RFC 8827 section 6.5), in about 1 ms.</summary>
+    /// <summary>Creates an ECDSA P-256 certificate with a random name (RFC 8827 section 6.5).</summary>
     public static RtcCertificate Generate()
     {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var now = TimeProvider.System.GetUtcNow();
-        var name = "CN=" + Convert.ToHexString(RandomNumberGenerator.GetBytes(8));
-        var request = new CertificateRequest(name, key, HashAlgorithmName.SHA256);
-        using var certificate = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(30));
-        return new RtcCertificate(certificate.RawData, key.ExportECPrivateKey());
+        var keys = new ECKeyPairGenerator();
+        keys.Init(new ECKeyGenerationParameters(X9ObjectIdentifiers.Prime256v1, new SecureRandom()));
+        var key = keys.GenerateKeyPair();
+        var now = TimeProvider.System.GetUtcNow().UtcDateTime;
+        var name = new X509Name("CN=" + Convert.ToHexString(RandomNumberGenerator.GetBytes(8)));
+        var generator = new X509V3CertificateGenerator();
+        generator.SetSerialNumber(BigInteger.One);
+        generator.SetIssuerDN(name);
+        generator.SetSubjectDN(name);
+        generator.SetNotBefore(now.AddDays(-1));
+        generator.SetNotAfter(now.AddDays(30));
+        generator.SetPublicKey(key.Public);
+        var certificate = generator.Generate(new Asn1SignatureFactory("SHA256withECDSA", key.Private));
+        return new RtcCertificate(certificate.GetEncoded(), key.Private);
     }
 
     /// <summary>Returns the SHA-256 of a certificate as <c>AB:CD:…</c>.</summary>

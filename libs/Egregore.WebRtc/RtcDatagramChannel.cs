@@ -22,13 +22,13 @@ public delegate void RtcDatagramHandler(ReadOnlySpan<byte> message);
 /// the first address that knows the password; a client that moves must make a new offer. It has no queues and no
 /// congestion control: the caller bounds what it sends, and disposes a channel whose client does not answer.
 /// </remarks>
-public sealed class RtcDatagramChannel : IHostClient, IDisposable
+public sealed class RtcDatagramChannel : IHostClient, IDtlsOwner, IDisposable
 {
     /// <summary>The longest message in either direction, in bytes. A longer one is dropped.</summary>
     public const int MessageBytesMax = DatagramAssociation.MessageBytesMax;
 
     // Limits the retransmissions that a client can direct at a victim by forging its source address.
-    private const long HandshakeUsMax = 3_000_000;
+    private const int HandshakeSecondsMax = 3;
 
     // A client that sends more is disconnected.
     private const int PacketsPerSecondMax = 1_000;
@@ -45,7 +45,6 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
     private readonly HostTimer _timer;
     private HostSocket? _socket;
     private TransportAddress _client;
-    private long _handshakeEndUs;
     private (long Second, int Packets) _received;
     private bool _isDisposed;
 
@@ -54,7 +53,7 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
     /// <param name="offer">The client's session description. Its candidates are ignored.</param>
     /// <param name="addresses">The addresses at which the client can reach the host's port.</param>
     /// <param name="onMessage">Gets the client's messages, possibly reordered or repeated.</param>
-    /// <exception cref="RtcException">The offer is invalid, the host is full, or OpenSSL 3 is missing.</exception>
+    /// <exception cref="RtcException">The offer is invalid, or the host is full.</exception>
     public RtcDatagramChannel(
         RtcHost host,
         RtcCertificate certificate,
@@ -65,11 +64,9 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
     {
         var remote = SessionDescription.TryParse(offer, out var error)
             ?? throw new RtcException(RtcErrorKind.InvalidDescription, error);
-        OpenSsl.Require();
         host.Register(this, _credentials, transactionTag: null);
-        (_host, _onMessage, _timer, _sctp) = (host, onMessage, new(OnTimer), new(SendPacket));
-        _dtls = new DtlsSession(certificate, server: true);
-        _dtls.Start(remote.Fingerprint);
+        _dtls = new DtlsSession(this, certificate, remote.Fingerprint, isServer: true);
+        (_host, _onMessage, _timer, _sctp) = (host, onMessage, new(OnTimer), new(_dtls.Send));
         var candidates = addresses.Select(
             (address, i) =>
                 IceCandidate.Create(
@@ -95,6 +92,8 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
     /// <summary>The session description for the client.</summary>
     public string Answer { get; }
 
+    TimeSpan IDtlsOwner.HandshakeTimeout => TimeSpan.FromSeconds(HandshakeSecondsMax);
+
     /// <summary>Sends a message. It is dropped if the channel is not open.</summary>
     public void Send(ReadOnlySpan<byte> message)
     {
@@ -110,8 +109,6 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
             if (_isDisposed)
                 return;
             _isDisposed = true;
-            _dtls.Close();
-            SendHandshake();
             _dtls.Dispose();
             if (_socket is not null)
                 _host.Release(_socket, _client, this);
@@ -122,46 +119,44 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
 
     bool IHostClient.OnDatagram(HostSocket socket, in TransportAddress remote, ReadOnlySpan<byte> datagram)
     {
-        lock (_lock)
+        if (StunMessage.LooksLikeStun(datagram))
         {
             // Only the client knows this channel's name. Its bad checks count against it, and not against the host.
-            if (StunMessage.LooksLikeStun(datagram))
+            lock (_lock)
             {
                 if (CountPacket())
                     AnswerCheck(socket, remote, datagram);
                 return true;
             }
-
-            var isHandshake = _dtls.State == DtlsState.Handshaking;
-            _dtls.Receive(datagram);
-            if (isHandshake)
-                OnHandshake();
         }
 
         // The handler runs without the lock, so that it may take locks under which others send.
         var buffer = _packet ??= new byte[DtlsSession.PacketBytesMax];
-        for (int length; (length = ReadPacket(buffer)) > 0; )
+        for (int length; (length = ReadPacket(ref datagram, buffer)) > 0; )
             DatagramAssociation.Deliver(buffer.AsSpan(0, length), _onMessage);
         return true;
+    }
+
+    void IDtlsOwner.SendDatagram(ReadOnlySpan<byte> datagram) => _socket?.Send(_client, datagram);
+
+    void IDtlsOwner.Invoke(Action action)
+    {
+        lock (_lock)
+        {
+            action();
+            if (_dtls.State == DtlsState.Failed)
+                Dispose();
+        }
     }
 
     private void OnTimer()
     {
         lock (_lock)
         {
-            if (_dtls.State == DtlsState.Handshaking)
-            {
-                _dtls.OnTimer();
-                OnHandshake();
-            }
-            else if (_sctp.AckDueUs <= _host.NowUs)
-            {
+            if (_sctp.AckDueUs <= _host.NowUs)
                 _sctp.Send([]);
-            }
             else
-            {
                 Arm(_sctp.AckDueUs);
-            }
         }
     }
 
@@ -182,29 +177,14 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
             IceAgent.Respond(socket, remote, check, _credentials.Key);
     }
 
-    private void OnHandshake()
-    {
-        _handshakeEndUs = _handshakeEndUs == 0 ? _host.NowUs + HandshakeUsMax : _handshakeEndUs;
-        if (_host.NowUs >= _handshakeEndUs)
-            Dispose();
-        SendHandshake();
-        if (_dtls.TimeoutUs is >= 0 and var timeoutUs)
-            Arm(_host.NowUs + timeoutUs);
-    }
-
-    /// <summary>Decrypts the next packet of the last datagram, and returns its length; 0 if there is none.</summary>
-    private int ReadPacket(Span<byte> buffer)
+    /// <summary>Decrypts the next packet of a datagram, and returns its length; 0 if there is none.</summary>
+    private int ReadPacket(ref ReadOnlySpan<byte> datagram, Span<byte> buffer)
     {
         lock (_lock)
         {
-            var length = _dtls.Read(buffer);
+            var length = _dtls.Read(ref datagram, buffer);
             if (length == 0 || !CountPacket())
-            {
-                // The client may have repeated its last flight of the handshake, because ours was lost.
-                SendHandshake();
                 return 0;
-            }
-
             _sctp.Receive(buffer[..length], _host.NowUs);
             Arm(_sctp.AckDueUs);
             return length;
@@ -225,19 +205,5 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
     {
         if (!_isDisposed)
             _host.Timers.Arm(_timer, dueUs);
-    }
-
-    private void SendHandshake()
-    {
-        Span<byte> datagram = stackalloc byte[DtlsSession.DatagramBytesMax];
-        for (int length; (length = _dtls.DequeueRecord(datagram)) > 0; )
-            _socket?.Send(_client, datagram[..length]);
-    }
-
-    private void SendPacket(ReadOnlySpan<byte> packet)
-    {
-        Span<byte> datagram = stackalloc byte[packet.Length + DtlsSession.OverheadBytes];
-        if (_dtls.Write(packet, datagram) is > 0 and var length)
-            _socket!.Send(_client, datagram[..length]);
     }
 }

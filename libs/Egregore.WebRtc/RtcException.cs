@@ -9,9 +9,6 @@ public enum RtcErrorKind
     /// <summary>The host has reached <see cref="RtcHostOptions.ConnectionsMax"/>.</summary>
     LimitReached,
 
-    /// <summary>OpenSSL 3 is not installed.</summary>
-    LibraryMissing,
-
     /// <summary>A socket cannot be bound, or another call to the system has failed.</summary>
     System,
 }

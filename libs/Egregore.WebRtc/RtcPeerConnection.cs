@@ -35,7 +35,7 @@ public sealed class RtcPeerConnection : IDisposable
 
     /// <param name="configuration">The servers and the certificate.</param>
     /// <param name="host">The host that owns the UDP port. Two ports can have only one connection between them.</param>
-    /// <exception cref="RtcException">OpenSSL 3 is missing, or the host is full.</exception>
+    /// <exception cref="RtcException">The host is full.</exception>
     public RtcPeerConnection(RtcConfiguration configuration, RtcHost host)
     {
         _certificate = configuration.Certificate ?? RtcCertificate.Generate();

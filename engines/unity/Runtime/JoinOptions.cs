@@ -31,7 +31,7 @@ namespace Egregore
         /// <summary>Whether to join as a spectator.</summary>
         public bool Spectate;
 
-        /// <summary>Whether to open direct links. They need OpenSSL 3; without it, the server relays.</summary>
+        /// <summary>Whether to open direct links. Without them, the server relays.</summary>
         public bool Direct = true;
 
         /// <summary>Whether to hide this machine's IP address from other players.</summary>

@@ -13,10 +13,11 @@ namespace Egregore.WebRtc.Host;
 /// scope ends, <see cref="Advance"/> starts each layer whose lower layer has become ready, sends what is queued and
 /// sets the timer. Then the lock is released, and the handlers run.
 /// </remarks>
-internal sealed class PeerTransport : IHostClient, IIceOutput
+internal sealed class PeerTransport : IHostClient, IIceOutput, IDtlsOwner
 {
     // DTLS datagrams that are kept if they arrive before our side is ready: enough for the peer's first flight.
     private const int EarlyDatagramsMax = 8;
+    private const int HandshakeSecondsMax = 30;
 
     private static uint _transactionTags;
 
@@ -30,12 +31,10 @@ internal sealed class PeerTransport : IHostClient, IIceOutput
     private readonly List<byte[]> _earlyDatagrams = [];
     private SessionDescription? _remote;
     private DtlsSession? _dtls;
-    private bool _isDtlsStarted;
     private int _depth;
 
     public PeerTransport(RtcPeerConnection connection, RtcHost host, RtcConfiguration configuration)
     {
-        OpenSsl.Require();
         (_connection, Host, _policy) = (connection, host, configuration.IceTransportPolicy);
         _timer = new HostTimer(OnTimer);
         Agent = new IceAgent(this, _transactionTag, RandomNumberGenerator.Fill);
@@ -59,6 +58,8 @@ internal sealed class PeerTransport : IHostClient, IIceOutput
     public string? FailureReason { get; private set; }
 
     public bool HasEnded => State is RtcPeerConnectionState.Failed or RtcPeerConnectionState.Closed;
+
+    TimeSpan IDtlsOwner.HandshakeTimeout => TimeSpan.FromSeconds(HandshakeSecondsMax);
 
     /// <summary>Takes the lock until the scope is disposed. Scopes may be nested.</summary>
     public Scope Enter()
@@ -89,7 +90,7 @@ internal sealed class PeerTransport : IHostClient, IIceOutput
     /// <summary>Begins to connect to the peer. The caller holds the lock.</summary>
     public void Connect(SessionDescription remote, RtcCertificate certificate, bool isControlling, bool isDtlsServer)
     {
-        (_remote, _dtls) = (remote, new DtlsSession(certificate, isDtlsServer));
+        (_remote, _dtls) = (remote, new DtlsSession(this, certificate, remote.Fingerprint, isDtlsServer));
         foreach (var candidate in remote.Candidates)
             Agent.CheckList.AddRemote(candidate);
         Agent.Start(remote.Credentials, isControlling, Host.NowUs);
@@ -102,8 +103,6 @@ internal sealed class PeerTransport : IHostClient, IIceOutput
             return;
         FailureReason = failure;
         Sctp.Abort(SctpState.Closed);
-        _dtls?.Close();
-        SendRecords();
         _dtls?.Dispose();
         Servers.Close();
         foreach (var local in _hostBases)
@@ -130,12 +129,7 @@ internal sealed class PeerTransport : IHostClient, IIceOutput
     }
 
     /// <summary>Encrypts an SCTP packet, and sends it on the selected pair. The caller holds the lock.</summary>
-    public void SendPacket(ReadOnlySpan<byte> packet)
-    {
-        Span<byte> datagram = stackalloc byte[DtlsSession.DatagramBytesMax];
-        if (_dtls!.Write(packet, datagram) is > 0 and var length)
-            Agent.Selected?.Send(datagram[..length]);
-    }
+    public void SendPacket(ReadOnlySpan<byte> packet) => _dtls!.Send(packet);
 
     public bool OnDatagram(HostSocket socket, in TransportAddress remote, ReadOnlySpan<byte> datagram)
     {
@@ -152,9 +146,7 @@ internal sealed class PeerTransport : IHostClient, IIceOutput
             return Agent.Receive(local, remote, datagram, Host.NowUs);
         if (!Agent.AcceptsData(local, remote) || _events.IsFull)
             return false;
-        if (_isDtlsStarted)
-            ReceiveDtls(datagram);
-        else if (_earlyDatagrams.Count < EarlyDatagramsMax)
+        if (!TryReceiveDtls(datagram) && _earlyDatagrams.Count < EarlyDatagramsMax)
             _earlyDatagrams.Add(datagram.ToArray());
         return true;
     }
@@ -166,7 +158,14 @@ internal sealed class PeerTransport : IHostClient, IIceOutput
             return;
         Agent.OnTimer(Host.NowUs);
         Servers.OnTimer();
-        _dtls?.OnTimer();
+    }
+
+    void IDtlsOwner.SendDatagram(ReadOnlySpan<byte> datagram) => Agent.Selected?.Send(datagram);
+
+    void IDtlsOwner.Invoke(Action action)
+    {
+        using var scope = Enter();
+        action();
     }
 
     void IIceOutput.OnAuthenticated(CandidatePair pair, bool hasAnswered)
@@ -197,15 +196,10 @@ internal sealed class PeerTransport : IHostClient, IIceOutput
 
     private void Advance(long nowUs)
     {
-        if (!_isDtlsStarted && Agent.Selected is not null)
-        {
-            _isDtlsStarted = true;
-            _dtls!.Start(_remote!.Fingerprint);
-            _earlyDatagrams.ForEach(datagram => ReceiveDtls(datagram));
-            _earlyDatagrams.Clear();
-        }
-
-        SendRecords();
+        if (Agent.Selected is not null)
+            _dtls!.Start();
+        if (_earlyDatagrams.Count > 0)
+            _earlyDatagrams.RemoveAll(datagram => TryReceiveDtls(datagram));
         if (_dtls?.State == DtlsState.Connected)
             Sctp.Start(nowUs);
         Sctp.Flush(nowUs);
@@ -220,8 +214,6 @@ internal sealed class PeerTransport : IHostClient, IIceOutput
         }
 
         var dueUs = Math.Min(Math.Min(Agent.NextDeadlineUs, Servers.NextDeadlineUs), Sctp.NextDeadlineUs);
-        if (_dtls is { TimeoutUs: >= 0 and var timeoutUs })
-            dueUs = Math.Min(dueUs, nowUs + timeoutUs);
         Host.Timers.Arm(_timer, dueUs);
     }
 
@@ -239,22 +231,15 @@ internal sealed class PeerTransport : IHostClient, IIceOutput
             _ => null,
         };
 
-    private void ReceiveDtls(ReadOnlySpan<byte> datagram)
+    /// <summary>Returns false if the datagram has to wait for ICE, or for the end of the handshake.</summary>
+    private bool TryReceiveDtls(ReadOnlySpan<byte> datagram)
     {
-        _dtls!.Receive(datagram);
-        // The last flight of the handshake must leave before the first packet.
-        SendRecords();
+        if (Agent.Selected is null || (_dtls!.State == DtlsState.Handshaking && DtlsSession.IsPacket(datagram)))
+            return false;
         Span<byte> packet = stackalloc byte[DtlsSession.PacketBytesMax];
-        for (int length; (length = _dtls.Read(packet)) > 0; )
+        for (int length; (length = _dtls.Read(ref datagram, packet)) > 0; )
             Sctp.Receive(packet[..length], Host.NowUs);
-    }
-
-    /// <summary>Sends the records of the DTLS handshake, and alerts.</summary>
-    private void SendRecords()
-    {
-        Span<byte> datagram = stackalloc byte[DtlsSession.DatagramBytesMax];
-        for (int length; (length = _dtls?.DequeueRecord(datagram) ?? 0) > 0; )
-            Agent.Selected?.Send(datagram[..length]);
+        return true;
     }
 
     private void OnMessage(ushort stream, ReadOnlySpan<byte> message)

@@ -38,8 +38,8 @@ public sealed record GameClientOptions
     public string? ModulesFolder { get; init; }
 
     /// <summary>
-    /// Whether to use WebRTC: direct links to nearby players, and datagrams to the server. This needs OpenSSL 3;
-    /// without it, everything takes the WebSocket. Default true.
+    /// Whether to use WebRTC: direct links to nearby players, and datagrams to the server. Without it,
+    /// everything takes the WebSocket. Default true.
     /// </summary>
     public bool Direct { get; init; } = true;
 

@@ -1,131 +1,291 @@
+using System.Security.Cryptography;
 using Egregore.WebRtc.Dtls;
+using Org.BouncyCastle.Tls;
+using Org.BouncyCastle.Tls.Crypto.Impl.BC;
+using CertificateRequest = System.Security.Cryptography.X509Certificates.CertificateRequest;
 
 namespace Egregore.WebRtc.Tests;
 
-public sealed class DtlsSessionTests
+public sealed class DtlsSessionTests : IDisposable
 {
-    private readonly RtcCertificate _a = RtcCertificate.Generate();
-    private readonly RtcCertificate _b = RtcCertificate.Generate();
+    private static readonly RtcCertificate ClientCertificate = RtcCertificate.Generate();
+    private static readonly RtcCertificate ServerCertificate = RtcCertificate.Generate();
+
+    private readonly End _client = new(ClientCertificate, ServerCertificate, isServer: false);
+    private readonly End _server = new(ServerCertificate, ClientCertificate, isServer: true);
+
+    public void Dispose()
+    {
+        _client.Dispose();
+        _server.Dispose();
+    }
 
     [Fact]
-    public void Two_ends_agree_on_aes_gcm_and_exchange_packets()
+    public async Task Two_ends_exchange_packets_also_several_in_a_datagram()
     {
-        using var client = new DtlsSession(_a, server: false);
-        using var server = new DtlsSession(_b, server: true);
-        Start(client, server);
-        Run(client, server);
+        await ConnectAsync();
 
-        Assert.Equal(DtlsState.Connected, client.State);
-        Assert.Equal(DtlsState.Connected, server.State);
-
-        Span<byte> datagram = new byte[1500],
-            clear = new byte[1500];
         for (var i = 1; i <= 100; i++)
         {
-            var packet = new byte[i * 11];
-            Random.Shared.NextBytes(packet);
-            var length = client.Write(packet, datagram);
-            Assert.Equal(packet.Length + DtlsSession.OverheadBytes, length);
-            server.Receive(datagram[..length]);
-            Assert.Equal(packet, clear[..server.Read(clear)].ToArray());
-            Assert.Equal(0, server.Read(clear));
+            var packet = RandomNumberGenerator.GetBytes(i * 11);
+            Assert.Equal([packet], _server.Receive(_client.Encrypt(packet)));
+            Assert.Equal([packet, [7]], _client.Receive([.. _server.Encrypt(packet), .. _server.Encrypt([7])]));
         }
     }
 
     [Fact]
-    public void Replayed_and_forged_datagrams_deliver_nothing()
+    public async Task A_datagram_with_any_bit_changed_or_cut_off_delivers_nothing_and_does_no_harm()
     {
-        using var client = new DtlsSession(_a, server: false);
-        using var server = new DtlsSession(_b, server: true);
-        Start(client, server);
-        Run(client, server);
-        Span<byte> datagram = new byte[1500],
-            clear = new byte[1500];
-        var length = client.Write([1, 2, 3], datagram);
-        server.Receive(datagram[..length]);
-        Assert.Equal(3, server.Read(clear));
-        server.Receive(datagram[..length]);
-        Assert.Equal(0, server.Read(clear));
-        length = client.Write([1, 2, 3], datagram);
-        datagram[length - 1] ^= 1;
-        server.Receive(datagram[..length]);
-        Assert.Equal(0, server.Read(clear));
-        Assert.Equal(DtlsState.Connected, server.State);
-    }
+        await ConnectAsync();
+        var datagram = _client.Encrypt([1, 2, 3]);
 
-    [Fact]
-    public void An_unexpected_certificate_fails_before_any_data()
-    {
-        using var client = new DtlsSession(_a, server: false);
-        using var server = new DtlsSession(_b, server: true);
-        client.Start(_a.Fingerprint);
-        server.Start(_a.Fingerprint);
-        Run(client, server);
-
-        Assert.Equal(DtlsState.Failed, client.State);
-        Assert.Contains("fingerprint", client.Error, StringComparison.Ordinal);
-        Assert.Equal(0, client.Write([1], new byte[100]));
-    }
-
-    [Fact]
-    public void A_lost_flight_is_repeated_by_its_timer()
-    {
-        using var client = new DtlsSession(_a, server: false);
-        using var server = new DtlsSession(_b, server: true);
-        Start(client, server);
-        Span<byte> datagram = new byte[1500];
-        Assert.True(client.DequeueRecord(datagram) > 0);
-        Assert.Equal(0, client.DequeueRecord(datagram));
-        Assert.InRange(client.TimeoutUs, 1, 200_000);
-        var until = DateTime.UtcNow.AddSeconds(5);
-        var length = 0;
-        // OpenSSL reads the system clock, so this is the only wait in real time.
-        while (length == 0 && DateTime.UtcNow < until)
+        for (var bit = 0; bit < 8 * datagram.Length; bit++)
         {
-            Thread.Sleep(TimeSpan.FromMicroseconds(Math.Max(client.TimeoutUs, 100)));
-            client.OnTimer();
-            length = client.DequeueRecord(datagram);
+            byte[] forged = [.. datagram];
+            forged[bit / 8] ^= (byte)(1 << (bit % 8));
+            Assert.Empty(_server.Receive(forged));
+            Assert.Empty(_server.Receive(datagram.AsSpan(0, bit / 8)));
         }
 
-        server.Receive(datagram[..length]);
-        Run(client, server);
-        Assert.Equal(DtlsState.Connected, client.State);
+        Assert.Empty(_client.Receive(datagram));
+        Assert.Single(_server.Receive(datagram));
     }
 
     [Fact]
-    public void Close_notify_closes_the_other_end()
+    public async Task A_datagram_is_delivered_once_and_only_if_it_is_among_the_last_64()
     {
-        using var client = new DtlsSession(_a, server: false);
-        using var server = new DtlsSession(_b, server: true);
-        Start(client, server);
-        Run(client, server);
-        client.Close();
-        Run(client, server);
-        Assert.Equal(DtlsState.Closed, server.State);
+        await ConnectAsync();
+        var datagrams = Enumerable.Range(0, 200).Select(i => _client.Encrypt([(byte)i])).ToArray();
+
+        int[] order = [0, 0, 2, 1, 1, 2, 66, 2, 3, 3, 65, 64, 199, 135, 136, 66];
+        var delivered = order.SelectMany(i => _server.Receive(datagrams[i])).Select(packet => (int)packet[0]);
+
+        Assert.Equal([0, 2, 1, 66, 3, 65, 64, 199, 136], delivered.ToArray());
     }
 
-    private void Start(DtlsSession client, DtlsSession server)
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_unexpected_certificate_fails_before_any_data(bool isServer)
     {
-        server.Start(_a.Fingerprint);
-        client.Start(_b.Fingerprint);
+        using var impostor = new End(
+            RtcCertificate.Generate(),
+            isServer ? ClientCertificate : ServerCertificate,
+            isServer
+        );
+        var victim = isServer ? _client : _server;
+
+        await HandshakeAsync(victim, impostor);
+
+        Assert.Equal(DtlsState.Failed, victim.Session.State);
+        Assert.Contains("fingerprint", victim.Session.Error, StringComparison.Ordinal);
+        Assert.Empty(victim.Encrypt([1]));
     }
 
-    private static void Run(DtlsSession a, DtlsSession b)
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_right_certificate_is_useless_without_its_key(bool isServer)
     {
-        for (var i = 0; i < 100 && Move(a, b) | Move(b, a); i++) { }
+        var (stolen, other) = isServer
+            ? (ServerCertificate, ClientCertificate)
+            : (ClientCertificate, ServerCertificate);
+        using var impostor = new End(new(stolen.Der, RtcCertificate.Generate().PrivateKey), other, isServer);
+        var victim = isServer ? _client : _server;
+
+        await HandshakeAsync(victim, impostor);
+
+        Assert.Contains("decrypt_error", victim.Session.Error, StringComparison.Ordinal);
     }
 
-    private static bool Move(DtlsSession from, DtlsSession to)
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task A_client_must_present_exactly_one_certificate(int certificates) =>
+        Assert.Contains("exactly one", await AttackAsync(certificates, NamedGroup.secp256r1), StringComparison.Ordinal);
+
+    [Fact]
+    public async Task A_client_cannot_choose_an_expensive_curve() =>
+        Assert.Contains("curve", await AttackAsync(certificates: 1, NamedGroup.sect571r1), StringComparison.Ordinal);
+
+    [Fact]
+    public async Task A_certificate_with_an_expensive_key_is_refused()
     {
-        Span<byte> datagram = new byte[4500],
-            clear = new byte[4500];
-        var moved = false;
-        for (int length; (length = from.DequeueRecord(datagram)) > 0; moved = true)
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP521);
+        var request = new CertificateRequest("CN=a", key, HashAlgorithmName.SHA256);
+        using var signed = request.CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch);
+        var expensive = new RtcCertificate(signed.RawData, ClientCertificate.PrivateKey);
+        using var client = new End(expensive, ServerCertificate, isServer: false);
+        using var server = new End(ServerCertificate, expensive, isServer: true);
+
+        await HandshakeAsync(client, server);
+
+        Assert.Contains("P-256", server.Session.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    public async Task A_lost_flight_is_repeated_and_no_nonce_is_used_twice(int lost)
+    {
+        var flights = 0;
+        await HandshakeAsync(_client, _server, isLost: () => ++flights == lost);
+
+        Assert.Single(_server.Receive(_client.Encrypt([1])));
+        Assert.Single(_client.Receive(_server.Encrypt([1])));
+        Assert.Distinct(_client.RecordNumbers);
+    }
+
+    [Fact]
+    public async Task Peers_that_stall_delay_no_other_handshake()
+    {
+        var stalled = Enumerable
+            .Range(0, 100)
+            .Select(_ => new End(ServerCertificate, ClientCertificate, true))
+            .ToList();
+        stalled.ForEach(end => end.Invoke(end.Session.Start));
+
+        await ConnectAsync();
+
+        Assert.All(stalled, end => Assert.Equal(DtlsState.Handshaking, end.Session.State));
+        stalled.ForEach(end => end.Dispose());
+    }
+
+    [Fact]
+    public async Task Close_notify_closes_the_other_end()
+    {
+        await ConnectAsync();
+
+        _client.Dispose();
+        _server.Receive(_client.TakeSent()[^1]);
+
+        Assert.Equal(DtlsState.Closed, _server.Session.State);
+    }
+
+    private static Task HandshakeAsync(End a, End b, Func<bool>? isLost = null)
+    {
+        a.Invoke(a.Session.Start);
+        b.Invoke(b.Session.Start);
+        return Peers.UntilAsync(() =>
         {
-            to.Receive(datagram[..length]);
-            while (to.Read(clear) > 0) { }
+            Deliver(a, b);
+            Deliver(b, a);
+            return a.Session.State != DtlsState.Handshaking && b.Session.State != DtlsState.Handshaking;
+        });
+
+        void Deliver(End from, End to)
+        {
+            foreach (var datagram in from.TakeSent().Where(_ => isLost?.Invoke() != true))
+                to.Receive(datagram);
+        }
+    }
+
+    private async Task ConnectAsync()
+    {
+        await HandshakeAsync(_client, _server);
+        Assert.Equal((null, null), (_client.Session.Error, _server.Session.Error));
+    }
+
+    /// <summary>Returns the server's error.</summary>
+    private async Task<string?> AttackAsync(int certificates, int curve)
+    {
+        var attacker = new HandshakeThread(Peers.WaitTimeout, flight => _server.Receive(flight));
+        await attacker.StartAsync(Connect, _ => { });
+        await Peers.UntilAsync(() =>
+        {
+            Array.ForEach(_server.TakeSent(), datagram => attacker.Enqueue(datagram));
+            return _server.Session.State != DtlsState.Handshaking;
+        });
+        attacker.Close();
+        return _server.Session.Error;
+
+        byte[] Connect(DatagramTransport transport)
+        {
+            new DtlsClientProtocol().Connect(new Attacker(certificates, curve), transport);
+            return [];
+        }
+    }
+
+    private sealed class Attacker(int certificates, int curve) : DefaultTlsClient(new BcTlsCrypto()), TlsAuthentication
+    {
+        public override TlsAuthentication GetAuthentication() => this;
+
+        public void NotifyServerCertificate(TlsServerCertificate serverCertificate) { }
+
+        public TlsCredentials? GetClientCredentials(Org.BouncyCastle.Tls.CertificateRequest certificateRequest) =>
+            certificates == 0
+                ? null
+                : new BcDefaultTlsCredentialedSigner(
+                    new(m_context),
+                    (BcTlsCrypto)Crypto,
+                    ClientCertificate.PrivateKey,
+                    new([.. Enumerable.Repeat(Crypto.CreateCertificate(ClientCertificate.Der), certificates)]),
+                    certificateRequest.SupportedSignatureAlgorithms[0]
+                );
+
+        protected override ProtocolVersion[] GetSupportedVersions() => ProtocolVersion.DTLSv12.Only();
+
+        protected override IList<int> GetSupportedGroups(IList<int> namedGroupRoles) => [curve];
+    }
+
+    private sealed class End : IDtlsOwner, IDisposable
+    {
+        private readonly List<byte[]> _sent = [];
+
+        public End(RtcCertificate own, RtcCertificate peer, bool isServer) =>
+            Session = new DtlsSession(this, own, peer.Fingerprint, isServer);
+
+        public DtlsSession Session { get; }
+
+        public List<ulong> RecordNumbers { get; } = [];
+
+        public TimeSpan HandshakeTimeout => 2 * Peers.WaitTimeout;
+
+        public void SendDatagram(ReadOnlySpan<byte> datagram)
+        {
+            _sent.Add(datagram.ToArray());
+            while (RecordLayer.Next(ref datagram) is { IsEmpty: false } record)
+                RecordNumbers.Add(RecordLayer.NumberOf(record));
         }
 
-        return moved;
+        public void Invoke(Action action)
+        {
+            lock (_sent)
+                action();
+        }
+
+        public byte[][] TakeSent()
+        {
+            lock (_sent)
+            {
+                var sent = _sent.ToArray();
+                _sent.Clear();
+                return sent;
+            }
+        }
+
+        public byte[] Encrypt(byte[] packet)
+        {
+            TakeSent();
+            Session.Send(packet);
+            return TakeSent().SingleOrDefault([]);
+        }
+
+        public List<byte[]> Receive(ReadOnlySpan<byte> datagram)
+        {
+            List<byte[]> packets = [];
+            var buffer = new byte[DtlsSession.PacketBytesMax];
+            lock (_sent)
+            {
+                for (int length; (length = Session.Read(ref datagram, buffer)) > 0; )
+                    packets.Add(buffer[..length]);
+            }
+
+            return packets;
+        }
+
+        public void Dispose() => Invoke(Session.Dispose);
     }
 }

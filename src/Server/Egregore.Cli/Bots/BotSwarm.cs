@@ -72,9 +72,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
     private readonly List<RtcHost> _ports = [];
     private readonly List<BotPlayer> _bots = [];
 
-    /// <exception cref="RtcException">
-    /// Direct links are asked for, and OpenSSL 3 is missing or no UDP port is available.
-    /// </exception>
+    /// <exception cref="RtcException">Direct links are asked for, and no UDP port is available.</exception>
     public BotSwarm(Uri url, string library, SwarmOptions options)
     {
         if (options.Direct)

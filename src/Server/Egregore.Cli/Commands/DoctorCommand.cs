@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 using System.Text.Json;
 using Egregore.Server;
 using Egregore.Server.Pages;
@@ -54,12 +53,6 @@ internal sealed class DoctorCommand : Command
                 "it comes with Node",
                 _ => true,
                 cancel
-            ),
-            Library(
-                "OpenSSL 3",
-                ["libssl.so.3", "libssl.3.dylib", "libssl-3-x64.dll"],
-                "direct links between bots (otherwise the server relays)",
-                "apt-get install libssl3"
             ),
             await ToolAsync(
                 "bubblewrap",
@@ -192,20 +185,6 @@ internal sealed class DoctorCommand : Command
         {
             return new Check(name, false, "", use, required, installHint);
         }
-    }
-
-    private static Check Library(string name, string[] files, string use, string installHint)
-    {
-        foreach (var file in files)
-        {
-            if (NativeLibrary.TryLoad(file, out var handle))
-            {
-                NativeLibrary.Free(handle);
-                return new Check(name, true, file, use, false, installHint);
-            }
-        }
-
-        return new Check(name, false, "", use, false, installHint);
     }
 
     private static Check Pages()

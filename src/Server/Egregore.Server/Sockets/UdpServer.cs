@@ -31,7 +31,6 @@ internal sealed partial class UdpServer : IDisposable
     private readonly NameCache _names;
     private RtcHost? _host;
     private bool _hasTried;
-    private volatile bool _lacksOpenSsl;
 
     /// <exception cref="EgregoreEnvironmentException">The configured port cannot be opened.</exception>
     public UdpServer(
@@ -69,7 +68,7 @@ internal sealed partial class UdpServer : IDisposable
         if (_host is not { } udp || !(isRemote || _options.UdpPort is not null))
             return;
         connection.StunPort = (ushort)(isRemote && _announcesStun ? udp.Port : 0);
-        if (!_hasTicks || _lacksOpenSsl)
+        if (!_hasTicks)
             return;
         var name = (_options.UdpHost.Length > 0 ? _options.UdpHost : context.Request.Host.Host).ToLowerInvariant();
         connection.Datagrams = new Path(this, name, connection, host);
@@ -157,12 +156,6 @@ internal sealed partial class UdpServer : IDisposable
         }
         catch (Exception e) when (e is RtcException or ObjectDisposedException)
         {
-            if (e is RtcException { Kind: RtcErrorKind.LibraryMissing } && !_lacksOpenSsl)
-            {
-                _lacksOpenSsl = true;
-                LogNoDatagrams(_log, e.Message);
-            }
-
             return null;
         }
     }
@@ -176,9 +169,6 @@ internal sealed partial class UdpServer : IDisposable
             + "if a firewall blocks it, choose one with --udp-port"
     )]
     private static partial void LogOtherPort(ILogger log, int wanted, string problem, int port);
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "inputs travel over WebSockets, not as datagrams: {Problem}")]
-    private static partial void LogNoDatagrams(ILogger log, string problem);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "an exception occurred while handling a datagram")]
     private static partial void LogFault(ILogger log, Exception exception);
