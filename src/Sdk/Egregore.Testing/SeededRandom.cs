@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Egregore.Authority;
 using Egregore.Wire;
 using Egregore.World;
@@ -29,7 +28,6 @@ internal sealed class SeededRandom(ulong seed) : RandomSource
         var secret = NextBytes(32);
         // The private key must be above 0 and below the order of the curve.
         secret[0] = (byte)((secret[0] & 0x3F) | 0x40);
-        using var key = ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = secret });
-        return EcdsaP256.FromPrivateKey(key.ExportPkcs8PrivateKey());
+        return EcdsaP256.FromScalar(secret);
     }
 }

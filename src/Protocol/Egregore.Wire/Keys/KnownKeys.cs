@@ -59,13 +59,8 @@ public sealed class KnownKeys(int max = 64) : IDisposable
         var peer = PeerId.FromPublicKey(publicKey);
         if (_keys.TryGetValue(peer, out var key))
             return key;
-        key = ECDsa.Create(
-            new ECParameters
-            {
-                Curve = ECCurve.NamedCurves.nistP256,
-                Q = new ECPoint { X = publicKey[1..33].ToArray(), Y = publicKey[33..].ToArray() },
-            }
-        );
+        var point = new ECPoint { X = publicKey[1..33].ToArray(), Y = publicKey[33..].ToArray() };
+        key = EcdsaP256.Load(to => to.ImportParameters(new() { Curve = ECCurve.NamedCurves.nistP256, Q = point }));
         if (_keys.Count >= max && _keys.Remove(_order.Dequeue(), out var first))
             first.Dispose();
         _keys.Add(peer, key);
