@@ -61,6 +61,9 @@ public sealed class RtcPeerConnection : IDisposable
     /// <summary>Why the connection has failed; null unless it has.</summary>
     public string? FailureReason => Transport.FailureReason;
 
+    /// <summary>Why a connection has not opened yet, for a caller that stops waiting.</summary>
+    public string WaitReason => Transport.DescribeWait();
+
     public RtcIceGatheringState IceGatheringState =>
         _localType is null ? RtcIceGatheringState.New
         : Transport.Agent.Gatherer.IsComplete ? RtcIceGatheringState.Complete

@@ -112,6 +112,17 @@ internal sealed class PeerTransport : IHostClient, IIceOutput, IDtlsOwner
         SetState(failure is null ? RtcPeerConnectionState.Closed : RtcPeerConnectionState.Failed);
     }
 
+    public string DescribeWait()
+    {
+        const string Unreachable = "no address answered; a firewall may block UDP, or a NAT may require a TURN server";
+        lock (_lock)
+        {
+            return _remote is null ? "the offer was not answered"
+                : Agent.Selected is null ? string.Join("; ", Servers.Errors.Prepend(Unreachable))
+                : "the handshake did not end";
+        }
+    }
+
     public int QueuedBytes(ushort stream)
     {
         lock (_lock)
@@ -220,10 +231,7 @@ internal sealed class PeerTransport : IHostClient, IIceOutput, IDtlsOwner
     private string? FindFailure() =>
         (Agent.State, _dtls?.State, Sctp.State) switch
         {
-            (IceState.Unreachable, _, _) => string.Join(
-                "; ",
-                Servers.Errors.Prepend("no address of the peer answered; a firewall or NAT may require a TURN server")
-            ),
+            (IceState.Unreachable, _, _) => DescribeWait(),
             (IceState.ConsentLost, _, _) => "the peer has stopped answering",
             (_, DtlsState.Failed, _) => $"DTLS failed: {_dtls!.Error}",
             (_, _, SctpState.ProtocolViolation) => "the peer violated the SCTP protocol",

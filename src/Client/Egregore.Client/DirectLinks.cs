@@ -14,7 +14,8 @@ namespace Egregore.Client;
 /// </summary>
 /// <param name="host">The sockets, shared by all clients in the process.</param>
 /// <param name="certificate">The certificate presented to every peer.</param>
-public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDisposable
+/// <param name="onProblem">Told why a link cannot be opened, on the client's thread.</param>
+public sealed class DirectLinks(RtcHost host, RtcCertificate certificate, Action<string> onProblem) : IDisposable
 {
     private const int LinksMax = 32;
     private const int MessageBytesMax = 64 * 1024;
@@ -23,6 +24,9 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
 
     // The timeout from the first signal until the channels are open.
     private const int ConnectTimeoutMs = 15_000;
+
+    // A link that takes longer is reported. The client core abandons it after 10 s, and knows no reason.
+    private const int SlowConnectMs = 8_000;
 
     // A motion state that would queue behind this many bytes is already outdated.
     private const int MotionBufferBytesMax = 64 * 1024;
@@ -77,8 +81,11 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
             case SignalType.Answer
                 when !link.Connection.TrySetRemoteDescription(
                     new RtcSessionDescription(RtcSdpType.Answer, data),
-                    out _
+                    out var error
                 ):
+                Report(peer, error);
+                End(link);
+                break;
             case SignalType.Bye:
                 End(link);
                 break;
@@ -136,8 +143,14 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
 
         foreach (var link in _links.Values)
         {
-            link.DeadlineMs = link.DeadlineMs == 0 ? nowMs + ConnectTimeoutMs : link.DeadlineMs;
-            if (!link.Open && nowMs > link.DeadlineMs)
+            var waitedMs = link.Open ? 0 : nowMs - (link.StartMs ??= nowMs);
+            if (waitedMs > SlowConnectMs && !link.IsReported)
+            {
+                link.IsReported = true;
+                Report(link.Peer, link.Connection.WaitReason);
+            }
+
+            if (waitedMs > ConnectTimeoutMs)
                 Push(new LinkEvent(EventType.Closed, link));
         }
     }
@@ -167,6 +180,8 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
                 core.ReceiveLink(link.Peer, one.Message.AsSpan(0, one.Length), nowMs);
                 break;
             case EventType.Closed:
+                if (!link.Open && link.Connection.FailureReason is { } reason)
+                    Report(link.Peer, reason);
                 _links.Remove(link.Peer);
                 link.Connection.Close();
                 core.LinkClosed(link.Peer, link.Number, nowMs);
@@ -198,9 +213,9 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
                 host
             );
         }
-        catch (RtcException)
+        catch (RtcException e)
         {
-            // The host has no room for another connection, so the server's relay is used.
+            Report(peer, e.Message);
             _failed.Enqueue((peer, connection));
             return null;
         }
@@ -216,8 +231,9 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
 
     private void Answer(Link link, string offer)
     {
-        if (!link.Connection.TrySetRemoteDescription(new RtcSessionDescription(RtcSdpType.Offer, offer), out _))
+        if (!link.Connection.TrySetRemoteDescription(new RtcSessionDescription(RtcSdpType.Offer, offer), out var error))
         {
+            Report(link.Peer, error);
             End(link);
             return;
         }
@@ -266,6 +282,13 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
             link.Connection.TryAddIceCandidate(candidate, out _);
         link.Waiting.Clear();
     }
+
+    private void Report(PeerId peer, string reason) =>
+        onProblem(
+            peer.IsNone
+                ? $"No UDP to the server, so inputs take the WebSocket: {reason}."
+                : $"No direct link to a player, so the server relays: {reason}."
+        );
 
     private void End(Link link)
     {
@@ -317,7 +340,9 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
 
         public bool Open { get; set; }
 
-        public long DeadlineMs { get; set; }
+        public long? StartMs { get; set; }
+
+        public bool IsReported { get; set; }
     }
 
     private readonly record struct LinkEvent(

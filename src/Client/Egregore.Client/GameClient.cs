@@ -66,7 +66,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
             key,
             _rtc is null
                 ? null
-                : new DirectLinks(_rtc, RtcCertificate.Generate()) { HidesAddress = options.HideAddress }
+                : new DirectLinks(_rtc, RtcCertificate.Generate(), OnLinkProblem) { HidesAddress = options.HideAddress }
         );
         ClientCore = new ClientCore(
             playerKey,
@@ -128,6 +128,12 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
 
     /// <summary>The number of open direct links to other players.</summary>
     public int DirectLinkCount => _host.Links?.OpenCount ?? 0;
+
+    /// <summary>
+    /// Why a direct link, or UDP to the server, last failed to open; null if none has. The game then plays through the
+    /// WebSocket. The first problem is also written to standard error.
+    /// </summary>
+    public string? LinkProblem { get; private set; }
 
     /// <summary>
     /// The error of the last write to <see cref="GameClientOptions.ModulesFolder"/>, or null if it succeeded.
@@ -416,15 +422,15 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
             new(id, name, at.X / 256, at.Y / 256, at.Z / 256, state.ToArray());
     }
 
-    private static RtcHost? OpenRtc(Uri server)
+    private RtcHost? OpenRtc(Uri server)
     {
         try
         {
             return new RtcHost(new RtcHostOptions { IncludeLoopback = server.IsLoopback });
         }
-        catch (RtcException)
+        catch (RtcException e)
         {
-            // OpenSSL is missing or no port is available, so the server relays.
+            OnLinkProblem($"No UDP, so everything takes the WebSocket: {e.Message}.");
             return null;
         }
     }
@@ -471,6 +477,13 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
                 )
             );
         }
+    }
+
+    private void OnLinkProblem(string problem)
+    {
+        if (LinkProblem is null)
+            Console.Error.WriteLine(problem);
+        LinkProblem = problem;
     }
 
     private void OnModuleFailed(string module, Exception exception)

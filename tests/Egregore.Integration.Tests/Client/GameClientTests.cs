@@ -20,6 +20,27 @@ public sealed class GameClientTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
+    public async Task A_client_that_cannot_link_says_why_and_plays_through_the_server()
+    {
+        await using var server = await GameServer.StartAsync(change: options =>
+            options with
+            {
+                IceServers = ["turn:127.0.0.1:9"],
+                TurnSecret = "north",
+            }
+        );
+        // Their only way to each other is a TURN server that is down.
+        var hidden = new GameClientOptions { HideAddress = true };
+        await using var ada = await server.JoinAsync("Ada", hidden);
+        await using var bob = await server.JoinAsync("Bob", hidden);
+
+        await GameServer.UntilAsync(() => ada.LinkProblem is not null && ada.Players.Count == 2, [ada, bob]);
+
+        Assert.Matches("^No direct link to a player, so the server relays: no address answered", ada.LinkProblem);
+    }
+
+    [Fact]
     public async Task A_refused_call_reports_its_reason_on_the_programs_own_thread()
     {
         await using var server = await GameServer.StartAsync();

@@ -25,6 +25,9 @@ export const RtcEvent = { Reliable: 0, Motion: 1, Signal: 16, State: 17 } as con
 /** As in egregore.fbs. */
 export const SignalType = { Offer: 0, Answer: 1, Candidate: 2, Bye: 3 } as const;
 
+/** A link that is abandoned after this long has timed out. */
+const SLOW_CONNECT_MS = 8000;
+
 /** `Open`: both channels can send. `Disconnected`: ICE lost the path and may find it again. */
 export const LinkState = { Connecting: 0, Open: 1, Disconnected: 2, Failed: 3, Closed: 4 } as const;
 
@@ -69,6 +72,7 @@ interface Link {
   work: Promise<void>;
   pendingCandidates: RTCIceCandidateInit[];
   remoteSet: boolean;
+  readonly startMs: number;
   motionDropped: number;
 }
 
@@ -77,6 +81,7 @@ export class RtcLinks {
   private readonly byPeer = new Map<string, Link>();
   private readonly byIndex = new Map<number, Link>();
   private readonly queue = new RecordQueue(RECORDS_MAX, BYTES_MAX);
+  private hasWarned = false;
   private nextIndex = 0;
   private iceServers: RTCIceServer[] = [];
   /** Whether peers see only the address of a TURN server. */
@@ -204,6 +209,7 @@ export class RtcLinks {
     if (old) this.end(old, LinkState.Closed);
     if (this.byIndex.size >= LINKS_MAX || typeof RTCPeerConnection === 'undefined') {
       this.counters.failed++;
+      this.warnOnce(peer, this.byIndex.size > 0 ? `${LINKS_MAX} links are open` : 'this browser has no WebRTC');
       return undefined;
     }
     while (this.byIndex.has(this.nextIndex)) this.nextIndex = (this.nextIndex + 1) & 0xffff;
@@ -221,6 +227,7 @@ export class RtcLinks {
       work: nextTask(),
       pendingCandidates: [],
       remoteSet: false,
+      startMs: performance.now(),
       motionDropped: 0,
     };
     this.byPeer.set(peer, link);
@@ -292,7 +299,8 @@ export class RtcLinks {
       if (this.byIndex.get(link.index) !== link) return;
       try {
         await step(link.pc ?? this.connect(link));
-      } catch {
+      } catch (error) {
+        if (this.byIndex.get(link.index) === link) this.warnOnce(link.peer, String(error));
         this.end(link, LinkState.Failed);
       }
     });
@@ -323,7 +331,14 @@ export class RtcLinks {
     this.remove(link);
   }
 
+  private warnOnce(peer: string, reason: string): void {
+    if (!this.hasWarned) console.warn(`no ${peer === SERVER ? 'UDP to the server' : 'direct link'}: ${reason}`);
+    this.hasWarned = true;
+  }
+
   private remove(link: Link): void {
+    const hasTimedOut = link.state === LinkState.Connecting && performance.now() - link.startMs > SLOW_CONNECT_MS;
+    if (hasTimedOut) this.warnOnce(link.peer, 'no answer; a firewall may block UDP, or a NAT may require TURN');
     this.byIndex.delete(link.index);
     if (this.byPeer.get(link.peer) === link) this.byPeer.delete(link.peer);
     const { pc } = link;

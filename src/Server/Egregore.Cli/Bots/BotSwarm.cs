@@ -71,6 +71,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
     private readonly RtcCertificate? _certificate;
     private readonly List<RtcHost> _ports = [];
     private readonly List<BotPlayer> _bots = [];
+    private bool _hasLinkProblem;
 
     /// <exception cref="RtcException">Direct links are asked for, and no UDP port is available.</exception>
     public BotSwarm(Uri url, string library, SwarmOptions options)
@@ -162,7 +163,14 @@ internal sealed partial class BotSwarm : IAsyncDisposable
         if (_rtc is null)
             return null;
         _ports.Add(_rtc.OpenPort());
-        return new DirectLinks(_ports[^1], _certificate!);
+        return new DirectLinks(_ports[^1], _certificate!, OnLinkProblem);
+    }
+
+    private void OnLinkProblem(string problem)
+    {
+        if (!_hasLinkProblem)
+            Console.Error.WriteLine($"warning: {problem}");
+        _hasLinkProblem = true;
     }
 
     private void Pump()
