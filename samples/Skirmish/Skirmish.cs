@@ -120,6 +120,8 @@ public sealed partial class Skirmish : Game
 
     public override int? RoomKeepMinutes => 0;
 
+    public override int ReplaySeconds => 60;
+
     public override IReadOnlyList<Module> Modules =>
         [new PhysicsModule(), new NpcsModule(new Bot(_level), new Monster()), Maps, Weapons];
 

@@ -1,17 +1,19 @@
 using System.CommandLine;
 using System.Text.Json;
 using Egregore.Immunity;
+using Egregore.Peer;
 using Egregore.Server;
 using Egregore.Storage.Sqlite;
 using Egregore.World;
 using Egregore.World.Journal;
+using Egregore.World.Rollback;
 using Egregore.World.Zones;
 
 namespace Egregore.Cli.Commands;
 
 /// <summary>
 /// <c>egregore replay</c>: runs a journal's reducer calls again and compares their changes with the stored ones, or
-/// verifies the signed inputs of an incident.
+/// verifies a recorded match or the signed inputs of an incident.
 /// </summary>
 internal sealed class ReplayCommand : Command
 {
@@ -34,6 +36,10 @@ internal sealed class ReplayCommand : Command
     {
         Description = "Verify an incident's evidence file from the console instead",
     };
+    private readonly Option<string?> _match = new("--match")
+    {
+        Description = "Verify that this machine reproduces the replay file of a rollback match instead",
+    };
     private readonly Option<bool> _json = new("--json") { Description = "One JSON line for each journal" };
 
     public ReplayCommand()
@@ -43,6 +49,7 @@ internal sealed class ReplayCommand : Command
         Add(_game);
         Add(_seed);
         Add(_incident);
+        Add(_match);
         Add(_json);
         SetAction(Run);
     }
@@ -51,6 +58,8 @@ internal sealed class ReplayCommand : Command
     {
         if (result.GetValue(_incident) is { } evidence)
             return CheckEvidence(evidence, GameLibrary.Load(GameLibrary.Find(result.GetValue(_game))));
+        if (result.GetValue(_match) is { } match)
+            return CheckMatch(match, GameLibrary.Load(GameLibrary.Find(result.GetValue(_game))));
         var journals = Find(result.GetValue(_journal) ?? new CommandSettings(result.GetValue(_game)).DataFolder);
         var (failed, transactions) = (0, 0L);
         foreach (var path in journals)
@@ -103,21 +112,44 @@ internal sealed class ReplayCommand : Command
         return report;
     }
 
-    /// <summary>The server's own check of the evidence, including the player's signature.</summary>
-    private static int CheckEvidence(string path, Game game)
+    private static byte[] ReadFile(string path)
     {
-        if (WorldDefinition.Of(game).Motion is not { } rules)
-            throw new EgregoreEnvironmentException($"{game.Name} has no movement to verify");
-        byte[] evidence;
         try
         {
-            evidence = File.ReadAllBytes(path);
+            return File.ReadAllBytes(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new EgregoreEnvironmentException($"{path}: {e.Message}", e);
         }
+    }
 
+    /// <summary>Simulates every tick. The viewer compares each second's checksum with the recorded one.</summary>
+    private static int CheckMatch(string path, Game game)
+    {
+        try
+        {
+            var file = new ReplayFile(ReadFile(path));
+            var viewer = new ReplayViewer(WorldDefinition.Of(game, file.Options), file, default);
+            viewer.MoveTo(viewer.StartMs, isSeek: true);
+            while (viewer.TimeMs < viewer.EndMs)
+                viewer.MoveTo(viewer.TimeMs + 1_000, isSeek: false);
+            Console.WriteLine($"Checked {(viewer.EndMs - viewer.StartMs) / 1_000} seconds: equal");
+            return ExitCodes.Success;
+        }
+        catch (InvalidDataException e)
+        {
+            Console.Error.WriteLine($"error: {path}: {e.Message}");
+            return ExitCodes.Failed;
+        }
+    }
+
+    /// <summary>The server's own check of the evidence, including the player's signature.</summary>
+    private static int CheckEvidence(string path, Game game)
+    {
+        if (WorldDefinition.Of(game).Motion is not { } rules)
+            throw new EgregoreEnvironmentException($"{game.Name} has no movement to verify");
+        var evidence = ReadFile(path);
         if (InputProof.Read(evidence) is not { } signed || InputProof.SignerOf(signed, RecordDevice) is not { } signer)
         {
             Console.WriteLine($"{path} has no inputs with a valid signature.");
