@@ -105,6 +105,15 @@ public static class DeterministicMath
         : x >= long.MaxValue ? long.MaxValue
         : (long)Math.Max(x, long.MinValue);
 
+    /// <summary>
+    /// Returns a number as it is, and any NaN as one with its sign bit set. Use it before reading a sign or bits, as
+    /// <c>CopySign</c> and <c>BitConverter</c> do, because processors compute different NaNs.
+    /// </summary>
+    public static double Canonical(double x) => Wire.FlatWriter.Canonical(x);
+
+    /// <inheritdoc cref="Canonical(double)"/>
+    public static float Canonical(float x) => Wire.FlatWriter.Canonical(x);
+
     /// <summary>The sine of an angle plus some quarter turns.</summary>
     private static double Sin(double x, int quarterTurns)
     {

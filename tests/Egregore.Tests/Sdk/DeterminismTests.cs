@@ -116,6 +116,11 @@ public sealed class DeterminismTests
     [InlineData("(uint)p.X", "use DeterministicMath.ToInt")]
     [InlineData("0; foreach (int i in new[] { d }) { }", "use DeterministicMath.ToInt")]
     [InlineData("int.CreateSaturating(d)", "use DeterministicMath.ToInt")]
+    [InlineData("MathF.CopySign(1, f)", "DeterministicMath.Canonical")]
+    [InlineData("double.IsNegative(d)", "DeterministicMath.Canonical")]
+    [InlineData("BitConverter.GetBytes(d)", "DeterministicMath.Canonical")]
+    [InlineData("new[] { f }.Select(BitConverter.SingleToInt32Bits)", "DeterministicMath.Canonical")]
+    [InlineData("System.Runtime.InteropServices.MemoryMarshal.AsBytes([v])", "DeterministicMath.Canonical")]
     [InlineData("(nint)s.Length", "use int or long")]
     [InlineData("s.CompareTo(s)", "pass StringComparison.Ordinal")]
     [InlineData("s.StartsWith(s)", "pass StringComparison.Ordinal")]
@@ -153,6 +158,7 @@ public sealed class DeterminismTests
                     """
                     _ = (Math.Sqrt(d) % 2, MathF.Floor(f), Math.Round(d, 2), double.IsNaN(d), Math.PI, int.Log2(8));
                     _ = (DeterministicMath.ToInt(DeterministicMath.Sin(d)), checked((int)d), Convert.ToInt32(d));
+                    _ = (Math.CopySign(d, p.X), BitConverter.GetBytes(DeterministicMath.Canonical(f)), Math.Sign(d));
                     _ = ((int)p.X, (int)Math.Floor((p.Y + 0.5) / 16), (long)(s.Length * 1.5), (int)2.5);
                     _ = Vector3.Normalize(Vector3.Cross(v, Vector3.UnitY) + (v * Vector3.Dot(v, v))).Length() + v.X;
                     _ = s.Trim().ToLowerInvariant().Split(' ')[0][1..].StartsWith("a", StringComparison.Ordinal);

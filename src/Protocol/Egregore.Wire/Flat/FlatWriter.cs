@@ -17,6 +17,9 @@ namespace Egregore.Wire;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct FlatWriter
 {
+    private const uint SingleNaN = 0xFFC0_0000;
+    private const ulong DoubleNaN = 0xFFF8_0000_0000_0000;
+
     private readonly Span<byte> _buffer;
 
     /// <summary>Starts a buffer at the span's first byte and leaves room for the root's offset.</summary>
@@ -29,13 +32,23 @@ public ref struct FlatWriter
     /// <summary>Bytes written so far.</summary>
     public int Length { get; private set; }
 
-    /// <summary>Whether two numbers have the same bits: -0 differs from 0, and NaN equals itself.</summary>
+    /// <summary>Replaces any NaN, whose sign and payload depend on the processor, with one that does not.</summary>
+    public static float Canonical(float value) =>
+        float.IsNaN(value) ? BitConverter.UInt32BitsToSingle(SingleNaN) : value;
+
+    /// <inheritdoc cref="Canonical(float)"/>
+    public static double Canonical(double value) =>
+        double.IsNaN(value) ? BitConverter.UInt64BitsToDouble(DoubleNaN) : value;
+
+    /// <summary>Whether two numbers are written alike: -0 differs from 0, and all NaNs are equal.</summary>
     public static bool IsSame(float left, float right) =>
-        BitConverter.SingleToInt32Bits(left) == BitConverter.SingleToInt32Bits(right);
+        BitConverter.SingleToInt32Bits(left) == BitConverter.SingleToInt32Bits(right)
+        || (float.IsNaN(left) && float.IsNaN(right));
 
     /// <inheritdoc cref="IsSame(float, float)"/>
     public static bool IsSame(double left, double right) =>
-        BitConverter.DoubleToInt64Bits(left) == BitConverter.DoubleToInt64Bits(right);
+        BitConverter.DoubleToInt64Bits(left) == BitConverter.DoubleToInt64Bits(right)
+        || (double.IsNaN(left) && double.IsNaN(right));
 
     /// <summary>Appends the start of a table: its vtable, followed by the table itself.</summary>
     /// <param name="slots">The highest present field's id + 1; later slots are not written.</param>
@@ -112,7 +125,7 @@ public ref struct FlatWriter
     }
 
     /// <summary>
-    /// Writes a vector of scalars or enums; structs are written one by one into <see cref="Vector"/>.
+    /// Writes a vector of integers or enums; floats and structs are written one by one into <see cref="Vector"/>.
     /// </summary>
     public void Values<T>(int at, ReadOnlySpan<T> values)
         where T : unmanaged

@@ -8,7 +8,7 @@ namespace Egregore.Generator.Emit;
 /// </summary>
 internal static class DeclaredStruct
 {
-    private const string Marshal = "global::System.Runtime.InteropServices.MemoryMarshal.";
+    public const string Marshal = "global::System.Runtime.InteropServices.MemoryMarshal.";
 
     /// <summary>Writes <paramref name="value"/> to <paramref name="room"/>, which is all zero.</summary>
     public static void EmitWrite(CodeWriter code, StructDeclaration type, string value, string room)
@@ -50,7 +50,7 @@ internal static class DeclaredStruct
                 EmitFields(code, inner, part, at);
                 continue;
             }
-            var written = field.Type.Scalar is { IsBool: true } ? $"(byte)({part} ? 1 : 0)" : part;
+            var written = WriteEmitter.Canonical(field.Type, part);
             code.Line($"{Marshal}Write(bytes.Slice({at}, {field.Type.InlineSize}), {written});");
         }
     }

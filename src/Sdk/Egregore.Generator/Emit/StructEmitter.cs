@@ -70,8 +70,7 @@ internal static class StructEmitter
             code.Line(
                 field.Type.Kind == TypeKind.Struct
                     ? $"{field.Property}.Write({at});"
-                    : $"global::System.Runtime.InteropServices.MemoryMarshal.Write({at}, "
-                        + $"{(IsBool(field) ? $"(byte)({field.Property} ? 1 : 0)" : $"_{field.Name}")});"
+                    : $"{DeclaredStruct.Marshal}Write({at}, {WriteEmitter.Canonical(field.Type, field.Property)});"
             );
         }
         code.Close();

@@ -56,6 +56,15 @@ internal static class WriteEmitter
         }
     }
 
+    /// <summary>An expression for a scalar or an enum that has the same bytes for equal values.</summary>
+    public static string Canonical(TypeReference type, string value) =>
+        type.Scalar switch
+        {
+            { IsBool: true } => $"(byte)({value} ? 1 : 0)",
+            { IsReal: true } => $"{Wire}FlatWriter.Canonical({value})",
+            _ => value,
+        };
+
     private static bool IsReference(Field field) =>
         field.Type.Kind is TypeKind.Text or TypeKind.Table or TypeKind.Union or TypeKind.Vector;
 
@@ -77,8 +86,7 @@ internal static class WriteEmitter
         else
         {
             var value = field.IsOptional ? $"value.{name}.GetValueOrDefault()" : $"value.{name}";
-            var written = field.Type.Scalar is { IsBool: true } ? $"(byte)({value} ? 1 : 0)" : value;
-            code.Line($"writer.Add(table, slots, {field.Id}, {written});");
+            code.Line($"writer.Add(table, slots, {field.Id}, {Canonical(field.Type, value)});");
         }
         code.Close();
     }
@@ -111,14 +119,21 @@ internal static class WriteEmitter
                 code.Line("element += 4;");
                 code.Close();
                 break;
-            case TypeKind.Vector when type.Element!.Kind == TypeKind.Struct:
+            case TypeKind.Vector when type.Element is { Kind: TypeKind.Struct } or { Scalar.IsReal: true }:
                 var size = type.Element.InlineSize;
                 code.Line(
                     $"var room = writer.Vector(at{name}, value.{name}.AsSpan().Length, {size}, "
                         + $"{type.Element.Alignment});"
                 );
                 code.Open($"foreach (var item in value.{name}.AsSpan())");
-                DeclaredStruct.EmitWrite(code, (StructDeclaration)type.Element.Declaration!, "item", "room");
+                if (type.Element.Declaration is StructDeclaration element)
+                {
+                    DeclaredStruct.EmitWrite(code, element, "item", "room");
+                }
+                else
+                {
+                    code.Line($"{DeclaredStruct.Marshal}Write(room, {Canonical(type.Element, "item")});");
+                }
                 code.Line($"room = room.Slice({size});");
                 code.Close();
                 break;

@@ -14,6 +14,9 @@ internal static class HostDifferences
     private const string Convert =
         "use DeterministicMath.ToInt or ToLong, which define the result for NaN and for values out of range";
 
+    private const string Canonical =
+        "the sign and bits of NaN differ, so pass DeterministicMath.Canonical(x), one number at a time";
+
     private const string Ordinal = "pass StringComparison.Ordinal, or compare with StringComparer.Ordinal";
 
     /// <summary>The largest coordinate of a <c>Position</c>.</summary>
@@ -45,6 +48,7 @@ internal static class HostDifferences
         }
         var advice =
             IsUndefinedConversion(member) ? Convert
+            : RevealsNaN(operation, member) ? Canonical
             : ComparesByCulture(member) ? Ordinal
             : SortsByCulture(operation, member) ? "pass StringComparer.Ordinal"
             : member is IMethodSymbol { Name: "ToUpper" or "ToLower" } method && !HasParameter(method, "CultureInfo")
@@ -147,6 +151,38 @@ internal static class HostDifferences
     private static bool IsUndefinedConversion(ISymbol member) =>
         member is IMethodSymbol { Name: "CreateSaturating" or "CreateTruncating", TypeArguments.Length: 1 } method
         && Truncates(method.TypeArguments[0], method.ReturnType);
+
+    /// <summary>Whether it reads the sign or the bits of a number that can be NaN.</summary>
+    private static bool RevealsNaN(IOperation operation, ISymbol member)
+    {
+        if (member is not IMethodSymbol { Parameters.Length: > 0 } method)
+        {
+            return false;
+        }
+        var last = method.Parameters.Length - 1;
+        var value = (operation as IInvocationOperation)?.Arguments.First(one => one.Parameter!.Ordinal == last).Value;
+        var read = (method.ContainingType.Name, method.Name) switch
+        {
+            ("MemoryMarshal", "AsBytes" or "Cast" or "Write" or "TryWrite") => method.TypeArguments[0],
+            ("BitConverter" or "BinaryPrimitives" or "BinaryWriter", _)
+            or (_, "CopySign" or "IsNegative" or "IsPositive") when method.Parameters[last].RefKind != RefKind.Out =>
+                method.Parameters[last].Type,
+            _ => null,
+        };
+        var isCanonical =
+            value is IInvocationOperation
+            {
+                TargetMethod: { Name: "Canonical", ContainingType.Name: "DeterministicMath" }
+            };
+        return HasFloat(read) && !isCanonical && (value is null || Bound(value) is null or double.NaN);
+    }
+
+    private static bool HasFloat(ITypeSymbol? type) =>
+        IsFloat(type)
+        || (
+            type is { TypeKind: TypeKind.Struct, SpecialType: SpecialType.None, IsUnmanagedType: true }
+            && type.GetMembers().Any(member => member is IFieldSymbol { IsStatic: false } field && HasFloat(field.Type))
+        );
 
     private static bool ComparesByCulture(ISymbol member) =>
         member switch
