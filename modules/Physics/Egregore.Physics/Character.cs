@@ -5,6 +5,8 @@ using Egregore.World;
 
 namespace Egregore.Physics;
 
+#pragma warning disable EGGAME107 // It reads the bytes of numbers that are validated, so none is NaN.
+
 /// <summary>
 /// Players walk and jump through a 3D <see cref="Physics.Level"/>, as upright capsules. They climb slopes and steps,
 /// ride on moving bodies, push bodies and each other, and are pushed. It needs the <see cref="PhysicsModule"/>.

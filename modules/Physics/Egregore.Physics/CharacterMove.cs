@@ -3,6 +3,8 @@ using Egregore.World;
 
 namespace Egregore.Physics;
 
+#pragma warning disable EGGAME107 // It reads the bytes of numbers that are validated, so none is NaN.
+
 /// <summary>Moves a <see cref="Character"/> through one tick, with Rapier's character controller.</summary>
 /// <remarks>
 /// Bodies have moved before it. So it first follows the one that it stands on, and leaves those that have moved into

@@ -2,6 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace Egregore.Physics;
 
+#pragma warning disable EGGAME107 // It reads the bytes of numbers that are validated, so none is NaN.
+
 /// <summary>
 /// The part of a 3D world that never moves: its ground and walls, spawn points and areas. Give it to a
 /// <see cref="Character"/> or to the <see cref="PhysicsModule"/>. It is immutable, so keep it in a static field.

@@ -5,6 +5,7 @@ using Egregore.Modules;
 namespace Egregore.Physics;
 
 #pragma warning disable EGGAME103, EGGAME105, EGGAME108 // Every host runs the same kernel, and its meshes are a cache.
+#pragma warning disable EGGAME107 // The kernel gets the bytes of bodies and meshes that are validated.
 
 /// <summary>
 /// A thread's instance of the physics kernel. It keeps only the meshes that it has built, so all worlds share it, and

@@ -6,6 +6,7 @@ using System.Runtime.InteropServices;
 namespace Egregore.Physics;
 
 #pragma warning disable EGGAME105, EGGAME108 // The buffers are emptied before each use, and only copy bytes.
+#pragma warning disable EGGAME107 // The kernel gets the bytes of bodies and meshes that are validated.
 
 /// <summary>
 /// The input of one call of the physics kernel, whose README describes the layouts. A call is a pure function of it.
