@@ -19,6 +19,7 @@ using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
 namespace Egregore.Server;
 
@@ -98,12 +99,15 @@ public sealed class EgregoreServer : IAsyncDisposable
             FoldedLog.WrapConsole(builder.Services);
         }
         // Kestrel takes the transport that was registered last: ours before its own, and the caller's before ours.
+        // On Windows, the last of its own is for named pipes.
+        builder.WebHost.UseKestrelCore();
         if (PollTransport.IsSupported)
             builder.Services.AddSingleton<IConnectionListenerFactory, PollTransport>();
+        else
+            builder.Services.AddSingleton<IConnectionListenerFactory, SocketTransportFactory>();
         configure?.Invoke(builder.Services);
         builder.Services.AddEgregore(game, options);
         builder.Services.AddSingleton<HttpConnections>();
-        builder.WebHost.UseKestrelCore();
         if (!builder.Services.Any(service => service.ServiceType == typeof(INodes)))
             AddSuccession(builder.Services);
         builder.WebHost.ConfigureKestrel(kestrel => Configure(kestrel, options));
@@ -377,7 +381,9 @@ public sealed class EgregoreServer : IAsyncDisposable
             ),
             SocketException { SocketErrorCode: SocketError.AccessDenied }
             or IOException { InnerException: SocketException { SocketErrorCode: SocketError.AccessDenied } } =>
-                $"this user may not listen on {options.Url}; choose a port above 1023",
+                OperatingSystem.IsWindows()
+                    ? $"Windows or another program has reserved the port of {options.Url}; choose another one"
+                    : $"this user may not listen on {options.Url}; choose a port above 1023",
             SocketException { SocketErrorCode: SocketError.AddressNotAvailable }
             or IOException { InnerException: SocketException { SocketErrorCode: SocketError.AddressNotAvailable } } =>
                 $"{options.Url} is not an address of this machine",
