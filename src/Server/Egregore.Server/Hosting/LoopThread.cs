@@ -25,6 +25,8 @@ internal sealed class LoopThread : IScheduler, IDisposable
     // The least time that a due loop has used. A loop that has rested starts from here, so it saves nothing up.
     private TimeSpan _floor;
 
+    static LoopThread() => TimerResolution.Raise();
+
     /// <param name="name">Names the thread.</param>
     public LoopThread(string name)
     {
