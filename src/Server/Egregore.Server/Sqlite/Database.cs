@@ -47,6 +47,8 @@ internal sealed class Database : IDisposable
             }
             // Lookaside memory costs 120 KB for each connection, and the system's allocator is fast enough.
             raw.sqlite3_db_config(_connection.Handle, raw.SQLITE_DBCONFIG_LOOKASIDE, IntPtr.Zero, 0, 0);
+            // On macOS, a plain fsync leaves the data in the drive's cache. Other systems ignore this.
+            raw.sqlite3_exec(_connection.Handle, "PRAGMA fullfsync = ON");
         }
         catch (SqliteException exception)
         {
