@@ -205,10 +205,8 @@ internal sealed partial class Succession(IServiceProvider services, ServerOption
     /// <summary>Call it when all worlds and the shared tables have stopped.</summary>
     public void Unregister()
     {
-        _registration?.Dispose();
-        // Its folder may be gone.
-        if (_registration is not null && File.Exists(PathOf(Port)))
-            File.Delete(PathOf(Port));
+        if (_registration is not null)
+            FileLock.Remove(_registration);
     }
 
     public override void Dispose()
@@ -268,8 +266,7 @@ internal sealed partial class Succession(IServiceProvider services, ServerOption
             return false;
         if (FileLock.TryTake(PathOf(port)) is not { } stale)
             return true;
-        stale.Dispose();
-        File.Delete(PathOf(port));
+        FileLock.Remove(stale);
         return false;
     }
 

@@ -15,6 +15,20 @@ internal static class FileLock
             return null;
         }
     }
+
+    /// <summary>Releases a lock, and deletes its file.</summary>
+    public static void Remove(FileStream held)
+    {
+        held.Dispose();
+        try
+        {
+            File.Delete(held.Name);
+        }
+        catch (IOException)
+        {
+            // Its folder is gone. Or another process has just taken it, and Windows deletes no open file.
+        }
+    }
 }
 
 /// <summary>
