@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Reflection;
+using System.Text;
 using System.Text.RegularExpressions;
 using Egregore.Server;
 
@@ -201,6 +202,9 @@ internal sealed partial class GameProject : IAsyncDisposable
             WorkingDirectory = folder,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            // The SDK writes UTF-8, but the default on Windows is the console's code page.
+            StandardOutputEncoding = Encoding.UTF8,
+            StandardErrorEncoding = Encoding.UTF8,
         };
         // An installed tool has a launcher of its own.
         if (Path.GetFileNameWithoutExtension(start.FileName) != "dotnet")
