@@ -163,6 +163,8 @@ internal sealed class LendCommand : Command
         // A run may use half of its worker's memory.
         var pages = (int)Math.Min(new SandboxOptions().MemoryPagesMax, bytes / 2 / 65_536);
         var bubblewrap = await TryBubblewrapAsync(!result.GetValue(_noBubblewrap), bytes, cancel);
+        if (!OperatingSystem.IsLinux())
+            Console.Error.WriteLine("warning: only on Linux does the helper pause on battery or for other programs");
         using var key = HelperIdentity.Load(result.GetValue(_identity));
         var lender = new Lender(
             http,
