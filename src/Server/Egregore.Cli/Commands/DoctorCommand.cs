@@ -22,121 +22,10 @@ internal sealed class DoctorCommand : Command
 
     private static async Task<int> RunAsync(bool json, CancellationToken cancel)
     {
-        Check[] checks =
-        [
-            await ToolAsync(
-                ".NET SDK 10",
-                "dotnet",
-                "--version",
-                "building and running",
-                required: true,
-                "https://dotnet.microsoft.com",
-                text => text.StartsWith("10.", StringComparison.Ordinal),
-                cancel
-            ),
-            await ToolAsync(
-                "Node 20 or later",
-                "node",
-                "--version",
-                "building the pages",
-                required: true,
-                "https://nodejs.org",
-                text => int.TryParse(text.TrimStart('v').Split('.')[0], out var major) && major >= 20,
-                cancel
-            ),
-            await ToolAsync(
-                "npm",
-                "npm",
-                "--version",
-                "building the pages",
-                required: true,
-                "it comes with Node",
-                _ => true,
-                cancel
-            ),
-            await ToolAsync(
-                "bubblewrap",
-                "bwrap",
-                "--version",
-                "sandboxing 'lend' workers (otherwise WebAssembly is their only isolation)",
-                required: false,
-                "apt-get install bubblewrap",
-                _ => true,
-                cancel
-            ),
-            await ToolAsync(
-                "Chromium",
-                "chromium",
-                "--version",
-                "the browser tests",
-                required: false,
-                "apt-get install chromium",
-                _ => true,
-                cancel
-            ),
-            await ToolAsync(
-                "Firefox",
-                "firefox-esr",
-                "--version",
-                "the browser tests of WebRTC",
-                required: false,
-                "apt-get install firefox-esr",
-                _ => true,
-                cancel
-            ),
-            await ToolAsync(
-                "flatc",
-                "flatc",
-                "--version",
-                "wire format tests against the official compiler",
-                required: false,
-                "apt-get install flatbuffers-compiler",
-                _ => true,
-                cancel
-            ),
-            await ToolAsync(
-                "coturn",
-                "turnserver",
-                "--version",
-                "tests of relayed links",
-                required: false,
-                "apt-get install coturn",
-                _ => true,
-                cancel
-            ),
-            await ToolAsync(
-                "Go",
-                "go",
-                "version",
-                "tests against pion",
-                required: false,
-                "apt-get install golang-go golang-github-pion-webrtc.v3-dev",
-                _ => true,
-                cancel
-            ),
-            await ToolAsync(
-                "xdotool",
-                "xdotool",
-                "--version",
-                "the test of a game's desktop window",
-                required: false,
-                "apt-get install xdotool xvfb",
-                _ => true,
-                cancel
-            ),
-            await ToolAsync(
-                "Redis",
-                "redis-server",
-                "--version",
-                "'bench work' beside bullmq",
-                required: false,
-                "apt-get install redis-server",
-                _ => true,
-                cancel
-            ),
-            Pages(),
-            .. Configuration(),
-        ];
+        List<Check> checks = [];
+        foreach (var tool in Tools())
+            checks.Add(await CheckAsync(tool, cancel));
+        checks.AddRange([Pages(), .. Configuration()]);
         foreach (var check in checks)
             Console.WriteLine(json ? JsonSerializer.Serialize(check, CliJson.Default.Check) : Line(check));
         var missing = checks.Count(check => check is { Ok: false, Required: true });
@@ -149,41 +38,73 @@ internal sealed class DoctorCommand : Command
         $"{(check.Ok ? "ok     " : check.Required ? "MISSING" : "absent ")}  {check.Name, -18} "
         + $"{(check.Ok ? check.Found : $"for {check.For}; get it: {check.GetIt}")}";
 
-    private static async Task<Check> ToolAsync(
-        string name,
-        string file,
-        string argument,
-        string use,
-        bool required,
-        string installHint,
-        Func<string, bool> accept,
-        CancellationToken cancel
-    )
+    private static IEnumerable<Tool> Tools()
     {
+        const string Building = "building the pages";
+        var sdk = Advice("Microsoft.DotNet.SDK.10", "--cask dotnet-sdk", "https://dotnet.microsoft.com");
+        yield return new(".NET SDK 10", "dotnet --version", "building and running", sdk)
+        {
+            MajorMin = 10,
+            IsRequired = true,
+        };
+        var node = Advice("OpenJS.NodeJS.LTS", "node", "https://nodejs.org");
+        yield return new("Node 20 or later", "node --version", Building, node) { MajorMin = 20, IsRequired = true };
+        // On Windows, npm is a batch file.
+        var npm = OperatingSystem.IsWindows() ? "cmd /c npm --version" : "npm --version";
+        yield return new("npm", npm, Building, "it comes with Node") { IsRequired = true };
+
+        // The sandbox needs Linux, and ./test needs Debian.
+        if (!OperatingSystem.IsLinux())
+            yield break;
+        const string Sandboxing = "sandboxing 'lend' workers (otherwise WebAssembly is their only isolation)";
+        yield return Debian("bubblewrap", "bwrap --version", Sandboxing, "bubblewrap");
+        yield return Debian("Chromium", "chromium --version", "the browser tests", "chromium");
+        yield return Debian("Firefox", "firefox-esr --version", "the browser tests of WebRTC", "firefox-esr");
+        yield return Debian("flatc", "flatc --version", "tests of the wire format", "flatbuffers-compiler");
+        yield return Debian("coturn", "turnserver --version", "tests of relayed links", "coturn");
+        yield return Debian("Go", "go version", "tests against pion", "golang-go golang-github-pion-webrtc.v3-dev");
+        yield return Debian("xdotool", "xdotool --version", "the test of a game's desktop window", "xdotool xvfb");
+        yield return Debian("Redis", "redis-server --version", "'bench work' beside bullmq", "redis-server");
+    }
+
+    private static string Advice(string winget, string brew, string site) =>
+        OperatingSystem.IsWindows() ? $"winget install {winget}, or {site}"
+        : OperatingSystem.IsMacOS() ? $"brew install {brew}, or {site}"
+        : site;
+
+    private static Tool Debian(string name, string command, string use, string packages) =>
+        new(name, command, use, $"apt-get install {packages}");
+
+    private static async Task<Check> CheckAsync(Tool tool, CancellationToken cancel)
+    {
+        var missing = new Check(tool.Name, false, "", tool.For, tool.IsRequired, tool.GetIt);
+        var words = tool.Command.Split(' ');
         try
         {
             using var process = Process.Start(
-                new ProcessStartInfo(file, argument) { RedirectStandardOutput = true, RedirectStandardError = true }
+                new ProcessStartInfo(words[0], words[1..])
+                {
+                    RedirectStandardOutput = true,
+                    RedirectStandardError = true,
+                }
             )!;
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             limit.CancelAfter(TimeSpan.FromSeconds(20));
             var text = (await process.StandardOutput.ReadToEndAsync(limit.Token)).Trim();
             await process.WaitForExitAsync(limit.Token);
-            return new Check(
-                name,
-                process.ExitCode == 0 && accept(text),
-                text.Split('\n')[0],
-                use,
-                required,
-                installHint
-            );
+            var major = int.TryParse(text.TrimStart('v').Split('.')[0], out var number) ? number : 0;
+            return missing with
+            {
+                Ok = process.ExitCode == 0 && major >= tool.MajorMin,
+                Found = text.Split('\r', '\n')[0],
+            };
         }
         catch (Exception e)
             when (e is System.ComponentModel.Win32Exception
                 || (e is OperationCanceledException && !cancel.IsCancellationRequested)
             )
         {
-            return new Check(name, false, "", use, required, installHint);
+            return missing;
         }
     }
 
@@ -216,6 +137,13 @@ internal sealed class DoctorCommand : Command
         {
             return [new Check("valid options", false, "", "serve", true, e.Message)];
         }
+    }
+
+    /// <summary>A program to look for, with the command that prints its version.</summary>
+    private sealed record Tool(string Name, string Command, string For, string GetIt)
+    {
+        public bool IsRequired { get; init; }
+        public int MajorMin { get; init; }
     }
 
     /// <param name="Name">What was looked for.</param>
