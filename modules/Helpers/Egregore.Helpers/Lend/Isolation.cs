@@ -45,16 +45,19 @@ internal static class Isolation
             command.AddRange([nice, "-n", "10"]);
         if (bubblewrap is not null)
             command.AddRange([bubblewrap, .. BubblewrapArguments(root, Path.GetDirectoryName(assembly)!), "--"]);
-        command.AddRange([
-            Path.Combine(root, OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet"),
-            assembly,
-            .. arguments,
-        ]);
+        // A self-contained game has a launcher for the worker instead of the program `dotnet`.
+        var extension = OperatingSystem.IsWindows() ? ".exe" : null;
+        var dotnet = Path.Combine(root, "dotnet" + extension);
+        command.AddRange(File.Exists(dotnet) ? [dotnet, assembly] : [Path.ChangeExtension(assembly, extension)]);
+        command.AddRange(arguments);
         start.FileName = command[0];
         foreach (var argument in command.Skip(1))
             start.ArgumentList.Add(argument);
         // The helper's environment may contain an API key.
         start.Environment.Clear();
+        // Windows finds some of its own libraries through this variable.
+        if (OperatingSystem.IsWindows())
+            start.Environment["SystemRoot"] = Environment.GetEnvironmentVariable("SystemRoot");
         start.Environment["DOTNET_GCHeapHardLimit"] = memoryBytes.ToString("x", CultureInfo.InvariantCulture);
         start.Environment["DOTNET_gcServer"] = "0";
         start.Environment["DOTNET_gcConcurrent"] = "0";

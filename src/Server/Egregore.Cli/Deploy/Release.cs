@@ -21,7 +21,6 @@ internal static class Release
         CancellationToken cancel
     )
     {
-        // Below the game's project, so that its nuget.config applies.
         var folder = Path.Combine(Path.GetDirectoryName(project)!, "obj", "deploy");
         var (server, dotnet) = (Path.Combine(folder, "server"), Path.Combine(folder, "dotnet"));
         try
@@ -37,7 +36,10 @@ internal static class Release
                 options
             );
             Directory.Delete(folder, recursive: true);
-            await DotnetAsync(["publish", project, "-c", "Release", "-r", platform, "-o", server], cancel);
+            await DotnetAsync(
+                ["publish", project, "-c", "Release", "-r", platform, "--self-contained", "-o", server],
+                cancel
+            );
             if (!File.Exists(Path.Combine(server, GameLibrary.PublishedFile)))
             {
                 throw new EgregoreEnvironmentException(
@@ -45,14 +47,9 @@ internal static class Release
                 );
             }
 
-            var runtime = Path.Combine(folder, "Runtime.proj");
-            await using (var file = File.Create(runtime))
-                await Resource("Runtime.xml").CopyToAsync(file, cancel);
-            string[] apart = ["DirectoryBuildProps", "DirectoryBuildTargets", "DirectoryPackagesProps"];
-            await DotnetAsync(
-                ["build", runtime, "-r", platform, "-t:LayOut", .. apart.Select(name => $"-p:Import{name}=false")],
-                cancel
-            );
+            // The versions of a game share .NET and its launcher.
+            Directory.Move(Path.Combine(server, "dotnet"), dotnet);
+            File.Move(Path.Combine(server, "egregore"), Path.Combine(dotnet, "egregore"));
             var version = Path.GetFileName(Directory.GetDirectories(Path.Combine(dotnet, "host", "fxr")).Single());
             await File.WriteAllTextAsync(Path.Combine(folder, "runtime"), version, cancel);
             string[] folders = installed.Contains(version) ? [server] : [server, dotnet];
