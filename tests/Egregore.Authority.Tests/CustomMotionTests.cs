@@ -9,6 +9,7 @@ namespace Egregore.Authority.Tests;
 public sealed partial class CustomMotionTests
 {
     private const int TurnPerTick = 3_000;
+    private const byte Poison = 13;
 
     [Theory]
     [InlineData(false)]
@@ -101,9 +102,26 @@ public sealed partial class CustomMotionTests
         Assert.Equal("The state of the game's motion is Spin, not TopDownState.", error.Message);
     }
 
+    [Theory]
+    [InlineData(Netcode.Replicated)]
+    [InlineData(Netcode.Rollback)]
+    public void A_client_reports_an_exception_in_the_motion_once(Netcode netcode)
+    {
+        var world = new TestWorld(() => new Carousel { Kind = netcode });
+        var ada = world.Join("Ada");
+        List<string> failures = [];
+        ada.ClientCore.Cache.PredictionFailed = (rule, error) => failures.Add($"{rule}: {error.Message}");
+        ada.Move(Poison);
+        world.Advance(seconds: 2);
+        Assert.Equal(["the motion: A part is missing."], failures);
+    }
+
     public sealed partial class Carousel : Game
     {
         public double Reach { get; init; } = 1;
+        public Netcode Kind { get; init; } = Netcode.Replicated;
+
+        protected override Netcode Netcode => Kind;
 
         protected override IMotion Motion => new Spinning(Reach) { TickRateHz = 30 };
     }
@@ -139,7 +157,9 @@ public sealed partial class CustomMotionTests
         protected override Position Position(in Spin state) => default;
 
         protected override Spin Step(Spin state, byte input) =>
-            input == 0 ? state : new((ushort)(state.Heading + TurnPerTick), (ushort)(state.Ticks + 1));
+            input == Poison ? throw new NotSupportedException("A part is missing.")
+            : input == 0 ? state
+            : new((ushort)(state.Heading + TurnPerTick), (ushort)(state.Ticks + 1));
     }
 
     private sealed class Idle<TState, TInput> : Motion<TState, TInput>

@@ -44,7 +44,7 @@ public sealed class Replica : ISimulationHost
     /// <param name="self">The player whose calls it predicts, and whose events it raises.</param>
     public Replica(Database db, PeerId self)
     {
-        _simulation = new Simulation(db) { IsReplica = true };
+        _simulation = new Simulation(db) { IsReplica = true, StepFailed = e => Failed?.Invoke("the motion", e) };
         (_simulation.Context.Events, _simulation.Context.EventBytesMax) = ([], Transactor.EventBytesMax);
         (_self, _rateHz) = (self, db.Definition.Motion!.TickRateHz);
         _clock = new MotionClock(_rateHz);

@@ -36,7 +36,7 @@ public sealed class ClientCache
     {
         _options = options ?? new ClientCacheOptions();
         _self = self;
-        Simulation = new Simulation(new Database(definition)) { IsPrediction = true };
+        Simulation = new Simulation(new Database(definition)) { IsPrediction = true, StepFailed = OnStepFailed };
         _deltas = new DeltaReader(Db, _options.RowsMax);
         _statesAtCall = new Avatars(definition.Motion);
         foreach (var table in Db.Tables)
@@ -88,6 +88,7 @@ public sealed class ClientCache
 
     /// <summary>
     /// Gets the reducer's name and the exception when a prediction throws anything but a rejection; once for each call.
+    /// It also gets the first exception of the motion, or of simulated code.
     /// </summary>
     public Action<string, Exception>? PredictionFailed { get; set; }
 
@@ -486,6 +487,12 @@ public sealed class ClientCache
     {
         _replica!.Failed = null;
         PredictionFailed?.Invoke(name, exception);
+    }
+
+    private void OnStepFailed(Exception exception)
+    {
+        Simulation.StepFailed = null;
+        PredictionFailed?.Invoke("the motion", exception);
     }
 
     private void UndoPending()
