@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
 using Egregore.Client;
 
 namespace Egregore.Interop;
@@ -14,6 +16,19 @@ internal sealed class Session
     private readonly List<Func<CMessage>> _messages = [];
     private GameClient? _client;
     private ulong _lastCall;
+
+    /// <summary>Windows would look for Wasmtime beside the program only, and Unity keeps plugins elsewhere.</summary>
+    static Session()
+    {
+        if (!OperatingSystem.IsWindows())
+            return;
+        using var process = Process.GetCurrentProcess();
+        foreach (ProcessModule module in process.Modules)
+        {
+            if (module.ModuleName == "egregore_client.dll")
+                NativeLibrary.TryLoad(Path.Combine(Path.GetDirectoryName(module.FileName)!, "wasmtime.dll"), out _);
+        }
+    }
 
     public Session(Uri server, GameClientOptions options) =>
         _joining = Task.Run(() => GameClient.JoinAsync(server, GameBindings.Create(), options, null, _cancel.Token));

@@ -11,7 +11,7 @@ public sealed class ExportSourceTests
 {
     private const string ImplicitUsings = """
         global using System; global using System.Collections.Generic; global using System.Net.Http;
-        global using System.Threading; global using System.Threading.Tasks;
+        global using System.IO; global using System.Threading; global using System.Threading.Tasks;
         """;
 
     [Fact]

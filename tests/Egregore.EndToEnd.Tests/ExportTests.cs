@@ -4,7 +4,7 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>
 /// <c>egregore export</c> from the packages. Each export and each build must be free of warnings. The programs in
-/// tests/engines have further assertions.
+/// tests/engines have further assertions. What needs Native AOT is in the soak suite.
 /// </summary>
 [Trait("Suite", "Full")]
 [Collection(nameof(Alone))]
@@ -16,6 +16,7 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
     private const string Players = $"(await {CoinRushPlayer.World}).players";
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task C_Mono_MonoGame_and_a_browser_play_in_one_room_over_direct_links()
     {
         var export = await games.ExportAsync("CoinRush", "c");
@@ -52,6 +53,7 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task C_clients_play_in_a_rollback_room()
     {
         var program = await games.BuildCAsync(await games.ExportAsync("Football", "c"), "tests/engines/football.c");
@@ -59,10 +61,28 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
         await games.RunAsync(program, server.Address);
     }
 
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public async Task A_C_client_plays_Scramble_for_a_minute_without_a_desync()
+    {
+        var export = await games.ExportAsync("Scramble", "c");
+        await AssertHasPhysicsAsync(export, await games.BuildCAsync(export, "tests/engines/scramble.c"));
+    }
+
+    [Fact]
+    public async Task The_Godot_addon_has_physics()
+    {
+        var program = await BuildWithAddonAsync("GodotRacer", await games.ExportAsync("Scramble", "godot"), "net10.0");
+        await AssertHasPhysicsAsync(Path.GetDirectoryName(program)!, "dotnet", program);
+        // The game's own build has Wasmtime for this machine only.
+        Assert.Single(Directory.GetDirectories(games.PathOf("Scramble/bin/Debug/net10.0/runtimes")));
+    }
+
     [Theory]
     [InlineData("values")]
     [InlineData("misuse")]
     [InlineData("threads")]
+    [Trait("Suite", "Soak")]
     public async Task The_C_API_keeps_its_contract(string part)
     {
         var program = await games.BuildCAsync(await games.ExportAsync("Pantry", "c"), "tests/engines/pantry.c");
@@ -74,6 +94,7 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
     [InlineData("c", "c99")]
     [InlineData("c++", "c++11")]
     [InlineData("c++", "c++20")]
+    [Trait("Suite", "Soak")]
     public async Task The_header_is_standard(string language, string standard)
     {
         var header = Path.Combine(await games.ExportAsync("Pantry", "c"), "pantry.h");
@@ -81,6 +102,7 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task The_code_in_the_guides_compiles()
     {
         await File.WriteAllTextAsync(games.PathOf("guide.c"), Guide.Block("c", guide: "engines"));
@@ -98,6 +120,7 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task The_Unity_bindings_work_under_Mono()
     {
         var program = await games.BuildMonoAsync("Pantry", "MonoBindings", "Runtime/**/*.cs");
@@ -109,6 +132,7 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
     [InlineData("c")]
     [InlineData("unity")]
     [InlineData("godot")]
+    [Trait("Suite", "Soak")]
     public async Task An_export_has_the_predicted_rules_and_no_server_code(string target)
     {
         var files = Directory.GetFiles(await games.ExportAsync("Pantry", target), "*", SearchOption.AllDirectories);
@@ -127,17 +151,7 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
             File.Copy(file, games.PathOf($"Godot/{Path.GetFileName(file)}"));
         await games.RunAsync("dotnet", "build", "Godot");
 
-        var program = await games.BuildCSharpAsync(
-            "GodotSession",
-            $"""
-            <PropertyGroup><TargetFramework>net8.0</TargetFramework><RollForward>Major</RollForward></PropertyGroup>
-            <ItemGroup>
-              <PackageReference Include="Egregore.Client" Version="0.1.0" />
-              <Compile Include="{addon}/*.cs" Exclude="{addon}/EgregoreConnection.cs" />
-            </ItemGroup>
-            <Import Project="{addon}/Egregore.props" />
-            """
-        );
+        var program = await BuildWithAddonAsync("GodotSession", addon, "net8.0");
         using var server = await games.ServeAsync("CoinRush");
         using var session = games.Start("dotnet", [program, server.Address]);
         await session.WaitForOutputAsync("Ready to lose the server.");
@@ -146,6 +160,7 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task The_arena_with_its_modules_exports_and_plays()
     {
         var (built, export) = (Path.GetDirectoryName(ServerProcess.Game("VoxelArena"))!, games.PathOf("Arena for c"));
@@ -166,6 +181,37 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
             "error: cannot export to Pantry: it is neither empty nor an earlier export for c"
         );
     }
+
+    /// <summary>A program plays Scramble in step with the server. Without Wasmtime, it says why it cannot.</summary>
+    private async Task AssertHasPhysicsAsync(string libraries, string program, params string[] arguments)
+    {
+        using var server = await games.ServeAsync("Scramble");
+        using var racer = games.Start(program, [.. arguments, server.Address]);
+        await racer.EndsAsync();
+        Assert.True(racer.Output is "", racer.Output);
+        Assert.DoesNotContain("its state differed", server.Log, StringComparison.Ordinal);
+
+        Array.ForEach(Directory.GetFiles(libraries, "libwasmtime.so", SearchOption.AllDirectories), File.Delete);
+        using var incomplete = games.Start(program, [.. arguments, server.Address]);
+        Assert.Equal(1, await incomplete.ExitAsync());
+        Assert.Contains("Wasmtime's native library is missing", incomplete.Output, StringComparison.Ordinal);
+    }
+
+    private Task<string> BuildWithAddonAsync(string name, string addon, string framework) =>
+        games.BuildCSharpAsync(
+            name,
+            $"""
+            <PropertyGroup>
+              <TargetFramework>{framework}</TargetFramework>
+              <RollForward>Major</RollForward>
+            </PropertyGroup>
+            <ItemGroup>
+              <PackageReference Include="Egregore.Client" Version="0.1.0" />
+              <Compile Include="{addon}/*.cs" Exclude="{addon}/EgregoreConnection.cs" />
+            </ItemGroup>
+            <Import Project="{addon}/Egregore.props" />
+            """
+        );
 
     private static string XOf(string name) => $"(async () => {Players}.find((p) => p.name === '{name}').x)()";
 

@@ -2,7 +2,7 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>
 /// Games that a developer builds from the packages and exports, each at most once: CoinRush from the template, for .NET
-/// 8, Football from its template, and tests/engines/Pantry.cs.
+/// 8, Football and Scramble from their templates, and tests/engines/Pantry.cs.
 /// </summary>
 public sealed class ExportedGames : IAsyncLifetime, IDisposable
 {
@@ -17,6 +17,7 @@ public sealed class ExportedGames : IAsyncLifetime, IDisposable
     {
         await _maker.NewGameAsync();
         await _maker.RunAsync("new", "egregore-football", "-n", "Football");
+        await _maker.RunAsync("new", "egregore-scramble", "-n", "Scramble");
         Directory.CreateDirectory(PathOf("Pantry"));
         File.Copy(PathOf("CoinRush/CoinRush.csproj"), PathOf("Pantry/Pantry.csproj"));
         File.Copy(Source("tests/engines/Pantry.cs"), PathOf("Pantry/Pantry.cs"));
@@ -34,7 +35,7 @@ public sealed class ExportedGames : IAsyncLifetime, IDisposable
     public async Task<string> ExportAsync(string game, string target, string? folder = null)
     {
         folder ??= PathOf($"{game} for {target}");
-        await OnceAsync("build", game);
+        await OnceAsync("build", game, "-p:EgregoreBuildPage=false");
         await OnceAsync("run", "--no-build", "--project", game, "--", "export", "--for", target, "--out", folder);
         return folder;
     }

@@ -1,5 +1,6 @@
 using Egregore.Kernels.Physics;
 using Egregore.Modules;
+using Egregore.Sandbox;
 using Egregore.Tasks;
 
 namespace Egregore.Physics.Server;
@@ -37,7 +38,7 @@ internal sealed class PhysicsService : IPhysicsService
         if (problem is not null)
             throw new EgregoreEnvironmentException($"PhysicsModule: {problem}");
         if (definition.IsRollback || motion is Character)
-            NativeRapier.Load();
+            StandardResidents.Open(PhysicsTask.KernelName).Dispose();
         return definition.IsRollback || !BodyWorld.HasBodies(world.Transactor)
             ? null
             : new PhysicsHost(new CascadeTuning(isFlat, gravity, options.SpeedMax), _work, world);

@@ -81,7 +81,7 @@ public abstract class BodyTable : ITableExtension
         (motion as ICollidingMotion)?.ExpectObstacles();
         if (world.IsRollback)
         {
-            world.LoadInBrowser(Rapier.Path);
+            Rapier.LoadInClients(world);
             world.Simulate(StepReducer, static ctx => ((BodyIndex)ctx.Db.Obstacles!).Step.Run(ctx));
         }
 

@@ -167,7 +167,7 @@ public sealed class Character : Motion<CharacterState, CharacterInput>, ICollidi
                     .FirstOrDefault(static text => text is not null);
         if (problem is not null)
             throw new InvalidOperationException($"Character: {problem}.");
-        world.LoadInBrowser(Rapier.Path);
+        Rapier.LoadInClients(world);
 
         static string? Check(string name, double value, double min, double max) =>
             value >= min && value <= max

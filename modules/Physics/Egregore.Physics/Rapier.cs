@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using Egregore.Modules;
+using Egregore.World;
 
 namespace Egregore.Physics;
 
@@ -13,9 +14,12 @@ namespace Egregore.Physics;
 /// </summary>
 internal sealed class Rapier
 {
-    public const string Path = "/modules/physics/physics.wasm";
+    private const string Name = "physics";
+    private const string Path = $"/modules/physics/{Name}.wasm";
 
-    private const string NativeType = "Egregore.Physics.Server.NativeRapier, Egregore.Physics.Server";
+    // Native AOT keeps the types and methods that constants name.
+    private const string ResidentsType = "Egregore.Sandbox.StandardResidents, Egregore.Sandbox";
+    private const string InstanceType = "Egregore.Sandbox.ResidentInstance, Egregore.Sandbox";
     private const int DefineCall = 0x51000001;
 
     // About a second of work. A level's meshes take less.
@@ -32,6 +36,10 @@ internal sealed class Rapier
     private readonly Dictionary<CollisionMesh, int> _numbers = [];
     private byte[] _output = [];
     private int _triangles;
+
+    /// <summary>Declares that the game's clients run the kernel.</summary>
+    public static void LoadInClients(WorldBuilder world) =>
+        world.LoadInClients(Path, static () => OpenNative().Dispose());
 
     /// <summary>Returns an instance that has the meshes of some bodies, and writes their numbers into these.</summary>
     public static Rapier With(Scene scene, List<(int Body, CollisionMesh Mesh)> meshes)
@@ -64,17 +72,24 @@ internal sealed class Rapier
         );
     }
 
-    private static ResidentKernel Open() =>
-        OperatingSystem.IsBrowser()
-            ? ResidentKernels.OpenInBrowser!(Path)
-                ?? throw new NotSupportedException(
-                    "Browsers load the physics kernel only with Netcode.Rollback or a Character. Cast rays in a "
-                        + "reducer that is not predicted."
-                )
-            : Type.GetType(NativeType)?.GetMethod(nameof(Open))!.CreateDelegate<Func<ResidentKernel>>()()
-                ?? throw new NotSupportedException(
-                    "Predicted physics needs Egregore.Physics.Server.dll, which the package has only for .NET 10."
-                );
+    private static ResidentKernel Open()
+    {
+        if (OperatingSystem.IsBrowser())
+            return ResidentKernels.OpenInBrowser!(Path) ?? throw Missing();
+        var instance = OpenNative();
+        return Type.GetType(InstanceType)!.GetMethod("Call")!.CreateDelegate<ResidentKernel>(instance);
+    }
+
+    private static IDisposable OpenNative() =>
+        Type.GetType(ResidentsType)?.GetMethod("Open")!.CreateDelegate<Func<string, IDisposable>>()(Name)
+        ?? throw Missing();
+
+    private static NotSupportedException Missing() =>
+        new(
+            "This client has no physics kernel. Browsers and exports get it only with Netcode.Rollback or a Character; "
+                + "without those, cast rays in a reducer that is not predicted. A .NET program needs "
+                + "Egregore.Sandbox.dll, which comes with the package Egregore.Physics."
+        );
 
     private int NumberOf(CollisionMesh mesh)
     {

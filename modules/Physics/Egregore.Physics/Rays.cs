@@ -33,7 +33,7 @@ public static class Rays
     /// <param name="ignoresPlayers">Whether it passes through all players.</param>
     /// <returns>Null if the line is free.</returns>
     /// <exception cref="NotSupportedException">
-    /// It runs in a browser, in a replicated game whose motion is no <see cref="Character"/>.
+    /// It runs in a browser or an export, in a replicated game whose motion is no <see cref="Character"/>.
     /// </exception>
     public static RayHit? Raycast(
         this ReducerContext ctx,

@@ -37,6 +37,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     private readonly ConcurrentDictionary<uint, TaskCompletionSource<ReadOnlyMemory<byte>>> _calls = [];
     private readonly Queue<(TaskCompletionSource<ReadOnlyMemory<byte>> Call, CallResult Result)> _answered = new();
     private readonly string[] _moduleNames;
+    private readonly HashSet<string> _failedRules = [];
     private readonly ModuleStore? _store;
     private readonly ITimer _idleTimer;
     private int _idleChecks;
@@ -57,6 +58,8 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         (_http, _key, _time, Room) = (http, key, time, room);
         (_startMs, _startStamp) = (time.GetUtcNow().ToUnixTimeMilliseconds(), time.GetTimestamp());
         var world = WorldDefinition.Of(game, new WorldOptions { Seed = seed, Room = room });
+        foreach (var load in world.ClientKernels.Values)
+            load();
         _moduleNames = [.. game.ActiveModules.Select(module => module.Name)];
         var roomOptions = game.EncodeOptions(options.RoomOptions);
         _rtc = options is { Direct: true, Spectate: false } ? OpenRtc(server) : null;
@@ -91,6 +94,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         _store = options.ModulesFolder is { } folder ? new ModuleStore(folder) : null;
         ClientCore.IceServersReceived += _host.UseIce;
         ClientCore.Cache.Settled = Settled;
+        ClientCore.Cache.PredictionFailed = OnPredictionFailed;
         ClientCore.RefusedByServer += refusal => NoticeReceived?.Invoke(refusal.Text);
         ClientCore.Announced += text => NoticeReceived?.Invoke(text);
         ClientCore.ChatReceived += (speaker, text) => Said?.Invoke(speaker, text);
@@ -182,7 +186,8 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
                 () => login.ChooseRoomAsync(key, game, options, limit.Token),
                 limit.Token
             );
-            limit.CancelAfter(JoinTimeoutMs);
+            // The constructor may compile a kernel, which is no wait for the server.
+            limit.CancelAfter(Timeout.Infinite);
             client = new GameClient(
                 server,
                 game,
@@ -194,6 +199,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
                 options,
                 time ?? TimeProvider.System
             );
+            limit.CancelAfter(JoinTimeoutMs);
             client._store?.Attach(client.ClientCore, (long)client.NowMs);
             await client._host.ConnectAsync((long)client.NowMs, limit.Token);
             await client.EnterAsync(limit);
@@ -492,6 +498,12 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
             handler(module, exception);
         else
             Console.Error.WriteLine($"The module {module} failed: {exception}");
+    }
+
+    private void OnPredictionFailed(string rule, Exception exception)
+    {
+        if (_failedRules.Add(rule))
+            Console.Error.WriteLine($"The prediction of {rule} failed: {exception}");
     }
 
     private void Settled(CallResult result)

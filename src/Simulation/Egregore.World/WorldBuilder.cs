@@ -23,7 +23,7 @@ public sealed class WorldBuilder
     private readonly List<EventDefinition> _events = [];
     private readonly List<(string Name, string Kind, string Owner)> _names = [];
     private readonly List<ReducerDefinition> _stepRules = [];
-    private string[] _browserKernels = [];
+    private readonly Dictionary<string, Action> _clientKernels = [];
     private string[] _removedTables = [];
     private IMotionRules? _motion;
 
@@ -184,9 +184,10 @@ public sealed class WorldBuilder
         _stepRules.Add(_reducers[^1]);
     }
 
-    /// <summary>Makes browsers load a kernel before the game starts; see <c>ResidentKernels</c>.</summary>
-    /// <param name="path">The path under which the server has it.</param>
-    public void LoadInBrowser(string path) => _browserKernels = [.. _browserKernels.Union([path])];
+    /// <summary>Makes clients load a kernel before the game starts; see <c>ResidentKernels</c>.</summary>
+    /// <param name="path">The path from which browsers download it.</param>
+    /// <param name="loadNatively">Loads it in a native client. If it throws, the client does not join.</param>
+    public void LoadInClients(string path, Action loadNatively) => _clientKernels[path] = loadNatively;
 
     /// <summary>Whether a reducer with this name has been registered.</summary>
     public bool HasReducer(string name) => _reducers.Exists(reducer => reducer.Name == name);
@@ -322,7 +323,7 @@ public sealed class WorldBuilder
             RemovedTables = _removedTables,
             Modules = Modules,
             StepRules = [.. _stepRules],
-            BrowserKernels = _browserKernels,
+            ClientKernels = _clientKernels,
         };
     }
 

@@ -103,8 +103,8 @@ public sealed class WorldDefinition
     /// <summary>See <see cref="WorldBuilder.Simulate"/>.</summary>
     internal ReducerDefinition[] StepRules { get; init; } = [];
 
-    /// <summary>See <see cref="WorldBuilder.LoadInBrowser"/>.</summary>
-    internal string[] BrowserKernels { get; init; } = [];
+    /// <summary>The arguments of <see cref="WorldBuilder.LoadInClients"/>.</summary>
+    public IReadOnlyDictionary<string, Action> ClientKernels { get; internal init; } = new Dictionary<string, Action>();
 
     internal ImmutableArray<TableDefinition> AllTables { get; }
 
@@ -165,7 +165,7 @@ public sealed class WorldDefinition
             Budget = Budget,
             RemovedTables = RemovedTables,
             Modules = Modules,
-            BrowserKernels = BrowserKernels,
+            ClientKernels = ClientKernels,
             Moved = moved,
         };
 

@@ -16,7 +16,7 @@ public delegate int ResidentKernel(Span<byte> input, Span<byte> output, int fuel
 public static class ResidentKernels
 {
     /// <summary>
-    /// Opens a new instance of a kernel, by the path that was given to <see cref="WorldBuilder.LoadInBrowser"/>. It
+    /// Opens a new instance of a kernel, by the path that was given to <see cref="WorldBuilder.LoadInClients"/>. It
     /// returns null for any other path. Null outside of browsers.
     /// </summary>
     public static Func<string, ResidentKernel?>? OpenInBrowser { get; internal set; }

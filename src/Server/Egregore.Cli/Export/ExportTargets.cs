@@ -42,6 +42,7 @@ internal static class ExportTargets
         string[] packaged = ["Egregore.Judges", "Egregore.SharedState"];
         foreach (var assembly in BrowserAssembly.Collect(game.Assembly, one => !packaged.Contains(one.GetName().Name)))
             files[GodotAssemblies + assembly.Name] = assembly.Bytes;
+        KernelHost.AddTo(files, GodotAssemblies, game);
         return files;
     }
 }

@@ -13,7 +13,7 @@ internal static class NativeBuild
     /// <summary>These lie beside the command line's own assembly.</summary>
     private static readonly string[] Engine = "Client Effects Game Peer WebRtc Wire World".Split();
 
-    /// <summary>Returns the path of the library, and on Windows also that of its import library.</summary>
+    /// <summary>Returns the paths of the library, of those that it loads, and of a Windows import library.</summary>
     /// <exception cref="EgregoreEnvironmentException">The SDK is missing, or the build has failed.</exception>
     public static async Task<string[]> RunAsync(GameApi api, string runtime, CancellationToken cancel)
     {
@@ -40,6 +40,7 @@ internal static class NativeBuild
             files[References + name] = File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, name));
         foreach (var assembly in BrowserAssembly.Collect(api.Class.Assembly, static _ => true))
             files[References + assembly.Name] = Publicize(assembly, api);
+        KernelHost.AddTo(files, References, api.Class);
         return files;
     }
 

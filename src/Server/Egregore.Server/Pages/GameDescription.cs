@@ -104,7 +104,7 @@ internal sealed record GameDescription(
         )
         {
             Runtime = RuntimeNeed.Of(game, world),
-            Kernels = world.BrowserKernels is [] ? null : world.BrowserKernels,
+            Kernels = world.ClientKernels.Count == 0 ? null : world.ClientKernels.Keys.ToArray(),
             Still = motion is Still,
             SmoothDelayMs = game.SmoothDelayMs,
             RoomOptions = game.OptionsRecord is { } options ? Fields(options.Schema, options.Type) : null,

@@ -68,7 +68,7 @@ internal sealed class GameFiles
         {
             var all = _files.Value;
             var atStart =
-                modules.All(RuntimeNeed.CanWait) && world.BrowserKernels.Length == 0
+                modules.All(RuntimeNeed.CanWait) && world.ClientKernels.Count == 0
                     ? BrowserAssembly.Collect(assembly, other => !RuntimeNeed.IsOnDemand(other))
                     : all;
             return JsonSerializer.SerializeToUtf8Bytes(
