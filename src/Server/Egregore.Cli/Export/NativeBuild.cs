@@ -36,7 +36,7 @@ internal static class NativeBuild
         var source = new LibrarySource(api);
         files.AddSource("Marshalling.g.cs", source.WriteMarshalling());
         files.AddSource("GameBindings.g.cs", source.WriteBindings());
-        foreach (var name in Engine.Select(name => $"Egregore.{name}.dll"))
+        foreach (var name in Engine.Select(name => $"Egregore.{name}.dll").Append("BouncyCastle.Cryptography.dll"))
             files[References + name] = File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, name));
         foreach (var assembly in BrowserAssembly.Collect(api.Class.Assembly, static _ => true))
             files[References + assembly.Name] = Publicize(assembly, api);
