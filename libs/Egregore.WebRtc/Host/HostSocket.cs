@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using Egregore.WebRtc.Ice;
 
 namespace Egregore.WebRtc.Host;
@@ -41,7 +42,12 @@ internal sealed class HostSocket : IIceLink, IDisposable
             Socket.ReceiveBufferSize = Socket.SendBufferSize = BufferBytes;
             if (OperatingSystem.IsWindows())
                 Socket.IOControl(UdpConnReset, [0, 0, 0, 0], null);
+            // Wine binds all of an interface instead of its address, so a host's sockets collide unless they share
+            // their port. The first shares it only once it is bound, and so still notices another program.
+            if (host.Sockets.Count > 0 && endPoint.Port != 0)
+                SharePortUnderWine();
             Socket.Bind(endPoint);
+            SharePortUnderWine();
         }
         catch (SocketException)
         {
@@ -127,5 +133,15 @@ internal sealed class HostSocket : IIceLink, IDisposable
 
             OnReceived(sender.Buffer.Span, buffer.AsSpan(0, length));
         }
+    }
+
+    private static bool IsWine() =>
+        OperatingSystem.IsWindows()
+        && NativeLibrary.TryGetExport(NativeLibrary.Load("ntdll"), "wine_get_version", out _);
+
+    private void SharePortUnderWine()
+    {
+        if (IsWine())
+            Socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
     }
 }
