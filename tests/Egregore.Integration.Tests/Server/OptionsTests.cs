@@ -60,8 +60,6 @@ public sealed class OptionsTests
 
     [Theory]
     [InlineData("SessionMax=5", "SessionMax is not an option; the nearest name is SessionsMax")]
-    [InlineData("ticketseconds=5", "TicketSeconds was removed, and the server now chooses its value; delete")]
-    [InlineData("Movement:LingerSeconds=5", "Movement:LingerSeconds was removed; set LingerSeconds instead")]
     [InlineData("sessions=5", "sessions is not an option; the nearest name is SessionsMax")]
     [InlineData("ZoneLoad:Busy=5", "ZoneLoad:Busy is not an option; the nearest name is ZoneLoad:Busy")]
     [InlineData(

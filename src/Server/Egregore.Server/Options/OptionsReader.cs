@@ -152,8 +152,6 @@ internal sealed class OptionsReader(IConfigurationRoot? root)
 
     private EgregoreEnvironmentException Unknown(IConfigurationSection entry, string prefix, string[] known)
     {
-        if (RemovedOptions.Explain(prefix, entry) is { } removal)
-            return Error(removal, entry);
         var message = $"{prefix}{entry.Key} is not an option";
         if (known.MinBy(name => Distance(name, entry.Key)) is { } nearest)
             message += $"; the nearest name is {prefix}{nearest}";
