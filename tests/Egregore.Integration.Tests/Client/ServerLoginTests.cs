@@ -27,7 +27,7 @@ public sealed class ServerLoginTests
     [InlineData("play.example", "play.example", null)]
     [InlineData("evil.example", "evil.example", HttpStatusCode.Forbidden)]
     [InlineData("evil.example", "play.example", HttpStatusCode.Unauthorized)]
-    [InlineData("evil.example", null, HttpStatusCode.Unauthorized)]
+    [InlineData("evil.example", null, HttpStatusCode.BadRequest)]
     public async Task A_login_is_valid_only_at_the_server_that_the_client_chose(
         string chosen,
         string? claimed,

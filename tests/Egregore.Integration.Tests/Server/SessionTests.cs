@@ -1,4 +1,3 @@
-using System.Buffers.Text;
 using System.Net;
 using System.Net.WebSockets;
 using Egregore.Server.Tests.Support;
@@ -36,17 +35,13 @@ public sealed class SessionTests
         var client = new TestClient();
         using var other = new TestKey();
         var challenge = await client.ChallengeAsync(server);
-        using var forged = await client.TicketAsync(
-            server,
-            challenge,
-            other.Sign(Base64Url.DecodeFromChars(challenge))
-        );
+        using var forged = await client.TicketAsync(server, challenge, other.Sign(TestClient.Login(challenge)));
         Assert.Equal(HttpStatusCode.Unauthorized, forged.StatusCode);
         Assert.Contains("signature does not match", await forged.Content.ReadAsStringAsync(), StringComparison.Ordinal);
 
         // A challenge for another key, or one that this server did not issue, is also invalid.
         var others = await new TestClient(other).ChallengeAsync(server);
-        using var stolen = await client.TicketAsync(server, others, client.Key.Sign(Base64Url.DecodeFromChars(others)));
+        using var stolen = await client.TicketAsync(server, others, client.Key.Sign(TestClient.Login(others)));
         Assert.Equal(HttpStatusCode.Unauthorized, stolen.StatusCode);
         using var garbage = await client.TicketAsync(server, "AAAA", new byte[64]);
         Assert.Equal(HttpStatusCode.BadRequest, garbage.StatusCode);
@@ -58,7 +53,7 @@ public sealed class SessionTests
         await using var server = await TestServer.StartAsync();
         var client = new TestClient();
         var challenge = await client.ChallengeAsync(server);
-        var signature = client.Key.Sign(Base64Url.DecodeFromChars(challenge));
+        var signature = client.Key.Sign(TestClient.Login(challenge));
         using var first = await client.TicketAsync(server, challenge, signature);
         using var second = await client.TicketAsync(server, challenge, signature);
         Assert.Equal(HttpStatusCode.OK, first.StatusCode);
@@ -91,11 +86,7 @@ public sealed class SessionTests
         var hello = new Hello { Ticket = await client.TicketAsync(server) };
         var challenge = await client.ChallengeAsync(server);
         server.Time.Advance(TimeSpan.FromSeconds(31));
-        using var late = await client.TicketAsync(
-            server,
-            challenge,
-            client.Key.Sign(Base64Url.DecodeFromChars(challenge))
-        );
+        using var late = await client.TicketAsync(server, challenge, client.Key.Sign(TestClient.Login(challenge)));
         Assert.Equal(HttpStatusCode.Unauthorized, late.StatusCode);
         await client.ConnectAsync(server);
         await client.SendAsync(Kind.Hello, hello);

@@ -1,7 +1,9 @@
 using System.Buffers.Text;
 using System.Net.Http.Json;
+using System.Text;
 using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
+using Egregore.Server;
 using Egregore.Server.Api;
 using Egregore.Server.Nodes;
 using Egregore.Wire;
@@ -25,6 +27,7 @@ internal sealed partial class WarmUp(
     HostedWorlds worlds,
     NpgsqlDataSource data,
     IServer web,
+    ServerOptions options,
     ILogger<WarmUp> log
 ) : IHostedLifecycleService
 {
@@ -77,7 +80,7 @@ internal sealed partial class WarmUp(
         }
     }
 
-    private static async Task LogInAsync(HttpClient http, CancellationToken cancel)
+    private async Task LogInAsync(HttpClient http, CancellationToken cancel)
     {
         using var key = EcdsaP256.Create();
         var publicKey = Convert.ToBase64String(key.PublicKey.Span);
@@ -89,10 +92,12 @@ internal sealed partial class WarmUp(
         var challenge = (
             await challengeResponse.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<ChallengeResponse>(cancel)
         )!.Challenge;
-        var signature = Convert.ToBase64String(key.Sign(Base64Url.DecodeFromChars(challenge)));
+        var host = options.HostNames is [var name, ..] ? name : "localhost";
+        var prefix = Encoding.UTF8.GetBytes($"egregore login 2\n{host}\n");
+        var signature = Convert.ToBase64String(key.Sign([.. prefix, .. Base64Url.DecodeFromChars(challenge)]));
         using var ticket = await http.PostAsJsonAsync(
             "api/session/ticket",
-            new TicketRequest(publicKey, challenge, signature),
+            new TicketRequest(publicKey, challenge, signature, host),
             cancel
         );
         ticket.EnsureSuccessStatusCode();

@@ -46,7 +46,7 @@ public interface IUsedNonces
 /// challenge: "egregore ticket 1\n" (18) | nonce 16 | expires u64 | mac 32 over these and the public key
 /// ticket:    1 | peer 16 | nonce 16 | expires u64 | mac 32
 /// </code>
-/// A client signs <c>"egregore login 2\n" | host name | "\n" | challenge</c>. Older ones sign the bare challenge.
+/// A client signs <c>"egregore login 2\n" | host name | "\n" | challenge</c>.
 /// </summary>
 internal sealed class Tickets(TimeProvider time, RandomSource random, LoginKeys keys, IUsedNonces? cluster = null)
 {
@@ -81,7 +81,7 @@ internal sealed class Tickets(TimeProvider time, RandomSource random, LoginKeys 
         byte[] publicKey,
         byte[] challenge,
         byte[] signature,
-        string? host
+        string host
     )
     {
         if (
@@ -93,7 +93,7 @@ internal sealed class Tickets(TimeProvider time, RandomSource random, LoginKeys 
             return (IdentityResult.Malformed, "", 0);
         }
 
-        var prefix = host is null ? [] : System.Text.Encoding.UTF8.GetBytes($"egregore login 2\n{host}\n");
+        var prefix = System.Text.Encoding.UTF8.GetBytes($"egregore login 2\n{host}\n");
         var result = Verify(challenge, publicKey);
         if (result == IdentityResult.Ok)
         {

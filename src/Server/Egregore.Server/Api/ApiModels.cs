@@ -14,8 +14,8 @@ public sealed record ChallengeResponse(string Challenge);
 /// <param name="PublicKey">As in the challenge's request.</param>
 /// <param name="Challenge">The challenge, exactly as the server returned it.</param>
 /// <param name="Signature">64 bytes r||s, base64url (base64 is also accepted).</param>
-/// <param name="Host">The server's host name as the client signed it; null: it signed the bare challenge.</param>
-public sealed record TicketRequest(string PublicKey, string Challenge, string Signature, string? Host = null);
+/// <param name="Host">The server's host name as the client signed it.</param>
+public sealed record TicketRequest(string PublicKey, string Challenge, string Signature, string Host);
 
 /// <summary>A ticket for one Hello.</summary>
 /// <param name="Ticket">The ticket. Send it only in the first message on <c>/ws</c>.</param>

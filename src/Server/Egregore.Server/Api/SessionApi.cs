@@ -47,7 +47,8 @@ internal static class SessionApi
         var challenge = new byte[Tickets.ChallengeBytes];
         var signature = new byte[EnvelopeCodec.SignatureBytes];
         if (
-            !TryDecode(request.PublicKey, key)
+            request.Host is not { } host
+            || !TryDecode(request.PublicKey, key)
             || !TryDecode(request.Challenge, challenge)
             || !TryDecode(request.Signature, signature)
         )
@@ -56,11 +57,7 @@ internal static class SessionApi
         }
 
         // Another server could pass our challenge on to its own players, and log in here with their signatures.
-        if (
-            request.Host is { } host
-            && options.HostNames.Count > 0
-            && !options.HostNames.Contains(host, StringComparer.OrdinalIgnoreCase)
-        )
+        if (options.HostNames.Count > 0 && !options.HostNames.Contains(host, StringComparer.OrdinalIgnoreCase))
         {
             ServerMeter.Refused(RefusalCode.Forbidden);
             return TypedResults.Problem(
@@ -69,7 +66,7 @@ internal static class SessionApi
             );
         }
 
-        var (result, ticket, expires) = await tickets.IssueAsync(key, challenge, signature, request.Host);
+        var (result, ticket, expires) = await tickets.IssueAsync(key, challenge, signature, host);
         return result == IdentityResult.Ok
             ? TypedResults.Ok(new TicketResponse(ticket, expires, PeerId.FromPublicKey(key).ToString()))
             : Refuse(result);

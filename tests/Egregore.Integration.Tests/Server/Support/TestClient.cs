@@ -58,10 +58,14 @@ internal sealed class TestClient : IAsyncDisposable
     public async Task<string> TicketAsync(TestServer server)
     {
         var challenge = await ChallengeAsync(server);
-        using var response = await TicketAsync(server, challenge, Key.Sign(Base64Url.DecodeFromChars(challenge)));
+        using var response = await TicketAsync(server, challenge, Key.Sign(Login(challenge)));
         response.EnsureSuccessStatusCode();
         return (await response.Content.ReadFromJsonAsync<Api.TicketResponse>())!.Ticket;
     }
+
+    /// <summary>The bytes that answer a challenge when they are signed.</summary>
+    public static byte[] Login(string challenge) =>
+        [.. "egregore login 2\nlocalhost\n"u8, .. Base64Url.DecodeFromChars(challenge)];
 
     public async Task<string> ChallengeAsync(TestServer server)
     {
@@ -83,6 +87,7 @@ internal sealed class TestClient : IAsyncDisposable
                 publicKey = Base64Url.EncodeToString(Key.PublicKey),
                 challenge,
                 signature = Base64Url.EncodeToString(signature),
+                host = "localhost",
             }
         );
 

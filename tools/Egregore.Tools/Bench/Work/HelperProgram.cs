@@ -50,7 +50,8 @@ public static class HelperProgram
             var publicKey = Base64Url.EncodeToString(key.PublicKey.Span);
             var challenge = await PostAsync(http, "api/session/challenge", new { publicKey }, "challenge")
                 .ConfigureAwait(false);
-            var signature = Base64Url.EncodeToString(key.Sign(Base64Url.DecodeFromChars(challenge)));
+            byte[] signed = [.. "egregore login 2\nlocalhost\n"u8, .. Base64Url.DecodeFromChars(challenge)];
+            var signature = Base64Url.EncodeToString(key.Sign(signed));
             var ticket = await PostAsync(
                     http,
                     "api/session/ticket",
@@ -59,6 +60,7 @@ public static class HelperProgram
                         publicKey,
                         challenge,
                         signature,
+                        host = "localhost",
                     },
                     "ticket"
                 )
