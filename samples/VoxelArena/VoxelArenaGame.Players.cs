@@ -3,7 +3,7 @@ using Egregore.Npcs;
 
 namespace VoxelArena;
 
-// Tracks which players are online, their names, and the positions to which they return.
+// Tracks which players are online, and their names.
 public partial class VoxelArenaGame
 {
     private const int WorldRadius = 65_000;
@@ -13,10 +13,8 @@ public partial class VoxelArenaGame
     {
         if (ctx.IsNpc(ctx.Sender))
             return;
-        var spawn = Spawn(ctx.Sender);
         var name = "Guest " + ctx.Sender.ToString()[..4];
-        var player = Players.Find(ctx.Sender)
-            ?? new Player(ctx.Sender, name, ColourOf(ctx.Sender.Low), Online: true, spawn.X, spawn.Y, spawn.Z);
+        var player = Players.Find(ctx.Sender) ?? new Player(ctx.Sender, name, ColourOf(ctx.Sender.Low), Online: true);
         Players.Put(player with { Online = true });
         if (Villages.Count > 0)
             Save(AdventurerOf(ctx.Sender));
@@ -62,16 +60,6 @@ public partial class VoxelArenaGame
         if (IsAway(player))
             throw ctx.Reject("That player is not in the world.");
         ctx.Teleport(player, to);
-    }
-
-    // Exists for the journals of older worlds, in which a player's row stored its last position.
-    [Reducer(Internal = true)]
-    private void PlayerMoved(ReducerContext ctx, PeerRef peer, int x, int y, int z)
-    {
-        if (Players.Find(peer) is { } player)
-        {
-            Players.Put(player with { X = x, Y = y, Z = z });
-        }
     }
 
     /// <summary>A bright colour derived from a player's id.</summary>

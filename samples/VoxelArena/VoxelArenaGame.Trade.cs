@@ -100,11 +100,6 @@ public partial class VoxelArenaGame
         bool IsGap = false
     );
 
-    /// <summary>Version 1 also had experience, and the progress of a quest that was done by walking.</summary>
-    [Migration(From = 1)]
-    private static Adventurer KeepGold(PeerId player, uint gold) =>
-        new(player, FirstGold + (int)Math.Min(gold, 1_000_000), HealthMax);
-
     [Reducer]
     private void Eat(ReducerContext ctx)
     {

@@ -81,14 +81,8 @@ public partial class VoxelArenaGame
     [Event]
     public partial record Cue(CueKind Kind, Position At, PeerId Who, string Text);
 
-    /// <summary>A new world gets a village. An older one keeps its land, and its characters become NPCs.</summary>
-    protected override void OnCreate(ReducerContext ctx)
-    {
-        if (Players.Count == 0)
-            ctx.Start(Calls.WantsVillage());
-        foreach (var thing in Things.Rows.Where(thing => thing.Kind == ThingKind.Character))
-            Settle(ctx, thing);
-    }
+    /// <summary>A new world gets a village.</summary>
+    protected override void OnCreate(ReducerContext ctx) => ctx.Start(Calls.WantsVillage());
 
     // Only an effect can read the configuration. Load tests set Village to off.
     [Effect(OnSuccess = nameof(FoundIfWanted))]
@@ -100,7 +94,7 @@ public partial class VoxelArenaGame
             FoundVillage(ctx);
     }
 
-    /// <summary>An operator can call it in an older world. It replaces everything on the plots.</summary>
+    /// <summary>An operator can call it in a world without a village. It replaces everything on the plots.</summary>
     [Reducer(Internal = true)]
     private void FoundVillage(ReducerContext ctx)
     {

@@ -72,13 +72,8 @@ public partial class VoxelArenaGame : Game
     /// <param name="Name">The display name.</param>
     /// <param name="Colour">0xRRGGBB.</param>
     /// <param name="Online">Whether the player is online.</param>
-    /// <param name="X">
-    /// The X coordinate of the last known position of the feet, where the player returns, in 1/4096 block.
-    /// </param>
-    /// <param name="Y">The Y coordinate of that position.</param>
-    /// <param name="Z">The Z coordinate of that position.</param>
-    [Table]
-    public partial record Player([Key] PeerRef Peer, string Name, uint Colour, bool Online, int X, int Y, int Z);
+    [Table, Gone(4, 5, 6)]
+    public partial record Player([Key] PeerRef Peer, string Name, uint Colour, bool Online);
 
     /// <summary>A rigid body: a crate or rubble. Physics moves it while it is awake.</summary>
     /// <param name="Id">An increasing id, made of the transaction number and an index within the transaction.</param>

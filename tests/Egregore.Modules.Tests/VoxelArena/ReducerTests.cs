@@ -35,7 +35,7 @@ public sealed class ReducerTests : ITransactorOutput
         var ann = Player(Ann);
         Assert.True(ann.Online);
         Assert.StartsWith("Guest ", ann.Name);
-        Assert.Equal((TerrainGenerator.PlazaLevel + 1) * MoveState.BlockUnits, ann.Y);
+        Assert.Equal((TerrainGenerator.PlazaLevel + 1) * MoveState.BlockUnits, Spawn(Ann).Y);
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class ReducerTests : ITransactorOutput
         Assert.Equal("You cannot build with that block.", Place(new BlockAt(0, 21, 0), BlockKind.Bedrock));
         Assert.Equal("You cannot build with that block.", Place(new BlockAt(0, 21, 0), (BlockKind)200));
         Assert.Equal("A block must be placed against another block.", Place(new BlockAt(1, 24, 1)));
-        var ann = Player(Ann);
+        var ann = Spawn(Ann);
         Assert.Equal("Somebody is standing there.", Place(new BlockAt(ann.X >> 12, 21, ann.Z >> 12)));
         Assert.Equal(before, _transactor.Db.StateHash());
     }
@@ -148,20 +148,16 @@ public sealed class ReducerTests : ITransactorOutput
     }
 
     [Fact]
-    public void A_returning_player_has_the_same_name_and_position()
+    public void A_returning_player_has_the_same_name_and_colour()
     {
         var session = _transactor.Sessions.Open(Bob, 0, _now).Session;
         _transactor.Run(Calls.SetName("Bob", 0x00FF00), Bob, _now);
-        _transactor.Run(Calls.PlayerMoved(Bob, 500_000, 90_000, -3), default, _now);
         _transactor.Sessions.Disconnected(session, _now);
         _transactor.Tick(_now += 120_000);
         Assert.False(Player(Bob).Online);
         _transactor.Sessions.Open(Bob, 0, _now);
         var bob = Player(Bob);
-        Assert.Equal(
-            (true, "Bob", 0x00FF00u, 500_000, 90_000, -3),
-            (bob.Online, bob.Name, bob.Colour, bob.X, bob.Y, bob.Z)
-        );
+        Assert.Equal((true, "Bob", 0x00FF00u), (bob.Online, bob.Name, bob.Colour));
     }
 
     [Fact]
