@@ -172,18 +172,6 @@ public sealed partial class NonDurableTableTests(ITestOutputHelper output)
         Assert.Single(world.Rows<Horde.Trophy>());
     }
 
-    [Fact]
-    public void Only_groups_with_reads_or_gaps_need_the_new_format()
-    {
-        var dice = new TestWorld<Dice>();
-        dice.Join("Ada").Call(Dice.Calls.Hide(1));
-        Assert.All(dice.Journal("").ReadGroups(0), group => Assert.Equal(JournalFormat.Version, group.Bytes.Span[4]));
-
-        _world.Advance(seconds: 1);
-        _world.Call(Horde.Calls.Cause(Horde.Trouble.None));
-        Assert.Equal(JournalFormat.VersionWithReads, _world.Journal("").ReadGroups(0).Last().Bytes.Span[4]);
-    }
-
     private ReplayReport Replay() => JournalReplay.Run(WorldDefinition.Of(new Horde()), _world.Journal(""));
 
     internal sealed partial class Forgetful : Game

@@ -54,8 +54,7 @@ internal sealed partial class AccountUpkeep(
         {
             await store.PrepareAsync();
         }
-        catch (Exception e)
-            when (e is DbException or IOException or InvalidDataException or UnauthorizedAccessException)
+        catch (Exception e) when (e is DbException or IOException or UnauthorizedAccessException)
         {
             throw new EgregoreEnvironmentException($"cannot open the account database: {e.Message}", e);
         }

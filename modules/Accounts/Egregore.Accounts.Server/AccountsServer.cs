@@ -21,9 +21,10 @@ public sealed class AccountsServer : ServerModule
         services
             .AddModuleOptions<AccountOptions>("Accounts")
             .AddSingleton(s => new AccountStore(
-                s.OpenDatabase("accounts"),
+                s.OpenDatabase(AccountStore.Format.Name),
                 s.GetRequiredService<ILogger<AccountStore>>()
             ))
+            .AddSingleton(AccountStore.Format)
             .AddSingleton<SignIns>()
             .AddSingleton<AccountDirectory>(s => s.GetRequiredService<AccountStore>())
             .AddSingleton(s => new EgregoreAccounts(s.GetRequiredService<AccountStore>(), s.GetRequiredService<Game>()))

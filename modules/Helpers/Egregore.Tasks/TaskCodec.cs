@@ -9,8 +9,6 @@ internal static class TaskCodec
 {
     private const int RunMin = 4;
     private const int Critical = 1;
-
-    // A task that was stored before this flag existed counts as secret.
     private const int Public = 2;
 
     /// <summary>Writes the fuel, the deadline, two bytes of flags, the shared block and the input.</summary>

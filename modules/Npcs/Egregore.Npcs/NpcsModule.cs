@@ -212,7 +212,6 @@ public sealed partial class NpcsModule : Module
             BotRules.Leave(ctx);
         foreach (var memory in NpcMemoriesByNpc(id).ToArray())
             NpcMemories.Delete(memory.Id);
-        BotRules.ForgetName(ctx, id);
         NpcStatuses.Delete(id);
         NpcRecords.Delete(id);
         Npcs.Delete(id);

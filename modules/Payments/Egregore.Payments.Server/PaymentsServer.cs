@@ -25,6 +25,7 @@ public sealed class PaymentsServer : ServerModule
     public override void ConfigureServices(IServiceCollection services) =>
         services
             .AddModuleOptions<PaymentOptions>("Payments")
+            .AddSingleton(Schema.Format)
             .AddSingleton(Create)
             .AddSingleton<IHelperPayroll>(s => s.GetRequiredService<PaymentSystem>().Payroll)
             .AddSingleton<WalletApi>()

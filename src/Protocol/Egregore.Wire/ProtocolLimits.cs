@@ -73,7 +73,7 @@ public static class ProtocolLimits
     public const int SeenPlayersMax = 16;
 
     /// <summary>
-    /// The version in <see cref="Hello.Protocol"/>. Version 7 shortened the envelope.
+    /// The version in <see cref="Hello.Protocol"/>.
     /// </summary>
     public const ushort Version = 7;
 }

@@ -19,9 +19,6 @@ internal sealed class MemorySharedStore(Func<bool> isFull, Action<Action> perfor
 
     public int Count => _entries.Count;
 
-    /// <summary>The journal of an earlier version, or null.</summary>
-    public IJournalStore? OldJournal { get; set; }
-
     /// <summary>Whether reads fail, as while a database is down.</summary>
     public bool IsDown { get; set; }
 
@@ -64,10 +61,6 @@ internal sealed class MemorySharedStore(Func<bool> isFull, Action<Action> perfor
             Position = record.End;
         }
     }
-
-    public IJournalStore? OpenOldJournal() => OldJournal;
-
-    public void DeleteOldJournal() => OldJournal = null;
 
     public void Dispose() { }
 

@@ -52,8 +52,6 @@ internal static class StoredNames
                 .FirstOrDefault(id[..6]);
     }
 
-    public static bool IsOfPlayer(KeptName name) => name.Came != 0;
-
     private static void Put(Table<KeptName, string> names, KeptName name)
     {
         if (names.Count >= NamesMax && names.Find(name.Player) is null)

@@ -11,6 +11,7 @@ using Egregore.Server.Operations;
 using Egregore.Server.Security;
 using Egregore.Server.Telemetry;
 using Egregore.Server.Transport;
+using Egregore.Storage.Sqlite;
 using Egregore.World;
 using Egregore.World.Journal;
 using Microsoft.AspNetCore.Connections;
@@ -117,6 +118,7 @@ public sealed class EgregoreServer : IAsyncDisposable
         {
             if (succession is not null)
             {
+                DataFormats.Check(options, app.Services.GetServices<SqlFormat>());
                 succession.CreateFolder();
                 app.Use(succession.ServeAsync);
             }

@@ -49,8 +49,7 @@ public static class WorldBackup
             List<(string Journal, string Problem)> damaged = [];
             // Players and regions move between zones, so copies from different moments could lose or duplicate them.
             var shared = Path.Combine(SharedHost.FolderIn(from), SqliteSharedStore.FileName);
-            if (SqliteJournalStore.IsEmptied(shared))
-                throw SqliteSharedStore.Emptied(shared);
+            SqliteSharedStore.CheckFolder(SharedHost.FolderIn(from));
             var ends = SqliteBackup.FindEnds(() => ZoneJournals(from).Append(shared).Where(File.Exists));
             CopyFolder(from, part, until, rooms, damaged, except: SharedHost.Folder);
             if (rooms.Remove(Path.GetFileName(part)) || rooms.Exists(GameRooms.IsZone))
@@ -74,15 +73,7 @@ public static class WorldBackup
                 // Last, so that it has every change that the copy of a room has made.
                 CopyFolder(Path.GetDirectoryName(shared)!, Path.Combine(part, SharedHost.Folder), null, rooms, damaged);
                 if (ends.TryGetValue(shared, out var end))
-                {
                     CutShared(from, part, end, until, rooms, damaged);
-                }
-                else if (until is not null && SqliteSharedStore.HasOldJournal(SharedHost.FolderIn(from)))
-                {
-                    throw new EgregoreEnvironmentException(
-                        $"an earlier version of Egregore wrote the shared tables in {from}; use it for --until"
-                    );
-                }
             }
 
             var dropped = rooms.FindAll(room => !Directory.Exists(Path.Combine(part, "rooms", room)));

@@ -8,10 +8,6 @@ namespace Egregore.World;
 /// <param name="Transactions">The number of transactions replayed.</param>
 /// <param name="Mismatches">The first hundred transactions whose changes differ from the journal's.</param>
 /// <param name="MismatchCount">The total number of transactions that differ.</param>
-/// <param name="WithoutStates">
-/// Transactions of an older format that lack the motion states which their reducers read. They cannot be verified, so
-/// their changes come from the journal.
-/// </param>
 /// <param name="StateHash">The hash of the state after re-running the reducers.</param>
 /// <param name="JournalHash">The hash of the state after applying the journal's changes.</param>
 /// <param name="Damage">Where the journal is damaged, or null; the replay ends there.</param>
@@ -21,7 +17,6 @@ public sealed record ReplayReport(
     long Transactions,
     IReadOnlyList<ReplayMismatch> Mismatches,
     long MismatchCount,
-    long WithoutStates,
     string StateHash,
     string JournalHash,
     JournalDamage? Damage
@@ -76,7 +71,6 @@ public static class JournalReplay
             loading.Transactions,
             rerun!.Mismatches,
             rerun.MismatchCount,
-            rerun.WithoutStates,
             Convert.ToHexStringLower(rerun.Db.StateHash()),
             Convert.ToHexStringLower(loading.Target.Db.StateHash()),
             loading.Damage
@@ -126,8 +120,6 @@ public static class JournalReplay
 
         public long MismatchCount { get; private set; }
 
-        public long WithoutStates { get; private set; }
-
         public void Run(in RecordView record)
         {
             if (record.Kind is RecordKind.Border or RecordKind.Departed or RecordKind.Arrived)
@@ -143,11 +135,7 @@ public static class JournalReplay
             {
                 return;
             }
-            if (_simulation.Context.HasReadStates && !record.HasStates)
-            {
-                WithoutStates++;
-            }
-            else if (MismatchCount++ < MismatchesMax)
+            if (MismatchCount++ < MismatchesMax)
             {
                 Mismatches.Add(new ReplayMismatch(record.Transaction, name, problem));
             }
@@ -175,7 +163,6 @@ public static class JournalReplay
                     new Invocation(reducer, arguments!, record.Sender)
                     {
                         Scheduled = isScheduled ? new ScheduledId(record.ScheduledAtMs, record.Session) : null,
-                        Seed = record.Seed,
                     }
                 );
                 _group.Clear();

@@ -209,9 +209,7 @@ public sealed partial class ReducerContext
 
     internal ReducerDefinition? Running { get; set; }
 
-    /// <summary>
-    /// The source of <see cref="Random"/>. It is null in predictions and for old journals, which use the seed.
-    /// </summary>
+    /// <summary>The source of <see cref="Random"/>. It is null in predictions, which use a seed.</summary>
     internal Func<ulong>? RandomSource { get; set; }
 
     /// <summary>Whether the running reducer has had access to hidden rows, or to positions under fog of war.</summary>

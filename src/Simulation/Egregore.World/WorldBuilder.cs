@@ -9,9 +9,7 @@ public sealed class WorldBuilder
 {
     internal const string ConnectName = "$connect";
     internal const string DisconnectName = "$disconnect";
-    internal const string PendingName = "$pending";
     internal const string RankedNamesName = "$names";
-    internal const string RankStampsName = "$rank_stamps";
 
     /// <summary>Runs in place of a <see cref="DisconnectName"/> that has failed.</summary>
     internal const string ForgetName = "$forget";
@@ -334,9 +332,6 @@ public sealed class WorldBuilder
         _reducers.Clear();
         _zoneCells = 0;
         AddSystemTable(RankedNamesName, static (RankedName row) => new PeerId(row.High, row.Low));
-        // Only the journals of earlier versions have rows in these two.
-        AddSystemTable(PendingName, static (PendingRecords row) => row.Id);
-        AddSystemTable(RankStampsName, static (RankStamp row) => row.Id);
     }
 
     private TableDefinition<TRow, TKey> AddSystemTable<TRow, TKey>(string name, Func<TRow, TKey> key)

@@ -18,6 +18,11 @@ public sealed record RecoveryOptions
     internal IReadOnlyList<PendingRecords> Pending { get; init; } = [];
 }
 
+/// <summary>Records that a world has committed with shared rows, and that its own journal may lack.</summary>
+/// <param name="Group">The world's group that holds the last of them.</param>
+/// <param name="Records">Encoded as in a group.</param>
+internal sealed record PendingRecords(ulong Group, ReadOnlyMemory<byte> Records);
+
 /// <summary>A world opened from its journal.</summary>
 /// <param name="Transactor">The world after its last intact transaction.</param>
 /// <param name="Schema">The schema changes that were applied to rows of an older version of the game.</param>

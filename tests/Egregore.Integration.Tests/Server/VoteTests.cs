@@ -134,7 +134,11 @@ public sealed class VoteTests
         using (var store = new SqliteValueStore(path))
             store.Write([18, .. "egregore-conduct-1"u8, 5, 0, 0]);
         var problem = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() => StartAsync(folder.Path));
-        Assert.Contains($"{path}: it is damaged; move the file elsewhere", problem.Message, Ordinal);
+        Assert.Contains(
+            $"{path}: it is damaged, or from an unreleased version; move the file elsewhere",
+            problem.Message,
+            Ordinal
+        );
         using var reopened = new SqliteValueStore(path);
         Assert.Equal(22, reopened.Read()!.Length);
     }

@@ -8,22 +8,6 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
 {
     private protected override IJournalStore Open(Journal journal) => journal.Store();
 
-    /// <summary>Thirty requests of the kill test's game, stored by an older SQLite and an older build.</summary>
-    [Fact]
-    public void A_journal_of_an_older_SQLite_opens()
-    {
-        using var journal = new Journal();
-        File.Copy(Path.Combine(AppContext.BaseDirectory, "sqlite-3.40.journal"), journal.File);
-        using var store = journal.Store();
-        var world = WorldRecovery.Open(journal.Definition, store, new NullOutput());
-        Assert.Null(world.Damage);
-        var counters = world.Transactor.Db.Table(journal.Game.Counters);
-        Assert.True(counters.Rows.Sum(counter => (long)counter.Value) >= 30 * 31 / 2);
-        Assert.True(JournalReplay.Run(journal.Definition, store).IsEqual);
-        Journal.Add(world.Transactor, 1, "on it goes");
-        Journal.Persist(world.Transactor, store);
-    }
-
     [Fact]
     public void A_second_server_is_kept_out_and_a_reader_is_not()
     {

@@ -438,27 +438,15 @@ public class ReversalTests : PaymentTest
         await AssertHasAsync(Bob, earned: 850, locked: 850);
     }
 
-    [Fact]
-    public async Task A_ledger_of_the_first_version_keeps_its_disputed_sales_locked()
-    {
-        var (payment, _) = await SellAsync();
-        await PassAsync(days: 30);
-        Stripe.OpenDispute(payment, 1_000);
-        await PassAsync();
-        await RestartFromFirstSchemaAsync();
-        await AssertHasAsync(Bob, earned: 850, locked: 850);
-    }
-
     [Theory]
     [InlineData(1_000)]
     [InlineData(0)]
-    public async Task A_reference_stays_used_in_any_spelling_after_an_upgrade_and_a_correction(int corrected)
+    public async Task A_reference_stays_used_in_any_spelling_after_a_correction(int corrected)
     {
         await RestartAsync(Rig.Options with { Provider = PaymentProvider.Manual });
         var deposit = await Node.Deposits.BeginAsync(Ada, "a", 2_000);
         var twin = await Node.Deposits.BeginAsync(Eve, "a", 2_000);
         await Node.Deposits.RecordAsync(deposit.Id, 800, "0xAB-C.1");
-        await RestartFromFirstSchemaAsync();
         for (var i = 0; i < 2; i++)
             await Node.Deposits.RecordAsync(deposit.Id, 900, "second");
         await Node.Deposits.RecordAsync(deposit.Id, corrected, "third");

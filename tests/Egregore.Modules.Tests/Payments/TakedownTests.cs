@@ -167,19 +167,6 @@ public class TakedownTests : PaymentTest
         await AssertHasAsync(Eve, held: 722.5m);
     }
 
-    [Fact]
-    public async Task A_share_that_the_first_version_of_the_ledger_has_withheld_is_repaid()
-    {
-        var (_, order) = await SellAndPayOutAsync();
-        await TakeDownAsync(order);
-        await RestartFromFirstSchemaAsync();
-        await DepositAsync(Bob);
-        await PassAsync(days: 29);
-        await PassAsync(days: 1);
-        await RepayAsync(order);
-        await AssertHasAsync(Ada, bought: 1_000);
-    }
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

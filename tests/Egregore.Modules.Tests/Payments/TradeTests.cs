@@ -233,15 +233,11 @@ public class TradeTests : PaymentTest
         await AssertHasAsync(Ada, granted: refund);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_remix_stops_selling_when_its_original_is_refunded(bool isUpgraded)
+    [Fact]
+    public async Task A_remix_stops_selling_when_its_original_is_refunded()
     {
         var (_, order) = await SellAsync();
         var remix = await ListAsync(Ada, 0, order.Item);
-        if (isUpgraded)
-            await RestartFromFirstSchemaAsync();
         await RefusedAsync("original", () => ListAsync(Eve, 0, remix));
         await Node.Shop.RefundAsync(order.Id, buyer: null);
         await RefusedAsync("original", () => BuyAsync(Eve, remix, 0));
@@ -278,11 +274,10 @@ public class TradeTests : PaymentTest
     }
 
     [Fact]
-    public async Task Sales_and_ratings_follow_new_ratings_returns_and_prices_also_after_an_upgrade()
+    public async Task Sales_and_ratings_follow_new_ratings_returns_and_prices()
     {
         var asset = await ListAsync(Bob, 0);
         await Node.Market.RateAsync(Eve, (await BuyAsync(Eve, asset, 0)).Id, 2);
-        await RestartFromFirstSchemaAsync();
         await SetPriceAsync(1_000);
         await DepositAsync(Ada);
         var order = await BuyAsync(Ada, asset);

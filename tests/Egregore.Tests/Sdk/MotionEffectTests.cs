@@ -107,7 +107,7 @@ public sealed partial class MotionEffectTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_journal_with_states_from_before_these_effects_replays(bool isPlatformer)
+    public void A_journal_replays_after_the_state_has_got_more_fields(bool isPlatformer)
     {
         var folder = Directory.CreateTempSubdirectory("egregore-effects-");
         try
@@ -123,7 +123,6 @@ public sealed partial class MotionEffectTests
             var today = new Survey { Rules = isPlatformer ? new Platformer() : new TopDown() };
             var replay = JournalReplay.Run(WorldDefinition.Of(today), store);
             Assert.True(replay.IsEqual, string.Join('\n', replay.Mismatches));
-            Assert.Equal(0, replay.WithoutStates);
         }
         finally
         {

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using Egregore.Storage.Sqlite;
 using Egregore.Wire;
 using Egregore.World;
@@ -239,76 +237,6 @@ public sealed class SchemaChangeTests : IDisposable
             WorldRecovery.Open(WorldDefinition.Of(next), store, new GameRun(next), recovery: recovery);
         }
         Assert.Null(Open(next).Damage);
-    }
-
-    [Theory]
-    [InlineData("Legs) -> Legs)", false)]
-    [InlineData("Legs) -> Legs, int Length = 1)", false)]
-    [InlineData("int X, int Y -> float X, float Y", true)]
-    [InlineData("int X, int Y -> float X, float Y && Legs) -> Legs, int Length = 1)", true)]
-    public void A_snapshot_without_layouts_is_checked_by_its_hash(string edit, bool isRefused)
-    {
-        WriteSnapshotWithoutLayouts();
-        var next = Compile(edit);
-        if (isRefused)
-        {
-            var refusal = Assert.Throws<SchemaRefusedException>(() => Open(next));
-            Assert.Contains("routes: one of the types Leg has changed", refusal.Message, StringComparison.Ordinal);
-        }
-        else
-        {
-            Assert.Null(Open(next).Damage);
-        }
-    }
-
-    /// <summary>An empty world with the table of routes, as Egregore wrote it before it recorded layouts.</summary>
-    private void WriteSnapshotWithoutLayouts()
-    {
-        const string Hashed =
-            "table Route\n0 0 number:int=0\n1 0 legs:[Leg]=\n"
-            + "struct Leg\n0 0 from:Spot=\n0 8 mark:Mark=((global::G.Mark)0)\n"
-            + "struct Spot\n0 0 x:int=0\n0 4 y:int=0\nenum Mark:int\n";
-        var hash = Hashed.Aggregate(14695981039346656037, (sum, c) => unchecked((sum ^ c) * 1099511628211));
-        var id = "routes".Aggregate(2166136261, (sum, c) => unchecked((sum ^ c) * 16777619));
-        byte[] header =
-        [
-            .. Text("g"),
-            .. BitConverter.GetBytes(1),
-            .. BitConverter.GetBytes(1L),
-            .. new byte[8 + 8 + 32],
-            1,
-            0,
-            .. Text("routes"),
-            .. BitConverter.GetBytes(id),
-            .. Text("Int32"),
-            .. Text("Route"),
-            .. BitConverter.GetBytes(hash),
-            .. BitConverter.GetBytes(2 << 16),
-            .. Field(0, "number", "int"),
-            .. Field(1, "legs", "[Leg]"),
-        ];
-        var first = Part(1, header);
-        using var store = new SqliteJournalStore(Journal);
-        store.WriteSnapshotPart(1, 0, first);
-        store.WriteSnapshotPart(
-            1,
-            1,
-            Part(4, [.. new byte[8], .. SHA256.HashData([.. new byte[32], .. SHA256.HashData(first)])])
-        );
-        store.CompleteSnapshot(1, 1, 1);
-
-        static byte[] Text(string text) => [(byte)text.Length, 0, .. Encoding.UTF8.GetBytes(text)];
-
-        static byte[] Field(byte id, string name, string type) => [id, 0, .. Text(name), .. Text(type), 0, 0, 0, 0];
-
-        static byte[] Part(int kind, byte[] payload) =>
-            [
-                .. "EGS1"u8,
-                .. BitConverter.GetBytes(1 | (kind << 16)),
-                .. BitConverter.GetBytes(payload.Length),
-                .. BitConverter.GetBytes(JournalFormat.Crc32C(payload)),
-                .. payload,
-            ];
     }
 
     private static IEnumerable<int> Counts(RecoveredWorld world, params string[] tables) =>

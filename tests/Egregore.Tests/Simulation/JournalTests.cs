@@ -37,7 +37,7 @@ public sealed class JournalTests
             1_000_000
         );
         transactor.Run("take-item", new TakeItem { Id = 1 }, default, 1_000_001);
-        var golden = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "golden", "group-v1-unseeded.hex"))
+        var golden = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "golden", "group-v4.hex"))
             .ReplaceLineEndings("");
         Assert.Equal(golden, Convert.ToHexStringLower(transactor.Journal.TakeGroup()!.Bytes.Span));
     }
@@ -125,7 +125,7 @@ public sealed class JournalTests
         world.Call(world.Open(1), 1, "put-item", World.Item(1, 1));
         world.Persist();
         var group = world.Store.Groups[1];
-        group[4] = JournalFormat.VersionWithReads + 1;
+        group[4] = JournalFormat.GroupVersion + 1;
         SHA256.HashData(group.AsSpan(..^JournalFormat.HashBytes), group.AsSpan(^JournalFormat.HashBytes..));
         AssertRefusedAsNewer(world);
     }

@@ -11,7 +11,7 @@ public sealed class PlaceTests : IDisposable
     private static readonly PeerId Ann = new(1, 1);
     private static readonly PeerId Bob = new(1, 2);
 
-    private readonly WorldDefinition _game = new PositionGame(readsPositions: true).Build();
+    private readonly WorldDefinition _game = new PositionGame().Build();
     private readonly MemoryStore _store = new();
 
     public void Dispose() => _store.Dispose();
@@ -34,23 +34,10 @@ public sealed class PlaceTests : IDisposable
         Persist(transactor);
         var report = JournalReplay.Run(_game, _store);
         Assert.True(report.IsEqual);
-        Assert.Equal((3, 0), (report.Transactions, report.WithoutStates));
+        Assert.Equal(3, report.Transactions);
         var again = WorldRecovery.Open(_game, _store, new Output());
         Assert.Null(again.Damage);
         Assert.Equal(transactor.Db.StateHash(), again.Transactor.Db.StateHash());
-    }
-
-    [Fact]
-    public void A_journal_from_before_positions_were_recorded_is_replayed_unchanged()
-    {
-        var before = new PositionGame(readsPositions: false).Build();
-        var transactor = WorldRecovery.Open(before, _store, new Output()).Transactor;
-        Assert.Equal("", Put(transactor, 1).Text);
-        Assert.Equal("", Put(transactor, 2).Text);
-        Persist(transactor);
-        var report = JournalReplay.Run(_game, _store);
-        Assert.True(report.IsEqual);
-        Assert.Equal((2, 2), (report.Transactions, report.WithoutStates));
     }
 
     [Fact]
@@ -86,7 +73,7 @@ public sealed class PlaceTests : IDisposable
         Put(transactor, 1);
         Put(transactor, 2);
         Assert.Equal(
-            Golden("group-v2-unseeded.hex"),
+            Golden("group-v4-states.hex"),
             Convert.ToHexStringLower(transactor.Journal.TakeGroup()!.Bytes.Span)
         );
     }
@@ -97,7 +84,7 @@ public sealed class PlaceTests : IDisposable
         _store.Append(1, Convert.FromHexString(Golden()));
         var report = JournalReplay.Run(_game, _store);
         Assert.True(report.IsEqual);
-        Assert.Equal((2, 0), (report.Transactions, report.WithoutStates));
+        Assert.Equal(2, report.Transactions);
         var recovered = WorldRecovery.Open(_game, _store, new Output());
         Assert.Null(recovered.Damage);
         Assert.Equal(["100 near 2", "100 near 2"], Items(recovered.Transactor.Db));
@@ -130,7 +117,7 @@ public sealed class PlaceTests : IDisposable
     /// <summary>
     /// Players move on a line. An item records its creator's position, and the number of nearby players.
     /// </summary>
-    private sealed class PositionGame(bool readsPositions) : IMotionRules
+    private sealed class PositionGame : IMotionRules
     {
         public const int StateBytes = 4;
 
@@ -146,9 +133,7 @@ public sealed class PlaceTests : IDisposable
             world
                 .Reducer<PutItem>("put-item", (ctx, args) =>
                 {
-                    var name = readsPositions
-                        ? $"{ctx.Here.RawX} near {ctx.PeersNear(ctx.Here, 1).Count}"
-                        : "somewhere";
+                    var name = $"{ctx.Here.RawX} near {ctx.PeersNear(ctx.Here, 1).Count}";
                     ctx.Table(items).Put(new Item { Id = args.Id, Name = name });
                 })
                 .Predicted();

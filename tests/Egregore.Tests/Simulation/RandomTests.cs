@@ -75,20 +75,6 @@ public sealed class RandomTests
         Assert.Equal(start, Convert.ToHexStringLower(bytes.AsSpan(64 * block, 32)));
     }
 
-    [Fact]
-    public void Rolls_of_the_old_generator_and_of_the_new_one_replay_from_one_journal()
-    {
-        var golden = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "golden", "group-v1-rolls.hex"));
-        var world = new World();
-        world.Store.Append(1, Convert.FromHexString(golden.ReplaceLineEndings("")));
-        world = world.Restart();
-        world.Transactor.Run("roll", new Roll { Id = 3, Sides = 1_000_000 }, default, 1_000_000);
-        world.Persist();
-        var report = JournalReplay.Run(world.Definition, world.Store);
-        Assert.Equal((true, 3, null), (report.IsEqual, report.Transactions, report.Damage));
-        Assert.Equal(JournalFormat.VersionWithRandomKeys, world.Store.Groups[2][4]);
-    }
-
     private static CallOutcome Roll(Transactor transactor, int count, bool isRejected = false) =>
         transactor.Run("draw", new Roll { Id = isRejected ? 0ul : 1, Sides = count }, default, 1_000_000);
 

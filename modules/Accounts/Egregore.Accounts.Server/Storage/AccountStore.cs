@@ -14,7 +14,6 @@ internal sealed partial class AccountStore(SqlDatabase database, ILogger<Account
     public const long HourMs = 3_600_000;
     public const string Unreachable = "Accounts cannot be reached at the moment. Try again.";
 
-    private const int SchemaVersion = 1;
     private const int ChangesPerReadMax = 1_000;
 
     private readonly Lock _outageLock = new();
@@ -77,20 +76,18 @@ internal sealed partial class AccountStore(SqlDatabase database, ILogger<Account
         );
     }
 
-    /// <summary>Creates the tables if they are missing.</summary>
-    /// <exception cref="InvalidDataException">A newer version created them.</exception>
+    public static SqlFormat Format { get; } = new("accounts", $"SELECT version FROM account_schema", Version: 1);
+
+    /// <summary>Creates the tables if they are missing, and refuses those of another format.</summary>
     public Task PrepareAsync() =>
         database.WriteAsync(sql =>
         {
             sql.RunScript("CREATE TABLE IF NOT EXISTS account_schema (version bigint NOT NULL)");
-            var version = sql.Find<long>($"SELECT version FROM account_schema");
-            if (version > SchemaVersion)
-                throw new InvalidDataException("it was created by a newer version of Egregore");
-            if (version > 0)
+            if (Format.IsIn(sql))
                 return;
             using var script = new StreamReader(GetType().Assembly.GetManifestResourceStream("schema.sql")!);
             sql.RunScript(script.ReadToEnd());
-            sql.Run($"INSERT INTO account_schema VALUES ({SchemaVersion})");
+            sql.Run($"INSERT INTO account_schema VALUES ({Format.Version})");
         });
 
     /// <summary>The account of a device, or its guest; null if the device was signed out.</summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Dapper;
 using Egregore.Wire;
+using Egregore.World.Journal;
 using Npgsql;
 
 namespace Egregore.Cluster.Storage;
@@ -8,16 +9,15 @@ namespace Egregore.Cluster.Storage;
 /// <summary>Connects to a cluster's PostgreSQL database, creates its tables, and runs single statements.</summary>
 internal static class ClusterDatabase
 {
-    /// <summary>The script <c>schema-N.sql</c> upgrades version N - 1 to N.</summary>
     private const int SchemaVersion = 9;
 
-    /// <summary>Serializes the upgrades of nodes that start at the same time.</summary>
+    /// <summary>Serializes nodes that start at the same time.</summary>
     private const long SchemaLock = 0x4547_5245_474f_5245;
 
     /// <summary>The operator's connection string can override these.</summary>
     private const string Defaults = "Timeout=5;Command Timeout=5;Maximum Pool Size=20;";
 
-    /// <summary>Connects, and creates or upgrades the tables.</summary>
+    /// <summary>Connects, and creates the tables if they are missing.</summary>
     /// <param name="options">Supplies the connection string.</param>
     /// <param name="seed">The seed of the worlds; null for the stored one, or 1.</param>
     /// <param name="cancel">Cancels the operation.</param>
@@ -40,6 +40,8 @@ internal static class ClusterDatabase
             await data.DisposeAsync();
             if (e is NpgsqlException database)
                 throw new EgregoreEnvironmentException($"the cluster's database: {Reason(database)}", e);
+            if (e is JournalStoreException)
+                throw new EgregoreEnvironmentException(e.Message, e);
             throw;
         }
     }
@@ -132,21 +134,14 @@ internal static class ClusterDatabase
     {
         using var transaction = connection.BeginTransaction();
         connection.Execute($"SELECT pg_advisory_xact_lock({SchemaLock})");
-        connection.Execute("CREATE TABLE IF NOT EXISTS egregore (version int NOT NULL, seed text NOT NULL)");
+        connection.Execute("CREATE TABLE IF NOT EXISTS egregore (version int NOT NULL, seed text NOT NULL, key bytea)");
         var wanted = (seed ?? 1).ToString(CultureInfo.InvariantCulture);
         connection.Execute(
             "INSERT INTO egregore SELECT 0, @wanted WHERE NOT EXISTS (SELECT FROM egregore)",
             new { wanted }
         );
         var (version, stored) = connection.QuerySingle<(int, string)>("SELECT version, seed FROM egregore");
-        if (version > SchemaVersion)
-        {
-            throw new EgregoreEnvironmentException(
-                $"the cluster's database was made by a newer version of Egregore (format {version}, this node supports "
-                    + $"{SchemaVersion}): update this node"
-            );
-        }
-
+        StoredFormat.Check("the cluster's database", version, SchemaVersion);
         if (seed is not null && stored != wanted)
         {
             throw new EgregoreEnvironmentException(
@@ -154,19 +149,19 @@ internal static class ClusterDatabase
             );
         }
 
-        for (var next = version + 1; next <= SchemaVersion; next++)
+        if (version == 0)
         {
-            var resource = typeof(ClusterDatabase).Assembly.GetManifestResourceStream($"schema-{next}.sql")!;
+            var resource = typeof(ClusterDatabase).Assembly.GetManifestResourceStream("schema.sql")!;
             using var script = new StreamReader(resource);
             connection.Execute(script.ReadToEnd());
+            connection.Execute($"UPDATE egregore SET version = {SchemaVersion}");
         }
 
-        connection.Execute($"UPDATE egregore SET version = {SchemaVersion}");
         transaction.Commit();
         return ulong.Parse(stored, CultureInfo.InvariantCulture);
     }
 
-    /// <summary>The first node stores a new key.</summary>
+    /// <summary>The private key with which all nodes sign trust and receipts. The first node makes it.</summary>
     private static byte[] ReadKey(NpgsqlConnection connection)
     {
         using var offered = EcdsaP256.Create();

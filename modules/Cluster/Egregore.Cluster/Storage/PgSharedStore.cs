@@ -12,9 +12,6 @@ namespace Egregore.Cluster.Storage;
 /// </remarks>
 internal sealed class PgSharedStore(NpgsqlDataSource data) : ISharedStore
 {
-    /// <summary>The journal of earlier versions. No room can have this name.</summary>
-    public const string OldJournal = "(shared)";
-
     // How often a node that waits for the lease asks again.
     private const int LeasePollMs = 5;
     private const int RewriteSecondsMax = 3_600;
@@ -147,21 +144,6 @@ internal sealed class PgSharedStore(NpgsqlDataSource data) : ISharedStore
             transaction.Commit();
             return true;
         });
-
-    public IJournalStore? OpenOldJournal() =>
-        PgJournalStore.OpenToRead(data, OldJournal) is var journal && journal.Snapshots().Count > 0 ? journal : null;
-
-    public void DeleteOldJournal() =>
-        PgJournalStore.Translated(() =>
-            data.Execute(
-                """
-                DELETE FROM snapshot WHERE world = @OldJournal;
-                DELETE FROM snapshot_part WHERE world = @OldJournal;
-                DELETE FROM journal_group WHERE world = @OldJournal
-                """,
-                new { OldJournal }
-            )
-        );
 
     public void Dispose() { }
 

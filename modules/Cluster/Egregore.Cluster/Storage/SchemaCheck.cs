@@ -14,8 +14,8 @@ internal sealed class SchemaCheck(WorldDefinition definition, NpgsqlDataSource d
     /// <summary>The journals of all worlds, named as <c>ServerModule.PreviewJournals</c> needs.</summary>
     public static IEnumerable<(string World, IJournalStore Store)> Journals(NpgsqlDataSource data) =>
         from world in data.Query<string>(
-            "SELECT world FROM snapshot WHERE world <> @OldJournal GROUP BY world ORDER BY world <> @Main, world",
-            new { PgSharedStore.OldJournal, HostedWorlds.Main }
+            "SELECT world FROM snapshot GROUP BY world ORDER BY world <> @Main, world",
+            new { HostedWorlds.Main }
         )
         select (world == HostedWorlds.Main ? "" : world, (IJournalStore)PgJournalStore.OpenToRead(data, world));
 

@@ -3,7 +3,7 @@ using Egregore.Content.Maps;
 namespace Egregore.Content;
 
 /// <summary>A standard map as the studio and reducers see it.</summary>
-/// <param name="Name">Its name; older maps have none.</param>
+/// <param name="Name">Its name, if it has one.</param>
 /// <param name="Tiles">One line for each row, with the characters of the palette.</param>
 public sealed record MapLayout(
     [Between(0, ContentTexts.NameLengthMax)] string Name,

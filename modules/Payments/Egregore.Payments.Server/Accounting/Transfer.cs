@@ -15,9 +15,6 @@ internal enum Reason
     Deposit,
     Reversal,
     Repayment,
-
-    /// <summary>Only in entries of earlier versions.</summary>
-    Restored,
     Grant,
     Prize,
     Purchase,

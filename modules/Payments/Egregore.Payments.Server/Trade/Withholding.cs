@@ -79,9 +79,7 @@ internal static class Withholding
         var sellers = missing.ConvertAll(leg => leg.Debit.Player);
         if (!isForced && sellers.Exists(seller => Orders.IsInDoubt(sql, seller) || sql.LockedOf(seller) > 0))
             throw PaymentRefusal.Conflict("unpaid", "Its seller owes money or is in doubt. You may lose money.");
-        // Earlier versions paid claims in parts.
-        var paid = refund.Where(leg => leg.Debit == claims).Sum(leg => leg.Amount);
-        chain.Move(claims, new(Bought, order.Buyer), missing.Sum(leg => leg.Amount) - paid, Reason.Refund);
+        chain.Move(claims, new(Bought, order.Buyer), missing.Sum(leg => leg.Amount), Reason.Refund);
     }
 
     /// <summary>The seller's shares that were released after this one, and are not fully refunded.</summary>

@@ -78,30 +78,23 @@ internal sealed partial class ReputationService
                 Read(peer =>
                     _reputations.Merge(peer, new(reader.ReadDouble(), reader.ReadDouble(), reader.ReadInt64()))
                 );
-                Read(peer => TryAddProof(peer, new(reader.ReadUInt64(), reader.ReadUInt32(), reader.ReadInt64())));
-
-                // Earlier versions stored no appeals.
-                if (reader.BaseStream.Position < bytes.Length)
+                Read(peer =>
                 {
-                    Read(peer =>
-                        Merge(
-                            peer,
-                            new(
-                                reader.ReadString(),
-                                reader.ReadString(),
-                                reader.ReadInt64(),
-                                (AppealState)reader.ReadByte()
-                            )
-                        )
-                    );
-                }
+                    var (time, _, receivedMs) = (reader.ReadUInt64(), reader.ReadUInt32(), reader.ReadInt64());
+                    TryAddProof(peer, new(time, receivedMs));
+                });
+                Read(peer =>
+                {
+                    var (name, text, atMs) = (reader.ReadString(), reader.ReadString(), reader.ReadInt64());
+                    Merge(peer, new(name, text, atMs, (AppealState)reader.ReadByte()));
+                });
             }
 
             return null;
         }
         catch (Exception e) when (e is IOException or FormatException)
         {
-            return "it is damaged";
+            return "it is damaged, or from an unreleased version";
         }
 
         void Read(Action<PeerId> readRecord)
@@ -144,7 +137,7 @@ internal sealed partial class ReputationService
         Write(_proofs, proof =>
         {
             writer.Write(proof.Time);
-            writer.Write(proof.Sequence);
+            writer.Write(0u); // Reserved.
             writer.Write(proof.ReceivedMs);
         });
         Write(_appeals, appeal =>

@@ -64,7 +64,7 @@ internal sealed partial class ReputationService : IReputationLog
     {
         lock (_lock)
         {
-            if (!TryAddProof(player.Peer, new LastProof((ulong)signedMs << 16, 0, nowMs)))
+            if (!TryAddProof(player.Peer, new LastProof((ulong)signedMs << 16, nowMs)))
                 return;
             OnUrgentChange(player.Peer);
             var incident = IncidentOf(player.Peer, player.Name, IncidentBasis.Conviction, nowMs);
@@ -186,10 +186,7 @@ internal sealed partial class ReputationService : IReputationLog
 
     private bool TryAddProof(PeerId player, LastProof proof)
     {
-        if (
-            _proofs.TryGetValue(player, out var last)
-            && (proof.Time, proof.Sequence).CompareTo((last.Time, last.Sequence)) <= 0
-        )
+        if (_proofs.TryGetValue(player, out var last) && proof.Time <= last.Time)
         {
             return false;
         }
@@ -267,7 +264,6 @@ internal sealed partial class ReputationService : IReputationLog
 
     /// <summary>The newest proof against a player. Older ones no longer count.</summary>
     /// <param name="Time">The time of its last tick in milliseconds, shifted left by 16 bits.</param>
-    /// <param name="Sequence">0, except in records of earlier versions.</param>
     /// <param name="ReceivedMs">When the server accepted it.</param>
-    private readonly record struct LastProof(ulong Time, uint Sequence, long ReceivedMs);
+    private readonly record struct LastProof(ulong Time, long ReceivedMs);
 }

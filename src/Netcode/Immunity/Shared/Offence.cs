@@ -6,13 +6,13 @@ namespace Egregore.Immunity;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum Offence : byte
 {
-    /// <summary>Moves that the rules forbid. Only sanctions stored by earlier versions have it.</summary>
+    /// <summary>Moves that the rules forbid. Only a vote can name it.</summary>
     Movement = 0,
 
     /// <summary>Sending inputs faster than the tick rate.</summary>
     Pace,
 
-    /// <summary>Too many calls. Only sanctions stored by earlier versions have it.</summary>
+    /// <summary>Too many calls. Only a vote can name it.</summary>
     Flood,
 
     /// <summary>Sending different inputs to peers and to the server.</summary>

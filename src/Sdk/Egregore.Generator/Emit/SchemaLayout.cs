@@ -18,13 +18,11 @@ internal static class SchemaLayout
         {
             return "";
         }
-        var hashes = hasTypes ? table.Fields.Select((_, i) => SchemaHash.Of(FirstFields(table, i + 1))) : [];
         var text = new StringBuilder();
         var declarations = new List<Declaration> { table };
         for (var i = 0; i < declarations.Count; i++)
         {
-            var note = i == 0 ? string.Join(",", hashes.Select(hash => $"{hash:x}")) : "";
-            foreach (var used in Write(text, declarations[i], note))
+            foreach (var used in Write(text, declarations[i]))
             {
                 if (used is not null && !declarations.Contains(used))
                 {
@@ -36,7 +34,7 @@ internal static class SchemaLayout
     }
 
     /// <summary>Writes one declaration, and returns the ones that it refers to.</summary>
-    private static IEnumerable<Declaration?> Write(StringBuilder text, Declaration declaration, string note)
+    private static IEnumerable<Declaration?> Write(StringBuilder text, Declaration declaration)
     {
         switch (declaration)
         {
@@ -59,7 +57,7 @@ internal static class SchemaLayout
             default:
                 var table = declaration as TableDeclaration;
                 var fields = table?.Fields ?? ((StructDeclaration)declaration).Fields;
-                text.Append($"{(table is null ? "struct" : "table")}|{declaration.FullName}|{note};");
+                text.Append($"{(table is null ? "struct" : "table")}|{declaration.FullName}|;");
                 for (var i = 0; i < fields.Count; i++)
                 {
                     var field = fields[i];
@@ -75,16 +73,6 @@ internal static class SchemaLayout
     }
 
     private static Declaration? DeclarationOf(Field field) => (field.Type.Element ?? field.Type).Declaration;
-
-    private static TableDeclaration FirstFields(TableDeclaration table, int count) =>
-        count == table.Fields.Count
-            ? table
-            : new TableDeclaration
-            {
-                Name = table.Name,
-                Namespace = table.Namespace,
-                Fields = table.Fields.GetRange(0, count),
-            };
 
     private static string RenamedFrom(Field field) =>
         Plain(field.Attributes.TryGetValue("renamed_from", out var names) ? names.Value ?? "" : field.RenamedFrom);

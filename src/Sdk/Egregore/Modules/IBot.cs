@@ -78,10 +78,6 @@ public interface IClientBot : IBotDriver
 /// <summary>Helpers that a module's reducers call for bots, which have no session.</summary>
 public static class BotRules
 {
-    /// <summary>Deletes the name that an earlier version of the engine has stored for a bot.</summary>
-    public static void ForgetName(ReducerContext ctx, PeerId bot) =>
-        ctx.Db.Table<KeptName, string>().Delete(bot.ToString());
-
     /// <summary>The name of a player or a bot, or else the start of its id.</summary>
     public static string NameOf(Database db, PeerId player) => StoredNames.NameOf(db, player);
 

@@ -198,7 +198,7 @@ internal sealed class RoomSeats(
         var names = transactor.Db.Table<KeptName, string>();
         PeerId[] seated = [.. seats.Select(seat => seat.Player)];
         // A match that all its players have left is over, and its rows are not for strangers.
-        var isOver = room.IsMatch && seats.Length == 0 && names.Rows.Count(StoredNames.IsOfPlayer) > 1;
+        var isOver = room.IsMatch && seats.Length == 0 && names.Count > 1;
         var terms = Matches.TermsOf(transactor.Db);
         PeerId[] holders = [.. seated, .. Reserved()];
         var members =

@@ -125,11 +125,6 @@ internal sealed class WorldRecords(SharedCommit commit, string name, ulong group
 
     public static bool IsKey(byte[] key) => key[0] == EntryKeys.PendingRecords;
 
-    public static PendingRecords Read(string world, byte[] value) =>
-        new()
-        {
-            World = world,
-            Group = BinaryPrimitives.ReadUInt64BigEndian(value),
-            Records = value.AsMemory(sizeof(ulong)),
-        };
+    public static PendingRecords Read(byte[] value) =>
+        new(BinaryPrimitives.ReadUInt64BigEndian(value), value.AsMemory(sizeof(ulong)));
 }

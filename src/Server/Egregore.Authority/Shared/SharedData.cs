@@ -74,8 +74,6 @@ internal sealed partial class SharedData : IDisposable
             if (_isOpen)
                 return;
             var schema = SharedSchema.Migrate(Rows.Db.Definition, _store, _time.NowMs());
-            if (schema.Damage is { } damage)
-                LogDamage(_log, damage.ToString());
             foreach (var step in schema.Plan.Preview())
                 LogSchema(_log, step);
             Sync.Start(schema.Entry);
@@ -98,7 +96,7 @@ internal sealed partial class SharedData : IDisposable
         Await(earlier);
         var range = EntryKeys.Under(EntryKeys.Pending(name));
         var pending = Run(
-            _ => Rows.Cache.Scan(range).ConvertAll(entry => WorldRecords.Read(name, entry.Value!)),
+            _ => Rows.Cache.Scan(range).ConvertAll(entry => WorldRecords.Read(entry.Value!)),
             needsLatest: true
         );
         // These records belong to a deleted room of the same name.
@@ -265,11 +263,4 @@ internal sealed partial class SharedData : IDisposable
 
     [LoggerMessage(Level = LogLevel.Information, Message = "schema of the shared tables: {Step}")]
     private static partial void LogSchema(ILogger log, string step);
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "shared tables: {Damage} They continue from their last good transaction, which may be older than "
-            + "the rooms' state; the damaged journal is kept"
-    )]
-    private static partial void LogDamage(ILogger log, string damage);
 }

@@ -52,7 +52,8 @@ internal sealed class SharedRows
 
     public bool HasChanges => Db.Changes.Count > 0 || Cache.Writes.Any();
 
-    public static long SaveBytesOf(object? row) => row is SavePart part ? part.Bytes.Length + SavePartBytesEstimate : 0;
+    private static long SaveBytesOf(object? row) =>
+        row is SavePart part ? part.Bytes.Length + SavePartBytesEstimate : 0;
 
     /// <summary>The commit that has to be durable before anybody learns what a table holds now; null if none.</summary>
     public SharedCommit? PendingCommitOf(TableDefinition table) =>

@@ -131,6 +131,7 @@ internal sealed class ReplayCommand : Command
         {
             var file = new ReplayFile(ReadFile(path));
             var viewer = new ReplayViewer(WorldDefinition.Of(game, file.Options), file, default);
+            viewer.Cache.PredictionFailed = (rule, e) => Console.Error.WriteLine($"{rule} failed: {e}");
             viewer.MoveTo(viewer.StartMs, isSeek: true);
             while (viewer.TimeMs < viewer.EndMs)
                 viewer.MoveTo(viewer.TimeMs + 1_000, isSeek: false);
@@ -196,12 +197,6 @@ internal sealed class ReplayCommand : Command
         Console.WriteLine($"{path}: {report.Transactions} transactions run again from snapshot {report.Snapshot}");
         foreach (var mismatch in report.Mismatches)
             Console.WriteLine($"  transaction {mismatch.Transaction}, {mismatch.Reducer}: {mismatch.Reason}");
-        if (report.WithoutStates > 0)
-        {
-            Console.WriteLine(
-                $"  {report.WithoutStates} of them not verified: this older journal has no player positions"
-            );
-        }
         if (report.Damage is { } damage)
             Console.WriteLine($"  damaged: {damage}");
         Console.WriteLine($"  state   {report.StateHash}");

@@ -70,13 +70,8 @@ internal sealed class OfflineMigration : IDisposable
         using var shared = new SqliteSharedStore(SharedHost.FolderIn(_folder));
         var hasShared = Plans.Count > _worlds.Count;
         var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-        if (
-            hasShared
-            && SharedSchema.Migrate(SharedSchema.Define(Fresh(_game), _seed), shared, nowMs).Damage is { } lost
-        )
-        {
-            warn($"the shared tables had a damaged journal ({lost}), which is kept");
-        }
+        if (hasShared)
+            SharedSchema.Migrate(SharedSchema.Define(Fresh(_game), _seed), shared, nowMs);
         var definition = WorldDefinition.Of(Fresh(_game), new WorldOptions { Seed = _seed });
         foreach (var (world, (title, plan)) in _worlds.Zip(Plans.TakeLast(_worlds.Count)))
         {
@@ -84,10 +79,7 @@ internal sealed class OfflineMigration : IDisposable
                 continue;
             // After a crash, a world's last transactions may be only in the shared tables.
             var pending = hasShared ? shared.Exchange(new([EntryKeys.Under(EntryKeys.Pending(world))])).Entries[0] : [];
-            var recovery = new RecoveryOptions
-            {
-                Pending = pending.ConvertAll(one => WorldRecords.Read(world, one.Value!)),
-            };
+            var recovery = new RecoveryOptions { Pending = pending.ConvertAll(one => WorldRecords.Read(one.Value!)) };
             using var own = world is "" ? null : new SqliteJournalStore(JournalOf(world));
             var opened = WorldRecovery.Open(definition, own ?? _main!, recovery: recovery);
             if (opened.Damage is { } damage)

@@ -11,18 +11,18 @@ internal sealed class ConsoleDatabase : IDisposable
 {
     public const long DayMs = 86_400_000;
 
-    private const int SchemaVersion = 1;
+    public static readonly SqlFormat Format = new("console", $"SELECT version FROM console_schema", Version: 1);
 
     /// <summary>Opens the database, and creates its tables if they are missing.</summary>
     /// <exception cref="EgregoreEnvironmentException">It cannot be opened.</exception>
     public ConsoleDatabase(IServiceProvider services)
     {
-        Sql = services.OpenDatabase("console");
+        Sql = services.OpenDatabase(Format.Name);
         try
         {
             Sql.WriteAsync(Prepare).GetAwaiter().GetResult();
         }
-        catch (Exception e) when (e is DbException or IOException or InvalidDataException)
+        catch (Exception e) when (e is DbException or IOException)
         {
             Sql.Dispose();
             var advice = Sql.IsPostgres ? "" : "; move console.db out of the data folder to start without them";
@@ -42,14 +42,11 @@ internal sealed class ConsoleDatabase : IDisposable
     private void Prepare(Sql sql)
     {
         sql.RunScript("CREATE TABLE IF NOT EXISTS console_schema (version bigint NOT NULL)");
-        var version = sql.Find<long>($"SELECT version FROM console_schema");
-        if (version > SchemaVersion)
-            throw new InvalidDataException("a newer version of Egregore has created them");
-        if (version > 0)
+        if (Format.IsIn(sql))
             return;
         using var script = new StreamReader(GetType().Assembly.GetManifestResourceStream("console.sql")!);
         var bytewise = Sql.IsPostgres ? "COLLATE \"C\"" : "";
         sql.RunScript(script.ReadToEnd().Replace("BYTEWISE", bytewise, StringComparison.Ordinal));
-        sql.Run($"INSERT INTO console_schema VALUES ({SchemaVersion})");
+        sql.Run($"INSERT INTO console_schema VALUES ({Format.Version})");
     }
 }

@@ -49,6 +49,10 @@ internal static partial class RoomSchemas
                 if (SchemaPlan.Preview(definition, store) is { IsRefused: true } plan)
                     refused.Add((folder, plan));
             }
+            catch (JournalStoreException exception) when (exception.IsOtherFormat)
+            {
+                throw new SchemaRefusedException($"{journal}: {exception.Message}", exception);
+            }
             catch (JournalStoreException exception)
             {
                 // Recovery repairs what it can when the room wakes; the other rooms need not wait for that.

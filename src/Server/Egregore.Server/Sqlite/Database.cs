@@ -24,9 +24,11 @@ internal sealed class Database : IDisposable
     private readonly Dictionary<string, SqliteCommand> _commands = new(StringComparer.Ordinal);
     private SqliteTransaction? _transaction;
 
-    public Database(string path, bool readOnly, bool immutable = false)
+    public Database(string path, bool readOnly, bool isOffline = false)
     {
         Path = path;
+        // SQLite creates no files beside an immutable one, but would ignore its write-ahead log.
+        var immutable = isOffline && !File.Exists(path + "-wal");
         var settings = new SqliteConnectionStringBuilder
         {
             DataSource = immutable ? $"file:{Uri.EscapeDataString(path)}?immutable=1" : path,

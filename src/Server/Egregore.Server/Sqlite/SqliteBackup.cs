@@ -109,7 +109,7 @@ public static class SqliteBackup
             try
             {
                 Copy(from, to);
-                using var database = new Database(to, readOnly: true, immutable: true);
+                using var database = new Database(to, readOnly: true, isOffline: true);
                 using var store = new SqliteJournalStore(to, Offline);
                 var last = HasTables(database) ? store.LastStoredGroup : 0;
                 return last < had ? $"it ends at group {last}, but had {had}"

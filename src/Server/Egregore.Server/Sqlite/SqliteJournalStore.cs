@@ -293,14 +293,14 @@ public sealed class SqliteJournalStore : IJournalStore
 
     private Database OpenPrepared(string path)
     {
-        // SQLite would ignore the write-ahead log of an immutable file.
-        var immutable = _options.Access == JournalAccess.ReadOffline && !File.Exists(path + "-wal");
-        var connection = new Database(path, IsReadOnly, immutable);
+        var connection = new Database(path, IsReadOnly, isOffline: _options.Access == JournalAccess.ReadOffline);
         try
         {
+            var version = connection.Scalar("PRAGMA user_version");
+            StoredFormat.Check("the journal", version, FormatVersion);
             if (!IsReadOnly)
             {
-                Prepare(connection);
+                Prepare(connection, version);
             }
             return connection;
         }
@@ -316,7 +316,7 @@ public sealed class SqliteJournalStore : IJournalStore
         using var fresh = OpenPrepared(path);
     }
 
-    private void Prepare(Database connection)
+    private void Prepare(Database connection, long version)
     {
         connection.Execute($"PRAGMA page_size = {PageBytes}");
         connection.Execute("PRAGMA journal_mode = WAL");
@@ -328,14 +328,6 @@ public sealed class SqliteJournalStore : IJournalStore
         if (_options.JournalSizeBytesMax > 0)
         {
             connection.Execute($"PRAGMA max_page_count = {Math.Max(8, _options.JournalSizeBytesMax / PageBytes)}");
-        }
-        var version = connection.Scalar("PRAGMA user_version");
-        if (version > FormatVersion)
-        {
-            throw new JournalStoreException(
-                $"the journal {_path} was written by a newer version of Egregore (format {version}, this one "
-                    + $"knows {FormatVersion})"
-            );
         }
         if (version == 0 && _lastGroup > 0 && connection.Path == _path)
         {

@@ -13,12 +13,11 @@ namespace Egregore.Storage.Sqlite;
 internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) : ISharedStore
 {
     public const string FileName = "tables.db";
+    public const int FormatVersion = 1;
 
     /// <summary>The end of the log.</summary>
     public const string PositionSql = "SELECT next FROM log ORDER BY start DESC LIMIT 1";
 
-    private const string OldJournalName = "world.db";
-    private const int FormatVersion = 1;
     private const int LeasePollMs = 1;
     private const int CacheKiB = 16 * 1024;
     private const string StoredSql = "SELECT 1 FROM log WHERE start = ?1 AND bytes = ?2";
@@ -35,20 +34,25 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
         set => _isCluster = value;
     }
 
-    private string OldJournal => Path.Combine(folder, OldJournalName);
+    /// <exception cref="JournalStoreException">The folder has lost the file, or has a journal in its place.</exception>
+    public static void CheckFolder(string folder)
+    {
+        var (path, journal) = (Path.Combine(folder, FileName), Path.Combine(folder, "world.db"));
+        // SQLite would take it for a new file, and delete its write-ahead log.
+        if (SqliteJournalStore.IsEmptied(path))
+        {
+            throw new JournalStoreException(
+                $"{path} is missing or empty, but it had data. Restore a backup. To begin with empty shared tables, "
+                    + "delete its folder.",
+                damaged: true,
+                full: false,
+                new InvalidDataException()
+            );
+        }
 
-    public static bool HasOldJournal(string folder) =>
-        File.Exists(Path.Combine(folder, OldJournalName))
-        || new FileInfo(Path.Combine(folder, OldJournalName + ".lock")) is { Exists: true, Length: > 0 };
-
-    public static JournalStoreException Emptied(string path) =>
-        new(
-            $"{path} is missing or empty, but it had data. Restore a backup. To begin with empty shared tables, "
-                + "delete its folder.",
-            damaged: true,
-            full: false,
-            new InvalidDataException()
-        );
+        if (File.Exists(journal) && !File.Exists(path))
+            throw StoredFormat.Unreleased(journal);
+    }
 
     public SharedReply Exchange(SharedRequest request)
     {
@@ -92,16 +96,6 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
             connection.Execute("DELETE FROM log WHERE start >= ?1", cut.Position);
         });
     }
-
-    public IJournalStore? OpenOldJournal() =>
-        HasOldJournal(folder)
-            ? new SqliteJournalStore(
-                OldJournal,
-                new() { Access = isReadOnly ? JournalAccess.Read : JournalAccess.Write }
-            )
-            : null;
-
-    public void DeleteOldJournal() => Array.ForEach(Directory.GetFiles(folder, OldJournalName + "*"), File.Delete);
 
     public void Dispose()
     {
@@ -197,9 +191,7 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
     {
         if (_connection is not null)
             return _connection;
-        // SQLite would take it for a new file, and delete its write-ahead log.
-        if (SqliteJournalStore.IsEmptied(_path))
-            throw Emptied(_path);
+        CheckFolder(folder);
         if (!creates && !File.Exists(_path))
             return null;
         if (!isReadOnly)
@@ -208,8 +200,7 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
         try
         {
             var version = connection.Scalar("PRAGMA user_version");
-            if (version > FormatVersion)
-                throw JournalFormat.Newer();
+            StoredFormat.Check(_path, version, FormatVersion);
             if (!isReadOnly)
                 Prepare(connection, isNew: version == 0);
             // It shows that there was data, if the file is lost.

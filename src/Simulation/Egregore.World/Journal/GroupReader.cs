@@ -61,9 +61,9 @@ internal ref struct GroupReader
         Span<byte> hash = stackalloc byte[JournalFormat.HashBytes];
         SHA256.HashData(bytes[.._end], hash);
         var isIntact = hash.SequenceEqual(bytes[_end..]);
-        if (BinaryPrimitives.ReadUInt16LittleEndian(bytes[4..]) is 0 or > JournalFormat.VersionWithReads)
+        if (BinaryPrimitives.ReadUInt16LittleEndian(bytes[4..]) is 0 or > JournalFormat.GroupVersion)
         {
-            Damage = isIntact ? throw JournalFormat.Newer() : At(4, "the group's version is wrong");
+            Damage = isIntact ? throw StoredFormat.Newer("the journal") : At(4, "the group's version is wrong");
             return;
         }
         if (BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]) != number)
@@ -170,13 +170,8 @@ internal readonly ref struct RecordView
 
     public long WorldTimeMs => BinaryPrimitives.ReadInt64LittleEndian(_body[16..]);
 
-    /// <summary>
-    /// The key of the reducer's random numbers. Empty if it drew none, or if they came from <see cref="Seed"/>.
-    /// </summary>
+    /// <summary>The key of the reducer's random numbers; empty if it drew none.</summary>
     public ReadOnlySpan<byte> RandomKey => _body[(_statesAt - KeyBytesOf(_body)).._statesAt];
-
-    /// <summary>The seed of the reducer's random numbers, in formats before version 3.</summary>
-    public ulong Seed => BinaryPrimitives.ReadUInt64LittleEndian(_body[24..]);
 
     public PeerId Sender =>
         new(BinaryPrimitives.ReadUInt64LittleEndian(_body[32..]), BinaryPrimitives.ReadUInt64LittleEndian(_body[40..]));
@@ -195,9 +190,6 @@ internal readonly ref struct RecordView
     /// <summary>What the reducer read outside of durable tables, for <see cref="ReadLog.Load"/>.</summary>
     public ReadOnlySpan<byte> Reads =>
         _body[(JournalFormat.BodyHeaderBytes + _body[1] + Arguments.Length)..(_statesAt - KeyBytesOf(_body))];
-
-    /// <summary>Whether the record has the motion states that the reducer read.</summary>
-    public bool HasStates => BinaryPrimitives.ReadUInt16LittleEndian(_body[2..]) != 0;
 
     /// <summary>The players' motion states that the reducer saw.</summary>
     public ReadOnlySpan<byte> States => _body[_statesAt.._changesAt];

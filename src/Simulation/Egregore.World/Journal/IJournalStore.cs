@@ -86,6 +86,9 @@ public sealed class JournalStoreException : Exception
     /// <summary>Whether the stored bytes are corrupt.</summary>
     public bool Damaged { get; }
 
+    /// <summary>Whether another version of Egregore wrote the data, in a format that this one does not read.</summary>
+    public bool IsOtherFormat { get; init; }
+
     /// <summary>Whether the disk is full, or the journal has reached its size limit.</summary>
     public bool Full { get; }
 

@@ -6,7 +6,7 @@ namespace Egregore.World.Journal;
 
 /// <summary>
 /// The journal's constants and integers; docs/reference/journal.md describes the format. Append-only: a new version
-/// reads all older ones.
+/// reads those of all releases.
 /// </summary>
 /// <remarks>
 /// Group: <c>u32 "EGJ1" | u16 version | u16 0 | u64 number | u64 first transaction | u32 records | u32 bytes of records
@@ -22,19 +22,11 @@ public static class JournalFormat
     /// <summary>The magic number of a snapshot part, "EGS1".</summary>
     public const uint SnapshotMagic = 0x31534745;
 
-    /// <summary>The version of snapshots, and of groups without players' states.</summary>
-    public const ushort Version = 1;
+    /// <summary>The version of snapshots.</summary>
+    public const ushort SnapshotVersion = 1;
 
-    /// <summary>The version of groups in which a record keeps players' states.</summary>
-    public const ushort VersionWithStates = 2;
-
-    /// <summary>The version of groups in which a record has the key of its random numbers.</summary>
-    public const ushort VersionWithRandomKeys = 3;
-
-    /// <summary>
-    /// The version of groups in which a record has the non-durable rows that it read, or transaction numbers have gaps.
-    /// </summary>
-    public const ushort VersionWithReads = 4;
+    /// <summary>The version of groups. Those with a lower number have the same layout.</summary>
+    public const ushort GroupVersion = 4;
 
     /// <summary>Set in a record's kind if a <see cref="ReadLog"/> follows the arguments.</summary>
     internal const byte HasReads = 0x40;
@@ -83,15 +75,6 @@ public static class JournalFormat
 
     /// <summary>The initial value for <see cref="CrcMore"/>.</summary>
     internal const uint CrcStart = uint.MaxValue;
-
-    /// <summary>
-    /// The exception for intact bytes in an unknown format. Recovery must not treat them as damage and skip them.
-    /// </summary>
-    internal static JournalStoreException Newer() =>
-        new(
-            "The journal was written by a newer version of Egregore. Nothing was changed. Run that version, or restore "
-                + "a backup from before the upgrade."
-        );
 
     internal static void WriteUInt32(Span<byte> destination, uint value) =>
         BinaryPrimitives.WriteUInt32LittleEndian(destination, value);

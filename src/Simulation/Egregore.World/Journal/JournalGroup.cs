@@ -17,7 +17,6 @@ public sealed class JournalGroup
     private int _lastChangesAt;
     private int _recordsEnd = JournalFormat.GroupHeaderBytes;
     private int _sharedEnd = JournalFormat.GroupHeaderBytes;
-    private ushort _version = JournalFormat.Version;
 
     internal JournalGroup() { }
 
@@ -61,7 +60,6 @@ public sealed class JournalGroup
     {
         _length = _recordsEnd = _sharedEnd = JournalFormat.GroupHeaderBytes;
         Transactions = 0;
-        _version = JournalFormat.Version;
         HeldBytes = SmoothTimeMs = 0;
         Events.Clear();
         Changes.Clear();
@@ -88,7 +86,7 @@ public sealed class JournalGroup
         BinaryPrimitives.WriteUInt16LittleEndian(body[2..], checked((ushort)record.StatesRead));
         BinaryPrimitives.WriteUInt64LittleEndian(body[8..], record.Transaction);
         BinaryPrimitives.WriteInt64LittleEndian(body[16..], record.WorldTimeMs);
-        // Earlier versions had a seed here.
+        // Reserved.
         BinaryPrimitives.WriteUInt64LittleEndian(body[24..], 0);
         BinaryPrimitives.WriteUInt64LittleEndian(body[32..], record.Sender.High);
         BinaryPrimitives.WriteUInt64LittleEndian(body[40..], record.Sender.Low);
@@ -121,7 +119,7 @@ public sealed class JournalGroup
             JournalFormat.Crc32C(_bytes.AsSpan(bodyStart, position - bodyStart))
         );
         _lastChangesAt = changesAt;
-        EndRecord(record.Transaction, record.Version, position);
+        EndRecord(record.Transaction, position);
     }
 
     /// <summary>Adds the encoded records that come after a given transaction.</summary>
@@ -136,7 +134,7 @@ public sealed class JournalGroup
             {
                 EnsureCapacity(record.Length);
                 record.CopyTo(_bytes.AsSpan(_length));
-                EndRecord(number, JournalFormat.VersionWithReads, _length + record.Length);
+                EndRecord(number, _length + record.Length);
             }
         }
     }
@@ -146,13 +144,12 @@ public sealed class JournalGroup
 
     internal void MarkShared() => _sharedEnd = _recordsEnd;
 
-    private void EndRecord(ulong transaction, ushort version, int end)
+    private void EndRecord(ulong transaction, int end)
     {
         if (Transactions++ == 0)
         {
             FirstTransaction = transaction;
         }
-        _version = Math.Max(_version, version);
         _length = _recordsEnd = end;
     }
 
@@ -166,7 +163,7 @@ public sealed class JournalGroup
         EnsureCapacity(JournalFormat.HashBytes);
         Span<byte> header = _bytes;
         BinaryPrimitives.WriteUInt32LittleEndian(header, JournalFormat.GroupMagic);
-        BinaryPrimitives.WriteUInt16LittleEndian(header[4..], _version);
+        BinaryPrimitives.WriteUInt16LittleEndian(header[4..], JournalFormat.GroupVersion);
         BinaryPrimitives.WriteUInt16LittleEndian(header[6..], 0);
         BinaryPrimitives.WriteUInt64LittleEndian(header[8..], number);
         BinaryPrimitives.WriteUInt64LittleEndian(header[16..], FirstTransaction);
@@ -199,16 +196,6 @@ internal readonly ref struct TransactionRecord
     /// The reads, as encoded by <see cref="ReadLog.Write"/>; empty if the reducer read only durable tables.
     /// </summary>
     public ReadOnlySpan<byte> Reads { get; init; }
-
-    /// <summary>Whether the transaction before this one may have no record.</summary>
-    public bool MayFollowGap { get; init; }
-
-    /// <summary>The oldest version of the format that can hold this record.</summary>
-    public ushort Version =>
-        MayFollowGap || !Reads.IsEmpty ? JournalFormat.VersionWithReads
-        : !RandomKey.IsEmpty ? JournalFormat.VersionWithRandomKeys
-        : StatesRead != 0 ? JournalFormat.VersionWithStates
-        : JournalFormat.Version;
 
     /// <summary>
     /// The key of <see cref="ReducerContext.Random"/>, 32 bytes; empty if the reducer drew no number.

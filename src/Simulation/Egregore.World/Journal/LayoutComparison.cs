@@ -57,36 +57,8 @@ internal sealed class LayoutComparison
     {
         var (old, now) = (TypeLayout.Of(stored), TypeLayout.Of(current));
         var comparison = new LayoutComparison(table, old, now);
-        comparison.CompareHashes(stored, current, now);
         comparison.CompareTables(old, now, SchemaWording.Of(current.Name) with { IsCall = isCall }, "");
         return comparison._steps;
-    }
-
-    /// <summary>
-    /// Snapshots from before layouts were stored have only a hash, which covers the fields of structs and the sizes of
-    /// enums. It can be checked as long as fields were only appended.
-    /// </summary>
-    private void CompareHashes(TableSchema stored, TableSchema current, TypeLayout now)
-    {
-        var count = stored.Fields.Length;
-        if (
-            stored.Layout.Length > 0
-            || now.Note.Length == 0
-            || count == 0
-            || stored.Name != current.Name
-            || !stored.Fields.SequenceEqual(current.Fields.Take(count))
-        )
-        {
-            return;
-        }
-        var types = stored.Fields.Select(field => field.Type.Trim('[', ']')).Where(now.Types.ContainsKey).Distinct();
-        if (types.Any() && now.Note.Split(',')[count - 1] != $"{stored.Hash:x}")
-        {
-            Refuse(
-                $"one of the types {string.Join(", ", types)} has changed, and the journal is from an older Egregore "
-                    + "that did not record them. Undo the change, start the server once, and then make the change again"
-            );
-        }
     }
 
     private void CompareTables(TypeLayout old, TypeLayout now, SchemaWording words, string prefix)

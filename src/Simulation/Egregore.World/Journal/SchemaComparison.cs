@@ -47,11 +47,8 @@ internal sealed class SchemaComparison(
             RemoveTable(old);
         }
         CompareReducers();
-        if (
-            stored.ZoneCells is { } cells
-            && cells != definition.ZoneCells
-            && definition.Tables.Any(table => HasRows(table.Id))
-        )
+        var cells = stored.ZoneCells;
+        if (cells != definition.ZoneCells && definition.Tables.Any(table => HasRows(table.Id)))
         {
             Add(
                 SchemaStepKind.Refuse,
@@ -131,9 +128,9 @@ internal sealed class SchemaComparison(
         var property = SchemaWording.Pascal(old.Name);
         if (definition.AllTables.FirstOrDefault(table => table.Id == old.Id) is { } unstored)
         {
-            // The shared journal is the only one that has the table of pending records.
+            // Only the definition of the shared tables has the table of ranked names.
             var isRescoped =
-                unstored.IsShared || definition.AllTables.Any(table => table.Name == WorldBuilder.PendingName);
+                unstored.IsShared || definition.AllTables.Any(table => table.Name == WorldBuilder.RankedNamesName);
             var change = isRescoped
                 ? "now has a different Scope. Change it back"
                 : "is no longer durable. Make it durable again";
@@ -160,11 +157,6 @@ internal sealed class SchemaComparison(
 
     private void CompareReducers()
     {
-        if (stored.Reducers is null)
-        {
-            CheckCallsWithoutSchemas();
-            return;
-        }
         foreach (var old in stored.Reducers)
         {
             var changes = definition.FindReducer(old.Name)?.Arguments is { } arguments
@@ -192,26 +184,6 @@ internal sealed class SchemaComparison(
                 {
                     Add(change.Kind, old.Name, $"{change.Text}, in {Count(calls, "scheduled call")}");
                 }
-            }
-        }
-    }
-
-    /// <summary>For snapshots from before reducers were recorded: each call must at least be readable.</summary>
-    private void CheckCallsWithoutSchemas()
-    {
-        foreach (var calls in Calls().GroupBy(call => call.Reducer))
-        {
-            if (definition.FindReducer(calls.Key) is not { } reducer)
-            {
-                RefuseCalls(calls.Key, calls.Count(), Missing);
-            }
-            else if (calls.Any(call => reducer.ReadArguments(call.Arguments.Span) is null))
-            {
-                RefuseCalls(
-                    calls.Key,
-                    calls.Count(),
-                    "its parameters do not fit the stored arguments. Change them back"
-                );
             }
         }
     }

@@ -131,7 +131,7 @@ public sealed record SchemaPlan(ImmutableArray<SchemaStep> Steps)
 /// <param name="KeyType">The name of the key's type.</param>
 /// <param name="Schema">The schema of its rows.</param>
 /// <param name="IsKept">Whether the version that wrote the snapshot did not have the table.</param>
-/// <param name="Privacy">0: public or not recorded, 1: players see some rows, 2: they see none.</param>
+/// <param name="Privacy">0: public, 1: players see some rows, 2: they see none.</param>
 internal sealed record StoredTable(string Name, uint Id, string KeyType, TableSchema Schema, bool IsKept, int Privacy)
 {
     /// <summary>The version of its rows.</summary>

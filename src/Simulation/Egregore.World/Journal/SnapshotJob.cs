@@ -100,7 +100,7 @@ public sealed class SnapshotJob
         }
         var bytes = _part.Written.Span;
         BinaryPrimitives.WriteUInt32LittleEndian(bytes, JournalFormat.SnapshotMagic);
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes[4..], JournalFormat.Version);
+        BinaryPrimitives.WriteUInt16LittleEndian(bytes[4..], JournalFormat.SnapshotVersion);
         BinaryPrimitives.WriteUInt16LittleEndian(bytes[6..], kind);
         BinaryPrimitives.WriteInt32LittleEndian(bytes[8..], bytes.Length - PartHeaderBytes);
         BinaryPrimitives.WriteUInt32LittleEndian(bytes[12..], JournalFormat.Crc32C(bytes[PartHeaderBytes..]));

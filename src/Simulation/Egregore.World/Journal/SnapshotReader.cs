@@ -16,11 +16,9 @@ internal sealed record SnapshotHeader(
     IReadOnlyList<StoredTable> Tables
 )
 {
-    /// <summary>Null in snapshots from before reducers and layouts were recorded.</summary>
-    public IReadOnlyList<StoredReducer>? Reducers { get; init; }
+    public required IReadOnlyList<StoredReducer> Reducers { get; init; }
 
-    /// <summary>Null in snapshots from before reducers and layouts were recorded.</summary>
-    public int? ZoneCells { get; init; }
+    public required int ZoneCells { get; init; }
 
     /// <summary>The bytes of all schemas, as stored.</summary>
     public ReadOnlyMemory<byte> Schemas { get; init; }
@@ -71,7 +69,6 @@ internal sealed record SnapshotHeader(
             part.UInt16(table.IsKept ? 1 : 0);
             WriteFields(part, table.Schema);
         }
-        // Older snapshots end here.
         foreach (var table in tables)
         {
             part.UInt16(table.Privacy);
@@ -88,7 +85,6 @@ internal sealed record SnapshotHeader(
             WriteLayout(part, reducer.Arguments);
         }
         part.UInt32((uint)definition.ZoneCells);
-        // Without a migration, a snapshot stays readable for Egregore versions that do not support migrations.
         if (Array.Exists(tables, table => table.Version != 1))
         {
             Array.ForEach(tables, table => part.UInt32((uint)table.Version));
@@ -119,7 +115,7 @@ internal sealed record SnapshotHeader(
 /// <summary>Reads a snapshot into a database; one corrupt part makes all of it unusable.</summary>
 internal static class SnapshotReader
 {
-    /// <exception cref="JournalStoreException">The header is intact, but in a newer format.</exception>
+    /// <exception cref="JournalStoreException">The header is intact, but in another format.</exception>
     public static bool TryReadHeader(ReadOnlySpan<byte> part, out SnapshotHeader? header)
     {
         header = null;
@@ -149,19 +145,24 @@ internal static class SnapshotReader
                 new StoredTable(name, id, key, new TableSchema(schema, ReadFields(ref reader), hash), retained, 0)
             );
         }
-        header = new SnapshotHeader(game, version, number, transaction, time, head, tables) { Schemas = schemas };
-        if (!reader.IsEnd)
+        if (!reader.Failed && reader.IsEnd)
         {
-            for (var i = 0; i < tables.Count; i++)
-            {
-                tables[i] = tables[i] with
-                {
-                    Privacy = reader.UInt16(),
-                    Schema = tables[i].Schema with { Layout = ReadLayout(ref reader) },
-                };
-            }
-            header = header with { Reducers = ReadReducers(ref reader), ZoneCells = (int)reader.UInt32() };
+            throw StoredFormat.Unreleased("the journal");
         }
+        for (var i = 0; i < tables.Count; i++)
+        {
+            tables[i] = tables[i] with
+            {
+                Privacy = reader.UInt16(),
+                Schema = tables[i].Schema with { Layout = ReadLayout(ref reader) },
+            };
+        }
+        header = new SnapshotHeader(game, version, number, transaction, time, head, tables)
+        {
+            Schemas = schemas,
+            Reducers = ReadReducers(ref reader),
+            ZoneCells = (int)reader.UInt32(),
+        };
         if (reader.Left == sizeof(uint) * tables.Count)
         {
             for (var i = 0; i < tables.Count; i++)
@@ -171,7 +172,7 @@ internal static class SnapshotReader
         }
         if (!reader.Failed && !reader.IsEnd)
         {
-            throw JournalFormat.Newer();
+            throw StoredFormat.Newer("the journal");
         }
         return !reader.Failed;
     }
@@ -228,7 +229,7 @@ internal static class SnapshotReader
             if (IsNewer(part.Span))
             {
                 return next.MoveNext() && IsNewer(next.Current.Span)
-                    ? throw JournalFormat.Newer()
+                    ? throw StoredFormat.Newer("the journal")
                     : $"part {number} has the wrong version";
             }
             if (ended || !TryReadPart(part.Span, out var kind, out var payload))
@@ -272,7 +273,7 @@ internal static class SnapshotReader
     private static bool IsNewer(ReadOnlySpan<byte> part) =>
         part.Length >= SnapshotJob.PartHeaderBytes
         && BinaryPrimitives.ReadUInt32LittleEndian(part) == JournalFormat.SnapshotMagic
-        && BinaryPrimitives.ReadUInt16LittleEndian(part[4..]) > JournalFormat.Version;
+        && BinaryPrimitives.ReadUInt16LittleEndian(part[4..]) > JournalFormat.SnapshotVersion;
 
     private static bool ReadRows(ReadOnlySpan<byte> payload, SnapshotTarget target, ref ulong rows)
     {
@@ -311,7 +312,7 @@ internal static class SnapshotReader
         if (
             part.Length < SnapshotJob.PartHeaderBytes
             || BinaryPrimitives.ReadUInt32LittleEndian(part) != JournalFormat.SnapshotMagic
-            || BinaryPrimitives.ReadUInt16LittleEndian(part[4..]) != JournalFormat.Version
+            || BinaryPrimitives.ReadUInt16LittleEndian(part[4..]) != JournalFormat.SnapshotVersion
             || BinaryPrimitives.ReadInt32LittleEndian(part[8..]) != part.Length - SnapshotJob.PartHeaderBytes
         )
         {

@@ -6,7 +6,7 @@ namespace Egregore.World.Journal;
 /// <summary>A table, struct, enum or union of a <see cref="TableSchema.Layout"/> (docs/reference/journal.md).</summary>
 /// <param name="Kind"><c>table</c>, <c>struct</c>, <c>enum</c>, <c>flags</c> or <c>union</c>.</param>
 /// <param name="Name">The type's name, with its namespace.</param>
-/// <param name="Note">An enum's underlying type, or the hashes of the first table.</param>
+/// <param name="Note">An enum's underlying type.</param>
 /// <param name="Types">All types of the same layout, by name.</param>
 internal sealed record TypeLayout(string Kind, string Name, string Note, Dictionary<string, TypeLayout> Types)
 {
@@ -14,7 +14,7 @@ internal sealed record TypeLayout(string Kind, string Name, string Note, Diction
 
     public bool IsEnum => Kind is "enum" or "flags";
 
-    /// <summary>The layout of a table's rows. Without a layout text, the types of its fields are names only.</summary>
+    /// <summary>The layout of a table's rows. Without a layout text, its fields use no declared types.</summary>
     public static TypeLayout Of(TableSchema schema)
     {
         var types = new Dictionary<string, TypeLayout>(StringComparer.Ordinal);
@@ -40,28 +40,6 @@ internal sealed record TypeLayout(string Kind, string Name, string Note, Diction
             type.Members.Add(new MemberLayout(number, parts[1], parts[2], parts[3], parts[4], parts[5].Split(',')));
         }
         return types[schema.Name];
-    }
-
-    /// <summary>
-    /// For a snapshot that has only the names of its types: the fields that a migration's parameters take, with the
-    /// parameters' structs and enums in place of those names.
-    /// </summary>
-    public TypeLayout WithTypesOf(TypeLayout parameters)
-    {
-        var layout = new TypeLayout(Kind, parameters.Name, Note, parameters.Types);
-        foreach (var field in Members)
-        {
-            if (parameters.Members.Find(one => one.Name == field.Name || one.WasNamed(field.Name)) is not { } taker)
-            {
-                continue;
-            }
-            var isNamed =
-                parameters.Types.ContainsKey(taker.Type)
-                && field.Type is not ("string" or ['[', ..])
-                && FieldShape.Of(field.Type, this) is null;
-            layout.Members.Add(isNamed ? field with { Type = taker.Type, Marks = field.Marks + taker.Marks } : field);
-        }
-        return layout;
     }
 
     public MemberLayout? At(Int128 number) => Members.Find(member => member.Number == number);

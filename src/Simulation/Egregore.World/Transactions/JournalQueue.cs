@@ -25,7 +25,6 @@ public sealed class JournalQueue
     private JournalGroup _open = new();
     private JournalGroup _spare = new();
     private JournalGroup? _writing;
-    private bool _hasSkippedTransactions;
     private bool _isSnapshotRequested;
     private SnapshotJob? _snapshot;
 
@@ -171,7 +170,6 @@ public sealed class JournalQueue
         var awaitsSharedRows = _db.Shared?.Prepare() == true;
         if (!awaitsSharedRows && !needsRecord)
         {
-            _hasSkippedTransactions = true;
             return heldBytes;
         }
         var record = new TransactionRecord
@@ -180,7 +178,6 @@ public sealed class JournalQueue
             Transaction = _transactor.Transaction + 1,
             WorldTimeMs = _transactor.WorldTimeMs,
             Reads = reads.Write(),
-            MayFollowGap = _hasSkippedTransactions,
             RandomKey = random.Key,
             Sender = call.Sender,
             Session = call.Kind == RecordKind.Scheduled ? call.Scheduled.Number : call.Session,

@@ -53,24 +53,6 @@ public abstract class PaymentTest : IAsyncLifetime
         Node = await Rig.StartNodeAsync();
     }
 
-    internal async Task RestartFromFirstSchemaAsync()
-    {
-        await Node.Database.WriteAsync(sql =>
-        {
-            sql.RunScript("DROP VIEW payment_shortfall; DROP VIEW payment_locked; DROP TABLE payment_lock");
-            sql.RunScript("DROP INDEX payment_receipt_payer; ALTER TABLE payment_receipt DROP COLUMN reserved");
-            sql.RunScript("DROP INDEX payment_order_withheld; ALTER TABLE payment_order DROP COLUMN is_withheld");
-            sql.RunScript("DROP TABLE payment_asset; DROP TABLE payment_reference");
-            sql.RunScript("DROP TABLE payment_tally; DROP INDEX payment_order_standing");
-            sql.RunScript("DROP TABLE payment_prerequisite; ALTER TABLE payment_listing DROP COLUMN ancestors");
-            sql.RunScript("ALTER TABLE payment_deposit DROP COLUMN disputed");
-            sql.RunScript("ALTER TABLE payment_payout DROP COLUMN is_attempted");
-            sql.RunScript("DELETE FROM payment_setting WHERE name = 'identity'");
-            sql.Set("schema", "1");
-        });
-        await RestartAsync(Rig.Options);
-    }
-
     internal async Task<FakePayment> DepositAsync(PeerId player, long credits = 1_000)
     {
         await Node.Deposits.BeginAsync(player, NewId(), credits);

@@ -30,14 +30,6 @@ public interface ISharedStore : IDisposable
     /// </summary>
     /// <exception cref="JournalStoreException">It may not have been stored.</exception>
     void Rewrite(LogRecord record, IEnumerable<KeyRange> deleted, IEnumerable<SharedEntry> added);
-
-    /// <summary>
-    /// The journal in which earlier versions stored the shared tables, read-only; null if there is none.
-    /// </summary>
-    IJournalStore? OpenOldJournal();
-
-    /// <summary>Deletes that journal, if it exists.</summary>
-    void DeleteOldJournal();
 }
 
 /// <summary>One entry of the map.</summary>

@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-using System.Security.Cryptography;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
@@ -19,9 +17,6 @@ internal sealed class SharedSchema
 
     private const int LeaseMs = 30_000;
     private const int LeaseRequestsMax = 10_000;
-
-    // Stamps are positions, and have to exceed those that were imported from a journal.
-    private const long FirstPosition = 1L << 32;
 
     private readonly WorldDefinition _definition;
     private readonly ISharedStore _store;
@@ -45,16 +40,12 @@ internal sealed class SharedSchema
     {
         (_definition, _store, _leaseMs) = (definition, store, leaseMs);
         Entry = _stored = Read([EntryKeys.Under(EntryKeys.Schema)])[0].FirstOrDefault().Value;
-        _loaded =
-            _stored is not null ? Load(_stored, loadsRows, isInUse)
-            : loadsRows ? LoadOldJournal()
-            : new SnapshotTarget(definition, [], dropRemovedTables: false);
+        _loaded = _stored is null
+            ? new SnapshotTarget(definition, [], dropRemovedTables: false)
+            : Load(_stored, loadsRows, isInUse);
     }
 
     public SchemaPlan Plan { get; private set; } = new([]);
-
-    /// <summary>Where the imported journal of an earlier version was damaged, or null.</summary>
-    public JournalDamage? Damage { get; private set; }
 
     /// <summary>The stored schema's entry, as this version has found or written it.</summary>
     public byte[]? Entry { get; private set; }
@@ -79,11 +70,7 @@ internal sealed class SharedSchema
 
     /// <summary>Whether a version of the game has stored shared tables.</summary>
     /// <exception cref="JournalStoreException">The store cannot be read.</exception>
-    public static bool IsIn(ISharedStore store)
-    {
-        using var journal = store.OpenOldJournal();
-        return journal is not null || store.Exchange(new SharedRequest([])).Position > 0;
-    }
+    public static bool IsIn(ISharedStore store) => store.Exchange(new SharedRequest([])).Position > 0;
 
     /// <summary>Finds out what <see cref="Migrate"/> would do, and changes nothing.</summary>
     /// <exception cref="JournalStoreException">The store cannot be read.</exception>
@@ -117,7 +104,7 @@ internal sealed class SharedSchema
         }
     }
 
-    /// <summary>Whether a table has entries of its own. The other durable ones exist only for old journals.</summary>
+    /// <summary>Whether a table has entries of its own.</summary>
     public static bool IsStored(TableDefinition table) => table.IsShared || table.LoadsOnDemand;
 
     private static string LayoutOf(TableDefinition table) => table.LoadsOnDemand ? $"on demand;{table.Selectors}" : "";
@@ -131,16 +118,14 @@ internal sealed class SharedSchema
     private void Write(long nowMs)
     {
         var change = new EntryChange(EntryKeys.Schema, _stored, Entry = Describe());
-        var record = new ChangeLog(nowMs, [], [change]).ToRecord(_position, FirstPosition);
+        var record = new ChangeLog(nowMs, [], [change]).ToRecord(_position, _position);
         SharedEntry schema = new(change.Key, change.After);
         if (_stored is null || _rebuilt.Count > 0)
         {
             var ids = _rebuilt.Keys.Union(_rebuilt.Values.Select(table => table.Id));
             var deleted = ids.Select(EntryKeys.Of).Append(EntryKeys.Schema).Select(key => EntryKeys.Under(key));
             var added = _rebuilt.SelectMany(table => EntriesOf(table.Key, table.Value)).Append(schema);
-            _store.Rewrite(record, deleted, _stored is null ? added.Concat(ImportedEntries()) : added);
-            if (_stored is null && Damage is null)
-                _store.DeleteOldJournal();
+            _store.Rewrite(record, deleted, added);
         }
         else if (!EntryKeys.Comparer.Equals(change.Before, change.After))
         {
@@ -247,59 +232,6 @@ internal sealed class SharedSchema
             ? new OnDemandTable(table, new EntryCache(), () => 0).Build(table.Objects, StampsOf)
             : table.Objects.Select(row => new SharedEntry(StoredRow.KeyOf(table, row), StoredRow.Encode(table, row)));
 
-        long[] StampsOf(object row) =>
-            _stored is null
-                ? [.. definition.Rankings.Select(field => ImportedStamp(table, field, row))]
-                : _stamps.GetValueOrDefault(StoredRow.KeyOf(storedId, table.KeyBytes(row)), []);
-    }
-
-    /// <summary>Loads the journal of an earlier version, or nothing if the store is new.</summary>
-    private SnapshotTarget LoadOldJournal()
-    {
-        foreach (var table in _definition.DurableTables.Where(IsStored))
-            _rebuilt[table.Id] = table;
-        using var journal = _store.OpenOldJournal();
-        if (journal is null)
-            return new SnapshotTarget(_definition, [], dropRemovedTables: false);
-        var loading = new WorldRecovery.Loading(_definition, journal, new RecoveryOptions());
-        loading.Run();
-        (Plan, Damage) = (loading.Plan, loading.Damage);
-        return loading.Target;
-    }
-
-    /// <summary>What an old journal has besides the game's rows.</summary>
-    private IEnumerable<SharedEntry> ImportedEntries()
-    {
-        foreach (var removed in _loaded.Retained.Tables)
-        {
-            foreach (var (hex, row) in removed.Rows)
-            {
-                var key = Convert.FromHexString(hex);
-                yield return new SharedEntry(StoredRow.KeyOf(removed.Table.Id, key), StoredRow.Encode(key, [], row));
-            }
-        }
-
-        foreach (var world in _loaded.Db.Table<PendingRecords, ulong>().Rows.GroupBy(pending => pending.World))
-        {
-            byte[] records = [.. world.SelectMany(pending => pending.Records.ToArray())];
-            yield return WorldRecords.EntryOf(world.Key, position: 0, world.First().Group, records);
-        }
-
-        var saveBytes = _loaded.Db.Find(Saves.TableName)?.Objects.Sum(SharedRows.SaveBytesOf) ?? 0;
-        yield return new SharedEntry(EntryKeys.SaveBytes, EntryKeys.Number((ulong)saveBytes));
-    }
-
-    /// <summary>An old journal has each stamp under a hash of the table, the field, the score and the key.</summary>
-    private long ImportedStamp(Table table, World.Shared.RankDefinition field, object row)
-    {
-        var bytes = _loaded.Db.Scratch;
-        bytes.Clear();
-        bytes.UInt32(table.Definition.Id);
-        bytes.Text(field.Name);
-        bytes.Text(field.GroupOf(row));
-        bytes.Int64(BitConverter.DoubleToInt64Bits(field.OrderOf(row)));
-        bytes.Raw(table.KeyBytes(row));
-        var id = BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(bytes.Written.Span));
-        return _loaded.Db.Table<RankStamp, ulong>().Find(id)?.Number ?? 0;
+        long[] StampsOf(object row) => _stamps.GetValueOrDefault(StoredRow.KeyOf(storedId, table.KeyBytes(row)), []);
     }
 }

@@ -18,7 +18,7 @@ internal sealed class RowShape
     /// <summary>One more than the highest field number.</summary>
     public int Slots => _fields.Select(one => one.Id + 1).DefaultIfEmpty().Max();
 
-    /// <summary>Null for the tables of <c>.fbs</c> files, and for old snapshots without their types.</summary>
+    /// <summary>Null for the tables of <c>.fbs</c> files.</summary>
     public static RowShape? Of(TypeLayout layout)
     {
         if (!SchemaWording.Of(layout.Name).IsCSharp)

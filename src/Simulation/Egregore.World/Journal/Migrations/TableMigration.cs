@@ -44,10 +44,6 @@ internal sealed class TableMigration
         }
         _hook = table.Migrations.Find(hook => hook.From == stored.Version);
         var layout = TypeLayout.Of(stored.Schema);
-        if (_hook is not null && stored.Schema.Layout.Length == 0)
-        {
-            layout = layout.WithTypesOf(TypeLayout.Of(_hook.Parameters));
-        }
         if (stored.Version > table.Version)
         {
             // This applies even without rows, because a node that runs the newer game may share the journal.
@@ -58,7 +54,7 @@ internal sealed class TableMigration
         }
         else if (RowShape.Of(layout) is not { } shape)
         {
-            _problem = "the journal is from an older Egregore. Undo the change, start the server once, and redo it";
+            _problem = "its stored rows are from a .fbs file. Convert them to a new table in a reducer";
         }
         else if (_hook is null)
         {

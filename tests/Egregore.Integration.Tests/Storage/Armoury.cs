@@ -1,7 +1,7 @@
 namespace Egregore.Server.Tests;
 
-/// <summary>The game that has written the folder <c>old-shared</c>. Do not change its tables.</summary>
-public sealed partial class OldBank : Game
+/// <summary>A game with shared tables of each kind.</summary>
+public sealed partial class Armoury : Game
 {
     [Table(Scope = Scope.Account)]
     public partial record Purse([Key] PeerId Player, [Ranked] int Gold);

@@ -1,0 +1,54 @@
+using Egregore.Server.Operations;
+using Egregore.Storage.Sqlite;
+using Egregore.World.Journal;
+
+namespace Egregore.Server.Hosting;
+
+/// <summary>
+/// Checks a data folder before the server writes to it, so that a refused folder stays as it is. Each store also checks
+/// itself when it opens, but by then others have written.
+/// </summary>
+internal static class DataFormats
+{
+    private static readonly SqlFormat s_shared = new(
+        Path.Combine(SharedHost.Folder, Path.GetFileNameWithoutExtension(SqliteSharedStore.FileName)),
+        $"PRAGMA user_version",
+        SqliteSharedStore.FormatVersion
+    );
+
+    /// <exception cref="EgregoreEnvironmentException">A file has the format of another version.</exception>
+    /// <exception cref="JournalStoreException">The shared tables have no file of their format.</exception>
+    public static void Check(ServerOptions options, IEnumerable<SqlFormat> modules)
+    {
+        CheckFile(options.JournalPath, path =>
+        {
+            using var journal = new SqliteJournalStore(path, new() { Access = JournalAccess.ReadOffline });
+            if (journal.Snapshots() is [var newest, ..])
+                _ = SnapshotReader.TryReadHeader(journal.ReadSnapshot(newest).FirstOrDefault().Span, out _);
+        });
+        SqliteSharedStore.CheckFolder(SharedHost.FolderIn(options.DataFolder));
+        foreach (var format in modules.Append(ConsoleDatabase.Format).Append(s_shared))
+        {
+            CheckFile(Path.Combine(options.DataFolder, $"{format.Name}.db"), path =>
+            {
+                using var file = new Storage.Sqlite.Database(path, readOnly: true, isOffline: true);
+                StoredFormat.Check("the file", file.Scalar(format.Query.Format), format.Version);
+            });
+        }
+    }
+
+    private static void CheckFile(string path, Action<string> check)
+    {
+        try
+        {
+            if (new FileInfo(path) is { Exists: true, Length: > 0 } file)
+                check(file.FullName);
+        }
+        catch (JournalStoreException exception)
+        {
+            // The store itself repairs or reports everything else.
+            if (exception.IsOtherFormat)
+                throw new EgregoreEnvironmentException($"{path}: {exception.Message}", exception);
+        }
+    }
+}
