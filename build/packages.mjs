@@ -2,12 +2,15 @@
 import { cpSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { findRepository } from './repository.mjs';
 import { buildTab, buildWeb, RELEASE } from './steps.mjs';
 import { dotnet, fail, inClone, npm, remove, say } from './system.mjs';
 import { writeTemplateNaming } from './templates.mjs';
 
 const FEED = inClone('artifacts/packages');
 const VERSION = '0.1.0';
+/** These put the commit into each assembly, which rebuilds all of them. So only a pack with a version uses them. */
+const SOURCE_LINK = ['-p:EnableSourceControlManagerQueries=true', '-p:ContinuousIntegrationBuild=true'];
 const TEMPLATES = new Map([
   ['', 'egregore'],
   ['--template coinrush', 'egregore'],
@@ -22,7 +25,7 @@ export function pack(...args) {
   const [version = VERSION, ...others] = args.filter((arg) => arg !== '--no-tool');
   if (others.length > 0 || !/^\d+\.\d+\.\d+(-[\w.-]+)?$/.test(version))
     fail('usage: pack [--no-tool] [VERSION], with a version such as 1.2.0 or 1.2.0-beta.1');
-  buildPackages(version, { hasTool: !args.includes('--no-tool') });
+  buildPackages(version, { hasTool: !args.includes('--no-tool'), isRelease: args.includes(version) });
   for (const name of readdirSync(FEED)) if (/\.(nupkg|tgz)$/.test(name)) console.log(`artifacts/packages/${name}`);
 }
 
@@ -52,7 +55,7 @@ export function newGame(name = '', ...options) {
   say(`${name} is a game for two or more players. Play it: cd ${name}, then dotnet run -- dev`);
 }
 
-function buildPackages(version, { hasTool }) {
+function buildPackages(version, { hasTool, isRelease = false }) {
   buildWeb();
   buildTab();
   remove(FEED);
@@ -63,9 +66,13 @@ function buildPackages(version, { hasTool }) {
   cpSync(inClone('web/dist-node/node.js'), inClone('artifacts/npm/node.js'));
   npm('artifacts/npm', `pkg set version=${version}`);
   writeTemplateNaming();
-  const build = ['build', 'src/Packages/pack.proj', ...RELEASE];
+  const { url, commit } = findRepository();
+  const build = ['build', 'src/Packages/pack.proj', ...RELEASE, ...(isRelease && url ? SOURCE_LINK : [])];
+  const origin = [`-p:OriginUrl=${url}`, `-p:OriginCommit=${commit}`];
   dotnet([...build, '-t:BuildAll', '-p:ForNet8=true']);
-  dotnet([...build, '-t:PackAll', `-p:PackageVersion=${version}`, `-p:NoTool=${!hasTool}`]);
+  dotnet([...build, '-t:PackAll', `-p:PackageVersion=${version}`, `-p:NoTool=${!hasTool}`, ...origin]);
+  cpSync(inClone('LICENSE'), inClone('artifacts/npm/LICENSE'));
+  if (url) npm('artifacts/npm', `pkg set homepage=${url} repository.type=git repository.url=git+${url}.git`);
   npm('artifacts/npm', 'pack --silent --pack-destination ../packages');
 }
 

@@ -1,5 +1,10 @@
+using System.Diagnostics;
+using System.Formats.Tar;
 using System.IO.Compression;
+using System.Reflection.Metadata;
+using System.Text;
 using System.Text.RegularExpressions;
+using System.Xml.Linq;
 
 namespace Egregore.EndToEnd.Tests;
 
@@ -68,6 +73,72 @@ public sealed class PackageTests
     }
 
     [Fact]
+    public void Each_package_has_the_metadata_that_a_gallery_shows()
+    {
+        var origin = EvaluateRepositoryScript("findRepository().url");
+        foreach (var package in Libraries.Append("Egregore.Templates"))
+        {
+            using var archive = ZipFile.OpenRead(PathOf(package));
+            var metadata = XElement.Load(archive.GetEntry($"{package}.nuspec")!.Open()).Elements().First();
+            var fields = metadata.Elements().ToDictionary(field => field.Name.LocalName);
+            foreach (var name in (string[])["description", "authors", "copyright", "releaseNotes"])
+                Assert.NotEmpty(fields[name].Value);
+            Assert.Equal("MIT", fields["license"].Value);
+            Assert.Matches(@"^egregore gamedev multiplayer \w", fields["tags"].Value);
+            foreach (var file in (string[])[fields["icon"].Value, fields["readme"].Value, "CHANGELOG.md"])
+                Assert.NotNull(archive.GetEntry(file));
+            Assert.Equal(origin, fields.GetValueOrDefault("projectUrl")?.Value ?? "");
+            Assert.Equal(origin, fields.GetValueOrDefault("repository")?.Attribute("url")!.Value ?? "");
+        }
+    }
+
+    [Fact]
+    public void The_npm_package_has_a_readme_and_the_licence()
+    {
+        var file = File.OpenRead(Path.Combine(Maker.Feed, "egregore-0.1.0.tgz"));
+        using var archive = new TarReader(new GZipStream(file, CompressionMode.Decompress));
+        List<string> missing = ["package/README.md", "package/LICENSE"];
+        while (archive.GetNextEntry() is { } entry)
+            missing.Remove(entry.Name);
+        Assert.Empty(missing);
+    }
+
+    [Fact]
+    public void No_assembly_or_symbol_file_names_the_folder_in_which_it_was_built()
+    {
+        var ownFolder = new Regex(Regex.Escape(Path.TrimEndingDirectorySeparator(ServerProcess.Root())) + @"[/\\]");
+        foreach (var path in Libraries.SelectMany(package => new[] { PathOf(package), PathOf(package, "snupkg") }))
+        {
+            using var archive = ZipFile.OpenRead(path);
+            var own = archive.Entries.Where(entry => Regex.IsMatch(entry.Name, @"^[Ee]gregore.*\.(dll|pdb)$"));
+            Assert.Empty(own.Where(entry => ownFolder.IsMatch(TextOf(entry))).Select(entry => entry.FullName));
+        }
+
+        static string TextOf(ZipArchiveEntry entry)
+        {
+            var bytes = new byte[entry.Length];
+            entry.Open().ReadExactly(bytes);
+            if (Path.GetExtension(entry.Name) == ".dll")
+                return Encoding.UTF8.GetString(bytes);
+            using var symbols = MetadataReaderProvider.FromPortablePdbImage([.. bytes]);
+            var reader = symbols.GetMetadataReader();
+            return string.Join(
+                '\n',
+                reader.Documents.Select(source => reader.GetString(reader.GetDocument(source).Name))
+            );
+        }
+    }
+
+    [Theory]
+    [InlineData("git@code.example:ada/egregore.git", "https://code.example/ada/egregore")]
+    [InlineData("https://ada:secret@code.example/ada/egregore", "https://code.example/ada/egregore")]
+    [InlineData("git@alias:ada/egregore.git", "")]
+    [InlineData("/home/ada/egregore.git", "")]
+    [InlineData("file:///home/ada/egregore.git", "")]
+    public void A_package_names_its_origin_without_credentials_and_never_a_folder(string remote, string address) =>
+        Assert.Equal(address, EvaluateRepositoryScript($"webAddress('{remote}')"));
+
+    [Fact]
     public void Each_game_template_has_notes_for_assistants_and_the_pages_that_they_name_are_packed()
     {
         foreach (var template in (string[])["coinrush", "eights", "football", "scramble", "skirmish"])
@@ -106,6 +177,19 @@ public sealed class PackageTests
         Assert.All(files.Where(file => Path.GetExtension(file) is ".dll" or ".so" or ".dylib"), file =>
             Assert.Matches(pattern, Path.GetFileNameWithoutExtension(file))
         );
+    }
+
+    private static string? EvaluateRepositoryScript(string call)
+    {
+        var script = $"import('./build/repository.mjs').then((module) => console.log(module.{call}))";
+        using var node = Process.Start(
+            new ProcessStartInfo("node", ["-e", script])
+            {
+                WorkingDirectory = ServerProcess.Root(),
+                RedirectStandardOutput = true,
+            }
+        )!;
+        return node.StandardOutput.ReadLine();
     }
 
     private static string PathOf(string package, string kind = "nupkg") =>
