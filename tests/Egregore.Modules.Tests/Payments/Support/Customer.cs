@@ -8,9 +8,9 @@ using Egregore.Wire;
 namespace Egregore.Payments.Tests.Support;
 
 /// <summary>A key that makes the requests of the wallet and the marketplace.</summary>
-internal sealed class Customer(Uri server) : IDisposable
+internal sealed class Customer(Uri server, EcdsaP256? key = null) : IDisposable
 {
-    private readonly EcdsaP256 _key = EcdsaP256.Create();
+    private readonly EcdsaP256 _key = key ?? EcdsaP256.Create();
 
     public Uri Server { get; set; } = server;
 
