@@ -1,10 +1,11 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Text;
 
 namespace Egregore.Architecture.Tests;
 
 /// <summary>
-/// Prints the public surface of an assembly, one member per line, in an order that does not depend on the compiler.
+/// Prints the public and protected members of an assembly, one per line, in an order that no compiler changes.
 /// </summary>
 internal static class PublicApi
 {
@@ -20,8 +21,8 @@ internal static class PublicApi
         var text = new StringBuilder();
         foreach (
             var type in assembly
-                .GetExportedTypes()
-                .Where(t => !t.Name.Contains('<'))
+                .GetTypes()
+                .Where(t => IsVisible(t) && !t.Name.Contains('<'))
                 .OrderBy(Name, StringComparer.Ordinal)
         )
         {
@@ -58,27 +59,39 @@ internal static class PublicApi
             yield break;
         }
 
-        foreach (var field in type.GetFields(Declared).Where(f => f.IsPublic || f.IsFamily))
-            yield return $"{Name(field.FieldType)} {field.Name}";
-        foreach (var property in type.GetProperties(Declared).Where(p => p.GetAccessors().Length > 0))
-        {
-            var get = property.GetMethod?.IsPublic == true ? " get;" : "";
-            var set = property.SetMethod?.IsPublic == true ? " set;" : "";
-            yield return $"{Name(property.PropertyType)} {property.Name} {{{get}{set} }}";
-        }
-        foreach (var @event in type.GetEvents(Declared).Where(e => e.AddMethod?.IsPublic == true))
-            yield return $"event {Name(@event.EventHandlerType!)} {@event.Name}";
-        foreach (var constructor in type.GetConstructors(Declared).Where(c => c.IsPublic))
-            yield return $"new({Parameters(constructor)})";
+        foreach (var field in type.GetFields(Declared).Where(f => f.IsPublic || f.IsFamily || f.IsFamilyOrAssembly))
+            yield return $"{Access(field.IsPublic)}{Name(field.FieldType)} {field.Name}";
         foreach (
-            var method in type.GetMethods(Declared)
-                .Where(m => (m.IsPublic || m.IsFamily) && !m.IsSpecialName && !m.Name.Contains('<'))
+            var property in type.GetProperties(Declared).Where(p => p.GetAccessors(nonPublic: true).Any(IsVisible))
         )
         {
-            yield return (method.IsStatic ? "static " : "")
+            var get = IsVisible(property.GetMethod) ? $" {Access(property.GetMethod.IsPublic)}get;" : "";
+            var set = IsVisible(property.SetMethod) ? $" {Access(property.SetMethod.IsPublic)}set;" : "";
+            yield return $"{Name(property.PropertyType)} {property.Name} {{{get}{set} }}";
+        }
+        foreach (var @event in type.GetEvents(Declared).Where(e => IsVisible(e.AddMethod)))
+            yield return $"{Access(@event.AddMethod!.IsPublic)}event {Name(@event.EventHandlerType!)} {@event.Name}";
+        foreach (var constructor in type.GetConstructors(Declared).Where(IsVisible))
+            yield return $"{Access(constructor.IsPublic)}new({Parameters(constructor)})";
+        foreach (
+            var method in type.GetMethods(Declared)
+                .Where(m => IsVisible(m) && !m.IsSpecialName && !m.Name.Contains('<'))
+        )
+        {
+            yield return Access(method.IsPublic)
+                + (method.IsStatic ? "static " : "")
                 + $"{Name(method.ReturnType)} {method.Name}({Parameters(method)})";
         }
     }
+
+    private static bool IsVisible(Type type) =>
+        type.IsPublic
+        || ((type.IsNestedPublic || type.IsNestedFamily || type.IsNestedFamORAssem) && IsVisible(type.DeclaringType!));
+
+    private static bool IsVisible([NotNullWhen(true)] MethodBase? method) =>
+        method is { IsPublic: true } or { IsFamily: true } or { IsFamilyOrAssembly: true };
+
+    private static string Access(bool isPublic) => isPublic ? "" : "protected ";
 
     private static string Parameters(MethodBase method) =>
         string.Join(", ", method.GetParameters().Select(p => Name(p.ParameterType)));

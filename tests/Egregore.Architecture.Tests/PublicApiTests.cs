@@ -40,6 +40,10 @@ public sealed class PublicApiTests
     [InlineData("Egregore.Effects")]
     public void Public_api_is_as_pinned(string name) => AssertPinned(name, PublicApi.Print(Assembly.Load(name)));
 
+    [Fact]
+    public void The_pins_have_what_a_game_overrides() =>
+        Assert.Contains(" Motion { protected get; }", PublicApi.Print(Assembly.Load("Egregore.Game")));
+
     internal static void AssertPinned(string name, string actual)
     {
         var path = Path.Combine(Repository.Snapshots, name + ".txt");
