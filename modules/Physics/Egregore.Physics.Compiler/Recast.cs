@@ -20,6 +20,13 @@ internal static class Recast
     private const ulong FuelMax = 200_000_000_000;
     private const string TooLarge = "It is too large for a navmesh. Put a cube named Walk-navbounds around a part.";
 
+    // Compiling Recast takes longer than baking a small level, so all levels share it.
+    private static readonly Lazy<(Engine, Wasmtime.Module)> Compiled = new(() =>
+    {
+        var engine = new Engine(new Config().WithFuelConsumption(true));
+        return (engine, Wasmtime.Module.FromFile(engine, Path.Combine(AppContext.BaseDirectory, "Recast/recast.wasm")));
+    });
+
     /// <summary>Writes the file that the class <c>NavMesh</c> reads.</summary>
     public static void Bake(LevelReader level, JsonNode scene, string path)
     {
@@ -47,11 +54,7 @@ internal static class Recast
 
         var lines = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Recast/names.txt"));
         var names = lines.Select(line => line.Split(' ')).ToDictionary(pair => pair[0], pair => pair[1]);
-        using var engine = new Engine(new Config().WithFuelConsumption(true));
-        using var module = Wasmtime.Module.FromFile(
-            engine,
-            Path.Combine(AppContext.BaseDirectory, "Recast/recast.wasm")
-        );
+        var (engine, module) = Compiled.Value;
         using var store = new Store(engine) { Fuel = FuelMax };
         using var linker = new Linker(engine);
         // It calls an import only to abort, or when its memory is full. Unused pages cost nothing.
