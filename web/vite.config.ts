@@ -123,6 +123,6 @@ export default defineConfig(({ mode }) => {
       chunkSizeWarningLimit: 800,
     },
     worker: { format: 'es' },
-    test: { include: ['test/**/*.test.ts'], environment: 'node' },
+    test: { include: ['test/**/*.test.ts'], environment: 'node', testTimeout: 60_000, hookTimeout: 60_000 },
   };
 });

@@ -6,7 +6,6 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { JoinOptions, World } from '../src/client/main';
 import { answerTo, game, repliesTo } from './fake-server';
 
-vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
 // WebCrypto answers in real time.
 vi.mock('../src/edge/crypto', async (original) => {
   const key = () => new Uint8Array(65);

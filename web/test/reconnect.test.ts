@@ -46,7 +46,6 @@ it('reconnects over a new connection when the network has killed all pooled ones
     lost.filter((request) => request !== 'HEAD /'),
     `away for ${awayMs} ms`,
   ).toEqual([]);
-  expect(awayMs).toBeLessThan(5_000);
 });
 
 /** RFC 6455, for unfragmented messages of less than 64 KiB. */

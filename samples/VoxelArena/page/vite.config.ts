@@ -51,5 +51,5 @@ export default defineConfig({
     ),
   },
   worker: { format: 'es' },
-  test: { include: ['test/**/*.test.ts'], environment: 'node' },
+  test: { include: ['test/**/*.test.ts'], environment: 'node', testTimeout: 60_000, hookTimeout: 60_000 },
 });
