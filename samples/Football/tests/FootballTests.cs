@@ -56,14 +56,8 @@ public sealed class FootballTests(ITestOutputHelper output)
     [Fact]
     public void The_server_sends_a_tenth_of_what_a_central_server_sends()
     {
-        var (linked, central) = (
-            BytesPerSecond(isCentral: false, unlinked: 0),
-            BytesPerSecond(isCentral: true, unlinked: 8)
-        );
-        output.WriteLine(
-            $"linked {linked}, one unlinked {BytesPerSecond(false, 1)}, "
-                + $"none linked {BytesPerSecond(false, 8)}, central {central}"
-        );
+        var (linked, central) = (BytesPerSecond(isCentral: false), BytesPerSecond(isCentral: true));
+        output.WriteLine($"linked {linked}, central {central}");
 
         Assert.InRange(linked, 1, Math.Min(1_000, central / 10));
     }
@@ -94,12 +88,12 @@ public sealed class FootballTests(ITestOutputHelper output)
         );
 
     /// <summary>The IP bytes that the server sends to each of eight players who chase the ball.</summary>
-    private static long BytesPerSecond(bool isCentral, int unlinked)
+    private static long BytesPerSecond(bool isCentral)
     {
         const int Seconds = 30;
         var world = Start(isCentral);
         for (var i = 0; i < 8; i++)
-            world.Join($"Player {i}", network: new() { LatencyMs = 30, DirectLinks = i >= unlinked });
+            world.Join($"Player {i}", network: new() { LatencyMs = 30, DirectLinks = !isCentral });
         Play(15);
         var before = world.Players.Sum(player => player.Traffic.FromServerBytes);
         Play(Seconds);
