@@ -107,11 +107,8 @@ public sealed partial class StepBudgetTests
     {
         var world = new TestWorld(() => new Runaway { Limits = new() { DepthMax = 100_000 } });
         world.Call(Calls.Walk(1_000_000, 1));
-        StepBudgetException? error = null;
-        var small = new Thread(() => error = Overrun(() => world.Call(Calls.Dive(99_000))), maxStackSize: 512 << 10);
-        small.Start();
-        small.Join();
-        Assert.Contains("has filled its thread's stack", error!.Message, StringComparison.Ordinal);
+        var error = OverrunOnSmallStack(() => world.Call(Calls.Dive(99_000)));
+        Assert.Contains("has filled its thread's stack", error.Message, StringComparison.Ordinal);
 
         var refusal = Assert.Throws<EgregoreEnvironmentException>(() =>
             new TestWorld(() => new Runaway { Limits = new() { StepsMax = 0 } })
@@ -128,11 +125,8 @@ public sealed partial class StepBudgetTests
     {
         var world = new TestWorld(() => new Runaway { Limits = new() });
         Assert.Equal(sum, world.Call(Calls.Chain(kind, 500)));
-        StepBudgetException? error = null;
-        var small = new Thread(() => error = Overrun(() => world.Call(Calls.Chain(kind, 50_000))), 512 << 10);
-        small.Start();
-        small.Join();
-        Assert.Matches("^Chain .* has filled its thread's stack. Call ToList", error!.Message);
+        var error = OverrunOnSmallStack(() => world.Call(Calls.Chain(kind, 50_000)));
+        Assert.Matches("^Chain .* has filled its thread's stack. Call ToList", error.Message);
     }
 
     [Fact]
@@ -281,6 +275,19 @@ public sealed partial class StepBudgetTests
 
     private static StepBudgetException Overrun(Action call) =>
         Assert.IsType<StepBudgetException>(Assert.Throws<InvalidOperationException>(call).InnerException);
+
+    /// <remarks>
+    /// A deep query must fill the stack even when the runtime has optimized its frames. With 512 KiB, glibc could also
+    /// hand out the 1.5 or 2 MiB of a thread that has ended, since it reuses stacks of up to four times the size.
+    /// </remarks>
+    private static StepBudgetException OverrunOnSmallStack(Action call)
+    {
+        Exception? error = null;
+        var thread = new Thread(() => error = Record.Exception(call), maxStackSize: 256 << 10);
+        thread.Start();
+        thread.Join();
+        return Assert.IsType<StepBudgetException>(Assert.IsType<InvalidOperationException>(error).InnerException);
+    }
 
     private static string At(string mark) => $"(Runaway.cs:{LineOf(mark)})";
 
