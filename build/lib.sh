@@ -1,4 +1,4 @@
-# Shared by ./test and ./format. The build steps themselves need no bash: see make.mjs.
+# Shared by ./test, ./soak and ./format. The build steps themselves need no bash: see make.mjs.
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPERIENCE=1
 
 say() { printf '\033[1m%s\033[0m\n' "$*" >&2; }

@@ -1,7 +1,9 @@
 // node build/make.mjs STEP [ARGUMENTS]: what the scripts in the root folder run, on Linux, macOS and Windows.
-import { newGame, pack } from './packages.mjs';
+import { tryFirstGame } from './first-game.mjs';
+import { newGame, pack, release } from './packages.mjs';
 import { buildArena, buildArenaTab, buildFor, buildSite, buildTab, buildWeb, installNpm, runTools } from './steps.mjs';
 import { fail } from './system.mjs';
+import { report, runXunit } from './tests.mjs';
 
 const STEPS = {
   npm: installNpm,
@@ -11,10 +13,14 @@ const STEPS = {
   arena: buildArena,
   all: () => [buildWeb, buildTab, buildArena, buildArenaTab].forEach((step) => step()),
   pack,
+  release,
   site: buildSite,
+  xunit: runXunit,
+  report,
+  'first-game': tryFirstGame,
   egregore: (...args) => (args[0] === 'new' ? newGame(...args.slice(1)) : runTools(...args)),
 };
 
 const [step, ...args] = process.argv.slice(2);
 if (!Object.hasOwn(STEPS, step)) fail(`specify one of these steps: ${Object.keys(STEPS).join(', ')}`);
-STEPS[step](...args);
+await STEPS[step](...args);

@@ -29,6 +29,18 @@ export function pack(...args) {
   for (const name of readdirSync(FEED)) if (/\.(nupkg|tgz)$/.test(name)) console.log(`artifacts/packages/${name}`);
 }
 
+/** Uploads what `pack` has made. npm reads its registry and its token from its own configuration. */
+export function release() {
+  const { NUGET_SOURCE, NUGET_API_KEY } = process.env;
+  if (!NUGET_SOURCE || !NUGET_API_KEY) fail('set NUGET_SOURCE and NUGET_API_KEY to the feed and its key');
+  const tarball = existsSync(FEED) && readdirSync(FEED).find((name) => name.endsWith('.tgz'));
+  if (!tarball) fail('artifacts/packages has no packages: run ./pack first');
+  const feed = ['--source', NUGET_SOURCE, '--api-key', NUGET_API_KEY];
+  dotnet(['nuget', 'push', '*.nupkg', ...feed, '--skip-duplicate'], { cwd: FEED });
+  const isPrerelease = /\d+\.\d+\.\d+-/.test(tarball);
+  npm('artifacts/packages', `publish ./${tarball} --tag ${isPrerelease ? 'next' : 'latest'} --loglevel=error`);
+}
+
 /** Creates a game in the current folder. */
 export function newGame(name = '', ...options) {
   if (!/^[A-Z][A-Za-z0-9]*$/.test(name)) fail('use a PascalCase name, as for a C# class: egregore new MyGame');
