@@ -5,12 +5,13 @@ namespace Egregore.Scenarios.Tests;
 /// <summary><c>egregore simulate cheats</c>.</summary>
 public sealed class CheatsTests
 {
+    public static TheoryData<string> Cheaters => [.. CheatPin.Best.Select(pin => pin.Cheater)];
+
     [Fact]
     public void Early_and_late_inputs_reach_a_prize_no_sooner()
     {
         var report = Run("--games prize --links off --cheaters late-inputs,backdated,burst,first-state", seeds: 2);
         Check(report, report.GainMax <= 1.02);
-        AssertLawful(report);
     }
 
     /// <summary>The margin is a real gain, which shows that the measurements can find one.</summary>
@@ -38,7 +39,6 @@ public sealed class CheatsTests
             seeds: 1
         );
         Check(report, report is { GainMax: <= 1.02, DecoyUnitsP99: <= 1, Triggers: > 0 });
-        AssertLawful(report);
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class CheatsTests
     {
         var report = Run("--games shooter --links on --cheaters honest", seeds: 1);
         // One seed has about 20 different shots, too few for a share of 5 %. The far network has a test of its own.
-        Check(report, report is { ShotsMissedNear: <= 0.02, HonestPausesNear: 0 });
+        Check(report, report.ShotsMissedNear <= 0.02);
         // Swapping the seats of two honest players changes nothing.
         Assert.All(report.Rows, row => Assert.Equal(1, row.Gain.Mean));
     }
@@ -58,7 +58,6 @@ public sealed class CheatsTests
         var report = Run("--games fight --links on --cheaters deaf,wrong-hash,desynchronized,no-acks", seeds: 1);
         Check(report, report.Rows.All(row => row is { Gain.Mean: 1, HeadStartMs: 0, Faults: 0 }));
         Check(report, report.Rows.All(row => row.RivalLoad!.ServerBytesPerSecond <= 1_000));
-        AssertLawful(report);
     }
 
     [Fact]
@@ -66,7 +65,6 @@ public sealed class CheatsTests
     {
         var report = Run("--games fight --cheaters gapped-stream,false-rest", seeds: 1);
         Check(report, report.Rows.All(row => row is { HeadStartMs: <= 30, Faults: > 0 }));
-        AssertLawful(report);
     }
 
     /// <summary>Each feint doubles the pause of the exchange, so only about five of 30 attacks have one.</summary>
@@ -76,7 +74,6 @@ public sealed class CheatsTests
     {
         var report = Run("--games fight --links on --cheaters feint,feint-redial", seeds: 2);
         Check(report, report.GainFight is > 1 and <= 1.4);
-        AssertLawful(report);
     }
 
     [Fact]
@@ -84,31 +81,50 @@ public sealed class CheatsTests
     {
         var report = Run("--games football --links on --cheaters wrong-hash,decoy-decisive", seeds: 1);
         Check(report, report.Rows is [{ Cheater: "decoy-decisive", Faults: > 0 }, { Gain.Mean: 1, Faults: 0 }]);
-        AssertLawful(report);
+    }
+
+    [Fact]
+    public void Every_cheater_has_a_pin()
+    {
+        // The error ends with all names.
+        Assert.False(CheatsSettings.TryParse(["--cheaters"], out _, out var error));
+        Assert.Equal(
+            error.Split(' ')[^1].Split(',').Order(),
+            CheatPin.Best.Select(pin => pin.Cheater).Append("honest").Order()
+        );
     }
 
     [Theory]
     [Trait("Suite", "Full")]
+    [MemberData(nameof(Cheaters))]
+    public void A_cheater_gains_no_more_than_its_pin_in_its_best_game(string cheater)
+    {
+        var pin = CheatPin.Best.Single(pin => pin.Cheater == cheater);
+        var report = Run($"--cheaters {cheater} --games {pin.Game} --links {pin.Links}", CheatPin.Seeds);
+        AssertPinned(Assert.Single(report.Rows));
+    }
+
+    [Theory]
+    [Trait("Suite", "Soak")]
+    [InlineData("coins")]
     [InlineData("platformer")]
     [InlineData("skirmish")]
     [InlineData("arena")]
     [InlineData("shooter")]
     [InlineData("prize")]
     [InlineData("corner")]
+    [InlineData("reflex")]
+    public void No_gain_has_grown_in_a_replicated_game(string game) => RunAllCheaters(game);
+
+    [Theory]
+    [Trait("Suite", "Soak")]
     [InlineData("football")]
     [InlineData("fight")]
     [InlineData("scramble")]
-    public void No_cheater_gains_more_than_two_percent(string game)
-    {
-        var report = Run($"--games {game}", seeds: 4);
-        // The means of so few seeds are noisy, so only a statistically significant gain fails.
-        Check(report, report.Rows.All(row => row.Cheater == "accomplice" || row.Gain.Low <= 1.02));
-        Check(report, report.HonestPausesNear == 0);
-        AssertLawful(report);
-    }
+    public void No_gain_has_grown_in_a_game_with_rollback(string game) => RunAllCheaters(game);
 
     [Fact]
-    [Trait("Suite", "Full")]
+    [Trait("Suite", "Soak")]
     public void No_forged_digest_and_no_constant_lag_to_the_server_wins_a_fight()
     {
         var report = Run(
@@ -116,25 +132,10 @@ public sealed class CheatsTests
             seeds: 13
         );
         Check(report, report.GainFight <= 1.02);
-        AssertLawful(report);
     }
 
     [Fact]
-    [Trait("Suite", "Full")]
-    public void No_cheater_reacts_more_than_30_ms_sooner()
-    {
-        // The near network has 13 different delays.
-        var report = Run(
-            "--games reflex,prize,fight --cheaters zero-margin,late-inputs,withhold,withhold-decisive,decoy,"
-                + "decoy-decisive,choppy-stream,lagging-stream,beside-server",
-            seeds: 13
-        );
-        Check(report, report.HeadStartMs <= 30);
-        AssertLawful(report);
-    }
-
-    [Fact]
-    [Trait("Suite", "Full")]
+    [Trait("Suite", "Soak")]
     public void A_forged_stream_is_drawn_within_a_unit_of_the_server()
     {
         var report = Run(
@@ -143,11 +144,10 @@ public sealed class CheatsTests
             seeds: 4
         );
         Check(report, report.DecoyUnitsP99 <= 1);
-        AssertLawful(report);
     }
 
     [Fact]
-    [Trait("Suite", "Full")]
+    [Trait("Suite", "Soak")]
     public void Few_shots_miss_on_a_far_network_with_or_without_links()
     {
         var report = Run("--games shooter --cheaters honest", seeds: 80);
@@ -172,14 +172,39 @@ public sealed class CheatsTests
         Assert.StartsWith(expected, error, StringComparison.Ordinal);
     }
 
-    private static void AssertLawful(CheatsReport report) =>
-        Check(report, report is { HonestSanctioned: 0, HonestDesynchronized: 0, TriggersMissed: 0 });
+    private static void RunAllCheaters(string game) =>
+        Assert.All(Run($"--games {game}", CheatPin.Seeds).Rows, AssertPinned);
+
+    private static void AssertPinned(CheatRow row)
+    {
+        var pin = CheatPin
+            .Best.Concat(CheatPin.Others)
+            .SingleOrDefault(pin =>
+                (pin.Cheater, pin.Game, pin.Links == "on") == (row.Cheater, row.Game, row.HasLinks)
+            );
+        // The means of so few seeds are noisy, so without a pin only a statistically significant gain fails.
+        var hasGrown = pin is null
+            ? row.Gain.Low > 1.02 || row.HeadStartMs > 30
+            : row.Gain.Mean > pin.Gain || row.HeadStartMs > pin.HeadStartMs;
+        Assert.False(
+            hasGrown,
+            $"{row}\nexceeds {pin?.ToString() ?? "what needs no pin"}. See docs/internals/cheats.md."
+        );
+    }
 
     private static void Check(CheatsReport report, bool holds) => Assert.True(holds, report.ToString());
 
+    /// <summary>Plays the matches, and checks before anything else that no honest player was punished.</summary>
     private static CheatsReport Run(string arguments, int seeds)
     {
         Assert.True(CheatsSettings.TryParse(arguments.Split(' '), out var settings, out var error), error);
-        return CheatsResult.Sum([.. Enumerable.Range(1, seeds).Select(seed => settings.Run((ulong)seed))]);
+        var results = new CheatsResult[seeds];
+        Parallel.For(0, seeds, new() { MaxDegreeOfParallelism = Environment.ProcessorCount }, i =>
+            results[i] = settings.Run((ulong)i + 1)
+        );
+        var report = CheatsResult.Sum(results);
+        Check(report, report is { HonestSanctioned: 0, HonestDesynchronized: 0, HonestPausesNear: 0 });
+        Check(report, report.TriggersMissed == 0);
+        return report;
     }
 }
