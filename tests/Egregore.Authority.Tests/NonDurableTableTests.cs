@@ -31,7 +31,7 @@ public sealed partial class NonDurableTableTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Suite", "Full")]
+    [Trait("Suite", "Soak")]
     public void A_hundred_monsters_at_20_Hz_write_less_than_1_MB_in_an_hour()
     {
         var ada = _world.Join("Ada");

@@ -23,11 +23,11 @@ public sealed partial class RestartTests
         CheckRuns(seed, runs: 5, room, takesSnapshots);
 
     [Theory]
-    [Trait("Suite", "Full")]
-    [InlineData(3, null, true)]
-    [InlineData(4, "room", false)]
-    public void Many_more_random_runs_leave_the_same_state(ulong seed, string? room, bool takesSnapshots) =>
-        CheckRuns(seed, runs: 50, room, takesSnapshots);
+    [Trait("Suite", "Soak")]
+    [InlineData(null, true)]
+    [InlineData("room", false)]
+    public void Many_more_random_runs_leave_the_same_state(string? room, bool takesSnapshots) =>
+        CheckRuns((ulong)Soak.Seed, runs: 50, room, takesSnapshots);
 
     [Theory]
     [InlineData(null, true)]

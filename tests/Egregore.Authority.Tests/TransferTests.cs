@@ -21,12 +21,9 @@ public sealed class TransferTests(ITestOutputHelper output)
     public void Transfers_are_neither_lost_nor_duplicated_by_kills() => Run(seed: 1, transfers: 400);
 
     [Fact]
-    [Trait("Suite", "Full")]
-    public void Ten_thousand_transfers_are_neither_lost_nor_duplicated()
-    {
-        for (var seed = 2ul; seed < 7; seed++)
-            Run(seed, transfers: 2_000);
-    }
+    [Trait("Suite", "Soak")]
+    public void Ten_thousand_transfers_are_neither_lost_nor_duplicated() =>
+        Soak.ForSeeds(5, seed => Run((ulong)seed, transfers: 2_000));
 
     private void Run(ulong seed, int transfers)
     {

@@ -129,6 +129,7 @@ public sealed class CrowdTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void A_query_finds_more_than_256_players_and_the_nearest_first()
     {
         var world = new TestWorld<Plaza>(options: new() { Server = new() { DirectLinks = false } });

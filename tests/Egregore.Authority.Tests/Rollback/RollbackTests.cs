@@ -34,13 +34,14 @@ public sealed class RollbackTests
     }
 
     [Fact]
-    public void Matches_survive_loss_stalls_reloads_and_kills() => PlayMatches(count: 5);
+    public void Matches_survive_loss_stalls_reloads_and_kills() => Assert.All([1, 2, 3, 4, 5], PlayMatch);
+
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public void A_thousand_matches_survive_loss_stalls_reloads_and_kills() => Soak.ForSeeds(1_000, PlayMatch);
 
     [Fact]
     [Trait("Suite", "Full")]
-    public void A_thousand_matches_survive_loss_stalls_reloads_and_kills() => PlayMatches(count: 1_000);
-
-    [Fact]
     public void Sixteen_players_link_to_each_other()
     {
         var world = Rink.Start();
@@ -68,48 +69,45 @@ public sealed class RollbackTests
         Assert.Equal(Peer.NeighbourPath.Direct, Assert.Single(bob.ClientCore.Neighbours).Path);
     }
 
-    private static void PlayMatches(int count)
+    private static void PlayMatch(int seed)
     {
-        for (var seed = 1; seed <= count; seed++)
+        var world = Rink.Start(() => new Rink { PrizeTicks = 50 }, Bad, (ulong)seed);
+        for (var i = 0; i < 3; i++)
+            world.Join($"Player {i}");
+        for (var round = 0; round < 4; round++)
         {
-            var world = Rink.Start(() => new Rink { PrizeTicks = 50 }, Bad, (ulong)seed);
-            for (var i = 0; i < 3; i++)
-                world.Join($"Player {i}");
-            for (var round = 0; round < 4; round++)
+            Play(world, seconds: 2);
+            var player = world.Players[world.Random.Next(3)];
+            switch (world.Random.Next(4))
             {
-                Play(world, seconds: 2);
-                var player = world.Players[world.Random.Next(3)];
-                switch (world.Random.Next(4))
-                {
-                    case 0:
-                        player.Reload();
-                        break;
-                    case 1:
-                        world.Restart();
-                        break;
-                    case 2:
-                        player.IsOffline = true;
-                        Play(world, world.Random.Next(6));
-                        player.IsOffline = false;
-                        break;
-                    default:
-                        player.FrameMs = 1_500;
-                        Play(world, seconds: 3);
-                        player.FrameMs = 1_000.0 / 60;
-                        break;
-                }
-
-                world.AdvanceUntil(() => world.Players.All(one => one.IsConnected), secondsMax: 60);
+                case 0:
+                    player.Reload();
+                    break;
+                case 1:
+                    world.Restart();
+                    break;
+                case 2:
+                    player.IsOffline = true;
+                    Play(world, world.Random.Next(6));
+                    player.IsOffline = false;
+                    break;
+                default:
+                    player.FrameMs = 1_500;
+                    Play(world, seconds: 3);
+                    player.FrameMs = 1_000.0 / 60;
+                    break;
             }
 
-            AssertAgree(world);
-            var replay = world.LoadReplay(world.Players[0].FetchReplay());
-            replay.Advance(seconds: 1_000);
-            Assert.Equal(world.Rows<Rink.Mark>(), replay.Rows<Rink.Mark>());
-            // Each prize was paid once, whichever ticks a kill has lost.
-            world.AdvanceUntil(() => PuckOf(world).Ticks % 50 == 25);
-            Assert.Equal(PuckOf(world).Ticks / 50, world.Rows<Rink.Prize>()[0].Paid);
+            world.AdvanceUntil(() => world.Players.All(one => one.IsConnected), secondsMax: 60);
         }
+
+        AssertAgree(world);
+        var replay = world.LoadReplay(world.Players[0].FetchReplay());
+        replay.Advance(seconds: 1_000);
+        Assert.Equal(world.Rows<Rink.Mark>(), replay.Rows<Rink.Mark>());
+        // Each prize was paid once, whichever ticks a kill has lost.
+        world.AdvanceUntil(() => PuckOf(world).Ticks % 50 == 25);
+        Assert.Equal(PuckOf(world).Ticks / 50, world.Rows<Rink.Prize>()[0].Paid);
     }
 
     [Fact]

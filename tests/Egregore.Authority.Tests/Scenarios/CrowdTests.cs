@@ -6,7 +6,7 @@ namespace Egregore.Scenarios.Tests;
 public sealed class CrowdTests
 {
     [Fact]
-    [Trait("Suite", "Full")]
+    [Trait("Suite", "Soak")]
     public void A_thousand_peers_run_too()
     {
         var report = SimulationRunner.Run(

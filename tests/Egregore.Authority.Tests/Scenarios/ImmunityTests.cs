@@ -31,10 +31,15 @@ public sealed class ImmunityTests
         RunEachKind(EachKind with { TickRateHz = tickRateHz });
 
     [Theory]
-    [Trait("Suite", "Full")]
+    [Trait("Suite", "Soak")]
     [InlineData(10)]
-    [InlineData(20)]
     [InlineData(60)]
+    public void A_third_of_liars_fails_at_other_tick_rates_too(int tickRateHz) =>
+        Only_cheaters_are_caught_although_a_third_of_the_voting_weight_lies(tickRateHz);
+
+    [Theory]
+    [Trait("Suite", "Full")]
+    [InlineData(20)]
     public void Only_cheaters_are_caught_although_a_third_of_the_voting_weight_lies(int tickRateHz)
     {
         var report = Run(
@@ -66,10 +71,11 @@ public sealed class ImmunityTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void Bad_links_cause_no_false_convictions() => RunOnTheWorstLinks(tickRateHz: 60, seconds: 30);
 
     [Theory]
-    [Trait("Suite", "Full")]
+    [Trait("Suite", "Soak")]
     [InlineData(10)]
     [InlineData(20)]
     [InlineData(60)]
@@ -93,6 +99,7 @@ public sealed class ImmunityTests
         );
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void The_same_seed_gives_the_same_report()
     {
         var settings = new ImmunitySettings { Peers = 20, Seconds = 22 };

@@ -29,7 +29,7 @@ public sealed class ScenarioTests
     public void Gossip_survives_messages_that_links_drop() => Run(Small with { Loss = 0, Drop = 0.02 });
 
     [Theory]
-    [Trait("Suite", "Full")]
+    [Trait("Suite", "Soak")]
     [InlineData(1, 0, 0, SimulationRunner.P99MaxMs)]
     [InlineData(2, 0, 0.02, SimulationRunner.P99WithLossMaxMs)]
     [InlineData(3, 0.02, 0, SimulationRunner.P99WithLossMaxMs)]
@@ -50,7 +50,7 @@ public sealed class ScenarioTests
     }
 
     [Fact]
-    [Trait("Suite", "Full")]
+    [Trait("Suite", "Soak")]
     public void Gossip_meets_its_targets_over_two_hundred_seeds()
     {
         var failed = Enumerable
@@ -66,7 +66,7 @@ public sealed class ScenarioTests
     }
 
     [Theory]
-    [Trait("Suite", "Full")]
+    [Trait("Suite", "Soak")]
     [InlineData(Scenario.Partition)]
     [InlineData(Scenario.Churn)]
     [InlineData(Scenario.Latency)]

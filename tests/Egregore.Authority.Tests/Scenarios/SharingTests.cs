@@ -28,7 +28,7 @@ public sealed class SharingTests
     public void A_third_of_liars_gets_nothing_accepted_and_blocks_nothing() => RunWithLiars(runs: 1);
 
     [Fact]
-    [Trait("Suite", "Full")]
+    [Trait("Suite", "Soak")]
     public void A_third_of_liars_fails_with_other_seeds_too() => RunWithLiars(runs: 3);
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class SharingTests
         RunWithRoles(peers: 20, seeks: 4, specialists: 0.1);
 
     [Fact]
-    [Trait("Suite", "Full")]
+    [Trait("Suite", "Soak")]
     public void In_a_large_network_super_peers_take_most_of_the_hash_tables_load()
     {
         var (peer, superPeer) = RunWithRoles(peers: 300, seeks: 40, specialists: 0.5);

@@ -16,12 +16,17 @@ public sealed class WorkTests
     };
 
     [Theory]
-    [InlineData(1)]
+    [Trait("Suite", "Soak")]
     // With this seed, a helper that stalled or had just joined once got 1.5 times its share.
     [InlineData(19)]
     [InlineData(149)]
     [InlineData(179)]
+    public void Work_completes_with_the_seeds_that_once_failed(ulong seed) =>
+        Work_completes_although_a_third_of_a_thousand_helpers_lie_or_stall(seed);
+
+    [Theory]
     [Trait("Suite", "Full")]
+    [InlineData(1)]
     public void Work_completes_although_a_third_of_a_thousand_helpers_lie_or_stall(ulong seed)
     {
         var report = WorkSimulation.Run(new WorkSettings { Seed = seed });

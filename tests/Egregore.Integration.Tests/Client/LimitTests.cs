@@ -89,7 +89,7 @@ public sealed class LimitTests
 
     // At the server's send rate, these rows take longer than the join's timeout of 20 s.
     [Fact]
-    [Trait("Suite", "Full")]
+    [Trait("Suite", "Soak")]
     public async Task A_million_rows_arrive()
     {
         var game = new Notes(1, 1_000_000);

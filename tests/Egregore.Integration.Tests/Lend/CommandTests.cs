@@ -7,6 +7,7 @@ using Egregore.Wire;
 namespace Egregore.Lend.Tests;
 
 /// <summary>Runs the real program as a user or a service would, from its arguments to its exit code.</summary>
+[Trait("Suite", "Full")]
 public sealed class CommandTests
 {
     private const string ApiKey = "key-that-is-never-printed";

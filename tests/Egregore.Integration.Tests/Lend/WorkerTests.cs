@@ -9,6 +9,7 @@ using Egregore.Work;
 namespace Egregore.Lend.Tests;
 
 /// <summary>Real worker processes that hang, are killed, or ask for more memory than is available.</summary>
+[Trait("Suite", "Full")]
 public sealed class WorkerTests
 {
     [Fact]
@@ -33,7 +34,6 @@ public sealed class WorkerTests
     }
 
     [Fact]
-    [Trait("Suite", "Full")]
     public async Task A_task_that_times_out_is_abandoned_and_its_worker_is_restarted()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();

@@ -122,6 +122,7 @@ public sealed partial class PageTypesTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void Pages_see_what_modules_declare()
     {
         var types = PageTypes.Write(new Diary());

@@ -12,8 +12,8 @@ namespace Egregore.Server.Tests;
 /// Measures the CPU time of each route for a request without an API key, and compares it with what the route charges.
 /// The output lists both. The test's own client is included in each measurement.
 /// </summary>
-[Trait("Suite", "Full")]
 [Collection(nameof(Alone))]
+[Trait("Suite", "Soak")]
 public sealed class RouteCostTests(ITestOutputHelper output)
 {
     private const int Rounds = 5;

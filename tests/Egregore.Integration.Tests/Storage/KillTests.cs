@@ -8,6 +8,7 @@ namespace Egregore.Storage.Tests;
 public sealed class KillTests
 {
     [Fact]
+    [Trait("Suite", "Full")]
     public void A_kill_at_any_instant_loses_nothing_acknowledged_and_runs_nothing_twice()
     {
         using var journal = new Journal();

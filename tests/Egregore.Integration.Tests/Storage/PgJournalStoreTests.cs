@@ -7,6 +7,7 @@ using Npgsql;
 
 namespace Egregore.Storage.Tests;
 
+[Trait("Suite", "Full")]
 public sealed class PgJournalStoreTests(Postgres postgres) : JournalStoreTests, IClassFixture<Postgres>, IDisposable
 {
     private readonly ClusterOptions _options = new() { Database = postgres.Database, NodeUrl = "http://node" };
@@ -34,8 +35,15 @@ public sealed class PgJournalStoreTests(Postgres postgres) : JournalStoreTests, 
     }
 
     [Fact]
-    [Trait("Suite", "Full")]
-    public void A_takeover_ends_the_session_of_an_owner_that_was_stopped_in_the_middle_of_a_write()
+    public void A_takeover_ends_the_session_of_an_owner_that_was_stopped_in_the_middle_of_a_write() =>
+        TakeOverFromStoppedOwner();
+
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public void A_takeover_waits_only_briefly_for_a_stopped_owner() =>
+        Assert.InRange(TakeOverFromStoppedOwner().TotalSeconds, 0.4, 4);
+
+    private TimeSpan TakeOverFromStoppedOwner()
     {
         using var before = Open();
         using var stopped = _data.OpenConnection();
@@ -43,9 +51,10 @@ public sealed class PgJournalStoreTests(Postgres postgres) : JournalStoreTests, 
         Run("SELECT 1 FROM world WHERE name = $1 FOR SHARE", stopped);
         var started = Stopwatch.GetTimestamp();
         using var now = Open();
-        Assert.InRange(Stopwatch.GetElapsedTime(started).TotalSeconds, 0.4, 4);
+        var took = Stopwatch.GetElapsedTime(started);
         now.Append(1, [1]);
         AssertTaken(() => before.Append(1, [2]));
+        return took;
     }
 
     [Fact]

@@ -25,15 +25,20 @@ public sealed class GeneratorTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public void Generated_assets_are_valid(AssetDataType kind)
+    public void Generated_assets_are_valid(AssetDataType kind) =>
+        Assert.All(Enumerable.Range(0, 100), seed => AssertValid(kind, seed));
+
+    [Theory]
+    [Trait("Suite", "Soak")]
+    [MemberData(nameof(Kinds))]
+    public void Many_more_generated_assets_are_valid(AssetDataType kind) =>
+        Soak.ForSeeds(Assets, seed => AssertValid(kind, seed));
+
+    private static void AssertValid(AssetDataType kind, int seed)
     {
-        // MapTests make more maps.
-        for (var seed = 0; seed < (kind == AssetDataType.Map ? Assets / 10 : Assets); seed++)
-        {
-            var generated = ContentGenerator.Make(Recipe(kind, seed));
-            Assert.Null(ContentValidator.Check(generated.ToArray(), out var read));
-            Assert.Equal(generated, read);
-        }
+        var generated = ContentGenerator.Make(Recipe(kind, seed));
+        Assert.Null(ContentValidator.Check(generated.ToArray(), out var read));
+        Assert.Equal(generated, read);
     }
 
     [Theory]

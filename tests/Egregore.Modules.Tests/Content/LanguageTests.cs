@@ -78,7 +78,7 @@ public sealed class LanguageTests
     }
 
     [Fact]
-    [Trait("Suite", "Full")]
+    [Trait("Suite", "Soak")]
     public void Any_text_is_checked_quickly()
     {
         string[] pieces =

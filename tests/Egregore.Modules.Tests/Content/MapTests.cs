@@ -39,23 +39,26 @@ public sealed class MapTests
     }
 
     [Fact]
-    public void A_thousand_maps_follow_the_rules_and_have_something_to_see()
+    public void Maps_follow_the_rules_and_have_something_to_see() => Assert.All(Enumerable.Range(0, 120), CheckMap);
+
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public void A_thousand_other_maps_do_too() => Soak.ForSeeds(1_000, CheckMap);
+
+    private static void CheckMap(int seed)
     {
-        for (ulong seed = 0; seed < 1_000; seed++)
+        var recipe = new Recipe(AssetDataType.Map, (ulong)seed)
         {
-            var recipe = new Recipe(AssetDataType.Map, seed)
-            {
-                Theme = ContentGenerator.Themes[(int)(seed % 6)],
-                Wanted = [Sizes[seed % 5 % 3]],
-            };
-            var asset = ContentGenerator.Make(recipe);
-            Assert.Equal(recipe.Theme, asset.Theme);
-            var map = Assert.IsType<Map>(asset.Data.Value);
-            Assert.Null(MapRules.Check(map));
-            Assert.Contains((byte)Tile.Treasure, map.Tiles.ToArray());
-            var ground = map.Tiles.ToArray().Count(tile => MapRules.IsWalkable((Tile)tile));
-            Assert.InRange(ground, map.Tiles.Length / 5, map.Tiles.Length * 9 / 10);
-        }
+            Theme = ContentGenerator.Themes[seed % 6],
+            Wanted = [Sizes[seed % 5 % 3]],
+        };
+        var asset = ContentGenerator.Make(recipe);
+        Assert.Equal(recipe.Theme, asset.Theme);
+        var map = Assert.IsType<Map>(asset.Data.Value);
+        Assert.Null(MapRules.Check(map));
+        Assert.Contains((byte)Tile.Treasure, map.Tiles.ToArray());
+        var ground = map.Tiles.ToArray().Count(tile => MapRules.IsWalkable((Tile)tile));
+        Assert.InRange(ground, map.Tiles.Length / 5, map.Tiles.Length * 9 / 10);
     }
 
     [Fact]

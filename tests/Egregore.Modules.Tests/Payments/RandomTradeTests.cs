@@ -18,10 +18,18 @@ public sealed class RandomTradeTests : PaymentTest
     private readonly List<Order> _orders = [];
     private Random _random = null!;
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 100)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(Soak.Seed, 100)];
 
     [Theory]
+    [Trait("Suite", "Soak")]
     [MemberData(nameof(Seeds))]
+    public Task The_books_are_valid_with_many_seeds(int seed) =>
+        The_books_are_valid_and_the_upkeep_runs_after_every_step(seed);
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
     public async Task The_books_are_valid_and_the_upkeep_runs_after_every_step(int seed)
     {
         _random = new(seed);

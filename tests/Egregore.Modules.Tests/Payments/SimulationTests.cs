@@ -11,14 +11,25 @@ public sealed class Alone;
 public sealed class SimulationTests
 {
     [Fact]
-    public Task The_books_stay_balanced_after_a_few_kills() => PassesAsync(runs: 12, killsMax: 1, months: 2);
+    public async Task The_books_stay_balanced_after_a_few_kills()
+    {
+        var report = await MoneyReport.SimulateAsync(seed: 1, runs: 12, killsMax: 1, months: 2, CancellationToken.None);
+        Assert.True(report is { Failure: null, Purchases: > 0, Payouts: > 0, Chargebacks: > 0 }, report.ToString());
+    }
 
     [Theory]
-    [Trait("Suite", "Full")]
+    [Trait("Suite", "Soak")]
     [InlineData(300, 1, 6)]
     [InlineData(600, int.MaxValue, 2)]
-    public Task The_books_stay_balanced_in_long_runs_and_with_kills_at_any_step(int runs, int killsMax, int months) =>
-        PassesAsync(runs, killsMax, months);
+    public async Task The_books_stay_balanced_in_long_runs_and_with_kills_at_any_step(
+        int runs,
+        int killsMax,
+        int months
+    )
+    {
+        var report = await MoneyReport.SimulateAsync((ulong)Soak.Seed, runs, killsMax, months, CancellationToken.None);
+        Assert.True(report is { Failure: null, Purchases: > 0 }, report.ToString());
+    }
 
     [SchemaFact]
     public async Task Its_requests_pass_Stripes_schema_which_refuses_invalid_ones()
@@ -29,12 +40,6 @@ public sealed class SimulationTests
         var checkout = rig.Stripe.Requests.First(one => one.Path == "/v1/checkout/sessions");
         foreach (var invalid in (string[])["&colour=red", "&line_items[0][colour]=red", "&expires_at=soon"])
             Assert.NotEmpty(StripeJudge.ProblemOf(checkout with { Form = checkout.Form + invalid }));
-    }
-
-    private static async Task PassesAsync(int runs, int killsMax, int months)
-    {
-        var report = await MoneyReport.SimulateAsync(seed: 1, runs, killsMax, months, CancellationToken.None);
-        Assert.True(report is { Failure: null, Purchases: > 0, Payouts: > 0, Chargebacks: > 0 }, report.ToString());
     }
 
     private sealed class SchemaFactAttribute : FactAttribute

@@ -75,6 +75,7 @@ public sealed class CharacterTests
     }
 
     [Theory]
+    [Trait("Suite", "Full")]
     [InlineData(10)]
     [InlineData(30)]
     public void No_random_body_presses_it_out_of_a_closed_room(int tickRateHz)
@@ -142,6 +143,7 @@ public sealed class CharacterTests
     }
 
     [Theory]
+    [Trait("Suite", "Full")]
     [InlineData(60, 60)]
     [InlineData(80, 10)]
     [InlineData(120, 10)]
@@ -235,9 +237,9 @@ public sealed class CharacterTests
     }
 
     [Theory]
+    [Trait("Suite", "Soak")]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Suite", "Full")]
     public void In_100000_random_steps_it_neither_leaves_the_level_nor_climbs_a_wall(bool isMesh)
     {
         // A room of 16 by 16 units, with walls of 4 units. No obstacle is high enough to jump from it to 3 units.
@@ -495,6 +497,7 @@ public sealed class CharacterTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void With_loss_and_rollbacks_all_clients_agree_and_so_do_a_late_one_and_a_restart()
     {
         var world = Start(Netcode.Rollback, Open, latencyMs: 60);

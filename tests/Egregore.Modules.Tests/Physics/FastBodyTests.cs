@@ -8,6 +8,7 @@ namespace Egregore.Physics.Tests;
 public sealed class FastBodyTests
 {
     [Theory]
+    [Trait("Suite", "Full")]
     [InlineData(false, 0.1, 15, BodyShape.Sphere, 0.2, 15)]
     [InlineData(false, 0.1, 30, BodyShape.Box, 0.3, 12)]
     [InlineData(false, 0.1, 60, BodyShape.Box, 0.5, 20)]

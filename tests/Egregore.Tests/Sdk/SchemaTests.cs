@@ -13,6 +13,7 @@ public sealed class SchemaTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void Flatc_reads_the_rows_and_writes_them()
     {
         using var flatc = new Flatc(SchemaFile(Everything.Schema));
@@ -33,6 +34,7 @@ public sealed class SchemaTests : IDisposable
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void Flatc_writes_arguments()
     {
         using var flatc = new Flatc(SchemaFile(CoinRush.Schema));

@@ -6,7 +6,6 @@ namespace Egregore.World.Tests;
 public sealed class UndoTests
 {
     private const int UndoTicks = 16;
-    private const int Ticks = 400;
 
     public static TheoryData<Type> Samples =>
         [
@@ -21,26 +20,32 @@ public sealed class UndoTests
 
     [Theory]
     [MemberData(nameof(Samples))]
-    public void Repeated_ticks_have_the_hashes_of_a_straight_run(Type sample)
-    {
-        for (var seed = 1; seed <= 3; seed++)
-        {
-            var (straight, repeated) = (new Run(sample, seed), new Run(sample, seed));
-            var hashes = Enumerable.Range(0, Ticks).Select(_ => straight.Step()).ToArray();
-            Assert.InRange(straight.RowsWritten, 20, int.MaxValue);
+    public void Repeated_ticks_have_the_hashes_of_a_straight_run(Type sample) =>
+        Compare(sample, seed: 1, ticksMax: 150);
 
-            var random = new Random(seed);
-            for (var (done, newest) = (0, 0); done < Ticks; )
-            {
-                Assert.Equal(hashes[done], repeated.Step());
-                newest = Math.Max(newest, ++done);
-                var undoable = Math.Min(done - 1, UndoTicks - (newest - done));
-                if (undoable == 0 || random.Next(12) != 0)
-                    continue;
-                var ticks = random.Next(1, undoable + 1);
-                done -= ticks;
-                Assert.Equal(hashes[done - 1], repeated.Undo(ticks));
-            }
+    [Theory]
+    [Trait("Suite", "Soak")]
+    [MemberData(nameof(Samples))]
+    public void Longer_runs_with_other_seeds_have_them_too(Type sample) =>
+        Soak.ForSeeds(3, seed => Compare(sample, seed, ticksMax: 400));
+
+    private static void Compare(Type sample, int seed, int ticksMax)
+    {
+        var (straight, repeated) = (new Run(sample, seed), new Run(sample, seed));
+        var hashes = Enumerable.Range(0, ticksMax).Select(_ => straight.Step()).ToArray();
+        Assert.InRange(straight.RowsWritten, 20, int.MaxValue);
+
+        var random = new Random(seed);
+        for (var (done, newest) = (0, 0); done < ticksMax; )
+        {
+            Assert.Equal(hashes[done], repeated.Step());
+            newest = Math.Max(newest, ++done);
+            var undoable = Math.Min(done - 1, UndoTicks - (newest - done));
+            if (undoable == 0 || random.Next(12) != 0)
+                continue;
+            var ticks = random.Next(1, undoable + 1);
+            done -= ticks;
+            Assert.Equal(hashes[done - 1], repeated.Undo(ticks));
         }
     }
 

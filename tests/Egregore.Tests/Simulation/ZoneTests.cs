@@ -56,25 +56,22 @@ public sealed partial class ZoneTests
     }
 
     [Theory]
-    [Trait("Suite", "Full")]
+    [Trait("Suite", "Soak")]
     [InlineData(20, false)]
     [InlineData(10, true)]
     public void Nothing_is_lost_or_duplicated_with_many_seeds(int seeds, bool splits) =>
-        Nothing_is_lost_or_duplicated(seeds, splits);
+        Soak.ForSeeds(seeds, seed => Nothing_is_lost_or_duplicated(seed, splits));
 
     [Theory]
-    [InlineData(3, false)]
+    [InlineData(1, false)]
     [InlineData(2, true)]
-    public void Nothing_is_lost_or_duplicated(int seeds, bool splits)
+    public void Nothing_is_lost_or_duplicated(int seed, bool splits)
     {
-        for (ulong seed = 1; seed <= (ulong)seeds; seed++)
-        {
-            var cluster = new ZoneCluster(seed, splits);
-            for (var step = 0; step < 2_000; step++)
-                cluster.Step();
-            cluster.Settle();
-            cluster.Check();
-        }
+        var cluster = new ZoneCluster((ulong)seed, splits);
+        for (var step = 0; step < 2_000; step++)
+            cluster.Step();
+        cluster.Settle();
+        cluster.Check();
     }
 
     /// <summary>Coins lie in three zones in a row, for players to take. Each is polished once, later.</summary>

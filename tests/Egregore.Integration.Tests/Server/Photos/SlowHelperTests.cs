@@ -15,6 +15,7 @@ public sealed class SlowHelperTests
 {
     // A tile takes this helper about 3 s and 12 s. Its first deadline is 6 s.
     [Theory]
+    [Trait("Suite", "Full")]
     [InlineData(200)]
     [InlineData(800)]
     public void A_photo_with_one_slow_helper_finishes(int slowdown)

@@ -80,7 +80,7 @@ public sealed class PollLoopTests : IDisposable
     }
 
     [Fact]
-    [Trait("Suite", "Full")]
+    [Trait("Suite", "Soak")]
     public async Task The_prompt_loop_does_not_wait_for_other_connections()
     {
         var (client, connection) = await ConnectAsync();

@@ -157,6 +157,7 @@ public sealed class GossipTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void The_cache_of_ids_is_bounded_and_a_later_replay_is_too_old()
     {
         var first = Publish(Body);

@@ -77,6 +77,7 @@ public sealed class NameTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void Schemas_of_difficult_names_are_judged_as_flatc_judges_them()
     {
         using var flatc = new Flatc("everything.fbs");

@@ -9,10 +9,6 @@ public sealed record FuzzReport(int Inputs, int Envelopes, int Payloads, SortedD
 /// A fuzz target that handles mutated messages as a host handles bytes from a peer. It decodes each input as an
 /// envelope, lowers its TTL, reads its payload or batch, and writes its canonical bytes. Any exception is a failure.
 /// </summary>
-/// <remarks>
-/// The smoke test takes 20,000 inputs; set <c>EGREGORE_FUZZ_INPUTS</c> for a longer run, and <c>EGREGORE_FUZZ_SEED</c>
-/// for different inputs.
-/// </remarks>
 public static class EnvelopeFuzz
 {
     private static readonly SortedDictionary<Kind, Specimen> Payloads = new(

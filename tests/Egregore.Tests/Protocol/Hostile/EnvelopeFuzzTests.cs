@@ -1,4 +1,3 @@
-using System.Globalization;
 using Xunit.Abstractions;
 
 namespace Egregore.Wire.Tests.Hostile;
@@ -6,10 +5,14 @@ namespace Egregore.Wire.Tests.Hostile;
 public sealed class EnvelopeFuzzTests(ITestOutputHelper output)
 {
     [Fact]
-    public void Damaged_messages_never_throw()
+    public void Damaged_messages_never_throw() => Fuzz(count: 20_000, seed: 1);
+
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public void Many_more_damaged_messages_never_throw() => Fuzz(count: 500_000, Soak.Seed);
+
+    private void Fuzz(int count, int seed)
     {
-        var count = Setting("EGREGORE_FUZZ_INPUTS", 20_000);
-        var seed = Setting("EGREGORE_FUZZ_SEED", 1);
         var report = EnvelopeFuzz.Run(count, seed);
         output.WriteLine(
             $"{report.Inputs} inputs, {report.Envelopes} sound envelopes, {report.Payloads} sound payloads"
@@ -23,9 +26,4 @@ public sealed class EnvelopeFuzzTests(ITestOutputHelper output)
         Assert.InRange(report.Payloads, count / 20, count);
         Assert.True(report.Refused.Count >= 8, string.Join(", ", report.Refused.Keys));
     }
-
-    private static int Setting(string name, int otherwise) =>
-        Environment.GetEnvironmentVariable(name) is { Length: > 0 } text
-            ? int.Parse(text, CultureInfo.InvariantCulture)
-            : otherwise;
 }

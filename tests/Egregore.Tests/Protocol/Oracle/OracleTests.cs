@@ -9,6 +9,7 @@ namespace Egregore.Wire.Tests.Oracle;
 /// Checks against flatc in both directions: it prints our buffers as expected, and we read its buffers as the same
 /// values.
 /// </summary>
+[Trait("Suite", "Full")]
 public sealed class OracleTests
 {
     private const int ValuesPerTable = 40;
