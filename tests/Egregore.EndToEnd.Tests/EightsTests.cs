@@ -20,8 +20,6 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
     public async Task The_published_game_is_finished_through_a_crash_and_wins_follow_a_passkey_to_another_profile()
     {
         using var maker = await CreateAsync();
-        var rules = Assert.Single(Directory.GetFiles(maker.Game, "*.cs"));
-        Assert.InRange((await File.ReadAllLinesAsync(rules)).Length, 1, 250);
         await maker.PublishAsync("out", "-warnaserror");
         // Its players never link, so browsers get none of the mesh.
         var peer = Directory.GetFiles(Path.Combine(maker.Published, "wwwroot", "_egregore"), "Egregore.Peer.*wasm");

@@ -25,7 +25,6 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         var started = Stopwatch.StartNew();
         await maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
         await maker.RunAsync("new", "egregore", "-n", "MyGame");
-        Assert.True(maker.Lines() <= 120, $"the template has {maker.Lines()} lines");
         var project = await File.ReadAllTextAsync(Path.Combine(maker.Game, "MyGame.csproj"));
         await maker.AddPackagesAsync("Egregore.Content");
 

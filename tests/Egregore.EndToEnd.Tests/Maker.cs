@@ -64,13 +64,6 @@ internal sealed class Maker : IDisposable
             ? package
             : throw new InvalidOperationException("there are no packages: run ./pack first");
 
-    /// <summary>The game's lines, without its tests and the files for editors and coding assistants.</summary>
-    public int Lines() =>
-        LinesIn(Game)
-        - LinesIn(Path.Combine(Game, "tests"))
-        - LinesIn(Path.Combine(Game, "Properties"))
-        - File.ReadLines(Path.Combine(Game, "AGENTS.md")).Count();
-
     /// <summary>Creates the game from the template, and adds packages to it.</summary>
     public async Task NewGameAsync(params string[] packages)
     {
@@ -239,7 +232,4 @@ internal sealed class Maker : IDisposable
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
-
-    private static int LinesIn(string folder) =>
-        Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories).Sum(file => File.ReadLines(file).Count());
 }
