@@ -156,8 +156,7 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
     private static async Task<Maker> CreateAsync()
     {
         var maker = new Maker();
-        await maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
-        await maker.RunAsync("new", "egregore-eights", "-n", "MyGame");
+        await maker.NewFromTemplateAsync("egregore-eights");
         return maker;
     }
 

@@ -23,8 +23,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         var change = Regex.Match(page, "change `(.+?)` to `(.+?)`").Groups;
         using var maker = new Maker();
         var started = Stopwatch.StartNew();
-        await maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
-        await maker.RunAsync("new", "egregore", "-n", "MyGame");
+        await maker.NewGameAsync();
         var project = await File.ReadAllTextAsync(Path.Combine(maker.Game, "MyGame.csproj"));
         await maker.AddPackagesAsync("Egregore.Content");
 
@@ -102,7 +101,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         await maker.ChangeAsync("MyGame.csproj", _ => project.Replace("net10.0", "net8.0", StringComparison.Ordinal));
         await maker.BuildDesktopAsync();
 
-        // The published game runs without the project and the packages, and both players resume.
+        // The published game runs without the project, and both players resume.
         await maker.PublishAsync("server");
         await maker.BundleAsync();
         using var server = maker.StartPublished("egregore.dll", "serve", "MyGame.dll", "--url", maker.Address);

@@ -86,8 +86,7 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
     {
         // From the packages, and published, so that .NET in the browser is trimmed.
         using var maker = new Maker();
-        await maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
-        await maker.RunAsync("new", "egregore-football", "-n", "MyGame");
+        await maker.NewFromTemplateAsync("egregore-football");
         await maker.RunAsync("test", "MyGame/tests");
         await maker.PublishAsync("out");
         using var server = maker.StartPublished("egregore.dll", "serve", "MyGame.dll", "--url", maker.Address);
@@ -131,20 +130,6 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
         await bob.UntilAsync($"live.timeMs > {endMs + 5_000} && live.isPlaying && live.discs.size === 5");
         Assert.Empty(await ada.EvaluateAsync<string[]>("errors"));
         Assert.Empty(bob.Errors);
-    }
-
-    [Fact]
-    public async Task Compiling_ahead_of_time_without_the_workload_names_what_to_install()
-    {
-        using var maker = new Maker();
-        await maker.NewGameAsync();
-        await maker.RunAsync("publish", "MyGame");
-
-        // The SDK finds no workload in this case, even if the machine has one.
-        maker.Variables["MSBuildEnableWorkloadResolver"] = "false";
-        using var publish = maker.Start("publish", "-p:EgregoreAot=true");
-        Assert.NotEqual(0, await publish.ExitAsync());
-        Assert.Contains("Run `dotnet workload install wasm-tools`", publish.Output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -24,8 +24,7 @@ public sealed class JourneyTests(BrowserFixture browser)
     public async Task A_developer_creates_a_game_from_the_packages_and_two_players_play_it()
     {
         using var maker = new Maker();
-        await maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
-        await maker.RunAsync("new", "egregore", "-n", "MyGame");
+        await maker.NewGameAsync();
         Assert.Contains("data/", await File.ReadAllLinesAsync(Path.Combine(maker.Game, ".gitignore")));
         var page = await File.ReadAllTextAsync(Path.Combine(maker.Game, "wwwroot", "index.html"));
         Assert.Contains("<title>MyGame</title>", page, StringComparison.Ordinal);

@@ -1,14 +1,15 @@
-using System.Net;
-using System.Net.Sockets;
+using Egregore.Bench.Nodes;
 
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>
-/// Simulates a game developer with a folder, the SDK and the packages, but without this checkout or a cache. The SDK's
-/// own NuGet dependencies come from the folder that this checkout's build restored them to.
+/// Simulates a game developer with a folder, the SDK and the packages, but without this checkout. The SDK's own NuGet
+/// dependencies come from the folder that this checkout's build restored them to.
 /// </summary>
 internal sealed class Maker : IDisposable
 {
+    private static readonly Lazy<Task<string>> HomeWithTemplates = new(InstallTemplatesAsync);
+
     private readonly string _folder = Directory.CreateTempSubdirectory("egregore-maker-").FullName;
 
     public Maker()
@@ -27,13 +28,10 @@ internal sealed class Maker : IDisposable
             </configuration>
             """
         );
-        using var socket = new TcpListener(IPAddress.Loopback, 0);
-        socket.Start();
-        Address = $"http://127.0.0.1:{((IPEndPoint)socket.LocalEndpoint).Port}";
     }
 
     /// <summary>The address at which the game is served.</summary>
-    public string Address { get; }
+    public string Address { get; } = $"http://127.0.0.1:{Postgres.FreePort()}";
 
     /// <summary>Environment variables for the commands that <see cref="Start"/> runs.</summary>
     public Dictionary<string, string> Variables { get; } = [];
@@ -51,6 +49,12 @@ internal sealed class Maker : IDisposable
 
     public static string Feed => Path.Combine(ServerProcess.Root(), "artifacts/packages");
 
+    /// <summary>
+    /// The folder for what all makers share, such as NuGet's cache. NuGet never restores a version that it has cached,
+    /// so each run of <c>./pack</c> gets a new one.
+    /// </summary>
+    public static string Shared { get; } = OpenShared();
+
     private static string SdkPackages =>
         Environment.GetEnvironmentVariable("NUGET_PACKAGES")
         ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget/packages");
@@ -67,9 +71,15 @@ internal sealed class Maker : IDisposable
     /// <summary>Creates the game from the template, and adds packages to it.</summary>
     public async Task NewGameAsync(params string[] packages)
     {
-        await RunAsync("new", "install", Package("Egregore.Templates"));
-        await RunAsync("new", "egregore", "-n", Name);
+        await NewFromTemplateAsync("egregore");
         await AddPackagesAsync(packages);
+    }
+
+    /// <summary>Installs the templates, and creates the game from one of them.</summary>
+    public async Task NewFromTemplateAsync(string template)
+    {
+        Copy(new DirectoryInfo(await HomeWithTemplates.Value), Path.Combine(_folder, "home"));
+        await RunAsync("new", template, "-n", Name);
     }
 
     public async Task AddPackagesAsync(params string[] packages)
@@ -84,21 +94,19 @@ internal sealed class Maker : IDisposable
     }
 
     /// <summary>Copies the sources of a sample, without anything that was built.</summary>
-    public void CopySample(string name)
-    {
+    public void CopySample(string name) =>
         Copy(new DirectoryInfo(Path.Combine(ServerProcess.Root(), "samples", name)), Path.Combine(_folder, name));
 
-        void Copy(DirectoryInfo from, string to)
+    private static void Copy(DirectoryInfo from, string to)
+    {
+        Directory.CreateDirectory(to);
+        foreach (var file in from.EnumerateFiles())
+            file.CopyTo(Path.Combine(to, file.Name), overwrite: true);
+        foreach (var folder in from.EnumerateDirectories())
         {
-            Directory.CreateDirectory(to);
-            foreach (var file in from.EnumerateFiles())
-                file.CopyTo(Path.Combine(to, file.Name));
-            foreach (var folder in from.EnumerateDirectories())
-            {
-                var isBuiltPage = folder.Name == "wwwroot" && from.EnumerateDirectories("page").Any();
-                if (folder.Name is not ("bin" or "obj" or "data" or "node_modules") && !isBuiltPage)
-                    Copy(folder, Path.Combine(to, folder.Name));
-            }
+            var isBuiltPage = folder.Name == "wwwroot" && from.EnumerateDirectories("page").Any();
+            if (folder.Name is not ("bin" or "obj" or "data" or "node_modules") && !isBuiltPage)
+                Copy(folder, Path.Combine(to, folder.Name));
         }
     }
 
@@ -121,7 +129,6 @@ internal sealed class Maker : IDisposable
 
         Directory.Move(Path.Combine(Game, folder), Published);
         Directory.Delete(Game, recursive: true);
-        Directory.Delete(Path.Combine(_folder, "packages"), recursive: true);
     }
 
     public MakerCommand StartPublished(params string[] arguments) => new(_folder, Published, arguments);
@@ -232,4 +239,25 @@ internal sealed class Maker : IDisposable
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    private static string OpenShared()
+    {
+        var checkout = ServerProcess.Root().Replace(Path.DirectorySeparatorChar, '-').Replace(':', '-');
+        var all = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), "egregore-makers" + checkout));
+        var current = all.CreateSubdirectory($"{Directory.GetLastWriteTimeUtc(Feed).Ticks}");
+        foreach (var old in all.GetDirectories().Where(folder => folder.Name != current.Name))
+            old.Delete(recursive: true);
+        return current.FullName;
+    }
+
+    private static async Task<string> InstallTemplatesAsync()
+    {
+        using var install = new MakerCommand(
+            Shared,
+            Shared,
+            ["new", "install", Package("Egregore.Templates"), "--force"]
+        );
+        await install.EndsAsync();
+        return Path.Combine(Shared, "home");
+    }
 }

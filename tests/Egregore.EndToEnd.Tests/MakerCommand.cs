@@ -30,7 +30,9 @@ internal sealed class MakerCommand : IDisposable
             RedirectStandardError = true,
         };
         start.Environment["DOTNET_CLI_HOME"] = Path.Combine(home, "home");
-        start.Environment["NUGET_PACKAGES"] = Path.Combine(home, "packages");
+        start.Environment["NUGET_PACKAGES"] = Path.Combine(Maker.Shared, "packages");
+        start.Environment["npm_config_prefer_offline"] = "true";
+        start.Environment["DOTNET_GENERATE_ASPNET_CERTIFICATE"] = "false";
         start.Environment["DOTNET_NOLOGO"] = "1";
         // Builds leave no process behind that would keep the output open.
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";

@@ -118,8 +118,7 @@ public sealed class OnlineTests(BrowserFixture chromium, ITestOutputHelper outpu
 
     private async Task CreateGameAsync()
     {
-        await _maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
-        await _maker.RunAsync("new", "egregore-football", "-n", _maker.Name);
+        await _maker.NewFromTemplateAsync("egregore-football");
         await WriteAsync("Notes.cs", Notes);
         await SetTitleAsync("first");
         using var build = _maker.Start("build", "--disable-build-servers");

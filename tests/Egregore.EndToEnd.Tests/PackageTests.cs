@@ -156,8 +156,7 @@ public sealed class PackageTests
     public async Task A_template_compiles_under_an_awkward_name(string template, string name, string className)
     {
         using var maker = new Maker { Name = name };
-        await maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
-        await maker.RunAsync("new", template, "-n", name);
+        await maker.NewFromTemplateAsync(template);
         Assert.Contains($"class {className} : Game", await File.ReadAllTextAsync($"{maker.Game}/{className}.cs"));
         await maker.RunAsync("build", $"{name}/tests", "-warnaserror");
     }

@@ -179,6 +179,7 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
 
         // Between two publishes only the library changes. The game's assembly stays the same.
         await _maker.RunAsync("publish", "MyGame", "-o", "first");
+        await AssertAotNamesItsWorkloadAsync();
         await _maker.ChangeAsync("../QRCoder/Class1.cs", text =>
             text[..text.LastIndexOf('}')] + "public Class1() => Console.Write(\"rebuilt \"); }"
         );
@@ -188,5 +189,19 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
         await published.WaitForOutputAsync(Listens);
         var inBrowser = Directory.GetFiles(Path.Combine(_maker.Published, "wwwroot", "_egregore"), "QRCoder*.wasm");
         Assert.True(File.ReadAllBytes(inBrowser.Single()).AsSpan().IndexOf(Encoding.Unicode.GetBytes("rebuilt")) >= 0);
+    }
+
+    /// <summary>The output of an earlier publish must not stand in for compiling ahead of time.</summary>
+    private async Task AssertAotNamesItsWorkloadAsync()
+    {
+        // The SDK finds no workload in this case, even if the machine has one.
+        using var publish = new MakerCommand(
+            _maker.Folder,
+            _maker.Game,
+            ["publish", "-p:EgregoreAot=true"],
+            variables: new() { ["MSBuildEnableWorkloadResolver"] = "false" }
+        );
+        Assert.NotEqual(0, await publish.ExitAsync());
+        Assert.Contains("Run `dotnet workload install wasm-tools`", publish.Output, StringComparison.Ordinal);
     }
 }

@@ -13,8 +13,7 @@ public sealed class SkirmishTemplateTests(BrowserFixture browser) : IClassFixtur
     public async Task A_developer_creates_a_shooter_and_players_fight_in_it_and_paint_a_map_for_it()
     {
         using var maker = new Maker();
-        await maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
-        await maker.RunAsync("new", "egregore-skirmish", "-n", "MyGame");
+        await maker.NewFromTemplateAsync("egregore-skirmish");
         Assert.Contains("data/", await File.ReadAllLinesAsync(Path.Combine(maker.Game, ".gitignore")));
         Assert.All(Directory.GetFiles(maker.Game, "*", SearchOption.AllDirectories), file =>
             Assert.DoesNotContain("Skirmish", file + File.ReadAllText(file), StringComparison.OrdinalIgnoreCase)
