@@ -94,7 +94,7 @@ public sealed class AccountTests(BrowserFixture browser) : IClassFixture<Browser
 
         // An attacker who steals the code on its way to the page lacks the key of that device.
         await using var second = await browser.VisitAsync($"{server.Address}/account");
-        var answer = second.Page.WaitForResponseAsync("**/api/account/callback/**", new() { Timeout = 60_000 });
+        var answer = second.Page.WaitForResponseAsync("**/api/account/callback/**");
         await OidcProvider.SignInAsync(second.Page, "text=Sign in with Test", "bob");
         await SeesAsync(second, "#logins", "bob");
         await using var eve = await browser.VisitAsync(

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Plays CoinRush with the arrow keys.</summary>
@@ -37,9 +35,7 @@ internal static class CoinRushPlayer
         await mover.Page.Keyboard.UpAsync(key);
     }
 
-    /// <summary>
-    /// Walks for eight ticks, and returns the speed in units per 20 ticks, which is a second of game time.
-    /// </summary>
+    /// <summary>Walks to and fro, and returns the median speed of its frames, in units per second.</summary>
     public static Task<double> SpeedAsync(Player player) =>
         player
             .EvaluateAsync<double>(
@@ -47,51 +43,42 @@ internal static class CoinRushPlayer
                 (async () => {
                   const world = await {{World}};
                   await world.loadRuntime();
-                  const until = async (isDone) => {
-                    do await new Promise(requestAnimationFrame);
-                    while (!isDone());
-                    return { x: world.me.x, tick: world.figures().tick };
-                  };
-                  // The page presses the key itself: the wall is only a second away.
-                  const [start, code] = [world.me.x, world.me.x < 20 ? 'ArrowRight' : 'ArrowLeft'];
-                  dispatchEvent(new KeyboardEvent('keydown', { code }));
-                  const begin = await until(() => world.me.x !== start);
-                  const end = await until(() => world.figures().tick >= begin.tick + 8);
-                  dispatchEvent(new KeyboardEvent('keyup', { code }));
-                  return (20 * Math.abs(end.x - begin.x)) / (end.tick - begin.tick);
+                  const speeds = [];
+                  for (let code = 'ArrowRight'; speeds.length < 60; ) {
+                    const [x, timeMs] = [world.me.x, world.timeMs];
+                    if (Math.abs(x - 20) > 10) code = x < 20 ? 'ArrowRight' : 'ArrowLeft';
+                    dispatchEvent(new KeyboardEvent('keydown', { code }));
+                    await new Promise(requestAnimationFrame);
+                    dispatchEvent(new KeyboardEvent('keyup', { code }));
+                    if (world.me.x !== x) speeds.push((1000 * Math.abs(world.me.x - x)) / (world.timeMs - timeMs));
+                  }
+                  return speeds.sort((a, b) => a - b)[speeds.length / 2];
                 })()
                 """
             )
-            .WaitAsync(TimeSpan.FromMinutes(1));
+            .WaitAsync(Patience.Time);
 
     /// <summary>Walks to the nearest coin, one key at a time, until there is a score.</summary>
-    public static async Task CollectAsync(Player player)
-    {
-        var held = "";
-        for (var since = Stopwatch.StartNew(); since.Elapsed.TotalSeconds < 60; )
-        {
-            var key = await player.EvaluateAsync<string>(
+    /// <remarks>The page presses the keys itself. Those of the test would come late on a busy machine.</remarks>
+    public static Task CollectAsync(Player player) =>
+        player
+            .Page.EvaluateAsync(
                 $$"""
-                (async () => {
-                  const { me, coins, scores, self } = await {{World}};
-                  if (scores.get(self)) return '';
-                  const far = (coin) => Math.hypot(coin.x - me.x, coin.y - me.y);
-                  const coin = [...coins].sort((a, b) => far(a) - far(b))[0];
-                  const [x, y] = [coin.x - me.x, coin.y - me.y];
-                  if (Math.abs(x) > Math.abs(y)) return x > 0 ? 'ArrowRight' : 'ArrowLeft';
-                  return y > 0 ? 'ArrowDown' : 'ArrowUp';
-                })()
+                async () => {
+                  const world = await {{World}};
+                  const far = (coin) => Math.hypot(coin.x - world.me.x, coin.y - world.me.y);
+                  // A score is only predicted while a call waits for its answer.
+                  while (!world.scores.get(world.self) || world.waiting > 0) {
+                    const [coin] = [...world.coins].sort((a, b) => far(a) - far(b));
+                    const [x, y] = [coin.x - world.me.x, coin.y - world.me.y];
+                    const [across, along] = [x > 0 ? 'ArrowRight' : 'ArrowLeft', y > 0 ? 'ArrowDown' : 'ArrowUp'];
+                    const code = Math.abs(x) > Math.abs(y) ? across : along;
+                    if (world.waiting === 0) dispatchEvent(new KeyboardEvent('keydown', { code }));
+                    await new Promise(requestAnimationFrame);
+                    dispatchEvent(new KeyboardEvent('keyup', { code }));
+                  }
+                }
                 """
-            );
-            if (key != held && held.Length > 0)
-                await player.Page.Keyboard.UpAsync(held);
-            // The player may already have collected a coin by chance.
-            if (key.Length == 0)
-                return;
-            if (key != held)
-                await player.Page.Keyboard.DownAsync(held = key);
-        }
-
-        throw new TimeoutException("no coin within a minute");
-    }
+            )
+            .WaitAsync(Patience.Time);
 }

@@ -100,8 +100,7 @@ public sealed class ConsoleTests(BrowserFixture browser) : IClassFixture<Browser
         var page = visit.Page;
         await Expect(page.Locator("#nodes tbody tr")).ToHaveCountAsync(2);
         await Expect(page.Locator("#mesh")).ToContainTextAsync(Name);
-        await Expect(page.Locator(".tiles"))
-            .ToContainTextAsync(new Regex(@"player-hour\$"), new() { Timeout = 60_000 });
+        await Expect(page.Locator(".tiles")).ToContainTextAsync(new Regex(@"player-hour\$"));
         await visit.ScreenshotAsync("console-cluster");
 
         await ConfirmAsync(page, "Announce", Markup + " soon");

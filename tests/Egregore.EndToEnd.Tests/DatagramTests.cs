@@ -63,7 +63,7 @@ public sealed class DatagramTests(BrowserFixture chromium, FirefoxFixture firefo
 
     private static async Task PlayAsync(Func<string, string, Task<string>> call, LossyPath path)
     {
-        await call(Join, $"{path.Port}").WaitAsync(TimeSpan.FromSeconds(60));
+        await call(Join, $"{path.Port}").WaitAsync(Patience.Time);
         var (up, down, clock) = (path.Up, path.Down, System.Diagnostics.Stopwatch.StartNew());
         Assert.Equal("30 30", await call(Tap, "30"));
         // An input in every frame, and little more than its acknowledgements in return.

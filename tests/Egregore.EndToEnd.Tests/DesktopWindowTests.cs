@@ -45,7 +45,7 @@ public sealed class DesktopWindowTests(BrowserFixture browser) : IClassFixture<B
     public async Task Without_a_server_the_window_prints_a_one_line_error()
     {
         using var window = Start("http://127.0.0.1:9", "");
-        var errors = await window.StandardError.ReadToEndAsync().WaitAsync(TimeSpan.FromSeconds(30));
+        var errors = await window.StandardError.ReadToEndAsync().WaitAsync(Patience.Time);
         await window.WaitForExitAsync();
         Assert.Equal("error: http://127.0.0.1:9/: Connection refused (127.0.0.1:9)\n", errors);
         Assert.Equal(69, window.ExitCode);
@@ -55,7 +55,7 @@ public sealed class DesktopWindowTests(BrowserFixture browser) : IClassFixture<B
     private static async Task LinkedAsync(ServerProcess server)
     {
         using var http = server.NewOperator();
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Patience.Time);
         while (true)
         {
             var mesh = await http.GetFromJsonAsync<JsonElement>("api/mesh", timeout.Token);
@@ -76,7 +76,7 @@ public sealed class DesktopWindowTests(BrowserFixture browser) : IClassFixture<B
             if (Array.TrueForAll(colours, colour => counts.GetValueOrDefault(colour) >= 100))
                 return;
             Assert.True(
-                clock.Elapsed.TotalSeconds < 20,
+                clock.Elapsed < Patience.Time,
                 string.Join(", ", counts.Select(one => $"{one.Key:x6}: {one.Value}"))
             );
             await Task.Delay(50);

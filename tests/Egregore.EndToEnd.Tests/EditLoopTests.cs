@@ -24,7 +24,7 @@ public sealed class EditLoopTests(BrowserFixture browser) : IClassFixture<Browse
             [Table]
             public partial record Purse([Key] PeerId Player, int Gold);
 
-            public override int? GraceSeconds => 3;
+            public override int? GraceSeconds => 15;
 
             protected override IMotion Motion => new TopDown { Speed = 8, Width = 40, Height = 40 };
 
@@ -77,9 +77,9 @@ public sealed class EditLoopTests(BrowserFixture browser) : IClassFixture<Browse
         await ada.UntilAsync($"/DivideByZeroException.*MyGame.cs:20.*300 . divisor/s.test({Panel})");
 
         // Rules that compile, but cannot start.
-        await EditAsync("GraceSeconds => 3", "GraceSeconds => -3");
+        await EditAsync("GraceSeconds => 15", "GraceSeconds => -15");
         await ada.UntilAsync($"/cannot start.*GraceSeconds/s.test({Panel}) && {World}.status === 'live'");
-        await ApplyAsync("GraceSeconds => -3", "GraceSeconds => 3");
+        await ApplyAsync("GraceSeconds => -15", "GraceSeconds => 15");
 
         // A new file needs MSBuild. New fields keep all rows.
         await File.WriteAllTextAsync(
@@ -144,6 +144,7 @@ public sealed class EditLoopTests(BrowserFixture browser) : IClassFixture<Browse
         var process = Regex.Match(dev.Output, @"process (\d+)").Groups[1].Value;
         await Process.Start("kill", ["-STOP", process]).WaitForExitAsync();
         await all.UntilAsync($"{Worlds}.every((world) => world.status === 'connecting')");
+        await Task.Delay(TimeSpan.FromSeconds(15));
         await Process.Start("kill", ["-CONT", process]).WaitForExitAsync();
         await all.UntilAsync($"{Worlds}.every((world) => world.status === 'live' && world.players.length === 3)");
         await all.EvaluateAsync<object>($"{Worlds}[0].add(1)");

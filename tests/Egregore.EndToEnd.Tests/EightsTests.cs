@@ -92,7 +92,7 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
             await Expect(other.Page.Locator(".result h1")).ToHaveTextAsync($"{name} wins");
         await Expect(sam.Page.Locator(".result .left")).ToHaveCountAsync(2);
         await winner.ScreenshotAsync("eights-result");
-        var announced = await wins.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1));
+        var announced = await wins.Reader.ReadAsync().AsTask().WaitAsync(Patience.Time);
         Assert.EndsWith($"\"winner\":\"{name}\",\"wins\":1}}", announced, Ordinal);
 
         var passkeys = await VirtualAuthenticator.AddAsync(winner.Page);
@@ -214,7 +214,7 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
     /// </summary>
     private static async Task<Player?> MoveAsync(Player[] players)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using var timeout = new CancellationTokenSource(Patience.Time);
         for (var i = 0; ; await Task.Delay(10, timeout.Token))
         {
             var player = players[i++ % players.Length];

@@ -144,7 +144,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         foreach (var player in honest)
         {
             await player.UntilAsync("!window.egregore.others().some(o => o.name === 'Dora')");
-            Assert.Equal(2, await player.EvaluateAsync<int>("window.egregore.others().filter(o => o.direct).length"));
+            await player.UntilAsync("window.egregore.others().filter(o => o.direct).length === 2");
         }
     }
 

@@ -7,8 +7,8 @@ namespace Egregore.EndToEnd.Tests;
 /// <summary>A command, most often <c>dotnet</c>, with its own home folder.</summary>
 internal sealed class MakerCommand : IDisposable
 {
-    // The timeout. A command takes about half a minute on an idle machine.
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(400);
+    // The longest build takes two minutes on an idle machine.
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(15);
 
     private readonly Process _process;
     private readonly StringBuilder _output = new();

@@ -21,7 +21,7 @@ public sealed class NativePeersTests(BrowserFixture browser) : IClassFixture<Bro
         // Up to twelve members form a full mesh: each pair is linked, and none through the server.
         const int Links = (Bots + Pages) * (Bots + Pages - 1) / 2;
         using var http = server.NewOperator();
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(90));
+        using var timeout = new CancellationTokenSource(Patience.Time);
         var direct = 0;
         var rest = "";
         while (direct < Links)
@@ -62,9 +62,7 @@ public sealed class NativePeersTests(BrowserFixture browser) : IClassFixture<Bro
         var console = await bob.Page.Context.NewPageAsync();
         await console.GotoAsync(server.Address + "/console" + server.KeyFragment);
         await console.WaitForFunctionAsync(
-            $"() => document.getElementById('links-count')?.textContent === '{Links} direct'",
-            null,
-            new() { Timeout = 30_000 }
+            $"() => document.getElementById('links-count')?.textContent === '{Links} direct'"
         );
         Assert.Empty(ada.Errors);
         Assert.Empty(bob.Errors);

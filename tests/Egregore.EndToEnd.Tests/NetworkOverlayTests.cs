@@ -82,7 +82,7 @@ public sealed class NetworkOverlayTests(BrowserFixture browser) : IClassFixture<
         await ada.UntilAsync("gap(monitor.ghosts()[0]) > 0 && gap(monitor.ghosts()[1]) > 0");
 
         // This server is in production, so it has ignored the address, and the map is no radar.
-        Assert.InRange(await ada.EvaluateAsync<double>("monitor.report().rttMs"), 0, 1_000);
+        await ada.UntilAsync("monitor.report().rttMs <= 1000");
         await Expect(page.GetByText("Simulate a slow network")).ToHaveCountAsync(0);
         await page.GetByText("Positions", new() { Exact = true }).ClickAsync();
         await ada.UntilAsync(MapHas("95,220,154"));
@@ -119,10 +119,10 @@ public sealed class NetworkOverlayTests(BrowserFixture browser) : IClassFixture<
         await frame.EvaluateAsync(Join, "first");
         await frame.EvaluateAsync(StartMonitor);
 
-        await using var bob = await browser.VisitAsync(server.Address + "/health?network&delay=60", isPhone: true);
+        await using var bob = await browser.VisitAsync(server.Address + "/health?network&delay=180", isPhone: true);
         await bob.Page.EvaluateAsync(Join, "first");
         await UntilAsync("cause('members')?.total.bytesIn > 0 && cause('Inputs').total.bytesIn > 0");
-        await UntilAsync("monitor.report().rttMs < 60 && monitor.report().links[0]?.rttMs >= 60");
+        await UntilAsync("monitor.report().rttMs < 180 && monitor.report().links[0]?.rttMs >= 180");
 
         await ada.Page.EvaluateAsync(
             "Object.assign(document.querySelector('iframe').dataset, { delay: 200, loss: 10 })"

@@ -127,7 +127,7 @@ public sealed class PackagedGameTests(PackagedGame game, BrowserFixture browser)
         await ada.UntilAsync("world.hasRuntime");
         var error = await ada.Page.RunAndWaitForConsoleMessageAsync(
             () => ada.Page.EvaluateAsync("world.slip(1)"),
-            new() { Predicate = message => message.Text.Contains("slips", Ordinal), Timeout = 60_000 }
+            new() { Predicate = message => message.Text.Contains("slips", Ordinal) }
         );
         Assert.Equal("error", error.Type);
         Assert.StartsWith("The prediction of slip failed: System.InvalidOperationException", error.Text, Ordinal);

@@ -227,7 +227,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
 
         await stripe.UseAsync(fake => fake.OpenDispute(fake.Payments[0], 500));
         await UntilAsync(server, "SELECT COUNT(*) FROM payment_freeze");
-        // By itself, the panel refreshes only every 30 seconds, which is also the timeout of a click.
+        // By itself, the panel refreshes only every 30 seconds.
         await admin.Page.ReloadAsync();
         // The locked sale names its buyer, and then its seller.
         await admin.Page.Locator("h3:text('Orders in doubt') + ul button.link").Last.ClickAsync();
@@ -375,7 +375,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
 
     private static async Task UntilAsync(ServerProcess server, string condition)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using var limit = new CancellationTokenSource(Patience.Time);
         while (Query(server, condition) is not 1L)
             await Task.Delay(100, limit.Token);
     }

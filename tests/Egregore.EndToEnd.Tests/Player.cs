@@ -9,7 +9,6 @@ namespace Egregore.EndToEnd.Tests;
 /// </summary>
 public sealed class Player : IAsyncDisposable
 {
-    private const int WaitMs = 60_000;
     private const int PollMs = 50;
 
     private readonly IBrowserContext _context;
@@ -19,6 +18,7 @@ public sealed class Player : IAsyncDisposable
     {
         _context = context;
         Page = page;
+        context.SetDefaultTimeout(Patience.Ms);
     }
 
     public static bool TakesScreenshots => ScreenshotFolder is not null;
@@ -89,7 +89,7 @@ public sealed class Player : IAsyncDisposable
     {
         for (var since = Stopwatch.StartNew(); !await IsTrueAsync(expression); await Task.Delay(PollMs))
         {
-            if (since.ElapsedMilliseconds < WaitMs)
+            if (since.ElapsedMilliseconds < Patience.Ms)
                 continue;
             // Return text, because metrics that are not known yet are numbers that JSON cannot represent.
             var state = await Page.EvaluateAsync<string>(
@@ -131,7 +131,7 @@ public sealed class Player : IAsyncDisposable
         try
         {
             return await Page.EvaluateAsync<bool>($"async () => Boolean(await ({expression}))")
-                .WaitAsync(TimeSpan.FromMilliseconds(WaitMs));
+                .WaitAsync(Patience.Time);
         }
         catch (PlaywrightException e) when (e.Message.Contains("context was destroyed", StringComparison.Ordinal))
         {
@@ -150,7 +150,7 @@ public sealed class Player : IAsyncDisposable
         protocol.Event("Debugger.paused").OnEvent += (_, _) => stopped.TrySetResult();
         await protocol.SendAsync("Debugger.enable");
         await protocol.SendAsync("Debugger.pause");
-        await stopped.Task.WaitAsync(TimeSpan.FromMilliseconds(WaitMs));
+        await stopped.Task.WaitAsync(Patience.Time);
         return new Thaw(protocol);
     }
 

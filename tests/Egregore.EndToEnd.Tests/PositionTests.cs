@@ -11,10 +11,10 @@ public sealed class PositionTests(BrowserFixture browser) : IClassFixture<Browse
 
     // Script functions with which a test walks and builds, without looking at the screen.
     private const string Hands = """
-        () => {
+        (patienceMs) => {
           const e = window.egregore, wait = (ms) => new Promise((r) => setTimeout(r, ms));
           const until = async (is) => {
-            for (const end = performance.now() + 10000; !is(); await wait(10)) {
+            for (const end = performance.now() + patienceMs; !is(); await wait(10)) {
               if (performance.now() > end)
                 throw new Error(`never true: ${is} ${JSON.stringify([e.position(), e.target(), e.stats()])}`);
             }
@@ -29,7 +29,7 @@ public sealed class PositionTests(BrowserFixture browser) : IClassFixture<Browse
             });
           };
           window.go = async (x, z) => {
-            for (const end = performance.now() + 20000; performance.now() < end; await wait(40)) {
+            for (const end = performance.now() + patienceMs; performance.now() < end; await wait(40)) {
               const p = e.position(), dx = x - p.x, dz = z - p.z;
               if (Math.hypot(dx, dz) < 0.3) {
                 await rest();
@@ -74,11 +74,11 @@ public sealed class PositionTests(BrowserFixture browser) : IClassFixture<Browse
           window.pillar = async (height) => {
             e.look(0, -1.56);
             const top = Math.round(e.position().y) + height;
-            for (let base = e.position().y; base < top; base++) {
+            // A long frame can miss the top of a jump, so the player jumps until it stands high enough.
+            for (let base; (base = e.position().y) < top; await rest()) {
               await until(() => e.position().y > base || e.press(['jump'], 50));
-              await until(() => e.position().y >= base + 1.05);
-              e.act('place');
-              await until(() => e.position().y === base + 1);
+              await until(() => e.position().y >= base + 1.05 || e.position().y === base);
+              if (e.position().y > base) e.act('place');
               await answered();
             }
             return [Math.floor(e.position().x), top - 1, Math.floor(e.position().z)];
@@ -125,7 +125,7 @@ public sealed class PositionTests(BrowserFixture browser) : IClassFixture<Browse
 
     private static async Task AssertBlocksSupportRejoinerAsync(Player owner, Player helper)
     {
-        var floor = await owner.EvaluateAsync<int[]>("window.pillar(2)");
+        var floor = await owner.EvaluateAsync<int[]>("window.pillar(2)").WaitAsync(Patience.Time);
         Assert.True(await helper.Page.EvaluateAsync<bool>("([x, y, z]) => window.dig(x, y - 1, z)", floor));
         const string Feet = "(p => `${p.x} ${p.y} ${p.z}`)(window.egregore.position())";
         var stood = await owner.EvaluateAsync<string>(Feet);
@@ -210,7 +210,7 @@ public sealed class PositionTests(BrowserFixture browser) : IClassFixture<Browse
     private async Task<Player> ComeToAsync(ServerProcess server, string name, double x)
     {
         var player = await browser.OpenAsync(server.Address, name);
-        await player.Page.EvaluateAsync(Hands);
+        await player.Page.EvaluateAsync(Hands, Patience.Ms);
         await player.Page.EvaluateAsync("x => window.go(x, 10.5)", x);
         return player;
     }

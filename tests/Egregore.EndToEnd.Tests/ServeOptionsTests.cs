@@ -107,7 +107,7 @@ public sealed class ServeOptionsTests : IDisposable
         var output = Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
         try
         {
-            var text = string.Concat(await output.WaitAsync(TimeSpan.FromSeconds(60)));
+            var text = string.Concat(await output.WaitAsync(Patience.Time));
             Assert.Contains(expected, text, StringComparison.Ordinal);
         }
         finally

@@ -89,7 +89,7 @@ internal sealed class ServerProcess : IDisposable
             _awaited = (text, printed);
         }
 
-        return printed.Task.WaitAsync(TimeSpan.FromSeconds(60));
+        return printed.Task.WaitAsync(Patience.Time);
     }
 
     /// <summary>Sends SIGKILL, so no handler runs and nothing is flushed.</summary>
@@ -154,7 +154,7 @@ internal sealed class ServerProcess : IDisposable
         _process.Start();
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
-        Address = await address.Task.WaitAsync(TimeSpan.FromSeconds(60));
+        Address = await address.Task.WaitAsync(Patience.Time);
     }
 
     private void Read(string? line, TaskCompletionSource<string> address)

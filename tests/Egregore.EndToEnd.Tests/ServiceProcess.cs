@@ -38,7 +38,7 @@ internal sealed class ServiceProcess : IDisposable
         service._process.ErrorDataReceived += (_, line) => service._errors.Enqueue(line.Data ?? "");
         service._process.BeginOutputReadLine();
         service._process.BeginErrorReadLine();
-        var until = DateTime.UtcNow.AddSeconds(20);
+        var until = DateTime.UtcNow + Patience.Time;
         while (true)
         {
             try
@@ -63,7 +63,7 @@ internal sealed class ServiceProcess : IDisposable
     /// <summary>Waits until it has written a text to its standard error.</summary>
     public async Task WaitForOutputAsync(string text)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using var timeout = new CancellationTokenSource(Patience.Time);
         while (!_errors.Any(line => line.Contains(text, StringComparison.Ordinal)))
         {
             Assert.False(timeout.IsCancellationRequested, $"it did not print {text}:\n{string.Join('\n', _errors)}");

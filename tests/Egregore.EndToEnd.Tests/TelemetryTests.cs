@@ -26,7 +26,7 @@ public sealed class TelemetryTests
         using var http = new HttpClient();
         await http.GetStringAsync(server.Address + "/health");
 
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Patience.Time);
         bool metrics = false,
             traces = false;
         while (!metrics || !traces)

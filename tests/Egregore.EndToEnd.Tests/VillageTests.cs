@@ -166,7 +166,7 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
     /// <summary>Waits until the server has applied a decision of the smith that this host has made.</summary>
     private static async Task UntilSmithThinksAsync(ArenaVillage village, string host)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Patience.Time);
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
         while (await timer.WaitForNextTickAsync(timeout.Token))
         {

@@ -21,7 +21,7 @@ internal sealed class VirtualScreen : IDisposable
         var server = Process.Start(new ProcessStartInfo("Xvfb", arguments) { RedirectStandardOutput = true })!;
         var screen = new VirtualScreen(folder, server);
         // Xvfb prints its display number when it is ready.
-        var number = await server.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromSeconds(30));
+        var number = await server.StandardOutput.ReadLineAsync().WaitAsync(Patience.Time);
         screen.Display = $":{number}";
         return screen;
     }
@@ -32,7 +32,7 @@ internal sealed class VirtualScreen : IDisposable
         var start = new ProcessStartInfo("xdotool", arguments);
         start.Environment["DISPLAY"] = Display;
         using var process = Process.Start(start)!;
-        await process.WaitForExitAsync().WaitAsync(TimeSpan.FromSeconds(30));
+        await process.WaitForExitAsync().WaitAsync(Patience.Time);
         Assert.Equal(0, process.ExitCode);
     }
 

@@ -297,7 +297,6 @@ public sealed class VoiceTests(BrowserFixture chromium, Xunit.Abstractions.ITest
                 IsMobile = isPhone,
             }
         );
-        context.SetDefaultTimeout(60_000);
         await context.AddInitScriptAsync(Probe + script);
         return context;
     }

@@ -149,7 +149,7 @@ public sealed class WasmCommandTests : IDisposable
         }
 
         using var process = Process.Start(start)!;
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var limit = new CancellationTokenSource(Patience.Time);
         try
         {
             var error = process.StandardError.ReadToEndAsync(limit.Token);

@@ -47,7 +47,7 @@ internal sealed class WebKit(VirtualScreen screen, ServiceProcess driver) : IDis
         var since = Stopwatch.StartNew();
         while (!(await PostAsync("/execute/sync", call)).GetBoolean())
         {
-            Assert.True(since.Elapsed < TimeSpan.FromMinutes(1), $"never true in WebKit: {expression}");
+            Assert.True(since.Elapsed < Patience.Time, $"never true in WebKit: {expression}");
             await Task.Delay(100);
         }
     }

@@ -37,7 +37,7 @@ public sealed class DatagramTests(Postgres postgres) : IClassFixture<Postgres>
 
     private async Task UntilAsync(Func<bool> condition)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Patience.Time);
         for (; !condition(); await Task.Delay(10, timeout.Token))
             _clients.ForEach(client => client.Update());
     }

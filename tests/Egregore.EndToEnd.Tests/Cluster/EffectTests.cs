@@ -33,7 +33,7 @@ public sealed class EffectTests(Postgres postgres) : IClassFixture<Postgres>
 
         Assert.Equal(key, await service.NextAsync(200));
         Assert.Equal("", await CallAsync(other, report));
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Patience.Time);
         while (await CallAsync(other, "calls_of", "player=1") != "1")
             timeout.Token.ThrowIfCancellationRequested();
         Assert.Equal("", await CallAsync(other, "report", "player=2"));

@@ -46,12 +46,11 @@ public sealed class MatchAndSaveTests(Postgres postgres) : IClassFixture<Postgre
                 JoinAsync(others[1], party),
             ];
             // One is too many, and its refusal shows that the other two are in the queue.
-            var extra = await Task.WhenAny(joins).WaitAsync(TimeSpan.FromSeconds(30));
+            var extra = await Task.WhenAny(joins).WaitAsync(Patience.Time);
             Assert.Contains("This party is full", (await Assert.ThrowsAnyAsync<Exception>(() => extra)).Message);
             joins.Remove(extra);
             nodes.Except(others).Single().Kill();
-            var four = await Task.WhenAll([.. joins, JoinAsync(others[1], doubles)])
-                .WaitAsync(TimeSpan.FromSeconds(90));
+            var four = await Task.WhenAll([.. joins, JoinAsync(others[1], doubles)]).WaitAsync(Patience.Time);
             Assert.Single(four.DistinctBy(client => client.Room));
             Array.ForEach(four, client => client.Dispose());
 
@@ -87,7 +86,7 @@ public sealed class MatchAndSaveTests(Postgres postgres) : IClassFixture<Postgre
 
     private static async Task UpdateUntilAsync(Task task, params GameClient[] clients)
     {
-        for (task = task.WaitAsync(TimeSpan.FromSeconds(30)); !task.IsCompleted; await Task.Delay(5))
+        for (task = task.WaitAsync(Patience.Time); !task.IsCompleted; await Task.Delay(5))
             Array.ForEach(clients, client => client.Update());
         await task;
     }

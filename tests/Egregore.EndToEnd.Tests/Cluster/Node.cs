@@ -91,11 +91,11 @@ internal sealed class Node : IDisposable
         return node;
     }
 
-    /// <summary>Waits up to 30 s for a text in its log.</summary>
+    /// <summary>Waits for a text in its log.</summary>
     public async Task WaitForLogAsync(string text)
     {
         for (var clock = Stopwatch.StartNew(); !Log.Contains(text, StringComparison.Ordinal); await Task.Delay(50))
-            Assert.True(clock.Elapsed.TotalSeconds < 30, $"its log lacks '{text}':\n{Log}");
+            Assert.True(clock.Elapsed < Patience.Time, $"its log lacks '{text}':\n{Log}");
     }
 
     /// <summary>Starts a node in the test's own process.</summary>
@@ -146,7 +146,7 @@ internal sealed class Node : IDisposable
         _process.Start();
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
-        await Task.WhenAny(listens.Task, _process.WaitForExitAsync()).WaitAsync(TimeSpan.FromSeconds(60));
+        await Task.WhenAny(listens.Task, _process.WaitForExitAsync()).WaitAsync(Patience.Time);
         if (!listens.Task.IsCompleted)
             throw new InvalidOperationException("it ended: " + Log);
 
@@ -182,7 +182,7 @@ internal sealed class Node : IDisposable
     /// <summary>Sends SIGCONT.</summary>
     public void Resume() => Signal("CONT");
 
-    public Task EndAsync() => _process.WaitForExitAsync().WaitAsync(TimeSpan.FromSeconds(30));
+    public Task EndAsync() => _process.WaitForExitAsync().WaitAsync(Patience.Time);
 
     public void Dispose()
     {

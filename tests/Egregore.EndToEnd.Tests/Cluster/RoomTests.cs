@@ -97,7 +97,7 @@ public sealed class RoomTests(Postgres postgres) : IClassFixture<Postgres>
 
     private async Task UntilAsync(Func<Task<bool>> condition)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(90));
+        using var timeout = new CancellationTokenSource(Patience.Time);
         while (!await condition())
         {
             _clients.ForEach(client => client.Update());

@@ -90,7 +90,7 @@ public sealed partial class SharedStoreTests : IClassFixture<Postgres>, IDisposa
         var newest = Node(new WithField());
         newest.Open();
         Assert.Equal(Wire.RefusalCode.StorageUnavailable, room.Count());
-        await ended.Task.WaitAsync(TimeSpan.FromSeconds(30));
+        await ended.Task.WaitAsync(Patience.Time);
         Assert.Equal(2, newest.Read(db => db.Rows<WithField.Counter>())[0].Value);
         Assert.Throws<SchemaRefusedException>(Node(new First()).Open);
     }

@@ -128,7 +128,7 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
         var clock = Stopwatch.StartNew();
         while (!isDone())
         {
-            if (clock.Elapsed.TotalSeconds > 120)
+            if (clock.Elapsed > Patience.Time)
                 Assert.Fail(string.Join('\n', _nodes.Select(node => node.Log)));
             _planters.ForEach(planter => planter.Step());
             await Task.Delay(20);

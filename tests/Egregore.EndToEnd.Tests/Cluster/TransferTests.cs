@@ -136,7 +136,7 @@ public sealed class TransferTests(Postgres postgres, ITestOutputHelper output) :
     {
         for (var started = Stopwatch.GetTimestamp(); !isDone(); await Task.Delay(2))
         {
-            if (Stopwatch.GetElapsedTime(started).TotalSeconds > 90)
+            if (Stopwatch.GetElapsedTime(started) > Patience.Time)
                 Assert.Fail($"The players are stuck:\n{string.Join("\n", _nodes.Select(node => node.Log))}");
             _traders.ForEach(trader => trader.Step(calls ? _random : null));
         }

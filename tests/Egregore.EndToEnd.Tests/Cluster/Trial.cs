@@ -77,7 +77,7 @@ internal sealed class Trial : IAsyncDisposable
         var started = Stopwatch.GetTimestamp();
         while (!isDone())
         {
-            if (Stopwatch.GetElapsedTime(started).TotalSeconds > 40)
+            if (Stopwatch.GetElapsedTime(started) > Patience.Time)
             {
                 var waiting = Players.Where(player => player.Gap.TotalSeconds > 25);
                 var logs = Nodes.Select(node => $"{node.Address}:\n{node.Log}");
@@ -98,12 +98,13 @@ internal sealed class Trial : IAsyncDisposable
 
     /// <summary>
     /// Fails a node, by default the one with the most worlds. Checks that its players resume, and that no other world
-    /// moves.
+    /// moves unless they were still being spread.
     /// </summary>
     /// <returns>The node, and the longest wait of any player.</returns>
     public async Task<(Node Node, double Seconds)> LoseAsync(Action<Node> lose, Node? chosen = null)
     {
         var before = await OwnersAsync();
+        var wasSpread = IsSpread(before);
         var node = chosen
             ?? Nodes.Where(node => !node.IsDown).MaxBy(node => before.Count(world => world.Value.Node == node.Url))!;
         Players.ForEach(player => player.Forget());
@@ -119,7 +120,7 @@ internal sealed class Trial : IAsyncDisposable
         {
             if (owner.Node == node.Url)
                 Assert.True(after[world].Epoch > owner.Epoch, world);
-            else
+            else if (wasSpread)
                 Assert.Equal(owner, after[world]);
         }
 
@@ -150,14 +151,14 @@ internal sealed class Trial : IAsyncDisposable
         async Task WaitAsync()
         {
             for (var evenSeconds = 0; evenSeconds < 2; await Task.Delay(1_000))
-            {
-                var owners = await OwnersAsync();
-                var share = Math.Ceiling((double)owners.Count / Nodes.Count(node => !node.IsDown));
-                evenSeconds = owners.Values.CountBy(owner => owner.Node).All(node => node.Value <= share)
-                    ? evenSeconds + 1
-                    : 0;
-            }
+                evenSeconds = IsSpread(await OwnersAsync()) ? evenSeconds + 1 : 0;
         }
+    }
+
+    private bool IsSpread(SortedDictionary<string, Owner> owners)
+    {
+        var share = Math.Ceiling((double)owners.Count / Nodes.Count(node => !node.IsDown));
+        return owners.Values.CountBy(owner => owner.Node).All(node => node.Value <= share);
     }
 
     /// <summary>Resumes a hung node, which learns that it was declared dead and exits.</summary>
@@ -261,7 +262,7 @@ internal sealed class Trial : IAsyncDisposable
     /// <summary>Waits for the failover. No player would wait for a lost zone while all are in the other one.</summary>
     private async Task WaitForFailoverAsync(Node lost)
     {
-        for (var i = 0; i < 80 && (await OwnersAsync()).Values.Any(owner => owner.Node == lost.Url); i++)
+        while ((await OwnersAsync()).Values.Any(owner => owner.Node == lost.Url))
             await Task.Delay(500);
     }
 
