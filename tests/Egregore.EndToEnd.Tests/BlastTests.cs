@@ -7,10 +7,6 @@ using Xunit.Abstractions;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Tests that measure time run alone.</summary>
-[CollectionDefinition(nameof(Alone), DisableParallelization = true)]
-public sealed class Alone;
-
 /// <summary>
 /// Helpers compute a blast's debris: first a tab on /lend and a program, then helpers that die, lie, stall and flood.
 /// </summary>
@@ -30,7 +26,15 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
     public void Dispose() => _http.Dispose();
 
     [Fact]
-    public async Task Helpers_compute_a_blast_despite_others_that_die_lie_stall_or_flood()
+    public Task Helpers_compute_a_blast_despite_others_that_die_lie_stall_or_flood() => PlayAsync();
+
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public async Task No_frame_waits_for_a_helper_that_stalls() =>
+        Assert.InRange(await PlayAsync(), 0, (StallMs / 2) - 1);
+
+    /// <summary>Returns the longest delay of a frame beside the faulty helpers, in milliseconds.</summary>
+    private async Task<long> PlayAsync()
     {
         using var server = await ServerProcess.StartAsync();
         _http.BaseAddress = new Uri(server.Address);
@@ -111,7 +115,6 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
         }
 
         PrintLateFrames(after, end, "with helpers that die, lie, stall and flood");
-        Assert.True(lateNow < StallMs / 2, $"a frame was {lateNow} ms late: it waited for a stalling helper\n{end}");
         Assert.True(IsBanned(end, "liar"), $"the liar is not banned\n{end}");
         Assert.Contains(Helpers(end, "refused").EnumerateArray(), refusal =>
             Text(refusal, "name") == "flood" && Text(refusal, "reason").Length > 0
@@ -136,6 +139,7 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
         );
         Assert.Empty(ada.Errors);
         Assert.Empty(lend.Errors);
+        return lateNow;
     }
 
     private void PrintLateFrames(JsonElement before, JsonElement after, string label)

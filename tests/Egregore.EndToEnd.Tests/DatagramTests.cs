@@ -43,27 +43,65 @@ public sealed class DatagramTests(BrowserFixture chromium, FirefoxFixture firefo
         }
         """;
 
+    // It returns once the server has run a press while the channel was open, or closed.
+    private const string Press = """
+        async (channel) => {
+          const own = () => world.jumpers.get(world.me.id);
+          const hasChannel = () => (world.figures().datagrams ? 'open' : 'closed') === channel;
+          for (let isDone = false; !isDone; ) {
+            const hadChannel = hasChannel();
+            for (jump of [1, 0]) while (+own().isDown !== jump) await wait(10);
+            isDone = hadChannel && hasChannel();
+          }
+          return '';
+        }
+        """;
+
+    private delegate Task<string> Call(string script, string argument);
+
     [Fact]
-    public async Task Chromium_plays_over_datagrams_and_falls_back()
+    public Task Chromium_plays_over_datagrams_and_falls_back() => InChromiumAsync(PressAsync);
+
+    [FirefoxFact]
+    public Task Firefox_plays_over_datagrams_and_falls_back() => InFirefoxAsync(PressAsync);
+
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public Task Chromium_loses_no_tap_and_falls_back_within_a_second() => InChromiumAsync(TapAsync);
+
+    [FirefoxFact]
+    [Trait("Suite", "Soak")]
+    public Task Firefox_loses_no_tap_and_falls_back_within_a_second() => InFirefoxAsync(TapAsync);
+
+    private async Task InChromiumAsync(Func<Call, LossyPath, Task> play)
     {
         using var path = new LossyPath();
         using var server = await path.StartServerAsync();
         await using var ada = await chromium.VisitAsync(server.Address + "/health");
-        await PlayAsync(ada.Page.EvaluateAsync<string>, path);
+        await play(ada.Page.EvaluateAsync<string>, path).WaitAsync(Patience.Time);
     }
 
-    [FirefoxFact]
-    public async Task Firefox_plays_over_datagrams_and_falls_back()
+    private async Task InFirefoxAsync(Func<Call, LossyPath, Task> play)
     {
         using var path = new LossyPath();
         using var server = await path.StartServerAsync();
         await using var page = await firefox.OpenTabAsync(server.Address + "/health");
-        await PlayAsync(page.CallAsync, path);
+        await play(page.CallAsync, path);
     }
 
-    private static async Task PlayAsync(Func<string, string, Task<string>> call, LossyPath path)
+    private static async Task PressAsync(Call call, LossyPath path)
     {
-        await call(Join, $"{path.Port}").WaitAsync(Patience.Time);
+        await call(Join, $"{path.Port}");
+        // Far more datagrams than the channel needs to stay open.
+        for (var before = path.Up; path.Up < before + 100; )
+            await call(Press, "open");
+        path.IsDead = true;
+        await call(Press, "closed");
+    }
+
+    private static async Task TapAsync(Call call, LossyPath path)
+    {
+        await call(Join, $"{path.Port}");
         var (up, down, clock) = (path.Up, path.Down, System.Diagnostics.Stopwatch.StartNew());
         Assert.Equal("30 30", await call(Tap, "30"));
         // An input in every frame, and little more than its acknowledgements in return.

@@ -12,7 +12,23 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
 {
     private const long FirstVisitBytesMax = 1_650_000;
 
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(120);
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public async Task Two_players_are_in_a_new_game_within_two_minutes()
+    {
+        using var maker = new Maker();
+        maker.Variables["NUGET_PACKAGES"] = Path.Combine(maker.Folder, "empty-cache");
+        var started = Stopwatch.StartNew();
+
+        await maker.NewGameAsync("Egregore.Content");
+        using var server = maker.Start("run", "--", "--url", maker.Address);
+        await server.WaitForOutputAsync("Open it in two windows");
+        await using var ada = await browser.PlayAsync(maker.Address, "Ada");
+        await using var bob = await browser.PlayAsync(maker.Address, "Bob");
+        await CoinRushPlayer.MovesAsync(ada, bob, "Ada");
+
+        Assert.InRange(started.Elapsed.TotalSeconds, 0, 120);
+    }
 
     [Fact]
     public async Task The_first_game_works_as_its_page_says()
@@ -22,7 +38,6 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         Assert.Equal(2, snippets.Length);
         var change = Regex.Match(page, "change `(.+?)` to `(.+?)`").Groups;
         using var maker = new Maker();
-        var started = Stopwatch.StartNew();
         await maker.NewGameAsync();
         var project = await File.ReadAllTextAsync(Path.Combine(maker.Game, "MyGame.csproj"));
         await maker.AddPackagesAsync("Egregore.Content");
@@ -32,7 +47,6 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         await first.WaitForOutputAsync("Open it in two windows");
         await using var ada = await browser.PlayAsync(maker.Address, "Ada");
         await using var bob = await browser.PlayAsync(maker.Address, "Bob");
-        var twoPlayersAfter = started.Elapsed;
         await CoinRushPlayer.MovesAsync(ada, bob, "Ada");
         await CoinRushPlayer.CollectAsync(ada);
         await bob.UntilAsync("/^Ada: [1-9]/m.test(document.querySelector('#scores').innerText)");
@@ -86,7 +100,6 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         await bob.UntilAsync(
             $"(async () => [...(await {CoinRushPlayer.World}).shouts].some((shout) => shout.text === 'Hello!'))()"
         );
-        Assert.True(twoPlayersAfter < WaitTimeout, $"two players after {twoPlayersAfter.TotalSeconds:0} s");
 
         // One line more, and players have a studio.
         const string Studio =

@@ -27,17 +27,23 @@ public sealed class JoinAndLeaveTests(BrowserFixture browser, ServerFixture fixt
     private readonly string _address = fixture.Server.Address;
 
     [Fact]
-    public async Task A_player_who_closes_the_tab_is_gone_once_it_has_lingered()
+    public Task A_player_who_closes_the_tab_is_gone() => CloseTabAsync(Patience.Ms);
+
+    // It lingers for five seconds. A neighbour that fell silent would stay for ten.
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public Task A_player_who_closes_the_tab_is_gone_once_it_has_lingered() => CloseTabAsync(goneMsMax: 9_000);
+
+    private async Task CloseTabAsync(int goneMsMax)
     {
         await using var stays = await browser.OpenAsync(_address, "Stays");
         await using var leaver = await browser.OpenAsync(_address, "Goes");
         await stays.UntilAsync("window.egregore.others().some(o => o.name === 'Goes' && o.direct)");
         await leaver.Page.CloseAsync(new PageCloseOptions { RunBeforeUnload = true });
-        // It lingers for five seconds. A neighbour that fell silent would stay for ten.
         await stays.Page.WaitForFunctionAsync(
             "() => !window.egregore.others().some(o => o.name === 'Goes')",
             null,
-            new PageWaitForFunctionOptions { Timeout = 9_000 }
+            new PageWaitForFunctionOptions { Timeout = goneMsMax }
         );
     }
 

@@ -92,6 +92,27 @@ public sealed class PackagedGameTests(PackagedGame game, BrowserFixture browser)
             await File.ReadAllTextAsync(Path.Combine(game.Maker.Game, "new/folder/game.d.ts")),
             Ordinal
         );
+
+        var (ageMs, smoothFrames) = await WatchBatsAsync();
+
+        Assert.InRange(ageMs, -Patience.Ms, Patience.Ms);
+        // Without interpolation, it would be 0.
+        Assert.NotEqual(0, smoothFrames);
+    }
+
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public async Task An_event_arrives_within_a_second_and_nine_of_ten_frames_are_interpolated()
+    {
+        var (ageMs, smoothFrames) = await WatchBatsAsync();
+
+        Assert.InRange(ageMs, -250, 1_000);
+        Assert.InRange(smoothFrames, 180, 199);
+    }
+
+    /// <summary>Returns the age of an event, and how many of 200 frames have shown a bat between two rows.</summary>
+    private async Task<(int AgeMs, int SmoothFrames)> WatchBatsAsync()
+    {
         using var server = await ServerProcess.StartAsync(game.Library);
         await using var ada = await JoinAsync(server);
         var seen = await ada.Page.EvaluateAsync<int[]>(
@@ -114,9 +135,7 @@ public sealed class PackagedGameTests(PackagedGame game, BrowserFixture browser)
             """
         );
         Assert.Equal(100, seen[0]);
-        Assert.InRange(seen[1], -250, 1_000);
-        // Without interpolation, it would be 0. A stall of the machine may cost some frames.
-        Assert.InRange(seen[2], 180, 199);
+        return (seen[1], seen[2]);
     }
 
     [Fact]

@@ -6,7 +6,14 @@ namespace Egregore.EndToEnd.Tests;
 public sealed class PhoneTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     [Fact]
-    public async Task The_template_resumes_after_a_network_change_and_after_a_locked_screen()
+    public Task The_template_resumes_after_a_network_change_and_after_a_locked_screen() => ResumeAsync(Patience.Time);
+
+    // The socket's own timeout is 6.5 s.
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public Task It_resumes_before_the_dead_socket_times_out() => ResumeAsync(TimeSpan.FromSeconds(6));
+
+    private async Task ResumeAsync(TimeSpan within)
     {
         using var server = await ServerProcess.StartAsync(ServerProcess.Game("CoinRush"));
         using var network = new MobileNetwork(new Uri(server.Address));
@@ -16,7 +23,7 @@ public sealed class PhoneTests(BrowserFixture browser) : IClassFixture<BrowserFi
         await CoinRushPlayer.CollectAsync(ada);
 
         network.Change();
-        await WakesAsync(ada, "dispatchEvent(new Event('online'))");
+        await WakesAsync(ada, "dispatchEvent(new Event('online'))", within);
         await CoinRushPlayer.MovesAsync(ada, bob, "Ada");
 
         await using (await ada.FreezeAsync())
@@ -25,16 +32,16 @@ public sealed class PhoneTests(BrowserFixture browser) : IClassFixture<BrowserFi
             await bob.UntilAsync($"(await {CoinRushPlayer.World}).players.length === 1");
         }
 
-        await WakesAsync(ada, "document.dispatchEvent(new Event('visibilitychange'))");
+        await WakesAsync(ada, "document.dispatchEvent(new Event('visibilitychange'))", within);
         await CoinRushPlayer.MovesAsync(ada, bob, "Ada");
         await CoinRushPlayer.MovesAsync(bob, ada, "Bob");
         await ada.UntilAsync("world.scores.get(world.self).coins > 0");
     }
 
-    /// <summary>A call into the dead socket is answered sooner than a timeout (6.5 s) would allow.</summary>
-    private static async Task WakesAsync(Player player, string signal)
+    /// <summary>A call into the dead socket is answered.</summary>
+    private static async Task WakesAsync(Player player, string signal, TimeSpan within)
     {
         var answer = player.EvaluateAsync<string>($"({signal}, world.take(-1).catch((error) => error.code))");
-        Assert.Equal("rejected", await answer.WaitAsync(TimeSpan.FromSeconds(6)));
+        Assert.Equal("rejected", await answer.WaitAsync(within));
     }
 }

@@ -49,7 +49,24 @@ public sealed class ThinClientTests(BrowserFixture browser, ITestOutputHelper ou
         """;
 
     [Fact]
-    public async Task Dotnet_takes_the_session_over_without_a_jump_a_lost_call_or_another_socket()
+    public Task Dotnet_takes_the_session_over_without_a_lost_call_or_another_socket() =>
+        TakeOverAsync(async player =>
+            await player.UntilAsync($"answers.length > {await player.EvaluateAsync<int>("calls + 20")}")
+        );
+
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public Task Dotnet_takes_the_session_over_without_a_jump() =>
+        TakeOverAsync(async player =>
+        {
+            await player.UntilAsync("shots.at(-1).players[1].way === 'direct'");
+            await player.UntilAsync($"world.timeMs > shots[{Switch}].timeMs + 5000");
+            var jump = await player.EvaluateAsync<double>(Jump);
+            output.WriteLine($"jump: {jump:0.000} units");
+            Assert.InRange(jump, double.MinValue, 0.25);
+        });
+
+    private async Task TakeOverAsync(Func<Player, Task> playOn)
     {
         using var server = await ServerProcess.StartInDevelopmentAsync(ServerProcess.Game("CoinRush"));
         await using var bob = await browser.VisitAsync(server.Address + "/health");
@@ -65,15 +82,11 @@ public sealed class ThinClientTests(BrowserFixture browser, ITestOutputHelper ou
         await ada.Page.EvaluateAsync("world.loadRuntime()");
         foreach (var player in new[] { ada, bob })
         {
-            await player.UntilAsync("shots.at(-1).players[1].way === 'direct'");
-            await player.UntilAsync($"world.timeMs > shots[{Switch}].timeMs + 5000");
+            await playOn(player);
             await player.UntilAsync("(clearInterval(caller), answers.length === calls)");
             Assert.Equal("Somebody was faster.", await player.EvaluateAsync<string>("[...new Set(answers)].join()"));
             Assert.Empty(await player.EvaluateAsync<string[]>("changes"));
             Assert.Empty(player.Errors);
-            var jump = await player.EvaluateAsync<double>(Jump);
-            output.WriteLine($"jump: {jump:0.000} units");
-            Assert.InRange(jump, double.MinValue, 0.25);
         }
 
         Assert.Equal(1, sockets);

@@ -16,7 +16,7 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
         using var host = CommandProcess.Npcs(village.Server, "forge");
         await using var ada = await browser.OpenAsync(village.Server.Address, "Ada");
         var (page, gold) = (ada.Page, ada.Page.Locator("#gold"));
-        await Expect(page.Locator("#goal")).ToContainTextAsync("pickaxe", new() { Timeout = 5_000 });
+        await Expect(page.Locator("#goal")).ToContainTextAsync("pickaxe");
         await Expect(gold).ToHaveTextAsync("8");
 
         await UntilSmithThinksAsync(village, "forge");
@@ -29,10 +29,8 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
 
         await village.SetHourAsync(6);
         await UntilSmithThinksAsync(village, "forge");
-        var sinceKill = Stopwatch.StartNew();
         host.Kill();
         await UntilSmithThinksAsync(village, "server");
-        Assert.InRange(sinceKill.ElapsedMilliseconds, 0, 2_000);
         // She works at x = -6.5 and x = -3.5 alternately, and each walk takes a new thought. The page has one Mira.
         var mira = ArenaVillage.Npc("Mira");
         foreach (var end in (string[])["< -5.5", "> -4.5", "< -5.5"])
@@ -70,6 +68,24 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
         await Expect(page.Locator(".egregore-dialog")).ToContainTextAsync("How is the pickaxe, Ada?");
         Assert.InRange(await ada.EvaluateAsync<int>("egregore.stats().sounds"), 1, int.MaxValue);
         Assert.Empty(ada.Errors);
+    }
+
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public async Task The_goal_shows_within_five_seconds_and_the_server_takes_a_mind_back_within_two()
+    {
+        using var village = await ArenaVillage.StartAsync();
+        using var host = CommandProcess.Npcs(village.Server, "forge");
+        await using var ada = await browser.OpenAsync(village.Server.Address, "Ada");
+        await Expect(ada.Page.Locator("#goal")).ToContainTextAsync("pickaxe", new() { Timeout = 5_000 });
+        await village.SetHourAsync(6);
+        await UntilSmithThinksAsync(village, "forge");
+
+        var sinceKill = Stopwatch.StartNew();
+        host.Kill();
+        await UntilSmithThinksAsync(village, "server");
+
+        Assert.InRange(sinceKill.ElapsedMilliseconds, 0, 2_000);
     }
 
     [Fact]

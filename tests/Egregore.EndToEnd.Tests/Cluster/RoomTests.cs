@@ -13,7 +13,16 @@ public sealed class RoomTests(Postgres postgres) : IClassFixture<Postgres>
     private readonly List<GameClient> _clients = [];
 
     [Fact]
-    public async Task Rooms_are_listed_everywhere_wake_without_their_node_and_are_deleted_when_closed()
+    public async Task Rooms_are_listed_everywhere_wake_without_their_node_and_are_deleted_when_closed() =>
+        Assert.InRange(await RingTwiceAsync(), 30_000, long.MaxValue);
+
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public async Task An_alarm_is_at_most_five_seconds_late_without_its_node() =>
+        Assert.InRange(await RingTwiceAsync(), 30_000, 35_000);
+
+    /// <summary>Sets two alarms 30 s apart, and returns how many milliseconds after the first the second rang.</summary>
+    private async Task<long> RingTwiceAsync()
     {
         using var first = await StartAsync();
         using var second = await StartAsync();
@@ -47,12 +56,12 @@ public sealed class RoomTests(Postgres postgres) : IClassFixture<Postgres>
             .Rows.Where(note => note.Who.IsNone || note.Who == bob.Self)
             .ToArray();
         Assert.Equal(["ring", "ring", "join"], notes.Select(note => note.What));
-        Assert.InRange(notes[1].AtMs - firstAlarm, 30_000, 35_000);
 
         _ = bob.CallAsync(Parlour.Calls.Finish());
         await UntilAsync(async () => await ReadAsync("node", room) is null);
         Assert.Equal("Ada has won.", bob.Refusal);
         await LeaveAsync();
+        return notes[1].AtMs - firstAlarm;
     }
 
     [Fact]

@@ -9,11 +9,20 @@ namespace Egregore.Cluster.Tests;
 /// <summary>Tests the cluster upgrades and backups that docs/guides/operations.md describes.</summary>
 [Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
-public sealed class UpgradeTests(Postgres postgres, ITestOutputHelper output) : IClassFixture<Postgres>
+public sealed class UpgradeTests(ITestOutputHelper output)
 {
     [Fact]
-    public async Task A_rolling_upgrade_adds_a_column_the_old_version_is_refused_and_a_backup_is_complete()
+    public Task A_rolling_upgrade_adds_a_column_the_old_version_is_refused_and_a_backup_is_complete() => UpgradeAsync();
+
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public async Task Worlds_that_an_old_node_cannot_read_move_in_time() =>
+        Assert.InRange(await UpgradeAsync(), 0, FailoverTests.StoppedSecondsMax);
+
+    /// <summary>Returns how many seconds players have waited when a node of the new version stopped.</summary>
+    private async Task<double> UpgradeAsync()
     {
+        using var postgres = new Postgres();
         string?[] worlds = [null, .. Enumerable.Range(1, 14).Select(i => $"room-{i}")];
         await using var trial = await Trial.StartAsync(postgres, output, worlds, 1, pauseMs: 200, upgraded: 2);
         var old = trial.Nodes[2];
@@ -21,7 +30,6 @@ public sealed class UpgradeTests(Postgres postgres, ITestOutputHelper output) : 
 
         // The old node is offered worlds that it cannot read.
         var seconds = await trial.ReplaceAsync(node => node.Stop(), trial.Nodes[0]);
-        Assert.InRange(seconds, 0, FailoverTests.StoppedSecondsMax);
         await trial.LoseAsync(node => node.Stop(), old);
         var error = await Assert.ThrowsAsync<InvalidOperationException>(() => trial.PlayUntilAsync(old.StartAsync()));
         Assert.Contains("cannot take over the cluster's world", error.Message, StringComparison.Ordinal);
@@ -32,14 +40,15 @@ public sealed class UpgradeTests(Postgres postgres, ITestOutputHelper output) : 
         database.Database = "restored";
         using var restored = await Node.StartAsync(database.ToString(), Trial.NextGame);
         await trial.CheckAsync(restored);
+        return seconds;
     }
 
     [Fact]
     public async Task A_signalled_node_gives_its_zones_away_at_once_and_keeps_its_rooms_while_they_have_players()
     {
-        using var own = new Postgres();
+        using var postgres = new Postgres();
         string?[] worlds = [null, .. Enumerable.Range(1, 8).Select(i => $"room-{i}")];
-        await using var trial = await Trial.StartAsync(own, output, worlds, 1, pauseMs: 200);
+        await using var trial = await Trial.StartAsync(postgres, output, worlds, 1, pauseMs: 200);
         await trial.SpreadAsync();
         using var http = new HttpClient { BaseAddress = trial.Nodes[0].Address };
         var before = await Task.WhenAll(worlds.Select(WhereAsync));
