@@ -25,14 +25,15 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
         """;
 
     private const string Chase = """
-        async (seconds) => {
+        async () => {
           const timer = setInterval(() => {
             const [own, ball] = [world.discs.get(world.members.get(world.self).seat), world.discs.get(8)];
             if (own) world.move({ x: Math.sign(ball.at.x - own.at.x), y: Math.sign(ball.at.y - own.at.y), kick: 1 });
           }, 200);
-          await new Promise((resolve) => setTimeout(resolve, 1000 * seconds));
+          await new Promise((resolve) => setTimeout(resolve, 3000));
           clearInterval(timer);
-          return `${world.status} ${world.players.length} ${kicks.includes(true)} ${errors}`;
+          if (errors.length > 0) throw new Error(`${errors}`);
+          return `${world.status} ${world.players.length} ${kicks.includes(true)}`;
         }
         """;
 
@@ -47,6 +48,10 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
         await ada.Page.ClickAsync("text=Play with friends");
         await ada.UntilAsync("location.search.includes('room=')");
         var room = await ada.Page.EvaluateAsync<string>(Watch, "");
+        // A late input pauses a link, so the page may show it only for a while.
+        await ada.Page.EvaluateAsync(
+            "void world.onFrame(() => (window.wasLinked ||= /ms direct/.test(pings.textContent)))"
+        );
         await using var bob = await firefox.OpenTabAsync(server.Address + "/health");
         await bob.CallAsync(Watch, room);
         await using var cay = await GameClient.JoinAsync(
@@ -57,27 +62,38 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
         List<StateDifference> differences = [];
         cay.ClientCore.Rollback!.Replica.Differed = differences.Add;
 
-        await PlayAsync(seconds: 15);
+        await UpdateUntilAsync(ada.UntilAsync("window.wasLinked"));
+        await PlayAsync();
         await ada.ScreenshotAsync("football");
-        Assert.Contains("ms direct", await ada.Page.InnerTextAsync("#pings"), StringComparison.Ordinal);
         await server.KillAsync();
         await server.RestartAsync(ServerProcess.Game("Football"));
-        await PlayAsync(seconds: 20);
+        await ada.Page.EvaluateAsync("kicks.length = 0");
+        await PlayAsync();
 
         Assert.Empty(differences);
         Assert.Empty(ada.Errors);
-        Assert.Equal(ReplicaState.Synchronized, cay.ClientCore.Rollback.Replica.State);
-        Assert.InRange(cay.ClientCore.Rollback.Rollbacks, 20, int.MaxValue);
 
-        async Task PlayAsync(int seconds)
+        // Until all three are in step, both pages have seen a confirmed kick, and the native client has rolled back.
+        async Task PlayAsync()
         {
-            var playing = Task.WhenAll(
-                ada.Page.EvaluateAsync<string>(Chase, seconds),
-                bob.CallAsync(Chase, $"{seconds}")
-            );
-            for (; !playing.IsCompleted; await Task.Delay(16))
+            var rollback = cay.ClientCore.Rollback!;
+            var (before, clock) = (rollback.Rollbacks, System.Diagnostics.Stopwatch.StartNew());
+            while (true)
+            {
+                var playing = Task.WhenAll(ada.Page.EvaluateAsync<string>(Chase), bob.CallAsync(Chase, ""));
+                await UpdateUntilAsync(playing);
+                var state = (string.Join(", ", await playing), rollback.Replica.State, rollback.Rollbacks - before);
+                if (state is ("live 3 true, live 3 true", ReplicaState.Synchronized, >= 20))
+                    return;
+                Assert.True(clock.Elapsed < Patience.Time, $"{state}");
+            }
+        }
+
+        async Task UpdateUntilAsync(Task task)
+        {
+            for (; !task.IsCompleted; await Task.Delay(16))
                 cay.Update();
-            Assert.All(await playing, result => Assert.Equal("live 3 true ", result));
+            await task;
         }
     }
 
