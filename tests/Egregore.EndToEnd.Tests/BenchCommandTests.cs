@@ -34,10 +34,24 @@ public sealed class BenchCommandTests
     }
 
     [Fact]
-    public async Task The_area_net_measures_both_transports_or_says_that_it_needs_root()
+    public async Task An_area_that_needs_root_says_so()
     {
-        if (await RunInNamespacesAsync("net") is not { } lines)
-            return;
+        // In a user namespace without a mapping, everybody is the user nobody.
+        using var bench = new MakerCommand(
+            Maker.Shared,
+            Maker.Shared,
+            ["--user", "dotnet", ServerProcess.Cli, "bench", "net", "--json"],
+            "unshare"
+        );
+
+        Assert.Equal(69, await bench.ExitAsync());
+        Assert.Contains("run it as root", bench.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_area_net_measures_both_transports()
+    {
+        var lines = await RunInNamespacesAsync("net");
 
         Assert.Equal(["net.input_p99_ms", "net.late", "net.packet_us"], lines.Keys);
         // No input is faster than the link.
@@ -48,23 +62,23 @@ public sealed class BenchCommandTests
     }
 
     [Fact]
-    public async Task The_area_world_measures_both_kinds_of_client_or_says_that_it_needs_root()
+    [Trait("Suite", "Soak")]
+    public async Task The_area_world_measures_both_kinds_of_client()
     {
-        if (await RunInNamespacesAsync("world", "--part", "rts") is not { } lines)
-            return;
+        var lines = await RunInNamespacesAsync("world", "--part", "rts");
 
         Assert.Equal(["world.rts_bytes", "world.rts_thin_bytes"], lines.Keys);
         Assert.All(lines.Values, line => Assert.InRange(line.Value!.Value, 1_000, 40_000));
     }
 
     [Theory]
+    [Trait("Suite", "Soak")]
     [InlineData("football")]
     [InlineData("skirmish")]
     [InlineData("rts")]
-    public async Task The_area_play_prices_bytes_and_CPU_time_or_says_that_it_needs_root(string game)
+    public async Task The_area_play_prices_bytes_and_CPU_time(string game)
     {
-        if (await RunInNamespacesAsync("play", "--part", game) is not { } lines)
-            return;
+        var lines = await RunInNamespacesAsync("play", "--part", game);
 
         var (egress, cpu, bill) = (lines[$"play.{game}_egress"], lines[$"play.{game}_cpu"], lines[$"play.{game}_bill"]);
         Assert.All(lines.Values, line => Assert.True(line is { Value: > 0, PeerValue: > 0 }, line.ToString()));
@@ -74,12 +88,12 @@ public sealed class BenchCommandTests
     }
 
     [Theory]
+    [Trait("Suite", "Soak")]
     [InlineData("outcome", "play.outcome_ms")]
     [InlineData("chromium", "play.chromium_outcome_ms")]
-    public async Task The_area_play_times_a_kick_or_says_that_it_needs_root(string part, string name)
+    public async Task The_area_play_times_a_kick(string part, string name)
     {
-        if (await RunInNamespacesAsync("play", "--part", part) is not { } lines)
-            return;
+        var lines = await RunInNamespacesAsync("play", "--part", part);
 
         // No kick is faster than the direct link, or than the route through the server.
         Assert.InRange(lines[name].Value!.Value, 20, double.MaxValue);
@@ -112,17 +126,11 @@ public sealed class BenchCommandTests
         Assert.Equal((4, 2), (line["peerValue"].GetDouble(), line["ratio"].GetDouble()));
     }
 
-    /// <summary>The lines of a quick run, by name; null if it has said that it needs root.</summary>
-    private static async Task<Dictionary<string, Measure>?> RunInNamespacesAsync(params string[] area)
+    /// <summary>The lines of a quick run, by name. It needs root.</summary>
+    private static async Task<Dictionary<string, Measure>> RunInNamespacesAsync(params string[] area)
     {
         string[] arguments = ["bench", .. area, "--json", "--quick", "--repeats", "1"];
         (var exit, var output) = await RunAsync(arguments, Environment.GetEnvironmentVariable("PATH"), seconds: 300);
-        if (!Environment.IsPrivilegedProcess || !File.Exists("/dev/net/tun"))
-        {
-            Assert.Equal(69, exit);
-            Assert.Contains("run it as root", output, StringComparison.Ordinal);
-            return null;
-        }
 
         Assert.True(exit == 0, output);
         return output
