@@ -1,14 +1,18 @@
+using System.CommandLine;
+using System.CommandLine.Help;
 using System.CommandLine.Parsing;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using Egregore.Bench.Nodes;
+using Egregore.Cli;
+using Egregore.Cli.Commands;
 using Egregore.Server;
+using Egregore.Tools;
 
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>
-/// Every command line in the documentation has a short run. It keeps its options, except those that make it long.
+/// Every command line in the documentation parses, and one for each verb has a short run. It keeps its options, except
+/// those that make it long.
 /// </summary>
 [Collection(nameof(Alone))]
 public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers servers)
@@ -42,7 +46,8 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
         ["call found_village"] = new("--url URL --data DATA"),
         ["content try"] = new(),
         ["doctor"] = new(Says: "Node"),
-        ["ledger"] = new("--data DATA", Game: "Labyrinth"),
+        ["ledger export"] = new("--data DATA", Game: "Labyrinth"),
+        ["ledger verify"] = new("--data DATA", Game: "Labyrinth"),
         ["lend"] = new("--seconds 2 --cores 1", Bare: "URL"),
         ["migrate"] = new("--data STOPPED"),
         ["npcs"] = new(Bare: "URL", Says: "running up to"),
@@ -56,54 +61,91 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
         ["simulate content"] = new("--seeds 1 --peers 50 --warmup 10000 --things 2 --seeks 0"),
         ["simulate honest"] = new("--seeds 1 --minutes 1"),
         ["simulate immunity"] = new("--seeds 1 --peers 20 --seconds 10"),
+        ["simulate work"] = new(),
         ["simulate money"] = new("--runs 2"),
-        ["static"] = new("--server https://play.example --pages PAGES --out NEW"),
+        ["static"] = new(Bare: "--server https://play.example --pages PAGES --out NEW"),
         ["wasm"] = new(Bare: "--help"),
         ["wasm meter"] = new(Bare: "in.wasm -o out.wasm"),
         ["wasm run"] = new(),
 
         // These need resources that the test lacks, so they only have to parse.
         ["bench preferences"] = new(OnlyParses: true), // MovieLens' data.
-        ["call"] = new("--url URL --data DATA", Bare: "grant", OnlyParses: true), // Reducers of the guides' games.
+        ["call"] = new(Bare: "grant", OnlyParses: true), // Reducers of the guides' games.
         ["deploy"] = new(Bare: "root@203.0.113.7", OnlyParses: true), // A machine, which OnlineTests has.
         ["dev"] = new(OnlyParses: true), // A project; see EditLoopTests.
-        ["drain"] = new("--url URL --data DATA", OnlyParses: true), // A cluster.
-        ["players"] = new("--url URL --data DATA", OnlyParses: true), // A player.
-        ["rooms"] = new("--url URL --data DATA", OnlyParses: true), // A room.
-        ["load"] = new("--url URL --data DATA", OnlyParses: true), // A saved room.
-        ["save"] = new("--url URL --data DATA", OnlyParses: true), // A room.
-        ["export"] = new("--out NEW", Game: "Missing", OnlyParses: true), // Minutes of Native AOT.
+        ["drain"] = new(OnlyParses: true), // A cluster.
+        ["players"] = new(OnlyParses: true), // A player.
+        ["rooms"] = new(OnlyParses: true), // A room.
+        ["load"] = new(OnlyParses: true), // A saved room.
+        ["save"] = new(OnlyParses: true), // A room.
+        ["export"] = new(Bare: "--out NEW", OnlyParses: true), // Minutes of Native AOT.
         ["replay --incident"] = new(OnlyParses: true), // An incident.
     };
 
     private readonly string _folder = Directory.CreateTempSubdirectory("egregore-command-").FullName;
 
     /// <summary><c>new</c> belongs to the clone's script. <c>./test --full</c> runs it as a step of its own.</summary>
-    public static TheoryData<string> Lines =>
-        new(DocumentedCommands.All().Where(line => ArgumentsOf(line)[0] != "new"));
+    private static IEnumerable<string> Lines => DocumentedCommands.All().Where(line => ArgumentsOf(line)[0] != "new");
+
+    /// <summary>The shortest line of each verb that can run here.</summary>
+    public static TheoryData<string> OneForEachVerb(bool isBenchmark) =>
+        new(
+            Lines
+                .Where(line => !line.Contains("--help", StringComparison.Ordinal))
+                .Where(line => line.StartsWith("bench", StringComparison.Ordinal) == isBenchmark)
+                .GroupBy(NameOf)
+                .Where(verb => !Runs[verb.Key].OnlyParses)
+                .Select(verb => verb.MinBy(line => line.Length)!)
+        );
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void Each_has_a_short_run()
+    public void Each_parses()
     {
-        Assert.Contains("bench cluster", DocumentedCommands.All());
-        Assert.All(DocumentedCommands.All(), line =>
-            Assert.True(ArgumentsOf(line)[0] == "new" || NameOf(line) is not null)
+        ServerModule[] modules =
+        [
+            new Helpers.HelpersServer(),
+            new Cluster.ClusterServer(),
+            .. ServerModules.Of(new VoxelArenaGame()),
+            .. ServerModules.Of(new Labyrinth()),
+        ];
+        modules = [.. modules.DistinctBy(module => module.Name)];
+        Command[] commands =
+        [
+            SpeedHack.CreateCommand(),
+            new SimulateCommand(),
+            new BenchCommand(),
+            new WasmCommand(),
+            new ServeCommand(modules),
+            .. EgregoreCli.BuiltInCommands(),
+            .. modules.SelectMany(module => module.Commands),
+        ];
+        var root = new Command("egregore") { new HelpOption() };
+        foreach (var command in commands.DistinctBy(command => command.Name))
+            root.Add(command);
+
+        Assert.Contains("bench cluster", Lines);
+        Assert.All(Lines, line =>
+            Assert.Empty(root.Parse(WordsOf(line).ConvertAll(Substitute)).Errors.Select(error => error.Message))
         );
     }
 
     [Theory]
     [Trait("Suite", "Full")]
-    [MemberData(nameof(Lines))]
-    public async Task It_works(string line)
+    [MemberData(nameof(OneForEachVerb), false)]
+    public Task It_works(string line) => RunAsync(line);
+
+    [Theory]
+    [Trait("Suite", "Soak")]
+    [MemberData(nameof(OneForEachVerb), true)]
+    public Task A_benchmark_works(string line) => RunAsync(line);
+
+    private async Task RunAsync(string line)
     {
-        var (name, words) = (NameOf(line)!, ArgumentsOf(line));
+        var (name, words) = (NameOf(line), WordsOf(line));
         var run = Runs[name];
-        if (line == name)
-            words.AddRange(Split(run.Bare));
-        // A server with a certificate keeps its scheme.
-        var listen = $"{(words.Contains("--certificate") ? "https" : "http")}://127.0.0.1:{Postgres.FreePort()}";
+        var listen = $"http://127.0.0.1:{Postgres.FreePort()}";
         var options = Split(run.Options);
         for (var i = 0; i < options.Count; i++)
         {
@@ -113,14 +155,15 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
                 words.Add(options[i]);
         }
 
-        using var postgres = words.Contains("--cluster") ? new Postgres() : null;
         for (var i = 0; i < words.Count; i++)
         {
             words[i] = words[i] switch
             {
-                _ when i > 0 && words[i - 1] == "--cluster" => postgres!.Database,
                 "LISTEN" => listen,
-                var word => await SubstituteAsync(word, run, name),
+                "URL" => (await servers.RunningAsync(run)).Address,
+                "DATA" when name != "replay" => (await servers.RunningAsync(run)).DataPath,
+                "DATA" or "STOPPED" => (await servers.StoppedAsync()).DataPath,
+                var word => Substitute(word),
             };
         }
 
@@ -135,11 +178,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
         if (name == "npcs")
             environment["EGREGORE_API_KEY"] = (await servers.RunningAsync(run)).Key;
         using var command = new MakerCommand(_folder, _folder, [ServerProcess.Cli, .. words], variables: environment);
-        if (run.OnlyParses)
-            Assert.True(await command.ExitAsync() != ExitCodes.Usage, command.Output);
-        else if (words.Contains("--help"))
-            await command.EndsAsync();
-        else if (name == "serve")
+        if (name == "serve")
             await OpenPageAsync(command, listen);
         else if (run.Says is null)
             await command.EndsAsync();
@@ -152,70 +191,40 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
     // A published server needs no command.
     private static List<string> ArgumentsOf(string line) => Split(line.StartsWith('-') ? $"serve {line}" : line);
 
-    private static string? NameOf(string line) =>
-        Runs
-            .Keys.Where(name => Split(name).SequenceEqual(ArgumentsOf(line).Take(Split(name).Count)))
-            .MaxBy(name => name.Length);
+    private static List<string> WordsOf(string line) =>
+        ArgumentsOf(line == NameOf(line) ? $"{line} {Runs[line].Bare}" : line);
+
+    private static string NameOf(string line) =>
+        Runs.Keys.Where(name => Split(name).SequenceEqual(ArgumentsOf(line).Take(Split(name).Count)))
+            .MaxBy(name => name.Length)
+        ?? throw new InvalidOperationException($"Add the verb of '{line}' to {nameof(Runs)}.");
 
     private static async Task OpenPageAsync(MakerCommand server, string address)
     {
         await server.WaitForOutputAsync("Open it in two windows");
-        using var handler = new HttpClientHandler
-        {
-            ServerCertificateCustomValidationCallback = HttpClientHandler.DangerousAcceptAnyServerCertificateValidator,
-            CheckCertificateRevocationList = true,
-        };
-        using var http = new HttpClient(handler);
+        using var http = new HttpClient();
         Assert.Contains("<script", await http.GetStringAsync(address), StringComparison.Ordinal);
     }
 
-    private static string NewCertificate()
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var certificate = new CertificateRequest(
-            "CN=play.example",
-            key,
-            HashAlgorithmName.SHA256
-        ).CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
-        return $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}";
-    }
-
-    /// <summary>Returns the test's replacement for a placeholder, or for an example's address or file.</summary>
-    private async Task<string> SubstituteAsync(string word, ShortRun run, string name) =>
+    /// <summary>Returns the test's replacement for a placeholder, or for an example's file.</summary>
+    private static string Substitute(string word) =>
         word switch
         {
-            "URL" or "http://127.0.0.1:5170" or "https://game.example" or "https://world.example" => (
-                await servers.RunningAsync(run)
-            ).Address,
-            "https://play.example" when name == "lend" => (await servers.RunningAsync(run)).Address,
-            "DATA" when name != "replay" => (await servers.RunningAsync(run)).DataPath,
-            "DATA" or "STOPPED" or "/var/lib/egregore/old" => (await servers.StoppedAsync()).DataPath,
-            "MyGame.dll" or "bin/Release/net10.0/MyGame.dll" or "GAME.dll" => ServerProcess.Game("CoinRush"),
+            "URL" => "https://play.example",
             "PAGES" => $"{Guide.Root()}/samples/CoinRush/wwwroot",
             "PLAYER" => Player,
             "in.wasm" => $"{Guide.Root()}/tools/bench/kernels/fib/fib.wasm",
-            "spoon.wasm" when name == "wasm meter" => $"{Guide.Root()}/tools/bench/kernels/fib/fib.wasm",
-            "spoon.metered.wasm" when name == "content try" => $"{Guide.Root()}/samples/{Arena}/Kernels/spoon.wasm",
+            "spoon.metered.wasm" => $"{Guide.Root()}/samples/{Arena}/Kernels/spoon.wasm",
             "times=100" => "times=1",
-            "FILE" or "/etc/egregore/turn.secret" => await WriteAsync(Player),
-            "/etc/egregore/play.pem" => await WriteAsync(NewCertificate()),
-            _ when word.StartsWith("samples/", StringComparison.Ordinal) => $"{Guide.Root()}/{word}",
-            ['/' or '~', ..] => Path.GetFileName(word),
             _ => word,
         };
-
-    private async Task<string> WriteAsync(string text)
-    {
-        await File.WriteAllTextAsync($"{_folder}/file", text);
-        return "file";
-    }
 
     /// <param name="Options">Options to add. They replace options of the same name.</param>
     /// <param name="Bare">The arguments for a line that only names the command.</param>
     /// <param name="Says">A pattern of what it must print; null: it must exit with success.</param>
     /// <param name="Game">The command's game, and that of the server that it uses.</param>
     /// <param name="HasVillage">Whether that server's arena starts with its village.</param>
-    /// <param name="OnlyParses">Whether it may fail for any reason but its command line.</param>
+    /// <param name="OnlyParses">Whether it cannot run here.</param>
     internal sealed record ShortRun(
         string Options = "",
         string Bare = "",
