@@ -540,6 +540,25 @@ public sealed class ExchangeTests
     }
 
     [Fact]
+    public void Players_whose_stalls_have_closed_their_exchange_see_each_other_while_the_server_is_down()
+    {
+        for (var stalls = 0; stalls < 30 && Seen.Exchange != ExchangeState.Closed; stalls++)
+        {
+            _mallory.FrameMs = 500;
+            Play(seconds: 0.5);
+            _mallory.FrameMs = 10;
+            Play(seconds: 2);
+        }
+
+        Assert.Equal(ExchangeState.Closed, Seen.Exchange);
+        _world.StopServer(kill: true);
+        Play(seconds: 3);
+
+        Assert.Equal(NeighbourPath.Direct, Seen.Path);
+        Assert.Equal(NeighbourPath.Direct, _mallory.ClientCore.FindNeighbour(_ada.Id)!.Path);
+    }
+
+    [Fact]
     public void A_closed_exchange_carries_nothing_even_while_the_server_is_down()
     {
         Claim([], aheadTicks: 100);

@@ -19,7 +19,7 @@ public enum ExchangeState : byte
     /// <summary>The peer's stream had a fault. For a while, this client neither sends nor uses inputs.</summary>
     Paused,
 
-    /// <summary>This client neither sends nor uses inputs for the rest of the match.</summary>
+    /// <summary>This client neither sends nor uses inputs. If the peer was only late, an outage ends that.</summary>
     Closed,
 }
 
@@ -80,6 +80,7 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
     private long _overdueMs;
     private long _forgivenMs;
     private long _votedMs;
+    private bool _isAccused;
     private (double Ms, long AtMs) _late;
 
     // The tick of the last fault that a signature could prove, and the newest signed inputs.
@@ -156,7 +157,7 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
     public void OnSuspected()
     {
         if (Points > 0)
-            (State, Stream, IsUsed) = (ExchangeState.Closed, null, false);
+            (State, Stream, IsUsed, _isAccused) = (ExchangeState.Closed, null, false, true);
     }
 
     /// <summary>Returns false for a tick that no honest client has reached: a speed hack.</summary>
@@ -270,6 +271,9 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
     public void Update(Neighbour? shown, bool hasHungUp = false)
     {
         if (State == ExchangeState.Paused && context.NowMs >= _untilMs)
+            State = ExchangeState.Offering;
+        // Without the server, a late stream gains nothing, and is the only way to see the peer.
+        if (State > ExchangeState.Streaming && !server.IsLive && !_isAccused)
             State = ExchangeState.Offering;
         if (Stream is not { } stream)
             return;
@@ -412,6 +416,7 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
         State = Points < ClosingPoints ? ExchangeState.Paused : ExchangeState.Closed;
         (Stream, IsUsed, _late, _untilMs) = (null, false, default, context.NowMs + (1_000L << Points));
         // A bad link looks like delay, so delay is not reported to others. Any other offence closes the exchange.
+        _isAccused |= offence != Offence.Delay;
         var votes = offence != Offence.Delay && context.NowMs - _votedMs >= VoteAgainMs;
         if (votes)
         {
