@@ -410,6 +410,26 @@ public sealed class RollbackTests
     }
 
     [Fact]
+    public void A_smoothed_field_is_drawn_within_the_last_tick_of_a_long_frame()
+    {
+        var (world, ada, _) = StartPair(new TestNetwork { LatencyMs = 50, DirectLinks = false });
+        ada.FrameMs = 70;
+        ada.Smoothed<Rink.Puck, int>();
+        world.Advance(seconds: 3);
+        ada.Move(new TopDownInput(127, 0));
+        world.Advance(seconds: 0.5);
+
+        for (var frame = 0; frame < 10; frame++)
+        {
+            var before = ada.Rows<Rink.Puck>()[0];
+            world.AdvanceUntil(() => ada.Rows<Rink.Puck>()[0].Ticks > before.Ticks + 1);
+            var now = ada.Rows<Rink.Puck>()[0];
+            var step = (now.X - before.X) / (now.Ticks - before.Ticks);
+            Assert.InRange((now.X - ada.Smoothed<Rink.Puck, int>()[0].X) / step, 0, 1.01);
+        }
+    }
+
+    [Fact]
     public void A_smoothed_field_glides_over_a_rollback()
     {
         var (world, ada, bob) = StartPair(new TestNetwork { LatencyMs = 50, DirectLinks = false });

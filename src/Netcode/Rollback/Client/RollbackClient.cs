@@ -153,6 +153,13 @@ public sealed class RollbackClient
             _context.Cache.RaiseChanges(-_context.Clock.TimeOf(Replica.Tick));
         }
 
+        // Rows are drawn between the two newest ticks, so a long frame must report both.
+        if (tick > Replica.Tick + 1)
+        {
+            Replica.Advance(tick - 1);
+            _context.Cache.RaiseChanges(_context.Clock.TimeOf(Replica.Tick));
+        }
+
         Replica.Advance(tick);
         _context.Cache.RaiseChanges(_context.Clock.TimeOf(Replica.Tick));
         Replica.RaiseEvents(_events);
