@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
@@ -6,8 +7,24 @@ namespace Egregore.EndToEnd.Tests;
 /// One headless Chromium (Debian's) for all tests of a class, and a second one for helpers, which represent other
 /// machines and so run at a lower priority. Each page gets its own context, and so its own identity.
 /// </summary>
+/// <remarks>
+/// A class passes its Chromium on to the next one. Classes that run at the same time share none, because a page that
+/// draws in software holds up the frames of all others. Playwright closes them when this process ends.
+/// </remarks>
 public sealed class BrowserFixture : IAsyncLifetime
 {
+    /// <summary>With this script, a page runs all its drawing code, but fills no pixels of its canvases.</summary>
+    public const string WithoutPixels = """
+        for (const name of ['drawArrays', 'drawElements', 'drawArraysInstanced', 'drawElementsInstanced', 'clear'])
+          WebGL2RenderingContext.prototype[name] = () => {};
+        for (const name of 'fill stroke fillRect strokeRect clearRect fillText strokeText drawImage'.split(' ')) {
+          const paint = CanvasRenderingContext2D.prototype[name];
+          CanvasRenderingContext2D.prototype[name] = function (...given) {
+            if (!document.contains(this.canvas)) paint.apply(this, given);
+          };
+        }
+        """;
+
     private static readonly string[] Flags =
     [
         "--no-sandbox",
@@ -21,10 +38,24 @@ public sealed class BrowserFixture : IAsyncLifetime
         "--use-gl=angle",
         "--use-angle=swiftshader",
         "--enable-unsafe-swiftshader",
+        // Only WebGL needs the emulated GPU. With a 2D canvas, it took 40 ms of CPU time for each frame.
+        "--disable-gpu-compositing",
+        "--disable-gpu-rasterization",
+        "--disable-accelerated-2d-canvas",
+        // Each context has a window, whose address bar took two CPU seconds to load. This flag replaces Playwright's
+        // own, so the second half repeats that.
+        "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,InitialWebUI,"
+            + "PreloadTopChromeWebUI,SpareRendererForSitePerProcess,"
+            + "AvoidUnnecessaryBeforeUnloadCheckSync,DestroyProfileOnBrowserClose,HttpsUpgrades,LensOverlay,"
+            + "HttpsFirstBalancedModeAutoEnable,MediaRouter,PaintHolding,ThirdPartyStoragePartitioning,AimEnabled,"
+            + "AvoidCorsURLLoaderRestartOnRedirect,OptimizationHints,NetworkTimeServiceQuerying,PreconnectToSearch",
         "--disable-background-timer-throttling",
         "--disable-backgrounding-occluded-windows",
         "--disable-renderer-backgrounding",
     ];
+
+    private static readonly Lazy<Task<IPlaywright>> Driver = new(Playwright.CreateAsync);
+    private static readonly ConcurrentBag<IBrowser> Idle = [];
 
     private IPlaywright? _playwright;
     private IBrowser? _browser;
@@ -34,9 +65,9 @@ public sealed class BrowserFixture : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _playwright = await Playwright.CreateAsync();
+        _playwright = await Driver.Value;
         Assertions.SetDefaultExpectTimeout(Patience.Ms);
-        _browser = await LaunchAsync(Chromium);
+        _browser = Idle.TryTake(out var idle) ? idle : await LaunchAsync(Chromium);
     }
 
     /// <param name="address">The server's address.</param>
@@ -47,7 +78,11 @@ public sealed class BrowserFixture : IAsyncLifetime
     /// else.
     /// </param>
     public async Task<Player> OpenAsync(string address, string name, string script = "", bool drawn = false) =>
-        await Player.WalkInAsync(await NewContextAsync(script), drawn ? address : WithoutRendering(address), name);
+        await Player.WalkInAsync(
+            await NewContextAsync(script, drawn: drawn),
+            drawn ? address : WithoutRendering(address),
+            name
+        );
 
     /// <summary>Like <see cref="OpenAsync"/>, for a player who may not be let in.</summary>
     public async Task<Player> TryJoinAsync(string address, string name) =>
@@ -67,7 +102,7 @@ public sealed class BrowserFixture : IAsyncLifetime
     private static string WithoutRendering(string address) =>
         address + (address.Contains('?') ? "&" : "/?") + "draw=off";
 
-    private async Task<IBrowserContext> NewContextAsync(string script, bool isPhone = false)
+    private async Task<IBrowserContext> NewContextAsync(string script, bool isPhone = false, bool drawn = false)
     {
         var context = await _browser!.NewContextAsync(
             new BrowserNewContextOptions
@@ -81,6 +116,8 @@ public sealed class BrowserFixture : IAsyncLifetime
                 IgnoreHTTPSErrors = true,
             }
         );
+        if (!drawn && !Player.TakesScreenshots)
+            await context.AddInitScriptAsync(WithoutPixels);
         if (script.Length > 0)
             await context.AddInitScriptAsync(script);
         return context;
@@ -103,11 +140,13 @@ public sealed class BrowserFixture : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        if (_browser is not null)
-            await _browser.DisposeAsync();
         if (_helpers is not null)
             await _helpers.DisposeAsync();
-        _playwright?.Dispose();
+        if (_browser is not { IsConnected: true })
+            return;
+        // A test that has failed may have left pages open.
+        await Task.WhenAll(_browser.Contexts.ToArray().Select(context => context.CloseAsync()));
+        Idle.Add(_browser);
     }
 
     /// <summary>Starts another Chromium, which the caller disposes of.</summary>

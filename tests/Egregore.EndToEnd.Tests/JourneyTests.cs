@@ -58,7 +58,7 @@ public sealed class JourneyTests(BrowserFixture browser)
         const string Ada = "window.egregore.others().find(o => o.name === 'Ada')";
         using var server = await ServerProcess.StartAsync();
         await using var ada = await browser.OpenAsync(server.Address, "Ada");
-        await using var bob = await browser.OpenAsync(server.Address, "Bob", drawn: true);
+        await using var bob = await browser.OpenAsync(server.Address, "Bob", BrowserFixture.WithoutPixels, drawn: true);
         await bob.UntilAsync($"{Ada}?.direct && window.egregore.stats().triangles > 0");
 
         // Build on the floor of the plaza, a few blocks ahead. Spawn points are random, so she turns her back on Bob.

@@ -12,7 +12,7 @@ public sealed partial class LanTests(BrowserFixture browser) : IClassFixture<Bro
         using var server = await ServerProcess.StartAsync("--lan");
         await server.WaitForOutputAsync("Proceed");
         var port = Address().Match(server.Log).Groups["port"].Value;
-        await using var phone = await browser.OpenAsync($"https://another.test:{port}", "Ada", drawn: true);
+        await using var phone = await browser.OpenAsync($"https://another.test:{port}", "Ada");
         Assert.True(await phone.EvaluateAsync<bool>("isSecureContext && crypto.subtle !== undefined"));
         Assert.Empty(phone.Errors);
     }

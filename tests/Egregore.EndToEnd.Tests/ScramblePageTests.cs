@@ -1,8 +1,7 @@
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Scramble's page, which draws in software here.</summary>
+/// <summary>Scramble's page.</summary>
 [Trait("Suite", "Full")]
-[Collection(nameof(Alone))]
 public sealed class ScramblePageTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     [Fact]

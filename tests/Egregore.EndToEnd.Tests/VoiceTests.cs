@@ -297,6 +297,8 @@ public sealed class VoiceTests(BrowserFixture chromium, Xunit.Abstractions.ITest
                 IsMobile = isPhone,
             }
         );
+        if (!Player.TakesScreenshots)
+            await context.AddInitScriptAsync(BrowserFixture.WithoutPixels);
         await context.AddInitScriptAsync(Probe + script);
         return context;
     }

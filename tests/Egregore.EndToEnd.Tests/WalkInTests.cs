@@ -22,8 +22,8 @@ public sealed class WalkInTests(BrowserFixture browser) : IClassFixture<BrowserF
     public async Task Two_pages_see_each_other_move_over_a_direct_link_and_a_block_outlives_a_killed_server()
     {
         using var server = await ServerProcess.StartAsync();
-        await using var ada = await browser.OpenAsync(server.Address, "Ada", drawn: true);
-        await using var bob = await browser.OpenAsync(server.Address, "Bob", drawn: true);
+        await using var ada = await browser.OpenAsync(server.Address, "Ada");
+        await using var bob = await browser.OpenAsync(server.Address, "Bob");
 
         await SeesAsync(ada, "Bob");
         await SeesAsync(bob, "Ada");
@@ -57,7 +57,7 @@ public sealed class WalkInTests(BrowserFixture browser) : IClassFixture<BrowserF
         await bob.UntilAsync("!window.egregore.serverGone()");
         // The rows that the server resends may still be in flight.
         await bob.UntilAsync($"window.egregore.block({x}, {y}, {z}) === {placed}");
-        await using var eve = await browser.OpenAsync(server.Address, "Eve", drawn: true);
+        await using var eve = await browser.OpenAsync(server.Address, "Eve");
         await eve.UntilAsync($"window.egregore.block({x}, {y}, {z}) === {placed}");
 
         Assert.Empty(ada.Errors);
