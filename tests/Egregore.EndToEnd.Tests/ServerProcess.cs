@@ -155,6 +155,11 @@ internal sealed class ServerProcess : IDisposable
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
         Address = await address.Task.WaitAsync(Patience.Time);
+        if (_program is not ["dotnet"])
+            return;
+        // The first request for it costs the server seconds of CPU time, and a page waits only for ten.
+        using var http = new HttpClient { Timeout = Patience.Time };
+        using var description = await http.GetAsync(Address + "/_egregore/game.json");
     }
 
     private void Read(string? line, TaskCompletionSource<string> address)
