@@ -5,7 +5,6 @@ using Xunit.Abstractions;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Follows docs/start/first-game.md step by step, as a developer who has only the packages.</summary>
-[Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHelper output)
     : IClassFixture<BrowserFixture>
@@ -115,6 +114,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         await maker.BuildDesktopAsync();
 
         // The published game runs without the project, and both players resume.
+        maker.Variables[MakerCommand.Compression] = "";
         await maker.PublishAsync("server");
         await maker.BundleAsync();
         using var server = maker.StartPublished("egregore.dll", "serve", "MyGame.dll", "--url", maker.Address);

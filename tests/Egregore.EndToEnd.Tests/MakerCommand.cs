@@ -7,6 +7,9 @@ namespace Egregore.EndToEnd.Tests;
 /// <summary>A command, most often <c>dotnet</c>, with its own home folder.</summary>
 internal sealed class MakerCommand : IDisposable
 {
+    /// <summary>The variable for how well a publish compresses. Tests of sizes empty it, and get the default.</summary>
+    public const string Compression = "_BlazorBrotliCompressionLevel";
+
     // The longest build takes two minutes on an idle machine.
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(15);
 
@@ -33,6 +36,7 @@ internal sealed class MakerCommand : IDisposable
         start.Environment["NUGET_PACKAGES"] = Path.Combine(Maker.Shared, "packages");
         start.Environment["npm_config_prefer_offline"] = "true";
         start.Environment["DOTNET_GENERATE_ASPNET_CERTIFICATE"] = "false";
+        start.Environment[Compression] = "Fastest";
         start.Environment["DOTNET_NOLOGO"] = "1";
         // Builds leave no process behind that would keep the output open.
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";

@@ -13,7 +13,6 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The packaged server, which differs from the one that a clone builds.</summary>
 [Trait("Suite", "Full")]
-[Collection(nameof(Alone))]
 public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifetime, IDisposable
 {
     private const string Listens = "Open it in two windows";
@@ -70,6 +69,7 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
         }
 
         await File.WriteAllTextAsync(Path.Combine(_maker.Game, "appsettings.json"), "{}");
+        _maker.Variables[MakerCommand.Compression] = "";
         await _maker.PublishAsync("server", "-r", Platform);
         var files = new DirectoryInfo(_maker.Published).GetFiles("*", SearchOption.AllDirectories);
         output.WriteLine($"published: {files.Sum(file => file.Length)} bytes");
