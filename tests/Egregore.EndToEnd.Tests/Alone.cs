@@ -1,5 +1,8 @@
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Classes that keep all cores busy, or whose helpers only get idle ones. Nothing runs beside them.</summary>
+/// <summary>
+/// Classes that keep all cores busy, whose helpers get only idle cores, or whose pages must not stall. Nothing runs
+/// beside them.
+/// </summary>
 [CollectionDefinition(nameof(Alone), DisableParallelization = true)]
 public sealed class Alone;

@@ -2,7 +2,6 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The image from <c>dotnet publish</c>, on a stand-in for its base image. It needs root.</summary>
 [Trait("Suite", "Full")]
-[Collection(nameof(Alone))]
 public sealed class ContainerTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     [Fact]

@@ -8,7 +8,6 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Browsers send their inputs as datagrams over a lossy path, and fall back when that dies.</summary>
 [Trait("Suite", "Full")]
-[Collection(nameof(Alone))] // A stalled page closes its channel.
 public sealed class DatagramTests(BrowserFixture chromium, FirefoxFixture firefox)
     : IClassFixture<BrowserFixture>,
         IClassFixture<FirefoxFixture>

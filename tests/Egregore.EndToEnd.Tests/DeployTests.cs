@@ -11,7 +11,6 @@ using static Microsoft.Playwright.Assertions;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The files in the <c>deploy</c> folder work together, and with the server.</summary>
-[Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed class DeployTests(BrowserFixture browser, ITestOutputHelper output) : IClassFixture<BrowserFixture>
 {

@@ -7,7 +7,6 @@ using static Microsoft.Playwright.Assertions;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Follows docs/guides/dialogs.md outside the clone, with nothing but the packages.</summary>
-[Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed partial class DialogGuideTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {

@@ -7,6 +7,7 @@ using Egregore.Cli;
 using Egregore.Cli.Commands;
 using Egregore.Server;
 using Egregore.Tools;
+using VoxelArena;
 
 namespace Egregore.EndToEnd.Tests;
 
@@ -14,7 +15,6 @@ namespace Egregore.EndToEnd.Tests;
 /// Every command line in the documentation parses, and one for each verb has a short run. It keeps its options, except
 /// those that make it long.
 /// </summary>
-[Collection(nameof(Alone))]
 public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers servers)
     : IClassFixture<DocumentedCommandTests.Servers>,
         IDisposable

@@ -6,7 +6,6 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The deploys of docs/guides/deploys.md, with real processes and Chromium.</summary>
 [Trait("Suite", "Full")]
-[Collection(nameof(Alone))]
 public sealed class DrainTests(BrowserFixture chromium, ITestOutputHelper output)
     : IClassFixture<BrowserFixture>,
         IDisposable

@@ -6,7 +6,6 @@ using Microsoft.Playwright;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Follows docs/guides/edit-loop.md with a game from the packages, which has a non-durable table.</summary>
-[Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed class EditLoopTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {

@@ -8,7 +8,6 @@ using static Microsoft.Playwright.Assertions;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The card game template, created from the packages alone, and played through its page.</summary>
-[Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {

@@ -6,7 +6,6 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>A rollback room on three platforms, which must compute the same bits as the server.</summary>
 [Trait("Suite", "Full")]
-[Collection(nameof(Alone))] // A stalled page closes its links.
 public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefox)
     : IClassFixture<BrowserFixture>,
         IClassFixture<FirefoxFixture>

@@ -5,7 +5,6 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>A game with its own kernel, built only from the packages.</summary>
 [Trait("Suite", "Full")]
-[Collection(nameof(Alone))]
 public sealed class KernelTemplateTests
 {
     private const string Rules = """

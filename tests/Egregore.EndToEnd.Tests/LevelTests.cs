@@ -4,7 +4,6 @@ using Egregore.Physics.Tests;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Builds the game of docs/guides/levels.md from the packages.</summary>
-[Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed class LevelTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {

@@ -6,7 +6,6 @@ using System.Text.RegularExpressions;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Follows docs/guides/write-a-module.md outside the clone, with nothing but the packages.</summary>
-[Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed partial class ModuleGuideTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {

@@ -6,7 +6,6 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The network overlay and the simulated network, on pages that know nothing of them.</summary>
 [Trait("Suite", "Full")]
-[Collection(nameof(Alone))] // A stalled page closes its channels.
 public sealed class NetworkOverlayTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     // Counts at the browser's own interfaces. A player who is alone has no channel but the server's.

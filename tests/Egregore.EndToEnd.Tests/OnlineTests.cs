@@ -9,7 +9,6 @@ namespace Egregore.EndToEnd.Tests;
 /// docs/guides/online.md: a game from the packages goes to a fresh Debian machine, over SSH. It needs root.
 /// </summary>
 [Trait("Suite", "Soak")]
-[Collection(nameof(Alone))]
 public sealed class OnlineTests(BrowserFixture chromium, ITestOutputHelper output)
     : IClassFixture<BrowserFixture>,
         IDisposable

@@ -9,7 +9,6 @@ using System.Xml.Linq;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The contents of the packages that ./pack has made.</summary>
-[Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed class PackageTests
 {

@@ -6,7 +6,6 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Tests the output of a developer's build, and how a page sees that game.</summary>
 [Trait("Suite", "Full")]
-[Collection(nameof(Alone))]
 public sealed class PackagedGameTests(PackagedGame game, BrowserFixture browser)
     : IClassFixture<PackagedGame>,
         IClassFixture<BrowserFixture>

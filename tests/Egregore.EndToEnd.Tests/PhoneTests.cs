@@ -2,7 +2,6 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>A phone that is locked, or changes its network, comes back as the same player.</summary>
 [Trait("Suite", "Full")]
-[Collection(nameof(Alone))]
 public sealed class PhoneTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     [Fact]

@@ -7,6 +7,7 @@ namespace Egregore.EndToEnd.Tests;
 /// Photo mode on a real server: one page requests a photo, and a second page lends its cores to trace it.
 /// </summary>
 [Trait("Suite", "Full")]
+[Collection(nameof(Alone))] // It draws in software.
 public sealed class PhotoTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     /// <summary>

@@ -8,7 +8,6 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Rapier in a rollback room, in real browsers.</summary>
 [Trait("Suite", "Full")]
-[Collection(nameof(Alone))] // A stalled page closes its links.
 public sealed class PredictedPhysicsTests(BrowserFixture chromium, FirefoxFixture firefox, ITestOutputHelper output)
     : IClassFixture<BrowserFixture>,
         IClassFixture<FirefoxFixture>

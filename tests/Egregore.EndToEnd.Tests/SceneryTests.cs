@@ -2,6 +2,7 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The arena on a device without a GPU, with a tab that lends its cores.</summary>
 [Trait("Suite", "Full")]
+[Collection(nameof(Alone))] // It draws in software.
 public sealed class SceneryTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const string Stats = "window.egregore.stats()";

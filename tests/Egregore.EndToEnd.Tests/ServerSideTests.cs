@@ -6,7 +6,6 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>A game with server-side code, built from the packages: in <c>dotnet run</c>, and published.</summary>
 [Trait("Suite", "Full")]
-[Collection(nameof(Alone))]
 public sealed class ServerSideTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const string Rules = """

@@ -3,7 +3,6 @@ using Microsoft.Playwright;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The shooter template, created and built from the packages alone.</summary>
-[Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed class SkirmishTemplateTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {

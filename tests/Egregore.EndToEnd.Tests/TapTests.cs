@@ -4,7 +4,6 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>A key press counts once on the server, although it is shorter than a tick and than a frame.</summary>
 [Trait("Suite", "Full")]
-[Collection(nameof(Alone))] // A page that stalls during a tap holds the key for longer than a jump.
 public sealed class TapTests(BrowserFixture chromium, FirefoxFixture firefox)
     : IClassFixture<BrowserFixture>,
         IClassFixture<FirefoxFixture>

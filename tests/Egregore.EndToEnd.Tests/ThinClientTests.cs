@@ -5,7 +5,6 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Playing before .NET has loaded, the switch to it, and playing without it.</summary>
 [Trait("Suite", "Full")]
-[Collection(nameof(Alone))]
 public sealed class ThinClientTests(BrowserFixture browser, ITestOutputHelper output) : IClassFixture<BrowserFixture>
 {
     public const string HasRequestedDotnet =

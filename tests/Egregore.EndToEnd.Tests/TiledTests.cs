@@ -8,7 +8,6 @@ using static Microsoft.Playwright.Assertions;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Uses the maps of the folder <c>tiled</c> in games that have only the packages, and in the studio.</summary>
-[Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed partial class TiledTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {

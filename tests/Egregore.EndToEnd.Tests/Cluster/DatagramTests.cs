@@ -5,7 +5,6 @@ using Egregore.Games;
 namespace Egregore.Cluster.Tests;
 
 /// <summary>Each node has a UDP port of its own.</summary>
-[Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed class DatagramTests(Postgres postgres) : IClassFixture<Postgres>
 {

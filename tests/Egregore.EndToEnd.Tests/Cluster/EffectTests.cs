@@ -6,7 +6,6 @@ using Egregore.Server.Tests.Support;
 namespace Egregore.Cluster.Tests;
 
 /// <summary>Calls from outside reach a room through any node, and its effects outlive its node.</summary>
-[Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed class EffectTests(Postgres postgres) : IClassFixture<Postgres>
 {

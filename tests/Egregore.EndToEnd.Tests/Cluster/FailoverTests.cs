@@ -4,7 +4,6 @@ using Xunit.Abstractions;
 namespace Egregore.Cluster.Tests;
 
 /// <summary>After any failure, players resume automatically, and no acknowledged call is lost.</summary>
-[Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed class FailoverTests(ITestOutputHelper output)
 {

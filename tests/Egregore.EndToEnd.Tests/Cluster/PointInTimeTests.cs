@@ -7,7 +7,6 @@ using Npgsql;
 namespace Egregore.Cluster.Tests;
 
 /// <summary>Tests the point-in-time recovery commands in docs/guides/operations.md.</summary>
-[Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed class PointInTimeTests(Postgres postgres) : IClassFixture<Postgres>
 {

@@ -6,7 +6,6 @@ using Npgsql;
 namespace Egregore.Cluster.Tests;
 
 /// <summary>The room list, alarms and closed rooms on two nodes.</summary>
-[Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed class RoomTests(Postgres postgres) : IClassFixture<Postgres>
 {

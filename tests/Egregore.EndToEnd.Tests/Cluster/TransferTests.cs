@@ -8,7 +8,6 @@ using Xunit.Abstractions;
 namespace Egregore.Cluster.Tests;
 
 /// <summary>Two players, each in six rooms at once, move coins while real servers are killed.</summary>
-[Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed class TransferTests(Postgres postgres, ITestOutputHelper output) : IClassFixture<Postgres>, IDisposable
 {

@@ -7,7 +7,6 @@ using Xunit.Abstractions;
 namespace Egregore.Cluster.Tests;
 
 /// <summary>Tests the cluster upgrades and backups that docs/guides/operations.md describes.</summary>
-[Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed class UpgradeTests(ITestOutputHelper output)
 {

@@ -4,7 +4,6 @@ using Xunit.Abstractions;
 namespace Egregore.Cluster.Tests;
 
 /// <summary>One world on several nodes.</summary>
-[Collection(nameof(Alone))]
 public sealed class ZoneTests(Postgres postgres, ITestOutputHelper output) : IClassFixture<Postgres>
 {
     [Fact]
