@@ -20,7 +20,7 @@ public sealed class RoomTests(Postgres postgres) : IClassFixture<Postgres>
     public async Task An_alarm_is_at_most_five_seconds_late_without_its_node() =>
         Assert.InRange(await RingTwiceAsync(), 30_000, 35_000);
 
-    /// <summary>Sets two alarms 30 s apart, and returns how many milliseconds after the first the second rang.</summary>
+    /// <summary>Sets two alarms 30 s apart, and returns the milliseconds until the second one rang.</summary>
     private async Task<long> RingTwiceAsync()
     {
         using var first = await StartAsync();
