@@ -107,6 +107,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
         [
             new Helpers.HelpersServer(),
             new Cluster.ClusterServer(),
+            new Content.Server.ContentServer(),
             .. ServerModules.Of(new VoxelArenaGame()),
             .. ServerModules.Of(new Labyrinth()),
         ];
