@@ -252,12 +252,10 @@ internal sealed class Maker : IDisposable
 
     private static async Task<string> InstallTemplatesAsync()
     {
-        using var install = new MakerCommand(
-            Shared,
-            Shared,
-            ["new", "install", Package("Egregore.Templates"), "--force"]
-        );
+        // An earlier run's home has them already, and refuses to install them again.
+        var folder = Directory.CreateDirectory(Path.Combine(Shared, Path.GetRandomFileName())).FullName;
+        using var install = new MakerCommand(folder, folder, ["new", "install", Package("Egregore.Templates")]);
         await install.EndsAsync();
-        return Path.Combine(Shared, "home");
+        return Path.Combine(folder, "home");
     }
 }
