@@ -45,6 +45,7 @@ need_debian() {
     command -v docker-registry >/dev/null || missing+=(docker-registry)
     command -v WebKitWebDriver >/dev/null || missing+=(webkit2gtk-driver) # The engine of Safari.
     command -v tmxrasterizer >/dev/null || missing+=(tiled) # Draws and converts maps as Tiled does.
+    command -v qemu-aarch64 >/dev/null || missing+=(qemu-user) # See build/arm.
     # Two NATs in network namespaces.
     [ -x /usr/sbin/nft ] || missing+=(nftables)
     [ -x /usr/sbin/ip ] || missing+=(iproute2)
