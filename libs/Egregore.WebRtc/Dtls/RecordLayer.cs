@@ -6,12 +6,12 @@ namespace Egregore.WebRtc.Dtls;
 /// <summary>Protects the records after a handshake with AES-128-GCM (RFC 6347 section 4.1, RFC 5288).</summary>
 /// <remarks>
 /// <code>type (1), version (2), epoch (2), sequence (6), length (2) | explicit nonce (8), ciphertext, tag (16)</code>
-/// Unlike BouncyCastle's record layer, it neither blocks, allocates nor throws. Not thread-safe.
+/// Unlike BouncyCastle's record layer, it neither blocks nor allocates. Not thread-safe.
 /// </remarks>
 internal sealed class RecordLayer : IDisposable
 {
     /// <summary>The bytes that a record adds to its content.</summary>
-    public const int OverheadBytes = HeaderBytes + ExplicitNonceBytes + TagBytes;
+    public const int OverheadBytes = ContentOffset + TagBytes;
 
     /// <summary>The client's key, the server's key, the client's salt and the server's salt.</summary>
     public const int KeyBlockBytes = 2 * (KeyBytes + SaltBytes);
@@ -22,6 +22,7 @@ internal sealed class RecordLayer : IDisposable
     private const int KeyBytes = 16;
     private const int SaltBytes = 4;
     private const int ExplicitNonceBytes = 8;
+    private const int ContentOffset = HeaderBytes + ExplicitNonceBytes;
     private const int TagBytes = 16;
     private const int ReplayWindowRecords = 64;
     private const ushort Dtls12 = 0xFEFD;
@@ -70,7 +71,7 @@ internal sealed class RecordLayer : IDisposable
         BinaryPrimitives.WriteUInt64BigEndian(record[NumberOffset..], ++_lastSent);
         BinaryPrimitives.WriteUInt16BigEndian(record[LengthOffset..], (ushort)(record.Length - HeaderBytes));
         BinaryPrimitives.WriteUInt64BigEndian(record[HeaderBytes..], _lastSent);
-        _out.Encrypt(record, content, record[(HeaderBytes + ExplicitNonceBytes)..^TagBytes], record[^TagBytes..]);
+        _out.Encrypt(content, record);
     }
 
     /// <summary>Decrypts a record. Returns its content's length; -1 if it is forged, replayed or too long.</summary>
@@ -78,15 +79,7 @@ internal sealed class RecordLayer : IDisposable
     {
         var length = record.Length - OverheadBytes;
         var number = NumberOf(record);
-        if (length < 0 || length > content.Length || IsReplayed(number))
-            return -1;
-
-        // AesGcm.Decrypt throws for a wrong tag, which anybody can cause. GCM is a stream cipher, so encrypting the
-        // ciphertext gives the content, and encrypting that gives the expected tag.
-        Span<byte> tag = stackalloc byte[TagBytes];
-        _in.Encrypt(record, record[(HeaderBytes + ExplicitNonceBytes)..^TagBytes], content[..length], tag);
-        _in.Encrypt(record, content[..length], stackalloc byte[length], tag);
-        if (!CryptographicOperations.FixedTimeEquals(tag, record[^TagBytes..]))
+        if (length < 0 || length > content.Length || IsReplayed(number) || !_in.TryDecrypt(record, content[..length]))
             return -1;
         MarkReceived(number);
         return length;
@@ -119,23 +112,60 @@ internal sealed class RecordLayer : IDisposable
     private sealed class Direction(ReadOnlySpan<byte> keyBlock, int index) : IDisposable
     {
         private readonly AesGcm _aes = new(keyBlock.Slice(index * KeyBytes, KeyBytes), TagBytes);
-        private readonly uint _salt = BitConverter.ToUInt32(keyBlock[((2 * KeyBytes) + (index * SaltBytes))..]);
+        private readonly byte[] _nonce =
+        [
+            .. keyBlock.Slice((2 * KeyBytes) + (index * SaltBytes), SaltBytes),
+            .. new byte[ExplicitNonceBytes],
+        ];
+        private readonly byte[] _associated = new byte[HeaderBytes];
+        private bool _hasSeenForgery;
 
-        /// <summary>Takes the nonce and the associated data from the start of a record.</summary>
-        public void Encrypt(ReadOnlySpan<byte> record, ReadOnlySpan<byte> input, Span<byte> output, Span<byte> tag)
+        /// <summary>Completes a record that has its header and its explicit nonce.</summary>
+        public void Encrypt(ReadOnlySpan<byte> content, Span<byte> record)
         {
-            Span<byte> nonce = stackalloc byte[SaltBytes + ExplicitNonceBytes];
-            BitConverter.TryWriteBytes(nonce, _salt);
-            record.Slice(HeaderBytes, ExplicitNonceBytes).CopyTo(nonce[SaltBytes..]);
+            ReadHeader(record);
+            _aes.Encrypt(_nonce, content, record[ContentOffset..^TagBytes], record[^TagBytes..], _associated);
+        }
 
-            // The number, the type and version, and the content's length (RFC 5246 section 6.2.3.3).
-            Span<byte> associated = stackalloc byte[HeaderBytes];
-            record[NumberOffset..LengthOffset].CopyTo(associated);
-            record[..NumberOffset].CopyTo(associated[sizeof(ulong)..]);
-            BinaryPrimitives.WriteUInt16BigEndian(associated[LengthOffset..], (ushort)input.Length);
-            _aes.Encrypt(nonce, input, output, tag, associated);
+        public bool TryDecrypt(ReadOnlySpan<byte> record, Span<byte> content)
+        {
+            ReadHeader(record);
+            if (_hasSeenForgery)
+                return TryDecryptWithoutThrowing(record, content);
+            try
+            {
+                _aes.Decrypt(_nonce, record[ContentOffset..^TagBytes], record[^TagBytes..], content, _associated);
+                return true;
+            }
+            catch (CryptographicException)
+            {
+                _hasSeenForgery = true;
+                return false;
+            }
         }
 
         public void Dispose() => _aes.Dispose();
+
+        /// <summary>
+        /// GCM is a stream cipher, so encrypting the ciphertext gives the content, and encrypting that gives the tag.
+        /// This takes 4 µs. Decrypt takes 2 µs, but 9 µs and an exception for a wrong tag.
+        /// </summary>
+        private bool TryDecryptWithoutThrowing(ReadOnlySpan<byte> record, Span<byte> content)
+        {
+            Span<byte> tag = stackalloc byte[TagBytes];
+            _aes.Encrypt(_nonce, record[ContentOffset..^TagBytes], content, tag);
+            _aes.Encrypt(_nonce, content, stackalloc byte[content.Length], tag, _associated);
+            return CryptographicOperations.FixedTimeEquals(tag, record[^TagBytes..]);
+        }
+
+        /// <summary>The associated data is the number, type, version and length (RFC 5246 section 6.2.3.3).</summary>
+        private void ReadHeader(ReadOnlySpan<byte> record)
+        {
+            record[HeaderBytes..ContentOffset].CopyTo(_nonce.AsSpan(SaltBytes));
+            record[NumberOffset..LengthOffset].CopyTo(_associated);
+            record[..NumberOffset].CopyTo(_associated.AsSpan(sizeof(ulong)));
+            var contentBytes = (ushort)(record.Length - OverheadBytes);
+            BinaryPrimitives.WriteUInt16BigEndian(_associated.AsSpan(LengthOffset), contentBytes);
+        }
     }
 }
