@@ -27,8 +27,8 @@ internal sealed partial class UdpServer : IDisposable
     private readonly ILogger _log;
     private readonly bool _announcesStun;
     private readonly bool _hasTicks;
-    private readonly Lazy<RtcCertificate> _certificate = new(() => RtcCertificate.Generate());
     private readonly NameCache _names;
+    private RtcCertificate? _certificate;
     private RtcHost? _host;
     private bool _hasTried;
 
@@ -116,6 +116,8 @@ internal sealed partial class UdpServer : IDisposable
     private string? TryOpen(int port)
     {
         _hasTried = true;
+        // Not at the first offer, whose thread receives inputs: this loads BouncyCastle.
+        _certificate ??= _hasTicks ? RtcCertificate.Generate() : null;
         // A server on loopback has a reverse proxy in front, which forwards no UDP.
         var isSpecific =
             IPAddress.TryParse(new Uri(_options.Url).Host, out var own)
@@ -151,7 +153,7 @@ internal sealed partial class UdpServer : IDisposable
         try
         {
             return addresses.Length > 0
-                ? new RtcDatagramChannel(_host!, _certificate.Value, offer, addresses, onMessage)
+                ? new RtcDatagramChannel(_host!, _certificate!, offer, addresses, onMessage)
                 : null;
         }
         catch (Exception e) when (e is RtcException or ObjectDisposedException)
