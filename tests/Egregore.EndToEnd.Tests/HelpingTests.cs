@@ -29,10 +29,9 @@ public sealed class HelpingTests(BrowserFixture browser) : IClassFixture<Browser
         await ada.ScreenshotAsync("helping-asked");
         await ada.Page.Locator("#menu-helping #agree").ClickAsync();
         await ada.UntilAsync($"{server.WorkScript}.then(({{ helpers: all }}) => all[0]?.name === 'player')");
-        await ada.EvaluateAsync<object?>(
-            $"void fetch('/api/demo/blast', {{ method: 'POST', ...{Authorized(server)} }})"
-        );
-        await ada.UntilAsync($"{server.WorkScript}.then(({{ helpers: all }}) => all[0]?.accepted > 0)");
+        // A page that loses frames pauses its helper, and the server computes the blasts meanwhile.
+        var blast = $"fetch('/api/demo/blast', {{ method: 'POST', ...{Authorized(server)} }})";
+        await ada.UntilAsync($"(await {blast}, await {server.WorkScript}).helpers[0]?.accepted > 0");
         await ada.UntilAsync(
             "document.querySelector('egregore-help').shadowRoot.textContent.match(/\\d task/) !== null"
         );
