@@ -216,6 +216,21 @@ public sealed class ExchangeTests
     }
 
     [Fact]
+    public void A_link_that_was_slow_at_first_is_used_later_even_if_both_players_rest()
+    {
+        _world.Path = (_, _) => new TestNetwork { LatencyMs = 200 };
+        var (eve, bob) = (Join("Eve"), Join("Bob"));
+        _world.Advance(seconds: 10);
+        var seen = bob.ClientCore.FindNeighbour(eve.Id)!;
+        Assert.Equal((ExchangeState.Streaming, NeighbourPath.Server), (seen.Exchange, seen.Path));
+
+        _world.Path = (_, _) => new TestNetwork { LatencyMs = DirectMs };
+        _world.Advance(seconds: 10);
+
+        Assert.Equal(NeighbourPath.Direct, seen.Path);
+    }
+
+    [Fact]
     public void A_decoy_is_found_by_an_audit_and_its_signature_convicts()
     {
         // Her client walks and signs honestly. The server is told that she creeps.

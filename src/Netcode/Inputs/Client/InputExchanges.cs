@@ -256,9 +256,11 @@ internal sealed class InputExchanges(
         var isLive = server.IsLive;
         foreach (var link in network.Mesh.Links)
         {
-            var state = Find(link.Peer)?.State ?? ExchangeState.Offering;
+            var exchange = Find(link.Peer);
+            var state = exchange?.State ?? ExchangeState.Offering;
+            // A resting peer sends only after an offer, and its stream needs messages to prove that it is fast.
             var isOffered = isLive
-                ? state == ExchangeState.Offering
+                ? (state == ExchangeState.Offering || exchange is { IsUsed: false, Stream.IsResting: true })
                     && context.Motion is not Still
                     && neighbours.Find(link.Peer) is { } neighbour
                     && MayExchange(neighbour)
