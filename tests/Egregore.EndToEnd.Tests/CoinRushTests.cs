@@ -29,7 +29,7 @@ public sealed class CoinRushTests(BrowserFixture browser)
 
         // The server is killed: both are notified, and still see each other move.
         foreach (var player in new[] { ada, bob })
-            await player.UntilAsync($"(await {CoinRushPlayer.World}).players.some((p) => p.way === 'direct')");
+            await player.UntilAsync("/1 direct link/.test(document.body.innerText)");
         await server.KillAsync();
         foreach (var player in new[] { ada, bob })
         {

@@ -59,7 +59,7 @@ public sealed class JourneyTests(BrowserFixture browser)
         using var server = await ServerProcess.StartAsync();
         await using var ada = await browser.OpenAsync(server.Address, "Ada");
         await using var bob = await browser.OpenAsync(server.Address, "Bob", BrowserFixture.WithoutPixels, drawn: true);
-        await bob.UntilAsync($"{Ada}?.direct && window.egregore.stats().triangles > 0");
+        await bob.UntilAsync($"{Ada} && egregore.stats().peersDirect === 1 && egregore.stats().triangles > 0");
 
         // Build on the floor of the plaza, a few blocks ahead. Spawn points are random, so she turns her back on Bob.
         var z = await ada.EvaluateAsync<int>("Math.floor(window.egregore.position().z)");
