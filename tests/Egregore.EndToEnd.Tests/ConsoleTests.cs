@@ -85,6 +85,7 @@ public sealed class ConsoleTests(BrowserFixture browser) : IClassFixture<Browser
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task Any_node_shows_and_moderates_all_rooms_and_no_text_becomes_markup()
     {
         using var postgres = new Postgres();

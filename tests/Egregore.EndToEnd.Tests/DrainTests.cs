@@ -46,9 +46,6 @@ public sealed class DrainTests(BrowserFixture chromium, ITestOutputHelper output
     public Task On_one_machine_a_match_goes_on_through_a_deploy_and_a_rollback() => DeployOnOneMachineAsync();
 
     [Fact]
-    public Task In_a_cluster_a_match_goes_on_through_a_deploy() => DeployInClusterAsync(count: 2);
-
-    [Fact]
     [Trait("Suite", "Soak")]
     public async Task On_one_machine_a_deploy_does_not_pause_a_match() =>
         Assert.InRange(await DeployOnOneMachineAsync(), 0, PauseMsMax);

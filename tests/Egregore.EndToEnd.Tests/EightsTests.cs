@@ -16,6 +16,7 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
     private const StringComparison Ordinal = StringComparison.Ordinal;
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task The_published_game_is_finished_through_a_crash_and_wins_follow_a_passkey_to_another_profile()
     {
         using var maker = await CreateAsync();

@@ -97,6 +97,7 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task In_a_game_from_the_template_a_link_to_a_moment_opens_the_replay_there()
     {
         // From the packages, and published, so that .NET in the browser is trimmed.

@@ -150,6 +150,7 @@ public sealed class HostingTests(BrowserFixture browser) : IClassFixture<Browser
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task A_server_that_never_answers_is_waited_for_visibly()
     {
         using var server = await ServerProcess.StartAsync(ServerProcess.Game("CoinRush"));

@@ -213,6 +213,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task Bots_remove_a_speed_hack_as_well()
     {
         using var server = await ServerProcess.StartAsync();

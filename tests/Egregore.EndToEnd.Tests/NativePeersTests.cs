@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Tabs and native programs in one mesh.</summary>
-[Trait("Suite", "Full")]
+[Trait("Suite", "Soak")]
 public sealed class NativePeersTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const int Bots = 10;

@@ -97,6 +97,7 @@ public sealed class NetworkOverlayTests(BrowserFixture browser) : IClassFixture<
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task A_parent_frame_slows_the_server_connection_and_the_direct_links_of_a_rollback_room()
     {
         string[] arguments = [ServerProcess.Game("Football"), "--udp-port", "0", "--frame-ancestor", "'self'"];

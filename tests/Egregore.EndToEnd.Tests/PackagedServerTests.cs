@@ -159,6 +159,7 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task A_game_keeps_its_own_version_of_a_library_that_the_server_has_too()
     {
         await _maker.RunAsync("new", "classlib", "-n", "QRCoder");

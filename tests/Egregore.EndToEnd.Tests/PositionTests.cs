@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The server knows where players are when it validates their calls, with or without direct links.</summary>
-[Trait("Suite", "Full")]
+[Trait("Suite", "Soak")]
 public sealed class PositionTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     /// <summary>The height of the plaza's ground, where players spawn.</summary>
@@ -107,13 +107,10 @@ public sealed class PositionTests(BrowserFixture browser) : IClassFixture<Browse
 
     private static async Task SeesBobAsync(Player viewer, bool directLinks, double x, double z)
     {
-        var direct = directLinks ? "" : "!";
         await viewer.UntilAsync(
-            $"window.egregore.others().some(o => o.name === 'Bob' && {direct}o.direct "
-                + $"&& Math.hypot(o.x - {x}, o.z - {z}) < 0.5)"
+            $"window.egregore.others().some(o => o.name === 'Bob' && Math.hypot(o.x - {x}, o.z - {z}) < 0.5) "
+                + $"&& window.egregore.stats().peersDirect === {(directLinks ? 1 : 0)}"
         );
-        if (!directLinks)
-            Assert.Equal(0, await viewer.EvaluateAsync<int>("window.egregore.stats().peersDirect"));
     }
 
     private static async Task AssertNoBuildingInsidePlayerAsync(Player builder, Player other)

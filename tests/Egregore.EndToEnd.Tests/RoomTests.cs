@@ -79,6 +79,7 @@ public sealed class RoomTests(BrowserFixture browser) : IClassFixture<BrowserFix
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task After_a_kill_newcomers_get_the_seats_of_players_who_never_come_back()
     {
         using var server = await ServerProcess.StartAsync(Game);

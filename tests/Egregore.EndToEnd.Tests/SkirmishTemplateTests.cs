@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The shooter template, created and built from the packages alone.</summary>
-[Trait("Suite", "Full")]
+[Trait("Suite", "Soak")]
 public sealed class SkirmishTemplateTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const string World = $"(await {CoinRushPlayer.World})";

@@ -17,6 +17,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
     private const string First = "document.querySelector('#library li h3')?.textContent";
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task Players_create_share_rate_and_vote_without_a_server_and_a_latecomer_syncs_from_them()
     {
         using var server = await ServerProcess.StartAsync();
@@ -81,6 +82,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task A_broken_rule_or_a_full_or_damaged_disk_shows_a_reason_and_the_player_can_continue()
     {
         using var server = await ServerProcess.StartAsync();
@@ -178,6 +180,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task Two_tabs_keep_their_own_ratings_and_a_returning_visitor_is_the_first_player_again()
     {
         using var server = await ServerProcess.StartAsync();
@@ -335,6 +338,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task A_player_adds_generators_and_rules_and_works_on_in_a_page_that_opens_without_the_server()
     {
         using var model = new FakeModel { Answer = "Somebody Else\nNobody knows where they came from." };

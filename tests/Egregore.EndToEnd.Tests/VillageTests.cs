@@ -89,6 +89,7 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task A_guest_adds_a_passkey_and_finds_its_purchase_on_a_phone_after_a_restart()
     {
         using var village = await ArenaVillage.StartAsync();

@@ -134,6 +134,7 @@ public sealed class VoiceTests(BrowserFixture chromium, Xunit.Abstractions.ITest
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task Teammates_talk_in_Football_through_a_restart_and_can_mute_and_block_each_other()
     {
         using var server = await ServerProcess.StartAsync(ServerProcess.Game("Football"));

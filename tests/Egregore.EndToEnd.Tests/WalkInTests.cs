@@ -19,6 +19,7 @@ public sealed class WalkInTests(BrowserFixture browser) : IClassFixture<BrowserF
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task Two_pages_see_each_other_move_over_a_direct_link_and_a_block_outlives_a_killed_server()
     {
         using var server = await ServerProcess.StartAsync();

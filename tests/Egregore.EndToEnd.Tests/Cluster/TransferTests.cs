@@ -56,6 +56,7 @@ public sealed class TransferTests(Postgres postgres, ITestOutputHelper output) :
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
     public async Task Nothing_is_lost_or_doubled_on_three_nodes_that_die_hang_or_lose_their_database()
     {
         for (var i = 0; i < 3; i++)
