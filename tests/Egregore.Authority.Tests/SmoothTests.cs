@@ -1,6 +1,8 @@
+using Egregore.Authority.Tests.Rollback;
 using Egregore.Authority.Tests.Support;
 using Egregore.Testing;
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Authority.Tests;
 
@@ -58,6 +60,22 @@ public sealed class SmoothTests
         var (x, atMs) = (world.Rows<Horde.Monster>()[0].At.RawX, world.Rows<Horde.Beat>()[0].LastMs);
         var drawnMs = atMs + ((Draw(ada)[0] - x) / Speed);
         Assert.InRange(drawnMs - (world.NowMs - latencyMs - delayMs), -3, 3);
+    }
+
+    [Theory]
+    [InlineData(float.NaN)]
+    [InlineData(float.PositiveInfinity)]
+    public void A_value_that_is_not_finite_leaves_no_trace_after_a_rollback(float odd)
+    {
+        var pucks = new TestWorld<Rink>().Join("Ada").ClientCore.Cache.Db.Table<Rink.Puck, int>();
+        var tracks = new SmoothTracks<Rink.Puck, int>((TableDefinition<Rink.Puck, int>)pucks.Definition, delayMs: 50);
+
+        tracks.Change(At(0), At(odd), atMs: 1_000);
+        Assert.Equal(odd, tracks.At(At(odd), 1_000).X);
+        tracks.Change(At(odd), At(30), atMs: -1_000);
+        Assert.Equal(30, tracks.At(At(30), 1_010).X);
+
+        static Rink.Puck At(float x) => new(0, 0, 0, x);
     }
 
     [Fact]

@@ -73,6 +73,20 @@ describe('smoothed fields', () => {
     expect([atMs - 160, atMs - 75].map(draw)).toEqual([30, 45]);
   });
 
+  it.each([NaN, Infinity])('jump to and from %d, also in a rollback', (odd) => {
+    const { put, draw } = monsters();
+    put(0, 0);
+    put(10_000, odd);
+    expect([9_950, 10_000].map(draw)).toEqual([0, odd]);
+    put(-10_000, 30);
+    put(10_050, 40);
+    expect(draw(10_025)).toBe(35);
+    put(-10_050, odd);
+    expect(draw(10_050)).toBe(odd);
+    put(10_100, 50);
+    expect(draw(10_100)).toBe(50);
+  });
+
   it('jump for a prediction, and for a row that was deleted and inserted', () => {
     const { table, put, draw } = monsters();
     put(0, 0);

@@ -38,8 +38,9 @@ export class Smoother {
     if (isSame(last.values, values)) {
       if (!track) return;
     } else if (atMs < 0) {
-      const correction = add(last.values, values, -1);
+      const correction = difference(last.values, values);
       for (const version of versions) version.values = add(version.values, correction, -1);
+      last.values = values;
       error = {
         atMs: -atMs,
         values: error ? add(correction, error.values, remainingFraction(error, -atMs)) : correction,
@@ -67,7 +68,8 @@ export class Smoother {
       const fraction = (timeMs - from.atMs) / (to.atMs - from.atMs);
       for (let i = 0; i < this.#fields.length; i++) {
         const field = this.#fields[i]!;
-        let value = from === to ? to.values[i] : add(from.values[i], add(to.values[i], from.values[i], -1), fraction);
+        let value =
+          from === to ? to.values[i] : add(from.values[i], difference(to.values[i], from.values[i]), fraction);
         if (error) value = add(value, error.values[i], remainingFraction(error, timeMs));
         (field[1] ? (row[field[0]] as Row) : row)[field[1] ?? field[0]] = value;
       }
@@ -87,19 +89,26 @@ export class Smoother {
 }
 
 /** `base + other * factor`, for numbers, and for arrays and structs of them. */
-function add<Value>(base: Value, other: Value, factor: number): Value {
-  if (typeof base === 'number') return (base + (other as number) * factor) as Value;
-  if (Array.isArray(base)) return base.map((value, i) => add(value, (other as unknown[])[i], factor)) as Value;
+function add<Value>(base: Value, other: Value, factor: number, ifNotFinite?: number): Value {
+  if (typeof base === 'number') {
+    const sum = base + (other as number) * factor;
+    return (Number.isFinite(sum) ? sum : (ifNotFinite ?? sum)) as Value;
+  }
+  if (Array.isArray(base))
+    return base.map((value, i) => add(value, (other as unknown[])[i], factor, ifNotFinite)) as Value;
   const sum = {} as Value;
-  for (const name in base) sum[name] = add(base[name], other[name], factor);
+  for (const name in base) sum[name] = add(base[name], other[name], factor, ifNotFinite);
   return sum;
 }
+
+/** No value lies between a number and NaN or infinity, so such a change counts as 0, and is drawn as a jump. */
+const difference = <Value>(to: Value, from: Value) => add(to, from, -1, 0);
 
 const remainingFraction = (error: { atMs: number }, timeMs: number) =>
   Math.max(0, Math.min(1, 1 - (timeMs - error.atMs) / GLIDE_MS));
 
 function isSame(left: unknown, right: unknown): boolean {
-  if (typeof left === 'number') return left === right;
+  if (typeof left === 'number') return left === right || Object.is(left, right);
   if (Array.isArray(left)) return left.every((value, i) => isSame(value, (right as unknown[])[i]));
   for (const name in left as Row) if (!isSame((left as Row)[name], (right as Row)[name])) return false;
   return true;

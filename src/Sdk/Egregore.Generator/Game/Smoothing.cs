@@ -61,7 +61,8 @@ internal static class Smoothing
         switch (type.SpecialType)
         {
             case SpecialType.System_Single or SpecialType.System_Double:
-                return $"({GameTypes.CSharp(type)})({between})";
+                // No value lies between a number and NaN or infinity.
+                return $"double.IsFinite({between}) ? ({GameTypes.CSharp(type)})({between}) : row.{member}";
             case >= SpecialType.System_SByte and <= SpecialType.System_UInt32:
                 return $"({GameTypes.CSharp(type)})global::System.Math.Round({between})";
             case SpecialType.None when GameTypes.CSharp(type) == GameTypes.Position:
