@@ -78,11 +78,23 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
         using var server = _maker.StartPublished("egregore.dll", "MyGame.dll", "--url", _maker.Address);
         await server.WaitForOutputAsync(Listens);
 
+        using var version = _maker.StartPublished("egregore.dll", "--version");
+        await version.WaitForOutputAsync("0.1.0");
+
         // It has no modules, and says which package brings them.
         using var lend = _maker.StartPublished("egregore.dll", "lend");
         await lend.WaitForOutputAsync("dotnet add package Egregore.Helpers");
         using var node = _maker.StartPublished("egregore.dll", "serve", "MyGame.dll", "--cluster", "Host=db");
         await node.WaitForOutputAsync("dotnet add package Egregore.Cluster");
+    }
+
+    [Fact]
+    public async Task The_build_can_load_a_game_that_is_for_another_processor()
+    {
+        var other = RuntimeInformation.OSArchitecture == Architecture.X64 ? "osx-arm64" : "linux-x64";
+        await _maker.RunAsync("build", "MyGame", "-r", other, "-p:EgregoreTypes=game.d.ts");
+        var types = await File.ReadAllTextAsync(Path.Combine(_maker.Game, "game.d.ts"));
+        Assert.Contains("coins", types, StringComparison.Ordinal);
     }
 
     [Fact]
