@@ -33,6 +33,7 @@ public sealed class WindowsTests(BrowserFixture browser) : IClassFixture<Browser
         await maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
         await maker.RunAsync("new", "egregore-football", "-n", "MyGame");
         await maker.RunAsync(["publish", "MyGame", "-o", "server", .. ForWindows]);
+        Assert.NotEmpty(Directory.GetFiles($"{maker.Folder}/server/dotnet", "LICENSE.*", SearchOption.AllDirectories));
         await PublishPlayerAsync(maker);
         Assert.DoesNotContain(
             Directory.GetFiles(Path.Combine(maker.Folder, "server"), "*", SearchOption.AllDirectories),
@@ -68,7 +69,7 @@ public sealed class WindowsTests(BrowserFixture browser) : IClassFixture<Browser
         Assert.Empty(ada.Errors);
 
         using var doctor = Wine(maker, "server/egregore.exe", "doctor");
-        await doctor.ExitAsync();
+        await doctor.EndsAsync();
         Assert.Contains("winget install Microsoft.DotNet.SDK.10", doctor.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("apt-get", doctor.Output, StringComparison.Ordinal);
     }

@@ -30,7 +30,7 @@ internal sealed class DoctorCommand : Command
             Console.WriteLine(json ? JsonSerializer.Serialize(check, CliJson.Default.Check) : Line(check));
         var missing = checks.Count(check => check is { Ok: false, Required: true });
         if (!json)
-            Console.WriteLine(missing == 0 ? "Ready: ./run" : $"{missing} missing that ./run needs");
+            Console.WriteLine(missing == 0 ? "Ready" : $"{missing} missing");
         return missing == 0 ? ExitCodes.Success : ExitCodes.Environment;
     }
 
@@ -40,24 +40,28 @@ internal sealed class DoctorCommand : Command
 
     private static IEnumerable<Tool> Tools()
     {
-        const string Building = "building the pages";
+        const string Building = "building pages with npm";
+        // A published game needs no tools, and only the engine's developers run its tests.
+        var isClone = IsInClone(new DirectoryInfo(AppContext.BaseDirectory));
         var sdk = Advice("Microsoft.DotNet.SDK.10", "--cask dotnet-sdk", "https://dotnet.microsoft.com");
-        yield return new(".NET SDK 10", "dotnet --version", "building and running", sdk)
+        yield return new(".NET SDK 10", "dotnet --version", "building a game", sdk)
         {
             MajorMin = 10,
-            IsRequired = true,
+            IsRequired = isClone,
         };
         var node = Advice("OpenJS.NodeJS.LTS", "node", "https://nodejs.org");
-        yield return new("Node 20 or later", "node --version", Building, node) { MajorMin = 20, IsRequired = true };
+        yield return new("Node 20 or later", "node --version", Building, node) { MajorMin = 20, IsRequired = isClone };
         // On Windows, npm is a batch file.
         var npm = OperatingSystem.IsWindows() ? "cmd /c npm --version" : "npm --version";
-        yield return new("npm", npm, Building, "it comes with Node") { IsRequired = true };
+        yield return new("npm", npm, Building, "it comes with Node") { IsRequired = isClone };
 
         // The sandbox needs Linux, and ./test needs Debian.
         if (!OperatingSystem.IsLinux())
             yield break;
         const string Sandboxing = "sandboxing 'lend' workers (otherwise WebAssembly is their only isolation)";
         yield return Debian("bubblewrap", "bwrap --version", Sandboxing, "bubblewrap");
+        if (!isClone)
+            yield break;
         yield return Debian("Chromium", "chromium --version", "the browser tests", "chromium");
         yield return Debian("Firefox", "firefox-esr --version", "the browser tests of WebRTC", "firefox-esr");
         yield return Debian("flatc", "flatc --version", "tests of the wire format", "flatbuffers-compiler");
@@ -66,6 +70,9 @@ internal sealed class DoctorCommand : Command
         yield return Debian("xdotool", "xdotool --version", "the test of a game's desktop window", "xdotool xvfb");
         yield return Debian("Redis", "redis-server --version", "'bench work' beside bullmq", "redis-server");
     }
+
+    private static bool IsInClone(DirectoryInfo? folder) =>
+        folder is not null && (File.Exists(Path.Combine(folder.FullName, "egregore.slnx")) || IsInClone(folder.Parent));
 
     private static string Advice(string winget, string brew, string site) =>
         OperatingSystem.IsWindows() ? $"winget install {winget}, or {site}"
@@ -150,7 +157,7 @@ internal sealed class DoctorCommand : Command
     /// <param name="Ok">Whether it is there and new enough.</param>
     /// <param name="Found">The version or file found.</param>
     /// <param name="For">What it is needed for.</param>
-    /// <param name="Required">Whether <c>./run</c> needs it.</param>
+    /// <param name="Required">Whether the server cannot be started without it.</param>
     /// <param name="GetIt">How to get it.</param>
     internal sealed record Check(string Name, bool Ok, string Found, string For, bool Required, string GetIt);
 }
