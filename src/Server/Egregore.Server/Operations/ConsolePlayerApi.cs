@@ -104,7 +104,7 @@ internal static class ConsolePlayerApi
             (await LocateAsync([entry], nodes))[0],
             await sanctions.ListAsync(id),
             reputation.Describe(id, nowMs),
-            rows.Where(table => inspector.HasTable(table.Key))
+            rows.Where(table => inspector.TableNames.Contains(table.Key))
                 .ToDictionary(table => table.Key, table => inspector.ToJson(table.Key, table.Value)),
             nowMs
         );

@@ -109,9 +109,9 @@ internal static class ConsoleRoomApi
         NodeRequests nodes,
         WorldInspector inspector
     ) =>
-        inspector.HasTable(table)
+        inspector.TableNames.Contains(table)
             ? AskAsync<JsonElement>(nodes, new(NodeOperation.Rows, NameOf(room)) { Text = table, Player = @as })
-            : throw Missing("The game has no such table. The room's own route lists its tables.");
+            : throw Missing($"The game has no such table. It has {string.Join(", ", inspector.TableNames)}.");
 
     private static async Task<LogLine[]> LogAsync(string room, NodeRequests nodes) =>
         [

@@ -74,7 +74,7 @@ internal sealed class WorldInspector(WorldDefinition game, ReputationService rep
         game.Tables.ToDictionary(table => table.Name, table => new Columns(table), StringComparer.Ordinal)
     );
 
-    public bool HasTable(string name) => _tables.Value.ContainsKey(name);
+    public IEnumerable<string> TableNames => _tables.Value.Keys;
 
     /// <summary>Rows of a table as a JSON array.</summary>
     public JsonElement ToJson(string table, IEnumerable<object> rows) =>

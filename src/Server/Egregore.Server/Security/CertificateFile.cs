@@ -33,7 +33,7 @@ internal sealed class CertificateFile(string path, TimeProvider time, ILogger<Ce
         {
             throw new EgregoreEnvironmentException(
                 $"{path} has no certificate with its key; it must be a PEM file with both, or a PFX file without a "
-                    + "password",
+                    + $"password ({e.Message})",
                 e
             );
         }

@@ -91,7 +91,10 @@ internal sealed class LanCertificate(string folder, TimeProvider time) : IDispos
         }
         catch (CryptographicException e)
         {
-            throw new EgregoreEnvironmentException($"{path} has no certificate; delete it to generate a new one", e);
+            var advice = File.Exists(path)
+                ? $"{path} cannot be loaded; delete it to generate a new certificate"
+                : "this system cannot generate a certificate for --lan; use --certificate with a PFX file instead";
+            throw new EgregoreEnvironmentException($"{advice} ({e.Message})", e);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
