@@ -10,7 +10,7 @@ namespace Egregore.Cluster.Worlds;
 internal sealed class WorldMover : IDisposable
 {
     /// <summary>A node gets worlds from the others at this age, so one that crashes at once disturbs nobody.</summary>
-    private const int SpreadFromSeconds = 10;
+    public const int SpreadFromSeconds = 10;
 
     /// <summary>A node whose matches alone exceed its share gives up after this time.</summary>
     private const int SpreadUntilSeconds = 300;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Egregore.Bench.Tab;
+using Egregore.Cluster.Worlds;
 using Npgsql;
 
 namespace Egregore.Bench.Nodes;
@@ -14,6 +15,9 @@ internal static class ClusterLoads
 
     // Time for the JIT to optimize the nodes' code. Until then, a call takes three times as much CPU.
     private const int WarmSeconds = 14;
+
+    // New nodes rebalance their worlds once, and a lean player cannot follow a world that moves.
+    private const int RebalancedSeconds = WorldMover.SpreadFromSeconds + 5;
 
     private const int OneWorldPlayers = 800;
     private const int OneWorldWarmSeconds = 8;
@@ -42,6 +46,8 @@ internal static class ClusterLoads
             var nodes = await StartAsync(postgres, count, cancellation).ConfigureAwait(false);
             await using (nodes.ConfigureAwait(false))
             {
+                if (count > 1)
+                    await Task.Delay(TimeSpan.FromSeconds(RebalancedSeconds), cancellation).ConfigureAwait(false);
                 yield return await ActionsAsync(context, nodes, postgres, cancellation).ConfigureAwait(false);
                 if (count == NodeGroup.Count)
                     yield return await OneWorldAsync(context, nodes, postgres, cancellation).ConfigureAwait(false);
