@@ -144,6 +144,11 @@ public sealed class KeyAttribute : Attribute
     /// Whether <c>Insert</c> gives a row with the key 0 the next free number, from 1. The key is an <c>int</c>, which
     /// starts at 1 again after its largest value, or a <c>long</c>. A game with zones cannot use it.
     /// </summary>
+    /// <remarks>
+    /// In a rollback room, keys from simulated code have no order. Each player has its own series, so that a rival's
+    /// late input changes no key. A row counts for the player in its first <see cref="PeerId"/> field. Without such a
+    /// field, it counts for the player whose input was read last, or else for the sender.
+    /// </remarks>
     public bool Auto { get; init; }
 }
 

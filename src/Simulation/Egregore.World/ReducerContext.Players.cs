@@ -57,7 +57,7 @@ public sealed partial class ReducerContext
     /// <exception cref="ArgumentException">The game's motion has an input of a different size.</exception>
     public TInput? Input<TInput>(PeerId player)
         where TInput : unmanaged =>
-        SizeOfInput<TInput>() is var size && State(player) is { IsEmpty: false } state
+        SizeOfInput<TInput>() is var size && State(_actor = player) is { IsEmpty: false } state
             ? MemoryMarshal.Read<TInput>(state[^size..])
             : null;
 
@@ -65,8 +65,13 @@ public sealed partial class ReducerContext
     /// Every player and bot in the world, with the input of its last step, in the order in which they joined.
     /// </summary>
     /// <inheritdoc cref="Input{TInput}(PeerId)"/>
-    public IReadOnlyList<(PeerId Player, TInput Input)> Inputs<TInput>()
-        where TInput : unmanaged => Array.ConvertAll(Players(), player => (player, Input<TInput>(player)!.Value));
+    public IEnumerable<(PeerId Player, TInput Input)> Inputs<TInput>()
+        where TInput : unmanaged
+    {
+        foreach (var player in Players())
+            yield return (player, Input<TInput>(player)!.Value);
+        _actor = Sender;
+    }
 
     /// <summary>Every player and bot in the world, in the order in which they joined.</summary>
     public PeerId[] Players()

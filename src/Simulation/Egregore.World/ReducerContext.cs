@@ -24,6 +24,9 @@ public sealed partial class ReducerContext
     private ulong _seed;
     private bool _seeded;
     private bool _isPredictableSeeded;
+
+    // The player whose input the reducer has read last, or else the sender.
+    private PeerId _actor;
     private int _scheduled;
     private int _scheduledMax;
 
@@ -235,6 +238,16 @@ public sealed partial class ReducerContext
         return value;
     }
 
+    /// <summary>Whether the clients of a rollback room run this transaction too.</summary>
+    internal bool IsSimulated { get; set; }
+
+    /// <summary>The <see cref="KeySeries"/> for a new row, which may name the player who has caused it.</summary>
+    internal int KeySeriesOf(PeerId? spawner)
+    {
+        var series = KeySeries.FirstSlot + _states.Get(spawner ?? _actor)?.Slot ?? KeySeries.Ownerless;
+        return Db.RecordOrReplay(IsSimulated ? series : KeySeries.Server);
+    }
+
     internal void Begin(
         PeerId sender,
         long worldTimeMs,
@@ -247,7 +260,7 @@ public sealed partial class ReducerContext
     {
         BeginPlayers(states);
         (HitAfterMs, CouldKnow, CrossedAtMs) = (null, null, 0);
-        Sender = sender;
+        Sender = _actor = sender;
         WorldTimeMs = worldTimeMs;
         Db.HasOpenedHiddenRows = false;
         Transaction = transaction;

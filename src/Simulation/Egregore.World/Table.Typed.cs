@@ -124,12 +124,15 @@ public sealed class Table<TRow, TKey> : Table
     private TRow WithNextKey(TRow row)
     {
         var counters = Database.Table(Typed.Counters!);
-        var last = counters.Find(Typed.Id)?.Last ?? 0;
+        var counter = counters.Find(Typed.Id) ?? new KeyCounter { Owner = Typed.Id };
+        var ctx = Typed.IsSimulated ? ReducerContext.Current : null;
+        var series = ctx?.KeySeriesOf(Typed.SpawnerOf?.Invoke(row)) ?? KeySeries.Server;
         do
         {
-            row = Typed.WithKey!(row, ++last);
+            var key = KeySeries.Next(ref counter, series, ctx?.WorldTimeMs ?? 0, isInt: typeof(TKey) == typeof(int));
+            row = Typed.WithKey!(row, key);
         } while (Contains(_key(row)));
-        counters.Put(new KeyCounter { Owner = Typed.Id, Last = last });
+        counters.Put(counter);
         return row;
     }
 

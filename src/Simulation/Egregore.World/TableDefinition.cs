@@ -227,6 +227,8 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
 
     internal Func<TRow, long, TRow>? WithKey { get; private set; }
 
+    internal Func<TRow, PeerId>? SpawnerOf { get; private set; }
+
     internal override Mirroring Mirroring =>
         !IsShared || IsSystem || IsUnmirrored ? Mirroring.None
         : Scope == Scope.Account || OwnerOf is not null ? Mirroring.Players
@@ -460,10 +462,11 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
 
     /// <summary>Makes <see cref="Table{TRow, TKey}.Insert"/> assign a key to rows whose key is 0.</summary>
     /// <param name="withKey">Copies a row, with a key that it derives from a number of 1 or more.</param>
-    public TableDefinition<TRow, TKey> AutoKey(Func<TRow, long, TRow> withKey)
+    /// <param name="spawner">The player who has caused a row, if rows name one.</param>
+    public TableDefinition<TRow, TKey> AutoKey(Func<TRow, long, TRow> withKey, Func<TRow, PeerId>? spawner = null)
     {
         Open();
-        (HasAutoKey, WithKey) = (true, withKey);
+        (HasAutoKey, WithKey, SpawnerOf) = (true, withKey, spawner);
         return this;
     }
 

@@ -61,7 +61,6 @@ internal sealed class TickRecorder : ISimulationHost
     private long _undone;
     private uint _checksum;
     private bool _isInCalls;
-    private bool _isInStep;
     private bool _isStepSimulated;
     private bool _wasSimulated;
 
@@ -80,11 +79,14 @@ internal sealed class TickRecorder : ISimulationHost
             runCalls(tick);
             WritePatch(TickEntry.Patch);
             Inputs.Predict(tick);
-            (_isInCalls, _isInStep, _isStepSimulated) = (false, true, true);
+            (_isInCalls, IsInStep, _isStepSimulated) = (false, true, true);
         };
     }
 
     public InputHistory Inputs { get; }
+
+    /// <summary>Whether the part of a tick is running that follows its calls.</summary>
+    public bool IsInStep { get; private set; }
 
     /// <summary>The running tick, or else the last one.</summary>
     public long Tick { get; private set; }
@@ -140,7 +142,7 @@ internal sealed class TickRecorder : ISimulationHost
         _events.Clear();
         RememberAvatars();
         _records[tick & InputHistory.TicksMax] = _record.Length == 0 ? null : _record.Written.ToArray();
-        (EntryTick, _isInStep) = (_record.Length == 0 ? EntryTick : tick, false);
+        (EntryTick, IsInStep) = (_record.Length == 0 ? EntryTick : tick, false);
         _record.Clear();
         if (tick % _simulation.Avatars.Rules.TickRateHz == 0)
             _checksum = _state.Checksum();
@@ -166,9 +168,7 @@ internal sealed class TickRecorder : ISimulationHost
                 ? _simulation.Avatars.Get(call.Sender)
                 : null;
         _wasSimulated =
-            (_isInStep || caller is not null)
-            && db.UsedSecret is null
-            && _simulation.WorldTimeMs == _clock.TimeOf(Tick);
+            (IsInStep || caller is not null) && db.UsedSecret is null && _simulation.WorldTimeMs == _clock.TimeOf(Tick);
         if (db.UsedSecret is { } secret && call.Reducer?.Name == Simulation.TickName)
             TickUsedSecret?.Invoke(secret);
         for (var i = 0; _wasSimulated && i < events.Count; i++)
@@ -177,7 +177,7 @@ internal sealed class TickRecorder : ISimulationHost
             if (events[i].IsHeldBack)
                 (EntryTick, HasHeldEvent, HasChanges) = (Tick, true, true);
         }
-        if (_wasSimulated && _isInStep)
+        if (_wasSimulated && IsInStep)
             _events.AddRange(events);
         caller = _wasSimulated ? caller : null;
         if (caller is not null)

@@ -181,6 +181,7 @@ internal static partial class GameEmitter
                 )
             );
             var autoKey = table.KeyType == "int" ? "(int)((n - 1) % int.MaxValue) + 1" : "n";
+            var spawner = table.FirstPlayer is null ? "" : $", static row => row.@{table.FirstPlayer}";
             var owner =
                 table.Owner.Length == 0 ? ""
                 : table.Owner == $"row.@{table.Key}" ? ".OwnedByKey()"
@@ -189,7 +190,11 @@ internal static partial class GameEmitter
                 $"_tableOf{table.Property} = world.Table<{table.CSharp}, {table.KeyType}>("
                     + $"{CodeWriter.Quote(table.Name)}, static row => row.{table.Key}){indexes}"
                     + $"{(table.Cell.Length > 0 ? $".Cell(static row => row.{table.Cell})" : "")}"
-                    + (table.HasAutoKey ? $".AutoKey(static (row, n) => row with {{ {table.Key} = {autoKey} }})" : "")
+                    + (
+                        table.HasAutoKey
+                            ? $".AutoKey(static (row, n) => row with {{ {table.Key} = {autoKey} }}{spawner})"
+                            : ""
+                    )
                     + MigrationsOf(table, game, tables)
                     + (table.IsDurable ? "" : ".NotDurable()")
                     + Sharing(table)

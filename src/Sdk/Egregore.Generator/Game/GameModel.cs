@@ -114,6 +114,9 @@ internal sealed record TableModel(
     /// <summary>Whether its key is automatic.</summary>
     public bool HasAutoKey { get; init; }
 
+    /// <summary>The name of the first field that holds a player; null if there is none.</summary>
+    public string? FirstPlayer { get; init; }
+
     /// <summary>Whether its rows are stored.</summary>
     public bool IsDurable { get; init; }
 

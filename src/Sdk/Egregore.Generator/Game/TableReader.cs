@@ -83,6 +83,7 @@ internal sealed class TableReader(DeclarationContext context)
                 Version = MigrationReader.VersionOf(context, record, attribute),
                 EarlierNames = MigrationReader.EarlierNamesOf(record),
                 HasAutoKey = key is not null && IsAuto(key),
+                FirstPlayer = fields.FirstOrDefault(field => field.Type.ToDisplayString() == PlayerType)?.Name,
                 Smoothing = Smoothing.Of(context, fields),
                 Replication = ReplicationReader.Of(context, record, members, attribute),
                 Managed = ManagedFields.Of(context, record, fields, scope),

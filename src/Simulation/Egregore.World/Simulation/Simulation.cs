@@ -268,6 +268,7 @@ public sealed class Simulation
             IsPrediction || IsReplica
         );
         Context.BeginEvents();
+        Context.IsSimulated = IsReplica || Recorder?.IsInStep == true || call.Reducer?.IsPredicted == true;
         Db.UsedSecret = null;
         if (call.Scheduled is { } scheduled)
             Db.Table(Db.Definition.Scheduled).Delete(scheduled);
