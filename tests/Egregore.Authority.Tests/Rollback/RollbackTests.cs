@@ -326,6 +326,21 @@ public sealed class RollbackTests
     }
 
     [Fact]
+    public void A_client_also_reports_a_desync_that_has_ended_before_the_keyframe()
+    {
+        var (world, ada, _) = StartPair();
+        var replica = ada.ClientCore.Rollback!.Replica;
+        List<StateDifference> differences = [];
+        replica.Differed = differences.Add;
+        ada.ClientCore.Cache.Db.Table<Rink.Prize, int>().ApplyRow(0, new Rink.Prize(0, 55));
+        world.AdvanceUntil(() => replica.State == ReplicaState.Desynchronized);
+        world.Call(Rink.Calls.Pay());
+        world.Advance(seconds: 2);
+
+        Assert.Contains("checksum differed", Assert.Single(differences).ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_test_that_repeats_every_tick_names_the_field_that_is_not_deterministic()
     {
         var world = new TestWorld(() => new Rink { KeepsStateInField = true }, 1, new() { ChecksDeterminism = true });

@@ -104,7 +104,8 @@ public sealed class Replica : ISimulationHost
         if (reader.Failed)
             return false;
         List<PublicState.Item>? own = null;
-        if (State == ReplicaState.Desynchronized && tick == ConfirmedTick)
+        var hasDiffered = State == ReplicaState.Desynchronized;
+        if (hasDiffered && tick == ConfirmedTick)
         {
             Undo(tick + 1);
             own = _state.List();
@@ -128,8 +129,9 @@ public sealed class Replica : ISimulationHost
         (_simulation.Tick, ConfirmedTick, State) = (tick, tick, ReplicaState.Synchronized);
         (_staleTick, _expected) = (long.MaxValue, default);
         ReportAvatars();
-        if (own is not null && PublicState.FindDifference(tick, _state.List(), own) is { } difference)
-            Differed?.Invoke(difference);
+        var difference = own is null ? null : PublicState.FindDifference(tick, _state.List(), own);
+        if (hasDiffered)
+            Differed?.Invoke(difference ?? new StateDifference(tick, null, null));
         return true;
     }
 

@@ -92,7 +92,7 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
     [LoggerMessage(
         LogLevel.Warning,
         "The client of {Player} reports that its state differed from the server's by tick {Tick}, and is reloading it. "
-            + "Its console names the row. If that happens to many players, test the rules with ChecksDeterminism"
+            + "Its console names the row if that still differs. To find the cause, test with ChecksDeterminism"
     )]
     private partial void LogChecksumDiffered(PeerId player, long tick);
 
