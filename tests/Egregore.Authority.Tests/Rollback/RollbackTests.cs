@@ -315,9 +315,7 @@ public sealed class RollbackTests
         var (world, ada, _) = StartPair();
         List<StateDifference> differences = [];
         ada.ClientCore.Rollback!.Replica.Differed = differences.Add;
-        var marks = ada.ClientCore.Cache.Db.Table<Rink.Mark, int>();
-        var write = marks.GetType().GetMethod("ApplyRow", BindingFlags.Instance | BindingFlags.NonPublic)!;
-        write.Invoke(marks, [5, new Rink.Mark(5, default, 55)]);
+        Corrupt(ada, 5, new Rink.Mark(5, default, 55));
         world.Advance(seconds: 2);
 
         Assert.Contains("Value = 55", Assert.Single(differences).ToString(), StringComparison.Ordinal);
@@ -332,7 +330,7 @@ public sealed class RollbackTests
         var replica = ada.ClientCore.Rollback!.Replica;
         List<StateDifference> differences = [];
         replica.Differed = differences.Add;
-        ada.ClientCore.Cache.Db.Table<Rink.Prize, int>().ApplyRow(0, new Rink.Prize(0, 55));
+        Corrupt(ada, 0, new Rink.Prize(0, 55));
         world.AdvanceUntil(() => replica.State == ReplicaState.Desynchronized);
         world.Call(Rink.Calls.Pay());
         world.Advance(seconds: 2);
@@ -351,6 +349,22 @@ public sealed class RollbackTests
         });
 
         Assert.StartsWith("Puck.Sum is not deterministic", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_rival_is_not_drawn_beyond_the_newest_tick_when_prediction_has_to_wait()
+    {
+        var (world, ada, bob) = StartPair();
+        bob.Move(new TopDownInput(127, 0));
+        world.Advance(seconds: 0.5);
+        ada.IsOffline = true;
+        var track = ada.ClientCore.FindNeighbour(bob.Id)!.Track;
+
+        for (var frame = 0; frame < 90; frame++, world.Advance(seconds: 1.0 / 60))
+        {
+            var newest = track.PositionAt(ada.ClientCore.Rollback!.Replica.Tick);
+            Assert.InRange(ada.Draws(bob)!.Value.X, 0, newest.X + 0.01);
+        }
     }
 
     [Fact]
@@ -475,6 +489,32 @@ public sealed class RollbackTests
         Assert.InRange(ada.ClientCore.Rollback!.InputDelayMs, delayMsMin, delayMsMax);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_player_who_changes_its_input_in_each_tick_costs_others_a_datagram_and_no_input_delay(bool hasLinks)
+    {
+        const int Ticks = 600;
+        var (world, ada, bob) = StartPair(new TestNetwork { LatencyMs = 75, DirectLinks = hasLinks });
+        if (hasLinks)
+            world.SetNetwork(ada, bob, new TestNetwork { LatencyMs = 10 });
+        var mallory = world.Join("Mallory", network: new TestNetwork { LatencyMs = 75, DirectLinks = false });
+        for (var i = 0; i < 60; i++, world.Advance(seconds: 0.25))
+            bob.Move(new TopDownInput(0, (sbyte)(i % 2)));
+        var (delayMs, confirmations) = (ada.ClientCore.Rollback!.InputDelayMs, 0);
+        ada.Client.Arriving = (from, message) =>
+        {
+            EnvelopeCodec.TryRead(message, out var envelope);
+            confirmations += from.IsNone && envelope.Header.Kind is Kind.Confirmation or Kind.Snapshot ? 1 : 0;
+        };
+
+        for (var tick = 0; tick < Ticks; tick++, world.Advance(seconds: 1.0 / 60))
+            mallory.Move(new TopDownInput((sbyte)((tick % 100) - 50), 0));
+
+        Assert.InRange(ada.ClientCore.Rollback.InputDelayMs, 0, hasLinks ? 0 : delayMs + 5);
+        Assert.InRange(confirmations, Ticks / 2, Ticks);
+    }
+
     [Fact]
     [Trait("Suite", "Full")]
     public void Skirmish_runs_with_its_bots_doors_and_crates()
@@ -541,5 +581,16 @@ public sealed class RollbackTests
             Assert.Equal((tick, puck, position), (server.Tick, PuckOf(world), world.PositionOf(player.Id)!.Value));
             Assert.Equal(marks, world.Rows<Rink.Mark>());
         }
+    }
+
+    /// <summary>Writes a row on one client only.</summary>
+    private static void Corrupt<TRow>(TestPlayer player, int key, TRow row)
+        where TRow : class, IFlatTable<TRow>
+    {
+        var table = player.ClientCore.Cache.Db.Table<TRow, int>();
+        table
+            .GetType()
+            .GetMethod("ApplyRow", BindingFlags.Instance | BindingFlags.NonPublic)!
+            .Invoke(table, [key, row]);
     }
 }

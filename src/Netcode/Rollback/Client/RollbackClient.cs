@@ -82,7 +82,7 @@ public sealed class RollbackClient
         var stepMs = DelaySlewRate * passedMs;
         if (_context.NowMs - _rolledBackMs > QuietMs)
             _depthMs = 0;
-        var delayMs = Math.Clamp(_depthMs - DepthMsMax, 0, InputDelayMsMax);
+        var delayMs = Math.Clamp(ShallowestRollbackMs() - DepthMsMax, 0, InputDelayMsMax);
         InputDelayMs += Math.Clamp(delayMs - InputDelayMs, -stepMs, stepMs);
         Run(
             Math.Min(_prediction.Tick, _context.Clock.TickAt((long)(nowMs + _prediction.Lead.OffsetMs - InputDelayMs)))
@@ -137,6 +137,22 @@ public sealed class RollbackClient
             Run(tick);
         _hasConfirmedInFrame = true;
         return true;
+    }
+
+    /// <summary>
+    /// The average depth, or that of the fastest link if it is less. So a player without links cannot slow down linked
+    /// ones by changing its input more often than they do.
+    /// </summary>
+    private double ShallowestRollbackMs()
+    {
+        var depthMs = _depthMs;
+        for (var i = 0; i < _neighbours.All.Count; i++)
+        {
+            if (_exchanges?.Find(_neighbours.All[i].Peer) is { IsUsed: true } link)
+                depthMs = Math.Min(depthMs, link.ArrivalMs + (_server.RttMs / 2.0) + TickMs);
+        }
+
+        return depthMs;
     }
 
     private void Run(long tick)
