@@ -4,7 +4,7 @@ namespace Egregore.Peer;
 
 /// <summary>
 /// The rate limits of one gossip topic, per origin and in total. An origin over its limit is muted for a while: its
-/// messages are neither delivered nor forwarded.
+/// messages are neither delivered nor forwarded. Each KiB of a message counts as one more.
 /// </summary>
 /// <param name="perSecond">The messages of one origin, on average.</param>
 /// <param name="burst">The messages of one origin at once.</param>
@@ -23,10 +23,10 @@ internal sealed class GossipLimiter(int perSecond, int burst, int allPerSecond)
     private TokenBucket _own = new(perSecond, burst / 2, 0);
 
     /// <summary>Whether this player may publish a message now.</summary>
-    public bool MayPublish(long nowMs) => _own.TryTake(1, nowMs);
+    public bool MayPublish(long nowMs, int bytes = 0) => _own.TryTake(CostOf(bytes), nowMs);
 
     /// <summary>Whether to accept another player's message.</summary>
-    public bool Admits(PeerId peer, long nowMs)
+    public bool Admits(PeerId peer, long nowMs, int bytes = 0)
     {
         if (!_origins.TryGetValue(peer, out var origin))
         {
@@ -38,11 +38,13 @@ internal sealed class GossipLimiter(int perSecond, int burst, int allPerSecond)
         origin.LastSeenMs = nowMs;
         if (nowMs < origin.MutedUntilMs)
             return false;
-        if (origin.Rate.TryTake(1, nowMs))
-            return _all.TryTake(1, nowMs);
+        if (origin.Rate.TryTake(CostOf(bytes), nowMs))
+            return _all.TryTake(CostOf(bytes), nowMs);
         origin.MutedUntilMs = nowMs + MuteMs;
         return false;
     }
+
+    private static int CostOf(int bytes) => 1 + (bytes / 1024);
 
     private sealed class Origin(TokenBucket rate)
     {

@@ -14,6 +14,9 @@ public sealed class PeerLink
     internal TokenBucket Routed = PerSecond(20);
     internal TokenBucket Introductions = PerSecond(32);
 
+    // What the peer can make this node send on its behalf. The burst holds a few of the largest messages.
+    internal TokenBucket RoutedBytes = new(8 * 1024, 4 * LinkTable.EnvelopeBytesMax, 0);
+
     // What other peers can make this node forward. It stays below the peer's limit, so inputs still pass.
     internal TokenBucket ForwardedBytes = PerSecond(256 * 1024);
 

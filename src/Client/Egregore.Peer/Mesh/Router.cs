@@ -6,7 +6,8 @@ namespace Egregore.Mesh;
 /// <remarks>
 /// A message takes the link to its target if there is one. Otherwise it follows the reverse path of the target's last
 /// gossip, as a learning switch does. Failing that, the first hops guess: the link whose peer has introduced the
-/// target, and the links nearest to it. Forwarders lower the TTL, and never read the payload.
+/// target, and the links nearest to it. Forwarders lower the TTL, and never read the payload. Each copy is charged
+/// to the link that has brought the message. Only direct links forward: the server would name the forwarder as sender.
 /// </remarks>
 internal sealed class Router(PeerId self, uint firstSequence, IMeshHost host, LinkTable links, MemberTable members)
 {
@@ -51,7 +52,8 @@ internal sealed class Router(PeerId self, uint firstSequence, IMeshHost host, Li
             0,
             signature
         );
-        return Forward(target, kind, links.Buffer.AsSpan(0, length), from: null, mayGuess: true);
+        return Forward(target, kind, links.Buffer.AsSpan(0, length), from: null, mayGuess: true)
+            == ReceiveResult.Accepted;
     }
 
     public ReceiveResult Receive(PeerLink from, in EnvelopeView envelope, ReadOnlySpan<byte> raw)
@@ -80,44 +82,48 @@ internal sealed class Router(PeerId self, uint firstSequence, IMeshHost host, Li
         raw.CopyTo(forward);
         if (ttl <= 1 || !EnvelopeCodec.TryDecrementTtl(forward))
             return ReceiveResult.Ignored;
-        Forward(envelope.Target, kind, forward, from, mayGuess: hops < NearHopsMax);
-        return ReceiveResult.Accepted;
+        return Forward(envelope.Target, kind, forward, from, mayGuess: hops < NearHopsMax);
     }
 
     private static byte TtlOf(Kind kind) => kind == Kind.Signal ? (byte)NearHopsMax : (byte)MeshNode.RouteHopsMax;
 
-    private bool Forward(PeerId target, Kind kind, ReadOnlySpan<byte> envelope, PeerLink? from, bool mayGuess)
+    private ReceiveResult Forward(PeerId target, Kind kind, ReadOnlySpan<byte> envelope, PeerLink? from, bool mayGuess)
     {
         // A relay costs the server work, so direct links to other neighbours go first.
         var straight = links.Find(target);
-        if (straight is not null && (straight.IsDirect || links.DirectCount == 0))
-        {
-            links.Send(straight, envelope);
-            return true;
-        }
-
         _chosen.Clear();
-        if (_routes.TryGetValue(target, out var next) && links.Find(next) is { IsDirect: true } back && back != from)
+        if (straight is not null && (straight.IsDirect || (links.DirectCount == 0 && from is null)))
+            _chosen.Add(straight);
+        else
+            ChooseDetours(target, kind, from, mayGuess);
+        if (from?.RoutedBytes.TryTake(_chosen.Count * envelope.Length, host.NowMs) == false)
+            return ReceiveResult.RateLimited;
+        foreach (var link in _chosen)
+            links.Send(link, envelope);
+        return _chosen.Count > 0 ? ReceiveResult.Accepted : ReceiveResult.Ignored;
+    }
+
+    private void ChooseDetours(PeerId target, Kind kind, PeerLink? from, bool mayGuess)
+    {
+        if (_routes.TryGetValue(target, out var next) && links.Find(next) is { } back && IsFree(back, from))
             _chosen.Add(back);
         // Signals are small and few, so they take several routes.
         if (mayGuess && (kind == Kind.Signal || _chosen.Count == 0))
-            Guess(members.Find(target), from, straight);
-        foreach (var link in _chosen)
-            links.Send(link, envelope);
-        return _chosen.Count > 0;
+            Guess(members.Find(target), from, copiesMax: kind == Kind.Signal || from is null ? GuessedCopies : 1);
     }
 
-    private void Guess(Member? target, PeerLink? from, PeerLink? straight)
+    private bool IsFree(PeerLink link, PeerLink? from) => link.IsDirect && link != from && !_chosen.Contains(link);
+
+    private void Guess(Member? target, PeerLink? from, int copiesMax)
     {
-        if (target is not null && links.Find(target.IntroducedBy) is { } by && by != from && !_chosen.Contains(by))
+        if (target is not null && links.Find(target.IntroducedBy) is { } by && IsFree(by, from))
             _chosen.Add(by);
-        for (var copies = Math.Min(1, _chosen.Count); copies < GuessedCopies; copies++)
+        for (var copies = Math.Min(1, _chosen.Count); copies < copiesMax; copies++)
         {
             PeerLink? nearest = null;
             foreach (var link in links.All)
             {
-                var isFree = link != from && link != straight && !_chosen.Contains(link);
-                if (isFree && (nearest is null || Distance(link) < Distance(nearest)))
+                if (IsFree(link, from) && (nearest is null || Distance(link) < Distance(nearest)))
                     nearest = link;
             }
 

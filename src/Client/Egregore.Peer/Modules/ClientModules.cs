@@ -129,7 +129,7 @@ public sealed class ClientModules
 
     /// <summary>Returns whether to forward the message.</summary>
     internal bool ReceiveGossip(PeerId origin, ReadOnlySpan<byte> message) =>
-        Limiter.Admits(origin, _context.NowMs) && ReceiveFromPeer(origin, message, isDirect: false);
+        Limiter.Admits(origin, _context.NowMs, message.Length) && ReceiveFromPeer(origin, message, isDirect: false);
 
     /// <summary>Returns whether to forward the message. One for a module that does not run here is forwarded.</summary>
     internal bool ReceiveFromPeer(PeerId from, ReadOnlySpan<byte> message, bool isDirect) =>

@@ -89,7 +89,7 @@ internal sealed class ModuleHost(
         var body = Pack(message);
         return body.Length + EnvelopeBytes <= MeshNode.GossipBytesMax
             && network is { Permissions.HasMesh: true }
-            && modules.Limiter.MayPublish(context.NowMs)
+            && modules.Limiter.MayPublish(context.NowMs, body.Length)
             && network.Mesh.Publish(GossipTopic.Module, body);
     }
 

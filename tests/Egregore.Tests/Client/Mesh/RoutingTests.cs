@@ -61,6 +61,47 @@ public sealed class RoutingTests
         Assert.Empty(line[4].Routed);
     }
 
+    [Theory]
+    [InlineData(Kind.Signal, 3)]
+    [InlineData(Kind.ContentShare, MeshNode.RouteHopsMax)]
+    public void Large_messages_for_nobody_cost_the_forwarders_little(Kind kind, byte ttl)
+    {
+        const int Seconds = 60;
+        var (honest, mallory) = (Enumerable.Range(0, 7).Select(_ => _mesh.Add()).ToArray(), _mesh.Add());
+        foreach (var (index, peer) in honest.Index())
+            Array.ForEach([.. honest[..index], mallory], other => _mesh.Link(peer, other));
+        var (payload, buffer, sequence) = (new byte[32_000], new byte[33_000], 0u);
+
+        for (var i = 0; i < 15 * Seconds; i++, _mesh.Run(66, stepMs: 66))
+        {
+            foreach (var peer in honest)
+            {
+                var length = EnvelopeCodec.Write(buffer, kind, ++sequence, payload, ttl, mallory.Id, new PeerId(9, 9));
+                peer.Node.Receive(mallory.Id, buffer.AsSpan(0, length));
+            }
+        }
+
+        // A linked player of Football uploads 44 kB a second.
+        Assert.InRange(honest.Average(peer => peer.Node.Stats.BytesOut) / Seconds, 1_000, 32_000);
+    }
+
+    [Theory]
+    [InlineData(Kind.Signal)]
+    [InlineData(Kind.ContentShare)]
+    public void Nothing_is_forwarded_through_the_server_which_would_name_the_forwarder_as_its_sender(Kind kind)
+    {
+        var (line, bob, arrived) = (_mesh.Line(2), _mesh.Add(), new List<MeshPeer>());
+        _mesh.Link(line[1], bob, LinkKind.Relay);
+        _mesh.Deliver();
+        _mesh.Arriving = (receiver, _) => arrived.Add(receiver);
+
+        line[0].Node.Route(bob.Id, kind, [1]);
+        line[0].Node.Route(new PeerId(9, 9), kind, [1]);
+        _mesh.Deliver();
+
+        Assert.Equal([line[1], line[1]], arrived);
+    }
+
     [Fact]
     public void A_modules_message_follows_the_reverse_path_of_gossip()
     {
