@@ -10,7 +10,8 @@ namespace Egregore;
 /// <remarks>
 /// The path is part of the step, so the player's client and its viewers predict the whole walk from one input. If the
 /// destination cannot be reached, the player goes as close to it as <see cref="TileMap.FindPath"/> gets. A teleport
-/// ends the walk. In a game that hides players, viewers learn only the present direction.
+/// ends the walk. In a game that hides players, viewers learn only the present direction. Each player's searches have
+/// a budget. After several long ones in a row, the player heads straight for a new destination for a moment.
 /// </remarks>
 public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, ICollidingMotion
 {
@@ -21,6 +22,11 @@ public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, IC
     private const int DecoyScale = 32;
 
     private const int WalkerBytes = 18;
+
+    // About half of the longest search on open ground.
+    private const int TileReadsPerSecond = 4_000;
+    private const int SearchBurstSeconds = 4;
+    private const int SearchPauseSecondsMax = 2;
 
     private readonly TopDown _walking;
 
@@ -59,7 +65,11 @@ public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, IC
         if (input == new ClickToMoveInput(state.RawX, state.RawY))
             state = state.Stopped;
         else if (input != default && input != new ClickToMoveInput(state.RawOrderX, state.RawOrderY))
-            state = Plan(state with { RawOrderX = input.RawX, RawOrderY = input.RawY }, OrderOf(input), step);
+            state = Head(state with { RawOrderX = input.RawX, RawOrderY = input.RawY }, OrderOf(input));
+        if (state.SearchTicks > 0)
+            state = state with { SearchTicks = (ushort)(state.SearchTicks - 1) };
+        if (state.NeedsPath != 0 && state.SearchTicks <= SearchBurstSeconds * TickRateHz)
+            state = Plan(state, isOrder: true, step);
         var keys =
             state.WayX == 0 ? default : _walking.InputToward(state.Walker, PointOf(state, state.WayX, state.WayY));
         var next = state.With(_walking.Walk(state.Walker, keys, step));
@@ -70,11 +80,13 @@ public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, IC
         var hasArrived = here.IsWithinRaw(Reached, way);
         if (hasArrived && (state.WayX, state.WayY) == (state.EndX, state.EndY))
             return next.Stopped;
+        if (next.NeedsPath != 0)
+            return next;
         // A door has closed, or a push has put a wall in the way.
         var isBlocked = here == Position(state) && _walking.Map?.IsWalkable(step, here, way) == false;
         if (!hasArrived && !isBlocked)
             return next;
-        next = Plan(next, PointOf(state, state.EndX, state.EndY), step);
+        next = Plan(next, isOrder: false, step);
         return isBlocked && (next.WayX, next.WayY) == (state.WayX, state.WayY) ? next.Stopped : next;
     }
 
@@ -83,20 +95,17 @@ public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, IC
     {
         var keys =
             state.WayX == 0 ? default : _walking.InputToward(state.Walker, PointOf(state, state.WayX, state.WayY));
+        var walker = state.Stopped with { RawOrderX = 0, RawOrderY = 0, SearchTicks = 0 };
         for (var scale = DecoyScale; scale > 0 && keys != default; scale--)
         {
             var (x, y) = (state.RawX + (keys.X * scale), state.RawY + (keys.Y * scale));
             if (x <= 0 || y <= 0 || x >= _walking.Width << 8 || y >= _walking.Height << 8)
                 continue;
-            var (column, row) = (TileOf(x), TileOf(y));
-            return state with { RawOrderX = x, RawOrderY = y, WayX = column, WayY = row, EndX = column, EndY = row };
+            var decoy = walker with { RawOrderX = x, RawOrderY = y };
+            return Head(decoy, Egregore.Position.FromRaw(x, y, 0)) with { NeedsPath = 0 };
         }
 
-        return state.Stopped with
-        {
-            RawOrderX = 0,
-            RawOrderY = 0,
-        };
+        return walker;
     }
 
     /// <inheritdoc/>
@@ -150,11 +159,25 @@ public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, IC
         return bytes;
     }
 
-    private ClickToMoveState Plan(ClickToMoveState state, Position goal, in StepContext step)
+    /// <summary>Walks straight towards a goal until there is a path.</summary>
+    private static ClickToMoveState Head(ClickToMoveState state, Position goal)
     {
-        var (way, end) = _walking.Map?.FindWay(step, Position(state), goal) ?? (goal, goal);
+        var (column, row) = (TileOf(goal.RawX), TileOf(goal.RawY));
+        return state with { WayX = column, WayY = row, EndX = column, EndY = row, NeedsPath = 1 };
+    }
+
+    /// <summary>Finds the next waypoint. Only orders are charged, since the walking speed bounds the others.</summary>
+    private ClickToMoveState Plan(ClickToMoveState state, bool isOrder, in StepContext step)
+    {
+        var goal = PointOf(state, state.EndX, state.EndY);
+        var (way, end, reads) = _walking.Map?.FindWay(step, Position(state), goal) ?? (goal, goal, 0);
+        var ticks = isOrder
+            ? Math.Min(reads / (TileReadsPerSecond / TickRateHz), SearchPauseSecondsMax * TickRateHz)
+            : 0;
         return state with
         {
+            SearchTicks = (ushort)(state.SearchTicks + ticks),
+            NeedsPath = 0,
             WayX = TileOf(way.RawX),
             WayY = TileOf(way.RawY),
             EndX = TileOf(end.RawX),
@@ -200,6 +223,8 @@ public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, IC
 /// <param name="WayY">The row of the next waypoint, plus 1.</param>
 /// <param name="EndX">The column in which the path ends, plus 1.</param>
 /// <param name="EndY">The row in which the path ends, plus 1.</param>
+/// <param name="SearchTicks">The ticks that it takes to pay for the player's recent searches.</param>
+/// <param name="NeedsPath">1 while an order waits for its search.</param>
 public readonly record struct ClickToMoveState(
     int RawX,
     int RawY,
@@ -212,11 +237,13 @@ public readonly record struct ClickToMoveState(
     ushort WayX = 0,
     ushort WayY = 0,
     ushort EndX = 0,
-    ushort EndY = 0
+    ushort EndY = 0,
+    ushort SearchTicks = 0,
+    ushort NeedsPath = 0
 )
 {
     /// <summary>The same state without its walk, for <c>ctx.Change</c>.</summary>
-    public ClickToMoveState Stopped => this with { WayX = 0, WayY = 0, EndX = 0, EndY = 0 };
+    public ClickToMoveState Stopped => this with { WayX = 0, WayY = 0, EndX = 0, EndY = 0, NeedsPath = 0 };
 
     internal TopDownState Walker => new(RawX, RawY, RawPushX, RawPushY, StunMs, BoostPercent);
 

@@ -200,12 +200,12 @@ public sealed class TileMap
         return corners;
     }
 
-    /// <summary>The first and the last point of a path, within a step.</summary>
-    internal (Position First, Position Last) FindWay(in StepContext step, Position from, Position to)
+    /// <summary>The first and the last point of a path within a step, and the work of finding them.</summary>
+    internal (Position First, Position Last, int Reads) FindWay(in StepContext step, Position from, Position to)
     {
         var paths = new TilePaths(this, step);
         var tiles = paths.Search(from, to);
-        return (tiles[paths.Pull(from, tiles, 0)], tiles[^1]);
+        return (tiles[paths.Pull(from, tiles, 0)], tiles[^1], paths.Reads);
     }
 
     internal bool IsWalkable(in StepContext step, Position from, Position to) =>

@@ -8,7 +8,7 @@ namespace Egregore;
 /// <param name="map">The tiles.</param>
 /// <param name="step">The tables that open doors in a motion's step.</param>
 /// <param name="isDoorOpen">Opens doors outside of a step; otherwise null.</param>
-internal readonly ref struct TilePaths(TileMap map, StepContext step, Func<int, int, bool>? isDoorOpen = null)
+internal ref struct TilePaths(TileMap map, StepContext step, Func<int, int, bool>? isDoorOpen = null)
 {
     /// <summary>A search ends after this many tiles, which takes about 0.3 ms on a server.</summary>
     public const int VisitedMax = 2_048;
@@ -17,6 +17,9 @@ internal readonly ref struct TilePaths(TileMap map, StepContext step, Func<int, 
     private const int Diagonal = 14;
 
     private readonly StepContext _step = step;
+
+    /// <summary>How often it has looked at a tile, as a measure of its work that is the same on all machines.</summary>
+    public int Reads { get; private set; }
 
     /// <summary>
     /// The centres of the tiles of a path, without the start. The last point is the goal, if reached.
@@ -98,15 +101,19 @@ internal readonly ref struct TilePaths(TileMap map, StepContext step, Func<int, 
                     );
     }
 
-    private bool IsFree(int x, int y) => map.IsWalkable(_step, x, y, isDoorOpen);
+    private bool IsFree(int x, int y)
+    {
+        Reads++;
+        return map.IsWalkable(_step, x, y, isDoorOpen);
+    }
 
-    private int TileOf(Position at) =>
+    private readonly int TileOf(Position at) =>
         (Math.Clamp(at.RawY >> 8, 0, map.Height - 1) * map.Width) + Math.Clamp(at.RawX >> 8, 0, map.Width - 1);
 
-    private Position CentreOf(int tile) => Position.At((tile % map.Width) + 0.5, (tile / map.Width) + 0.5);
+    private readonly Position CentreOf(int tile) => Position.At((tile % map.Width) + 0.5, (tile / map.Width) + 0.5);
 
     /// <summary>The octile distance.</summary>
-    private int Estimate(int from, int to)
+    private readonly int Estimate(int from, int to)
     {
         var (dx, dy) = (
             Math.Abs((from % map.Width) - (to % map.Width)),

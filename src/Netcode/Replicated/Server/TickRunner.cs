@@ -345,6 +345,7 @@ internal sealed class TickRunner
                 (inputs.NeedsCorrection, inputs.CorrectedMs) = (true, 0);
             }
 
+            _world.Commands.ChargeSteps(session);
             if (hasStepped)
                 session.Inputs?.Verify(_simulation.Tick, avatar.State, changes != 0);
             // A ghost's state that has arrived since the last tick belongs to the next snapshot.

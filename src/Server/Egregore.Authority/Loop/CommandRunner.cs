@@ -69,6 +69,19 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
     public bool HasUsedLoopTime(Session session) =>
         !world.Loop.IsFinishing && budgets.HasUsedLoopTime(session.Connection?.Address ?? session.Address);
 
+    /// <summary>Charges the time of a player's steps, so that expensive inputs are postponed as calls are.</summary>
+    public void ChargeSteps(Session session)
+    {
+        // A charge takes locks, so short steps add up first.
+        if (session.Avatar is not { Work.TotalMilliseconds: >= 1 and var ms } avatar)
+            return;
+        avatar.Work = default;
+        budgets.ChargeLoopTime(
+            session.Connection?.Address ?? session.Address,
+            Math.Min(ms, AddressBudgets.CommandMsMax)
+        );
+    }
+
     public void OnModuleMessage(Session session, ReadOnlySpan<byte> payload, long nowMs)
     {
         if (ModuleMessageView.TryRead(payload, out var message) != VerifyError.None)

@@ -61,6 +61,9 @@ internal sealed class Avatar(PeerId id, int stateBytes)
 
     public AvatarChanges Changes { get; set; }
 
+    /// <summary>On a server, the real time of its steps that has not been charged yet.</summary>
+    public TimeSpan Work { get; set; }
+
     /// <summary>In a rollback room: the number under which its inputs are recorded.</summary>
     public int? Slot { get; set; }
 }

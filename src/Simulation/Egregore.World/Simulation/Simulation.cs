@@ -318,7 +318,10 @@ public sealed class Simulation
     private void StepAvatar(Avatar avatar, long tick, ReadOnlySpan<byte> input, bool findsCrossings)
     {
         Steps++;
+        var clock = avatar.IsBot || _server is null ? null : Db.Meter.Clock;
+        var started = clock?.GetTimestamp() ?? 0;
         Move(avatar.Id, tick, avatar.State, input, _next);
+        avatar.Work += clock?.GetElapsedTime(started) ?? default;
         if (findsCrossings && Db.Definition.Triggers is { } triggers)
             (_crossings ??= new(triggers)).Find(avatar, _motion!.Position(avatar.State), _motion.Position(_next));
         if (_next.AsSpan().SequenceEqual(avatar.State))
