@@ -92,6 +92,12 @@ public sealed class RtcDatagramChannel : IHostClient, IDtlsOwner, IDisposable
     /// <summary>The session description for the client.</summary>
     public string Answer { get; }
 
+    /// <summary>Gets the reason why the handshake has failed, on its thread. It must not block or throw.</summary>
+    public Action<string>? HandshakeFailed { get; init; }
+
+    // An IPv6 site has a prefix of 48 bits.
+    int IDtlsOwner.NetworkHash => HashCode.Combine(_client.IsIPv6 ? _client.High >> 16 : _client.Low);
+
     TimeSpan IDtlsOwner.HandshakeTimeout => TimeSpan.FromSeconds(HandshakeSecondsMax);
 
     /// <summary>Sends a message. It is dropped if the channel is not open.</summary>
@@ -144,8 +150,10 @@ public sealed class RtcDatagramChannel : IHostClient, IDtlsOwner, IDisposable
         lock (_lock)
         {
             action();
-            if (_dtls.State == DtlsState.Failed)
-                Dispose();
+            if (_isDisposed || _dtls.Error is not { } error)
+                return;
+            Dispose();
+            HandshakeFailed?.Invoke(error);
         }
     }
 

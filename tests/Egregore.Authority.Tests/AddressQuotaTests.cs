@@ -1,5 +1,6 @@
 using Egregore.Authority.Routing;
 using Egregore.Authority.Tests.Support;
+using Egregore.Testing;
 using Egregore.Wire;
 
 namespace Egregore.Authority.Tests;
@@ -77,6 +78,33 @@ public sealed class AddressQuotaTests
                 message.Kind == Kind.Refusal && message.As<Refusal>().Text == "too many messages"
             );
         }
+    }
+
+    [Fact]
+    public void A_throttled_player_is_named_in_the_log_once()
+    {
+        var world = LineWorld.Start(LineWorld.Unlinked with { MessagesPerSecond = 5 });
+        var eve = RawClient.Join(world);
+        for (var i = 0; i < 20; i++, world.Advance(seconds: 0.05))
+            eve.Send(Kind.Ping, new Ping().ToArray());
+        world.Advance(seconds: 1);
+
+        Assert.Matches($"{eve.Id} .* is throttled: too many messages", Assert.Single(world.Log));
+        Assert.Equal("too many messages", world.World(null).Sessions.Find(eve.Id)!.Connection!.ThrottledFor);
+    }
+
+    [Fact]
+    public void More_keys_do_not_give_an_address_more_handshakes()
+    {
+        var world = new TestWorld<CoinRush>();
+        var keys = Enumerable.Range(0, 10).Select(_ => RawClient.Join(world, address: Attacker)).ToList();
+        world.Server!.Services.Slots.Take("198.18.0.0");
+        for (var i = 0; i < 90; i++)
+            keys[i % 10].Send(Kind.Signal, new Signal { Type = SignalType.Offer, Data = "offer" }.ToArray());
+        world.Advance(seconds: 0.5);
+
+        var replies = keys.SelectMany(key => key.Drain()).Where(message => message.Kind == Kind.Signal);
+        Assert.Equal(60, replies.Count(reply => reply.As<Signal>().Type == SignalType.Answer));
     }
 
     [Fact]

@@ -23,6 +23,9 @@ internal interface IDtlsOwner
     /// <summary>How long the handshake may wait for the peer in all.</summary>
     TimeSpan HandshakeTimeout { get; }
 
+    /// <summary>A hash of the peer's network. Handshakes with equal hashes share a few threads.</summary>
+    int NetworkHash => GetHashCode();
+
     /// <summary>Sends a datagram to the peer. The caller holds the owner's lock.</summary>
     void SendDatagram(ReadOnlySpan<byte> datagram);
 
@@ -66,6 +69,7 @@ internal sealed class DtlsSession(IDtlsOwner owner, RtcCertificate certificate, 
             return;
         _handshake = new HandshakeThread(owner.HandshakeTimeout, flight => owner.Invoke(() => SendFlight(flight)));
         _ = _handshake.StartAsync(
+            owner.NetworkHash,
             transport => new Handshake(certificate, peerFingerprint).Run(transport, isServer),
             result => owner.Invoke(() => Finish(result))
         );

@@ -22,6 +22,10 @@ internal sealed class HandshakeThread(TimeSpan timeout, Action<byte[]> send) : D
     /// <summary>The most handshakes that run in a process. Further ones wait in order.</summary>
     private const int ThreadsMax = 512;
 
+    // Stochastic fairness queueing (McKenney, 1990): one network cannot hold all threads by stalling.
+    private const int ThreadsPerNetworkMax = 16;
+    private const int NetworkQueues = 1_024;
+
     /// <summary>The most datagrams that a handshake reads. It needs 2 to 8, and their retransmissions.</summary>
     private const int DatagramsMax = 128;
 
@@ -29,6 +33,7 @@ internal sealed class HandshakeThread(TimeSpan timeout, Action<byte[]> send) : D
     private const int MtuBytes = 1200;
 
     private static readonly SemaphoreSlim Threads = new(ThreadsMax);
+    private static readonly SemaphoreSlim?[] Networks = new SemaphoreSlim[NetworkQueues];
     private static readonly SemaphoreSlim Cores = new(Math.Max(1, Environment.ProcessorCount / 2));
 
     private readonly Queue<byte[]> _inbox = new();
@@ -38,19 +43,34 @@ internal sealed class HandshakeThread(TimeSpan timeout, Action<byte[]> send) : D
     private int _datagrams;
     private volatile bool _isClosed;
 
+    /// <param name="networkHash">See <see cref="IDtlsOwner.NetworkHash"/>.</param>
     /// <param name="handshake">Returns the key block, or throws.</param>
     /// <param name="onEnded">Called on the handshake's thread.</param>
-    public async Task StartAsync(Func<DatagramTransport, byte[]> handshake, Action<HandshakeResult> onEnded)
+    public async Task StartAsync(
+        int networkHash,
+        Func<DatagramTransport, byte[]> handshake,
+        Action<HandshakeResult> onEnded
+    )
     {
+        var network = LazyInitializer.EnsureInitialized(ref Networks[(uint)networkHash % NetworkQueues], static () =>
+            new SemaphoreSlim(ThreadsPerNetworkMax)
+        );
+        await network.WaitAsync().ConfigureAwait(false);
         await Threads.WaitAsync().ConfigureAwait(false);
         try
         {
-            new Thread(() => onEnded(Run(handshake))) { IsBackground = true, Name = "webrtc handshake" }.Start();
+            new Thread(() => End(Run(handshake))) { IsBackground = true, Name = "webrtc handshake" }.Start();
         }
         catch (OutOfMemoryException)
         {
+            End(new HandshakeResult(null, "the system has no thread left for a handshake", [], 0));
+        }
+
+        void End(HandshakeResult result)
+        {
             Threads.Release();
-            onEnded(new HandshakeResult(null, "the system has no thread left for a handshake", [], 0));
+            network.Release();
+            onEnded(result);
         }
     }
 
@@ -143,7 +163,6 @@ internal sealed class HandshakeThread(TimeSpan timeout, Action<byte[]> send) : D
         finally
         {
             Cores.Release();
-            Threads.Release();
         }
     }
 }

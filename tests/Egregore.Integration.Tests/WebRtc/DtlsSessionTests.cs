@@ -142,8 +142,8 @@ public sealed class DtlsSessionTests : IDisposable
     public async Task Peers_that_stall_delay_no_other_handshake()
     {
         var stalled = Enumerable
-            .Range(0, 100)
-            .Select(_ => new End(ServerCertificate, ClientCertificate, true))
+            .Range(0, 600)
+            .Select(_ => new End(ServerCertificate, ClientCertificate, true) { NetworkHash = 1 })
             .ToList();
         stalled.ForEach(end => end.Invoke(end.Session.Start));
 
@@ -192,7 +192,7 @@ public sealed class DtlsSessionTests : IDisposable
     private async Task<string?> AttackAsync(int certificates, int curve)
     {
         var attacker = new HandshakeThread(Peers.WaitTimeout, flight => _server.Receive(flight));
-        await attacker.StartAsync(Connect, _ => { });
+        await attacker.StartAsync(networkHash: 0, Connect, _ => { });
         await Peers.UntilAsync(() =>
         {
             Array.ForEach(_server.TakeSent(), datagram => attacker.Enqueue(datagram));
@@ -240,6 +240,8 @@ public sealed class DtlsSessionTests : IDisposable
         public DtlsSession Session { get; }
 
         public List<ulong> RecordNumbers { get; } = [];
+
+        public int NetworkHash { get; init; }
 
         public TimeSpan HandshakeTimeout => 2 * Peers.WaitTimeout;
 

@@ -151,6 +151,7 @@ function Players({ details }: { details: RoomDetails }) {
             ['Received', ({ bytesOut }) => formatBytes(bytesOut)],
             ['Sent', ({ bytesIn }) => formatBytes(bytesIn)],
             ['Corrections', ({ corrections }) => formatCount(corrections)],
+            ['Throttled', ({ throttledFor }) => throttledFor ?? '–'],
           ]}
         />
         <p className="small">

@@ -136,6 +136,7 @@ export interface SessionInfo {
   bytesIn: number;
   bytesOut: number;
   corrections: number;
+  throttledFor?: string;
 }
 
 export interface MeshInfo {

@@ -17,6 +17,10 @@ internal sealed class AddressBudgets(AuthorityOptions options, AddressSlots sock
     /// <summary>About a tenth of a core.</summary>
     private const int SignaturesPerSecond = 200;
 
+    /// <summary>Also about a tenth of a core.</summary>
+    private const int HandshakesPerSecond = 10;
+
+    private readonly AddressRate _handshakes = new(HandshakesPerSecond, burstSeconds: 6, time);
     private readonly AddressRate _loopMs = new(LoopMsPerSecond, 1.5 * CommandMsMax / LoopMsPerSecond, time);
 
     /// <summary>The message rate limit, equal to what an eighth of the server's players may send.</summary>
@@ -30,6 +34,9 @@ internal sealed class AddressBudgets(AuthorityOptions options, AddressSlots sock
 
     /// <summary>Signatures that the server verifies, each of which costs as much as fifty plain messages.</summary>
     public AddressRate Signatures { get; } = new(SignaturesPerSecond, burstSeconds: 2, time);
+
+    /// <summary>Whether an address may begin another DTLS handshake.</summary>
+    public bool TryTakeHandshake(string address) => sockets.HoldsAll(address) || _handshakes.TryTake(address);
 
     /// <summary>Whether an address's commands have to wait, because it has used its share of the loops' time.</summary>
     public bool HasUsedLoopTime(string address) => !_loopMs.Has(address, cost: 0) && !sockets.HoldsAll(address);

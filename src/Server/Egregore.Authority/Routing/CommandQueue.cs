@@ -113,6 +113,7 @@ internal sealed class CommandQueue(int capacity, AddressBudgets budgets)
                 _postponed[address] = new([command]);
             else
                 return true;
+            command.Connection.Throttle("its address takes too much of the server's time");
         }
 
         return false;

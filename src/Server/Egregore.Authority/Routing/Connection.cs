@@ -84,6 +84,12 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
     /// <summary>Its messages that were dropped because their receivers read too slowly.</summary>
     public RelayLosses Losses { get; } = new();
 
+    /// <summary>The limit that it has exceeded last; null if it has kept all. Any thread.</summary>
+    public string? ThrottledFor { get; private set; }
+
+    /// <summary>Whether it has been throttled since the world's loop last looked.</summary>
+    public bool IsNewlyThrottled { get; set; }
+
     public long MessagesReceived { get; protected set; }
 
     /// <summary>Includes framing, as all byte counts here do.</summary>
@@ -107,6 +113,9 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
     /// </summary>
     public bool TryTakeMessage(AddressRate ofAddress, int bytes) =>
         Allowance.Messages.TryTake(1, LastReceivedMs) && ofAddress.TryTake(Address, 1 + (bytes / 1_024));
+
+    /// <summary>Records that a message was dropped or postponed, for the log and the console.</summary>
+    public void Throttle(string reason) => (ThrottledFor, IsNewlyThrottled) = (reason, true);
 
     /// <summary>Queues one of the server's messages. If the queue is full, closes the connection.</summary>
     public bool Send(Kind kind, uint sequence, ReadOnlySpan<byte> payload) =>

@@ -45,14 +45,18 @@ internal abstract class DatagramPath(Connection connection, IConnectionHost host
     private SnapshotSet Acked => Volatile.Read(ref _acked) is var word ? new((uint)(word >> 32), (uint)word) : default;
 
     /// <summary>Handles an offer or a bye from the client. Both close the previous channel.</summary>
-    public void OnSignal(Signal signal)
+    public void OnSignal(Signal signal, AddressBudgets? budgets = null)
     {
         Close();
         if (signal.Type != SignalType.Offer)
             return;
         ServerMeter.DatagramOffers.Add(1);
         _offer = signal.Connection;
-        var answer = Accept(signal.Data);
+        string? answer = null;
+        if (budgets?.TryTakeHandshake(connection.Address) != false)
+            answer = Accept(signal.Data);
+        else
+            connection.Throttle("too many handshakes from its address");
         SendSignal(answer is null ? SignalType.Bye : SignalType.Answer, answer ?? "");
     }
 

@@ -82,7 +82,7 @@ internal sealed partial class MessageRouter
     {
         if (connection.Datagrams is null || Signal.TryRead(payload, out var signal) != VerifyError.None)
             return false;
-        connection.Datagrams.OnSignal(signal!);
+        connection.Datagrams.OnSignal(signal!, router._services.Budgets);
         return true;
     }
 

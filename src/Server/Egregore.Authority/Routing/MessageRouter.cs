@@ -155,6 +155,7 @@ internal sealed partial class MessageRouter(
         else if (kind.Signatures > 0 && !_services.Budgets.Signatures.TryTake(connection.Address, kind.Signatures))
         {
             ServerMeter.Refused(RefusalCode.RateLimited);
+            connection.Throttle("too many signatures from its address");
         }
         else if (kind.OnConnection is null)
         {
@@ -338,6 +339,8 @@ internal sealed partial class MessageRouter(
     )
     {
         SendRefusal(connection, code, sequence, text, target);
+        if (code == RefusalCode.RateLimited)
+            connection.Throttle(text);
         if (!connection.Allowance.Offences.TryTake(1, connection.LastReceivedMs))
             connection.Close(code, "too many refused messages: " + text, CloseStatus.Policy);
     }

@@ -29,6 +29,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options,
 
     public void OnClosed(Connection connection)
     {
+        world.Log.ReportThrottling(connection);
         // A player whose connection has timed out has been standing there all along.
         var lingers = world.NowMs - connection.LastReceivedMs <= options.SilenceSeconds * 1000L;
         if (connection.Session is { } session && session.Connection == connection)
@@ -133,6 +134,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options,
     {
         foreach (var connection in _sessions.Connections)
         {
+            world.Log.ReportThrottling(connection);
             if (connection.Session is null && nowMs - connection.OpenedMs > options.HelloTimeoutMs)
                 connection.Refuse(RefusalCode.Unauthenticated, "timed out waiting for a hello");
             else if (nowMs - connection.LastReceivedMs > options.SilenceSeconds * 1000L)

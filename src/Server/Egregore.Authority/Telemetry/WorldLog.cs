@@ -1,4 +1,5 @@
 using Egregore.Authority.Effects;
+using Egregore.Authority.Routing;
 using Egregore.Wire;
 
 namespace Egregore.Authority.Telemetry;
@@ -70,6 +71,18 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
     [LoggerMessage(Message = "anti-cheat: player {Player} ({Name}): {Stage}: {Reason}")]
     private partial void LogSuspect(LogLevel level, PeerId player, string name, SuspectStage stage, string reason);
 
+    public void ReportThrottling(Connection connection)
+    {
+        if (connection is not { IsNewlyThrottled: true, ThrottledFor: { } reason, Session: { } session })
+            return;
+        connection.IsNewlyThrottled = false;
+        if (IsDue(reason, time.NowMs()))
+            LogThrottled(session.Peer, session.Name, reason);
+    }
+
+    [LoggerMessage(LogLevel.Warning, "player {Player} ({Name}) is throttled: {Reason}")]
+    private partial void LogThrottled(PeerId player, string name, string reason);
+
     public void TickUsedSecret(string secret, long nowMs)
     {
         if (IsDue(nameof(TickUsedSecret), nowMs))
@@ -102,7 +115,7 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
             LogMispredicts(player, rttMs);
     }
 
-    /// <summary>Limits each prediction warning to once a minute.</summary>
+    /// <summary>Limits each kind of warning to once a minute.</summary>
     private bool IsDue(string warning, long nowMs)
     {
         if (_warnedMs.TryGetValue(warning, out var lastMs) && nowMs - lastMs < 60_000)

@@ -125,6 +125,7 @@ public sealed record RefusalCount(string Code, long Count);
 /// <param name="BytesIn">Bytes of this connection from the client.</param>
 /// <param name="BytesOut">Bytes of this connection to the client.</param>
 /// <param name="Corrections">Corrections of its position that the server has sent.</param>
+/// <param name="ThrottledFor">The limit that this connection has exceeded last; null if it has kept all.</param>
 public sealed record SessionInfo(
     string Peer,
     string Name,
@@ -138,7 +139,8 @@ public sealed record SessionInfo(
     long MessagesOut,
     long BytesIn,
     long BytesOut,
-    long Corrections
+    long Corrections,
+    string? ThrottledFor
 );
 
 /// <summary>The mesh as its peers report it.</summary>

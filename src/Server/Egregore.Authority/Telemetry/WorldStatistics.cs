@@ -166,7 +166,8 @@ internal sealed class WorldStatistics
             totals.MessagesOut,
             totals.BytesIn,
             totals.BytesOut,
-            session.Corrections
+            session.Corrections,
+            session.Connection?.ThrottledFor
         );
     }
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using Egregore.Authority.Effects;
 using Egregore.Authority.Links;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Telemetry;
@@ -28,6 +29,7 @@ internal sealed partial class UdpServer : IDisposable
     private readonly bool _announcesStun;
     private readonly bool _hasTicks;
     private readonly NameCache _names;
+    private readonly AddressRate _failureLines;
     private RtcCertificate? _certificate;
     private RtcHost? _host;
     private bool _hasTried;
@@ -47,6 +49,7 @@ internal sealed partial class UdpServer : IDisposable
             log,
             definition.Motion is not (null or Still)
         );
+        _failureLines = new AddressRate(perSecond: 0.1, burstSeconds: 30, time);
         _announcesStun =
             LinkHost.PolicyOf(game, definition, options) == LinkPolicy.Direct
             && !options.IceServers.Any(url => url.StartsWith("stun", StringComparison.Ordinal));
@@ -153,14 +156,25 @@ internal sealed partial class UdpServer : IDisposable
         try
         {
             return addresses.Length > 0
-                ? new RtcDatagramChannel(_host!, _certificate!, offer, addresses, onMessage)
+                ? new RtcDatagramChannel(_host!, _certificate!, offer, addresses, onMessage) { HandshakeFailed = OnFailed }
                 : null;
         }
         catch (Exception e) when (e is RtcException or ObjectDisposedException)
         {
+            OnFailed(e.Message);
             return null;
         }
     }
+
+    private void OnFailed(string reason)
+    {
+        // The reason may quote the client.
+        if (_failureLines.TryTake(""))
+            LogNoChannel(_log, GameLogWriter.Clean(reason, lengthMax: 200));
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "a player gets no datagrams, and uses its WebSocket: {Reason}")]
+    private static partial void LogNoChannel(ILogger log, string reason);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "listening on UDP port {Port} for datagrams and STUN")]
     private static partial void LogListening(ILogger log, int port);
