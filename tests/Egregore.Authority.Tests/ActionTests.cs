@@ -27,6 +27,7 @@ public sealed class ActionTests
     public void Invalid_calls_get_a_reason_and_leave_no_trace()
     {
         var world = LineWorld.Start();
+        world.ExpectsExceptions = true;
         var client = RawClient.Join(world);
         var arguments = new SetMark { Id = 1, Text = "x" }.ToArray();
         Assert.Equal(RefusalCode.UnknownReducer, Result(client, 1, "no-such", arguments));

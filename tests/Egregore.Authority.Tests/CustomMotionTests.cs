@@ -108,6 +108,7 @@ public sealed partial class CustomMotionTests
     public void A_client_reports_an_exception_in_the_motion_once(Netcode netcode)
     {
         var world = new TestWorld(() => new Carousel { Kind = netcode });
+        world.ExpectsExceptions = true;
         var ada = world.Join("Ada");
         List<string> failures = [];
         ada.ClientCore.Cache.PredictionFailed = (rule, error) => failures.Add($"{rule}: {error.Message}");

@@ -141,6 +141,7 @@ public sealed partial class EffectTests
     [InlineData(0, 3, "it took longer than 5 s")]
     public void The_last_failure_reaches_the_game(int status, int requests, string error)
     {
+        _world.ExpectsExceptions = true;
         _world.Http.Respond = _ => status == 0 ? null : new TestResponse(status);
         _world.Call(Shop.Calls.Buy("hat"));
         _world.Advance(seconds: 300);
@@ -153,6 +154,7 @@ public sealed partial class EffectTests
     [Fact]
     public void An_effect_that_always_fails_is_reported_and_kept_until_the_operator_retries_it()
     {
+        _world.ExpectsExceptions = true;
         _world.Http.Respond = _ => throw new HttpRequestException("Connection refused");
         _world.Call(Shop.Calls.Announce("a"), room: "den");
         _world.Advance(seconds: 1_800);
@@ -208,6 +210,7 @@ public sealed partial class EffectTests
     public void Running_and_failed_effects_are_bounded()
     {
         _world = Start(new EffectOptions { RunningMax = 2 });
+        _world.ExpectsExceptions = true;
         _world.Http.Respond = _ => null;
         for (var i = 0; i < EffectHost.FailedMax + 2; i++)
             _world.Call(Shop.Calls.Announce($"{i}"));

@@ -89,6 +89,7 @@ public sealed class HiddenRowTests
     [InlineData(WritingTeam, "written only by reducers")]
     public void A_method_that_throws_or_writes_hides_the_row_and_is_logged(int team, string says)
     {
+        _world.ExpectsExceptions = true;
         _ada.Call(Calls.Enlist(1, ""));
         _ada.Call(Calls.Write(1, team, 0, "lost"));
         _ada.Call(Calls.Write(2, 1, 0, "north"));

@@ -36,6 +36,7 @@ public sealed partial class LoopTests
     public void A_loop_survives_errors_and_logs_one_in_five_seconds(string trouble, string text)
     {
         var world = new TestWorld<Horde>();
+        world.ExpectsExceptions = true;
         world.Advance(seconds: 1);
         world.Call(Horde.Calls.Cause(Enum.Parse<Horde.Trouble>(trouble)));
         var runs = world.Rows<Horde.Beat>()[0].Runs;

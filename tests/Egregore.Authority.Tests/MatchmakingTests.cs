@@ -176,6 +176,7 @@ public sealed partial class MatchmakingTests
     [Fact]
     public void A_no_shows_seat_is_given_away_also_if_the_games_hook_throws()
     {
+        _world.ExpectsExceptions = true;
         var mode = Casual with { Map = "brittle" };
         var searches = Searches(4, mode);
         searches[3].IsNoShow = true;

@@ -37,6 +37,7 @@ public sealed class ModuleTests
     public void A_message_that_breaks_it_disconnects_only_its_sender()
     {
         var world = Start();
+        world.ExpectsExceptions = true;
         var (ada, eve) = (world.Join("Ada"), world.Join("Eve"));
         Send(eve, "probe", "throw");
         world.AdvanceUntil(() => !eve.IsConnected);
@@ -89,6 +90,7 @@ public sealed class ModuleTests
     public void An_exception_is_logged_at_a_bounded_rate_and_the_world_and_the_module_continue(string member)
     {
         var world = Start();
+        world.ExpectsExceptions = true;
         var (ada, eve) = (world.Join("Ada"), world.Join("Eve"));
         _parts[0].Broken = member;
         eve.Leave();

@@ -284,6 +284,7 @@ public sealed class MovementAttackTests
     public void A_step_that_throws_leaves_its_player_in_place_and_the_world_continues()
     {
         var world = LineWorld.Start(game: () => new LineGame { Moves = new Brittle() });
+        world.ExpectsExceptions = true;
         var (ada, eve) = (RawClient.Join(world), RawClient.Join(world));
         for (var i = 0; i < 60; i++)
         {
@@ -304,6 +305,7 @@ public sealed class MovementAttackTests
     public void An_input_on_which_the_step_throws_does_not_stop_a_neighbours_client()
     {
         var world = LineWorld.Start(LineWorld.Linked, () => new LineGame { Moves = new Brittle() });
+        world.ExpectsExceptions = true;
         var ada = world.Join("Ada");
         // Eve has fixed the bug in her copy, and ignores corrections.
         var eve = world.Add("Eve", "", null, world.Random.NextKey(), new LineGame()).WaitUntilJoined();

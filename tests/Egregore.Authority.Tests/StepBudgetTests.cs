@@ -154,6 +154,7 @@ public sealed partial class StepBudgetTests
     [Fact]
     public void A_player_who_repeats_expensive_calls_is_slowed_down_and_nobody_else_is()
     {
+        _world.ExpectsExceptions = true;
         var (eve, ada, bob) = (_world.Join("Eve", "a"), _world.Join("Ada", "a"), _world.Join("Bob", "b"));
 
         // A call just within the budget costs as much as one over it.
@@ -171,6 +172,7 @@ public sealed partial class StepBudgetTests
     [Fact]
     public void Chat_cannot_bypass_the_step_allowance()
     {
+        _world.ExpectsExceptions = true;
         var (eve, ada) = (_world.Join("Eve"), _world.Join("Ada"));
         for (var i = 0; i < 4; i++)
             Assert.True(eve.Say("x"));
@@ -201,6 +203,7 @@ public sealed partial class StepBudgetTests
     [Fact]
     public void Hooks_loops_scheduled_calls_and_visibility_methods_have_a_budget()
     {
+        _world.ExpectsExceptions = true;
         var ada = _world.Join("Ada");
         ada.Call(Calls.Hide(1, 0));
         ada.Call(Calls.Hide(2, 1));
@@ -222,6 +225,7 @@ public sealed partial class StepBudgetTests
     [Fact]
     public void A_slow_call_runs_out_of_time_and_a_slow_loop_or_rule_has_to_pause()
     {
+        _world.ExpectsExceptions = true;
         var ada = _world.Join("Ada");
         var transactor = _world.World(null).Transactor;
         transactor.Db.Meter.Clock = new FastClock();
@@ -248,6 +252,7 @@ public sealed partial class StepBudgetTests
     public void A_motion_a_fog_of_war_and_a_module_have_a_budget()
     {
         var world = new TestWorld<Swamp>();
+        world.ExpectsExceptions = true;
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         ada.Move((byte)Wading.Stuck);
         bob.Move((byte)1);
@@ -265,7 +270,7 @@ public sealed partial class StepBudgetTests
     public void A_motion_that_cannot_spawn_a_player_refuses_that_player()
     {
         var isFull = false;
-        var world = new TestWorld(() => new Swamp { IsFull = () => isFull });
+        var world = new TestWorld(() => new Swamp { IsFull = () => isFull }) { ExpectsExceptions = true };
         var ada = world.Join("Ada");
         isFull = true;
         var refusal = Assert.Throws<InvalidOperationException>(() => world.Join("Bob"));

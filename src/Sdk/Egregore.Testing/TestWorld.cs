@@ -90,6 +90,13 @@ public partial class TestWorld
     /// <summary>While it is true, the journal cannot be written, and the server refuses calls and joins.</summary>
     public bool IsDiskFull { get; set; }
 
+    /// <summary>
+    /// Whether the test expects its rules, modules or effects to throw, and reads their exceptions from
+    /// <see cref="Log"/>. Default false: any method that advances time throws an
+    /// <see cref="InvalidOperationException"/> with the first one inside.
+    /// </summary>
+    public bool ExpectsExceptions { get; set; }
+
     /// <summary>New server options take effect at the next start.</summary>
     internal TestWorldOptions Options { get; set; }
 
@@ -170,7 +177,7 @@ public partial class TestWorld
 
     /// <summary>Lets virtual time pass.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The time is negative or not finite.</exception>
-    public void Advance(double seconds) => Clock.Run(Deadline(seconds));
+    public void Advance(double seconds) => Run(seconds, until: null);
 
     /// <summary>Opens a replay of this game, such as a file that a player has sent with a bug report.</summary>
     /// <exception cref="InvalidDataException">The file is damaged, or of another game or version.</exception>
@@ -180,7 +187,7 @@ public partial class TestWorld
     /// <exception cref="TimeoutException">It did not hold within the time.</exception>
     public void AdvanceUntil(Func<bool> condition, double secondsMax = TimeoutSeconds)
     {
-        if (!Clock.Run(Deadline(secondsMax), condition))
+        if (!Run(secondsMax, condition))
         {
             throw new TimeoutException(
                 $"Still waiting after {secondsMax} s of virtual time.{(Server is null ? " The server is down." : "")}"
@@ -322,6 +329,14 @@ public partial class TestWorld
     internal WorldAuthority World(string? room) =>
         (Server ?? throw new InvalidOperationException("The server is down.")).World(room ?? "");
 
+    private bool Run(double seconds, Func<bool>? until)
+    {
+        var holds = Clock.Run(Deadline(seconds), until);
+        var failure = Logger.Unreported;
+        Logger.Unreported = null;
+        return failure is null || ExpectsExceptions ? holds : throw failure;
+    }
+
     private long Deadline(double seconds) =>
         seconds is >= 0 and <= 1e9
             ? Clock.NowUs + (long)(seconds * 1e6)
@@ -339,6 +354,9 @@ internal sealed class TestLogger : ILogger
 
     public Exception? LastException { get; private set; }
 
+    /// <summary>The first error with an exception that the test has not seen.</summary>
+    public InvalidOperationException? Unreported { get; set; }
+
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 
@@ -355,6 +373,12 @@ internal sealed class TestLogger : ILogger
         if (Lines.Count == LinesMax)
             Lines.Dequeue();
         LastException = exception ?? LastException;
+        if (exception is not null && logLevel == LogLevel.Error)
+        {
+            var advice = $"If the test expects that, set {nameof(TestWorld.ExpectsExceptions)}.";
+            Unreported ??= new($"{formatter(state, exception)}: {exception.Message}\n{advice}", exception);
+        }
+
         Lines.Enqueue($"{logLevel}: {formatter(state, exception)}\n{exception}".TrimEnd());
     }
 }

@@ -51,6 +51,7 @@ public sealed class VisibilityTests
     public void A_rule_that_throws_hides_the_player_and_is_logged()
     {
         var world = Yard.Start(() => new() { Fog = (_, _, _, _) => throw new InvalidOperationException("a bug") });
+        world.ExpectsExceptions = true;
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         world.Advance(seconds: 2);
         Assert.Null(ada.PositionOf(bob));

@@ -108,6 +108,7 @@ public sealed class RoomControlTests : ParlourTest
     [Fact]
     public void The_game_changes_drops_and_rejects_chat()
     {
+        World.ExpectsExceptions = true;
         var (ada, sam) = (World.Join("Ada", Room), World.Spectate("Sam", Room));
         foreach (var text in (string[])["darn it", "spam", "link", "bug", "long"])
         {

@@ -101,6 +101,7 @@ public sealed class RoomOptionsTests : ParlourTest
     [Fact]
     public void A_listing_that_is_too_long_hides_the_room_and_is_logged()
     {
+        World.ExpectsExceptions = true;
         World.Join("Ada", Room, options: new Rules(Title: new string('x', 2_000)));
         World.Advance(seconds: 1);
         Assert.Empty(World.Rooms());

@@ -155,6 +155,7 @@ public sealed class ComputeTests
     [Fact]
     public void A_reducer_that_throws_is_reported_and_its_task_is_discarded()
     {
+        _world.ExpectsExceptions = true;
         _world.Call(Maze.Calls.Route(-1));
         _world.Advance(seconds: 1);
 

@@ -52,6 +52,7 @@ public sealed class TaskQueueTests
     [Fact]
     public void A_cancelled_task_is_not_reported_and_a_callback_that_throws_blocks_no_other()
     {
+        _world.ExpectsExceptions = true;
         var (task, done) = (GridPath.Find(Level.Grid, (0, 0), (1, 0)), 0);
         _tasks.Cancel(_tasks.Submit(task, _ => done += 10));
         _tasks.Submit(task, _ => throw new InvalidOperationException("a bug"));

@@ -167,6 +167,7 @@ public sealed class HostTests
                 },
             npc => npc.WalkTo(Forge.Mine) && npc.WalkTo(Forge.Start)
         );
+        world.ExpectsExceptions = true;
         world.AdvanceUntil(() => world.Log.Count > 0, seconds);
         Assert.Contains($"The player {eve.Id} no longer hosts NPCs", world.Log.Single(), StringComparison.Ordinal);
         eve.Call(Calls.HostNpcs(0));

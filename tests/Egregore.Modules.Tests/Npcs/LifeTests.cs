@@ -144,6 +144,7 @@ public sealed class LifeTests
     public void A_kick_or_a_rejection_in_OnJoin_removes_it()
     {
         var world = new TestWorld<Forge>();
+        world.ExpectsExceptions = true;
         world.Hire("smith", "Unwanted");
         var mira = world.Hire("smith");
         world.Call(Forge.Calls.Teach(mira, "order", 2, 0));

@@ -120,6 +120,7 @@ public sealed class MindTests
                 _ => Spin(npc),
             } && npc.Remember("done")
         );
+        world.ExpectsExceptions = true;
         var mira = world.Hire("doer");
         world.AdvanceUntil(() => world.Status(mira).Problem != "", secondsMax: 8);
         Assert.Contains(problem, world.Status(mira).Problem, StringComparison.Ordinal);

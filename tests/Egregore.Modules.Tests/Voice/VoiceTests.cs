@@ -99,6 +99,7 @@ public sealed class VoiceTests
     {
         var teams = new Dictionary<PeerId, int?>();
         Start(() => new Plaza { Team = player => teams[player] });
+        _world.ExpectsExceptions = true;
         var (ada, bob, cay, dan, eve) = (Enter(30), Enter(31), Enter(32), Enter(33), Enter(34));
         (teams[ada.Player.Id], teams[bob.Player.Id], teams[cay.Player.Id], teams[dan.Player.Id]) = (0, 0, null, null);
         foreach (var page in new[] { eve, ada, bob, cay, dan })

@@ -112,6 +112,10 @@ public sealed class CallScheduler : ISimulationHost
             if (outcome.Code == RefusalCode.Rejected)
                 _output.ReducerRejected(call.Reducer, outcome.Text);
         }
+        else
+        {
+            _output.ReducerRejected(call.Reducer, "this version of the game cannot run the scheduled call");
+        }
         // A call that is refused, or whose reducer this version lacks, is still removed.
         _transactor.Execute(new(RecordKind.Scheduled) { Scheduled = id });
     }
@@ -142,8 +146,9 @@ public sealed class CallScheduler : ISimulationHost
         else if (outcome.Code != RefusalCode.None && !isQuiet)
         {
             loop.QuietUntilMs = dueMs + LoopReportEveryMs;
+            // A loop has no caller to reject, so this is a mistake, such as an insert with a key that exists.
             if (outcome.Code == RefusalCode.Rejected)
-                _output.ReducerRejected(reducer.Title, outcome.Text);
+                _output.ReducerFailed(reducer.Title, new ReducerRejectedException(outcome.Text));
         }
     }
 

@@ -55,6 +55,7 @@ public sealed class ModelTests : IDisposable
     [Fact]
     public void Any_other_answer_takes_the_fallback_and_is_not_shown()
     {
+        _world.ExpectsExceptions = true;
         string?[] answers =
         [
             null,

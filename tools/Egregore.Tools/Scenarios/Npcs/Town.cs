@@ -18,7 +18,8 @@ public sealed class Town : IServiceProvider
 
     private Town(Func<Game> newGame, ulong seed)
     {
-        World = new TestWorld(newGame, seed, new TestWorldOptions { Services = this });
+        // Hosts that lie or are late are logged as failures, and callers check the log.
+        World = new TestWorld(newGame, seed, new TestWorldOptions { Services = this }) { ExpectsExceptions = true };
         _tables = new Database(WorldDefinition.Of(newGame()));
     }
 
