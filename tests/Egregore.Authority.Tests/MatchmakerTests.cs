@@ -230,6 +230,7 @@ public sealed class MatchmakerTests : IMatchHost
         var bob = new MatchWait(_results.Add);
         _answer = new RoomAnswer { Code = (int)RefusalCode.StorageUnavailable, Text = "the disk is full" };
         _queue.Add(new MatchRequest(ada, "a", "1", [], party), terms, new MatchWait(_results.Add));
+        Assert.Equal("Only 1 of the party's 2 players are searching.", _queue.ReasonFor(ada));
         _queue.Add(new MatchRequest(new PeerId(1, 2), "b", "1", [], party), terms, bob);
         Assert.Null(_queue.ReasonFor(ada));
 
@@ -240,7 +241,7 @@ public sealed class MatchmakerTests : IMatchHost
         bob.End(_clock.NowMs);
         _clock.Run(_clock.NowUs + 11_000_000);
         _queue.Round([]);
-        Assert.Equal("Only 1 of the party's 2 players are searching.", _queue.ReasonFor(ada));
+        Assert.Equal("A member of the party has stopped searching.", Assert.Single(_results).Text);
     }
 
     void IMatchHost.After(int delayMs, Action action) { }

@@ -34,6 +34,40 @@ public sealed partial class MatchmakingTests
     }
 
     [Fact]
+    public void A_player_that_a_running_match_rejects_gets_another_one()
+    {
+        var world = new TestWorld<Picky>();
+        var rooms = Enumerable.Range(0, 12).Select(i => world.FindMatch($"P{i}").Wait().Room).ToArray();
+
+        Assert.All(rooms.CountBy(room => room), room => Assert.Equal(2, room.Value));
+    }
+
+    [Fact]
+    public void A_player_that_every_match_rejects_learns_why_and_closes_none()
+    {
+        var world = new TestWorld<Picky>();
+        var ada = world.FindMatch("Ada").Wait();
+
+        var refusal = Assert.Throws<InvalidOperationException>(() => world.FindMatch("Mallory").Wait());
+
+        Assert.EndsWith("Not now.", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(ada.Room, world.FindMatch("Bob").Wait().Room);
+    }
+
+    [Fact]
+    public void A_party_learns_that_a_member_has_cancelled()
+    {
+        var party = new MatchParty("our secret", 2);
+        var (ada, bob) = (_world.FindMatch("Ada", Doubles, party), _world.FindMatch("Bob", Doubles, party));
+        _world.Advance(seconds: 3);
+
+        bob.Cancel();
+        _world.Advance(seconds: 11);
+
+        Assert.Equal("A member of the party has stopped searching.", ada.Error);
+    }
+
+    [Fact]
     public void Players_meet_only_with_equal_options_which_the_room_gets()
     {
         var ada = _world.FindMatch("Ada", new Ladder.Mode(Map: "isle"));
@@ -111,9 +145,8 @@ public sealed partial class MatchmakingTests
         var bob = _world.FindMatch("Bob", Doubles, party);
         Assert.Equal("This party is full.", ErrorOf(Doubles, party));
 
-        bob.Cancel();
-        _world.AdvanceUntil(() => ada.IsDone);
-        Assert.Contains("Only 1 of the party's 2 players", ada.Error);
+        Assert.False(ada.IsDone || bob.IsDone);
+        Assert.Contains("Only 1 of the party's 2 players", ErrorOf(Doubles, new("another-one", 2)));
     }
 
     [Fact]
@@ -244,5 +277,19 @@ public sealed partial class MatchmakingTests
         public partial record Note([Key] int Id);
 
         public override int PlayersMax => 3;
+    }
+
+    /// <summary>It rejects a third player, but never locks its room.</summary>
+    internal sealed partial class Picky : Game
+    {
+        [Table]
+        public partial record Seat([Key] PeerId Player);
+
+        protected override void OnJoin(ReducerContext ctx)
+        {
+            if (Seats.Count == 2 || NameOf(ctx.Sender) == "Mallory")
+                throw ctx.Reject("Not now.");
+            Seats.Put(new Seat(ctx.Sender));
+        }
     }
 }

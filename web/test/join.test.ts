@@ -4,6 +4,8 @@ import { act, createElement, StrictMode, useEffect } from 'react';
 import { createRoot } from 'react-dom/client';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { JoinOptions, World } from '../src/client/main';
+import { Kind, RefusalCode } from '../src/wire/egregore_generated';
+import * as wire from '../src/wire/messages';
 import { answerTo, game, repliesTo } from './fake-server';
 
 // WebCrypto answers in real time.
@@ -94,6 +96,19 @@ afterEach(() => {
   vi.useRealTimers();
   vi.restoreAllMocks();
   vi.unstubAllGlobals();
+});
+
+it('searches again when a running match rejects the player', async () => {
+  intercept = ({ pathname }) => (pathname === '/api/matches' ? json({ room: `m-${++rooms}` }) : undefined);
+  const refusal = wire.envelope(Kind.Refusal, wire.Refusal.write({ code: RefusalCode.RoomLocked, text: 'Too late.' }));
+  vi.spyOn(FakeSocket.prototype, 'send').mockImplementationOnce(() => {
+    setTimeout(() => sockets[0]!.onmessage?.({ data: refusal.slice().buffer }), 10);
+  });
+  const outcome = join({ match: true });
+  await pass(2_000);
+  expect(outcome.world?.room).toBe('m-2');
+  expect(texts.join()).not.toContain('Too late.');
+  outcome.world!.leave();
 });
 
 describe.each([

@@ -157,19 +157,28 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     /// <exception cref="IOException">The key's file or the modules' folder cannot be read or written.</exception>
     /// <exception cref="CryptographicException">The key file contains no valid key.</exception>
     /// <exception cref="ArgumentException">There is a token, but the game has no accounts.</exception>
-    public static async Task<GameClient> JoinAsync(
+    public static Task<GameClient> JoinAsync(
         Uri server,
         Game game,
         GameClientOptions? options = null,
         TimeProvider? time = null,
         CancellationToken cancellationToken = default
+    ) => JoinAsync(server, game, options ?? new(), time, earlierKey: null, attempt: 1, cancellationToken);
+
+    private static async Task<GameClient> JoinAsync(
+        Uri server,
+        Game game,
+        GameClientOptions options,
+        TimeProvider? time,
+        byte[]? earlierKey,
+        int attempt,
+        CancellationToken cancellationToken
     )
     {
-        options ??= new GameClientOptions();
         var hasAccounts = game.AccountRules is not null;
         if (options.Token is not null && !hasAccounts)
             throw new ArgumentException("A token needs new AccountsModule() in the game's Modules.", nameof(options));
-        var key = PlayerKey.Load(options.KeyFile);
+        var key = earlierKey is null ? PlayerKey.Load(options.KeyFile) : EcdsaP256.FromPrivateKey(earlierKey);
         var http = ServerLogin.CreateHttpClient(server);
         GameClient? client = null;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -204,6 +213,17 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
             await client._host.ConnectAsync((long)client.NowMs, limit.Token);
             await client.EnterAsync(limit);
             return client;
+        }
+        // A running match has rejected the player. The next search avoids such matches.
+        catch (HttpRequestException)
+            when (client?.ClientCore.ServerRefusal?.Code == RefusalCode.RoomLocked
+                && options.Room is { Source: RoomChoice.RoomSource.Match, Party: null }
+                && attempt < ProtocolLimits.MatchAttemptsMax
+            )
+        {
+            earlierKey = key.ExportPrivateKey();
+            await client.DisposeAsync();
+            return await JoinAsync(server, game, options, time, earlierKey, attempt + 1, cancellationToken);
         }
         catch (Exception e)
         {

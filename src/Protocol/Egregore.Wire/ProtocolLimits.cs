@@ -76,4 +76,7 @@ public static class ProtocolLimits
     /// The version in <see cref="Hello.Protocol"/>.
     /// </summary>
     public const ushort Version = 7;
+
+    /// <summary>How many matches a client tries, if running ones reject its player.</summary>
+    public const int MatchAttemptsMax = 8;
 }

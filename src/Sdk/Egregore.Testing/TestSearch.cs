@@ -14,7 +14,8 @@ public sealed class TestSearch
     private readonly TestWorld _world;
     private readonly string _name;
     private readonly EcdsaP256 _key;
-    private readonly MatchRequest _request;
+    private MatchRequest _request;
+    private int _attempts = 1;
     private VirtualServer? _server;
     private MatchWait? _wait;
     private TestPlayer? _player;
@@ -48,6 +49,17 @@ public sealed class TestSearch
     /// <summary>Set it to make the player a no-show: it gets a seat, but does not join.</summary>
     public bool IsNoShow { get; set; }
 
+    /// <summary>Whether the player is still joining a match that may reject it, or has just been rejected.</summary>
+    private bool MaySearchAgain =>
+        _player
+            is {
+                IsConnected: false,
+                Client.HasEnded: false,
+                ClientCore.ServerRefusal: null or { Code: RefusalCode.RoomLocked }
+            }
+        && _request.Party is null
+        && _attempts < ProtocolLimits.MatchAttemptsMax;
+
     /// <summary>Advances time until the player has joined its match.</summary>
     /// <exception cref="ReducerRejectedException">
     /// The game's <c>OnMatch</c> or <c>OnCreate</c> has rejected it.
@@ -56,7 +68,7 @@ public sealed class TestSearch
     /// <exception cref="TimeoutException">There is no match after 60 s.</exception>
     public TestPlayer Wait()
     {
-        _world.AdvanceUntil(() => IsDone);
+        _world.AdvanceUntil(() => IsDone && !MaySearchAgain);
         return _failure switch
         {
             null => _player?.WaitUntilJoined() ?? throw new InvalidOperationException($"{_name} is a no-show."),
@@ -79,10 +91,18 @@ public sealed class TestSearch
 
     private void Poll()
     {
-        if (IsDone)
+        if (IsDone && !MaySearchAgain)
             return;
         _world.Clock.After(RetryMs, Poll);
-        if (_server == _world.Server)
+        if (_player?.ClientCore.ServerRefusal is not null)
+        {
+            _player.Client.End();
+            _request = _request with { Id = $"{_world.Random.NextUInt64()}" };
+            (_player, Room, _server) = (null, null, null);
+            _attempts++;
+        }
+
+        if (IsDone || _server == _world.Server)
             return;
         _server = _world.Server;
         _server?.Matchmaker.Search(_request, _key.Peer, _server.World(""), _wait = new MatchWait(OnResult));

@@ -19,7 +19,12 @@ internal sealed partial class Ladder : Game
 
     public override int PlayersMax => 8;
 
-    protected override void OnJoin(ReducerContext ctx) => Seats.Put(new(ctx.Sender, ctx.TeamOf(ctx.Sender)));
+    protected override void OnJoin(ReducerContext ctx)
+    {
+        if (Seats.Count == 2 && Setups.Find(0)?.Map == "small")
+            throw ctx.Reject("The round has begun.");
+        Seats.Put(new(ctx.Sender, ctx.TeamOf(ctx.Sender)));
+    }
 
     protected override void OnLeave(ReducerContext ctx) => Seats.Delete(ctx.Sender);
 
@@ -37,6 +42,7 @@ internal sealed partial class Ladder : Game
             {
                 Players = 2 * mode.TeamSize,
                 PlayersMin = mode.IsCasual ? 2 : null,
+                FillSeconds = mode.Map == "small" ? 0 : 10,
                 Teams = 2,
                 Backfill = mode.IsCasual,
                 Skill = RatingOf(ctx.Sender).Mu,

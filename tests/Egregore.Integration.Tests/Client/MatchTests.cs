@@ -40,6 +40,20 @@ public sealed class MatchTests
     }
 
     [Fact]
+    public async Task Players_that_a_running_match_rejects_search_again()
+    {
+        await using var server = await GameServer.StartAsync(() => new Ladder());
+        var small = Doubles with { RoomOptions = new Ladder.Mode(TeamSize: 4, IsCasual: true, Map: "small") };
+
+        var first = await Task.WhenAll(server.JoinAsync("Ada", small), server.JoinAsync("Bob", small));
+        var second = await Task.WhenAll(server.JoinAsync("Cay", small), server.JoinAsync("Dan", small));
+
+        Assert.NotEqual(first[0].Room, second[0].Room);
+        Assert.Equal(second[0].Room, second[1].Room);
+        Array.ForEach([.. first, .. second], client => client.Dispose());
+    }
+
+    [Fact]
     public async Task A_rejection_is_the_error_of_the_join()
     {
         await using var server = await GameServer.StartAsync(() => new Ladder());

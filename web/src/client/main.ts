@@ -91,6 +91,8 @@ interface Joined {
 
 const TIMEOUT_MS = 600_000;
 
+const MATCH_ATTEMPTS_MAX = 8;
+
 /** The retry interval in milliseconds if the server goes down while the page loads. */
 const OUTAGE_RETRY_MS = 2_000;
 
@@ -152,7 +154,7 @@ export async function load(options: LoadOptions & { onProgress?: (share: number)
  */
 export function join(options: JoinOptions = {}): Promise<World> {
   const progress = new Progress(options.timeoutMs ?? TIMEOUT_MS, options.onStatus, options.signal);
-  return Promise.race([joinSerialized(options, progress), progress.timeout]).then(
+  return Promise.race([joinOrSearchAgain(options, progress), progress.timeout]).then(
     (entered) => (progress.finish(), entered),
     (cause: unknown) => {
       const error = startError(cause);
@@ -160,6 +162,19 @@ export function join(options: JoinOptions = {}): Promise<World> {
       throw error;
     },
   );
+}
+
+/** The game's `OnJoin` may reject a newcomer to a running match. The next search then finds another one. */
+async function joinOrSearchAgain(options: JoinOptions, progress: Progress): Promise<World> {
+  const searches = options.match && !options.party && !options.room && !invited;
+  for (let attempt = 1; ; attempt++) {
+    progress.retriedCode = searches && attempt < MATCH_ATTEMPTS_MAX ? 'room-locked' : '';
+    try {
+      return await joinSerialized(options, progress);
+    } catch (error) {
+      if (startError(error).code !== progress.retriedCode) throw error;
+    }
+  }
 }
 
 /**

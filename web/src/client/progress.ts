@@ -9,6 +9,8 @@ const DELAY_MS_MAX = 2 ** 31 - 1;
 
 /** Tells the player why `join` waits, by the page's `onStatus` or else by a banner, and bounds the wait. */
 export class Progress {
+  /** A refusal after which this join tries another room. */
+  retriedCode = '';
   /** Rejects when the time is up, or the page cancels. */
   readonly timeout: Promise<never>;
   readonly #abort = new AbortController();

@@ -666,7 +666,7 @@ export class World {
     this.#calls.clear();
     if (this.#entering) {
       this.#entering.reject(error);
-      this.#options.progress.fail(error, end);
+      if (code !== this.#options.progress.retriedCode) this.#options.progress.fail(error, end);
       return;
     }
     showBanner(this.#listeners.status.size > 0 || code === 'left' ? '' : error.message);

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Egregore.Authority.Sessions;
 using Egregore.Wire;
 
 namespace Egregore.Authority.Matchmaking;
@@ -83,6 +84,13 @@ internal sealed class SearchParty(MatchTerms terms, string pool, int size)
 
     /// <summary>The rooms that have refused it, for example because a member is banned there.</summary>
     public HashSet<string>? RefusedBy { get; set; }
+
+    /// <summary>Whether a member was given a match a moment ago, which has probably rejected it.</summary>
+    public bool IsSecondSearch { get; set; }
+
+    /// <summary>Only a single player tries a match that has rejected somebody, since it can search again.</summary>
+    public bool Avoids(MatchVacancy match) =>
+        RefusedBy?.Contains(match.Room) == true || (match.HasRejected && (IsSecondSearch || size > 1));
 
     /// <summary>The key of a pool. Terms that differ only in skill have the same key.</summary>
     public static string PoolOf(MatchTerms terms) =>

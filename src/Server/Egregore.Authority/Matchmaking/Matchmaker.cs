@@ -92,7 +92,10 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         {
             if (TryContinue(request, wait) || RefusesMore(request, wait))
                 return;
-            if (_searches.GetValueOrDefault(request.Player) is { } earlier)
+            var earlier = _searches.GetValueOrDefault(request.Player);
+            if (earlier is not null && earlier.Request.Party != request.Party)
+                Disband(earlier);
+            if (earlier is not null)
                 Remove(earlier, MatchResult.Failed("replaced", "This player has begun another search."));
             if (PartyFor(request.Party, terms, pool, out var party) is { } problem)
             {
@@ -102,6 +105,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
 
             var search = new MatchSearch(request, terms.Skill, NowMs, party, wait);
             party.Members.Add(search);
+            party.IsSecondSearch |= earlier?.Result?.Room is not null;
             _searches.Add(request.Player, search);
             _byAddress.Take(request.Address);
             _needsVacancies |= terms.Backfill;
@@ -266,7 +270,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         {
             var (party, endedMs) = (search.Party, search.Wait.EndedMs);
             if (endedMs != 0 && nowMs - endedMs > PollTimeoutMs)
-                Remove(search, MatchResult.Cancelled);
+                Cancel(search);
             else if (search.Result is null && !party.IsBeingPlaced && nowMs - search.SinceMs >= party.Terms.TimeoutMs)
                 Finish(search, TimedOut(party));
             else if (search is { Result: null, IsMixed: false } && endedMs == 0 && !party.IsBeingPlaced)
@@ -404,6 +408,21 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         var outcome = KeyValuePair.Create<string, object?>("outcome", result.Room is null ? result.Code : "matched");
         ServerMeter.SearchSeconds.Record((NowMs - search.SinceMs) / 1_000.0, outcome);
         search.Wait.Answer(result, NowMs);
+    }
+
+    private void Cancel(MatchSearch search)
+    {
+        Disband(search);
+        Remove(search, MatchResult.Cancelled);
+    }
+
+    /// <summary>Ends the searches of a leaver's friends, who would otherwise wait until their timeout.</summary>
+    private void Disband(MatchSearch leaver)
+    {
+        if (leaver.Result is not null || leaver.Party.IsBeingPlaced)
+            return;
+        foreach (var friend in leaver.Party.Members.FindAll(member => member != leaver))
+            Finish(friend, MatchResult.Failed("no-match", "A member of the party has stopped searching."));
     }
 
     private void Remove(MatchSearch search, MatchResult result)

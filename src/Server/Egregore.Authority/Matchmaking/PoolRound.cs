@@ -49,7 +49,7 @@ internal sealed class PoolRound
         foreach (var vacancy in vacancies.OrderBy(vacancy => vacancy.Free.Sum()))
         {
             _lineup.Reset(vacancy.Free.AsSpan());
-            Gather(vacancy.Skill, widest, anchor: null, vacancy.Room, Preference.Nearest);
+            Gather(vacancy.Skill, widest, anchor: null, vacancy, Preference.Nearest);
             if (_lineup.Parties.Count > 0)
                 proposals.Add(Propose(vacancy.Room));
         }
@@ -80,7 +80,7 @@ internal sealed class PoolRound
         return false;
     }
 
-    private void Gather(double skill, double window, Candidate? anchor, string? room, Preference preference)
+    private void Gather(double skill, double window, Candidate? anchor, MatchVacancy? room, Preference preference)
     {
         foreach (var lane in _lanes)
             lane.Seek(skill);
@@ -97,7 +97,7 @@ internal sealed class PoolRound
             lane.Advance();
             if (party == anchor)
                 continue;
-            if (range > party.Window || (room is not null && party.Party.RefusedBy?.Contains(room) == true))
+            if (range > party.Window || (room is not null && party.Party.Avoids(room)))
             {
                 skips++;
             }

@@ -189,6 +189,8 @@ internal sealed class Admission(
                 _waiting.Enqueue((connection, greeting, HelloStage.Named));
             else if (opening.Beyond is { } zone && world.Zone!.TryRedirectJoin(peer, zone))
                 _waiting.Enqueue((connection, greeting, HelloStage.New));
+            else if (opening.Code == RefusalCode.Rejected && world.Seats?.OnRejected(peer) == true)
+                connection.Refuse(RefusalCode.RoomLocked, opening.Text);
             else
                 connection.Refuse(opening.Code, opening.Text);
             return;

@@ -46,6 +46,7 @@ internal sealed class RoomSeats(
     private string? _host;
     private string[] _visitors = [];
     private bool _hasStopped;
+    private bool _hasRejected;
     private (int Count, long AtMs) _idle;
 
     // Sessions that only the journal knows, until their players reconnect.
@@ -95,6 +96,7 @@ internal sealed class RoomSeats(
     /// <summary>Records that a session was opened or resumed.</summary>
     public void Joined(Session session, long nowMs)
     {
+        _hasRejected &= session.IsSpectator || _occupancy.Players.Contains(session.Peer);
         Invalidate();
         Update(nowMs);
         if (session.IsSpectator || !room.IsMatch || state.Lock != RoomLock.Open)
@@ -102,6 +104,20 @@ internal sealed class RoomSeats(
         if (_occupancy.Players.Length >= Capacity)
             Rooms.SetLock(transactor, RoomLock.Filled, nowMs);
         Update(nowMs);
+    }
+
+    /// <summary>
+    /// Records that <c>OnJoin</c> has rejected a player. Returns whether backfill has sent it, so that it should search
+    /// again. The match stays on offer, or one unwelcome player could close it to all.
+    /// </summary>
+    public bool OnRejected(PeerId player)
+    {
+        var isRunning = _occupancy.Players.Length > 0 && Matches.TermsOf(transactor.Db) is { Backfill: true };
+        if (!isRunning || !state.Reservations.Contains(player))
+            return false;
+        _hasRejected = true;
+        Invalidate();
+        return true;
     }
 
     /// <summary>Frees the seats of ended sessions, and publishes a snapshot if anything has changed.</summary>
@@ -237,6 +253,7 @@ internal sealed class RoomSeats(
             Pool = SearchParty.PoolOf(terms),
             Skill = members.Average(member => member?.Skill) ?? 0,
             Free = [.. free],
+            HasRejected = _hasRejected,
         };
     }
 
