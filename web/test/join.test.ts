@@ -166,7 +166,9 @@ describe('a second join', () => {
     await pass(1_000);
     const onStatus = vi.fn();
     const [same, other] = [join({ onStatus }), join({ room: 'blue' })];
+    const renamed = join({ name: 'Bob' });
     await pass(100);
+    expect(renamed.error).toMatchObject({ code: 'already-joined' });
     expect(same.world).toBe(first.world);
     expect(other.error).toMatchObject({ code: 'already-joined' });
     first.world!.leave();

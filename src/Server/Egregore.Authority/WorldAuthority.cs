@@ -97,7 +97,8 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         {
             var idleSeconds = Game.RoomIdleSeconds;
             Seats = new RoomSeats(options, Sessions, Transactor, room, Room, idleSeconds, services.Visits, Log);
-            _pace = new RoomPace(idleSeconds, options, Sessions, services.Slots);
+            var hasLoops = Definition.Reducers.Any(one => one.EveryMs is > 0 and < 1_000 || one.Name == Simulation.TickName);
+            _pace = new RoomPace(idleSeconds, options, Sessions, services.Slots, hasLoops);
         }
 
         Status = new RoomStatus(Transactor.Simulation, Room, Sessions, _pace);

@@ -22,6 +22,7 @@ public sealed partial class IdleRoomTests
         AssertRuns(FullRuns);
         _world.Advance(seconds: 7);
         AssertRuns(SlowRuns);
+        Assert.StartsWith("Nobody is playing", Assert.Single(ada.Notices), StringComparison.Ordinal);
 
         ada.Call(Mill.Calls.Remind(inMs: 0));
         AssertRuns(FullRuns);

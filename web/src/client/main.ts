@@ -83,6 +83,7 @@ type Named = Pick<RoomInfo, 'room'>;
 interface Joined {
   world: Promise<World>;
   wanted: string;
+  name?: string;
   spectates: boolean;
   progress: Progress;
   /** Whether the last `leave` did nothing, because another call was about to resolve with the world. */
@@ -193,6 +194,7 @@ async function joinSerialized(options: JoinOptions, progress: Progress): Promise
           : '');
   const fits = (earlier: Joined) =>
     (!wanted || wanted === earlier.wanted || wanted === world?.room) &&
+    (options.name ?? earlier.name) === earlier.name &&
     (options.spectate ?? earlier.spectates) === earlier.spectates;
   // A call that is aborted at once sends nothing.
   await null;
@@ -222,7 +224,7 @@ async function joinSerialized(options: JoinOptions, progress: Progress): Promise
     if (error.code === 'room-not-found' || error.code === 'bad-room-name') invited = null;
     throw error;
   });
-  joined = { world: entered, wanted, spectates: options.spectate ?? false, progress };
+  joined = { world: entered, wanted, name: options.name, spectates: options.spectate ?? false, progress };
   return entered;
 }
 

@@ -1,15 +1,12 @@
 import { Controls } from 'egregore/three';
 import { Director } from './director';
-import { $, reducedMotion, toast, write } from './dom';
+import { $, reducedMotion, write } from './dom';
 import { playEvents } from './effects';
 import { isInLobby, runLobby, start } from './lobby';
 import { camera } from './stage';
 import { COLOURS } from './themes';
 import { enter } from './title';
 import { View } from './view';
-
-/** The server nearly stops a room in which nobody plays. This is a little less than `RoomIdleSeconds`. */
-const IDLE_MS = 110_000;
 
 // Space must jump after a click on a button, and not press that button again.
 addEventListener('click', ({ detail }) => detail && $('button:focus')?.blur());
@@ -37,17 +34,11 @@ playEvents(world, view);
 runLobby(world);
 
 const director = new Director(world, view);
-let activeMs = performance.now();
-world.move(() => {
-  const input = controls.read();
-  if (input.x || input.y || input.buttons) activeMs = performance.now();
-  return input;
-});
+world.move(() => controls.read());
 $('#hud').hidden = false;
 world.onFrame(() => {
   if (document.body.dataset.device !== controls.device) document.body.dataset.device = controls.device;
   director.draw();
-  if (world.status === 'live' && performance.now() - activeMs > IDLE_MS) toast('Still there? Move to play on.', 0.5);
 });
 
 /** Behind the title screen, beans wait at the start of the first course. */

@@ -1,4 +1,5 @@
 using Egregore.Authority.Routing;
+using Egregore.Wire;
 
 namespace Egregore.Authority.Sessions;
 
@@ -11,7 +12,14 @@ namespace Egregore.Authority.Sessions;
 /// <param name="options">The room's options.</param>
 /// <param name="sessions">Its sessions.</param>
 /// <param name="sockets">The connections of the whole server.</param>
-internal sealed class RoomPace(int? idleSeconds, AuthorityOptions options, SessionTable sessions, AddressSlots sockets)
+/// <param name="hasLoops">Whether players would notice that it slows down.</param>
+internal sealed class RoomPace(
+    int? idleSeconds,
+    AuthorityOptions options,
+    SessionTable sessions,
+    AddressSlots sockets,
+    bool hasLoops
+)
 {
     /// <summary>A room without connections is idle this long after its last activity.</summary>
     private const int UnconnectedIdleMs = 5_000;
@@ -38,7 +46,15 @@ internal sealed class RoomPace(int? idleSeconds, AuthorityOptions options, Sessi
         var isWatched = Array.Exists(sessions.All, static session => session.Connection is not null);
         var isIdle =
             idleSeconds is { } seconds && nowMs - _activeMs >= (isWatched ? seconds * 1_000L : UnconnectedIdleMs);
+        var wasSlow = IsSlow;
         IsSlow = isIdle || nowMs < _shedUntilMs;
+        if (!IsSlow || wasSlow || !hasLoops)
+            return;
+        var notice = isIdle
+            ? "Nobody is playing, so the game has slowed down. Play on to resume."u8
+            : "The server is overloaded, so the game has slowed down."u8;
+        foreach (var session in sessions.All)
+            session.Send(Kind.Announcement, notice);
     }
 
     // If one address has the server to itself, slowing its rooms helps nobody.
