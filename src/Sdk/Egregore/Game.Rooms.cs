@@ -93,8 +93,8 @@ public abstract partial class Game
     protected static bool IsSpectator(PeerId peer) => Presence.Spectators(ReducerContext.Current.Db).Contains(peer);
 
     /// <summary>
-    /// A player's display name, from <see cref="OnJoin"/> on, and for the last 1,000 players who have joined; otherwise
-    /// the start of its id. Players choose their names, so it is untrusted text.
+    /// A player's display name, from <see cref="OnJoin"/> on; otherwise the start of its id. A former player keeps it
+    /// while a row that others can see has its id, for up to 1,000 players. Players choose it, so it is untrusted text.
     /// </summary>
     protected static string NameOf(PeerId player) => StoredNames.NameOf(ReducerContext.Current.Db, player);
 

@@ -30,6 +30,8 @@ internal sealed class Admission(
     bool isMatch
 )
 {
+    private const int NamesPerPruning = 16;
+
     private readonly Transactor _transactor = world.Transactor;
     private readonly SessionTable _sessions = world.Sessions;
     private readonly RoomState _room = world.Room;
@@ -40,6 +42,8 @@ internal sealed class Admission(
     // Deferred hellos of players who are between two zones, join too often, or wait for shared rows. Each connection
     // has one, until it times out.
     private readonly Queue<(Connection Connection, VerifiedHello VerifiedHello, HelloStage Stage)> _waiting = [];
+
+    private uint _storedNames;
 
     public void RetryWaiting()
     {
@@ -168,7 +172,7 @@ internal sealed class Admission(
         // A player who arrives from another zone has its name stored only there.
         var isNew = hello.Session == 0 || (world.Zone is not null && old is null);
         if (isNew && !hello.IsSpectator && stage != HelloStage.Named)
-            StoredNames.Store(_transactor, peer, name, now);
+            StoreName(peer, name, now);
         if ((hello.IsSpectator ? 0 : PrepareMotion(peer, old)) is not { } storedMs)
         {
             connection.Refuse(RefusalCode.Internal, "the game failed to spawn the player");
@@ -248,6 +252,14 @@ internal sealed class Admission(
         if (!session.IsSpectator)
             world.Modules.PlayerJoined(peer);
         world.Sender.FlushLater(session);
+    }
+
+    private void StoreName(PeerId player, string name, long nowMs)
+    {
+        StoredNames.Store(_transactor, player, name, nowMs);
+        // Hellos that wait have stored their names already, but have no session yet.
+        if (_storedNames++ % NamesPerPruning == 0)
+            StoredNames.Prune(_transactor, _waiting.Select(hello => hello.VerifiedHello.Peer), nowMs);
     }
 
     private static bool IsPartOfMatch(TableDefinition table) =>
