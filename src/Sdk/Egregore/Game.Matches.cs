@@ -36,6 +36,12 @@ public abstract partial class Game
     /// </summary>
     protected virtual void OnNoShow(ReducerContext ctx, PeerId player) { }
 
+    /// <summary>
+    /// Runs as a reducer, exactly once, after a <see cref="RatedMatches">rated match</see> has ended. Store the ratings
+    /// here. The room stays open until its players leave.
+    /// </summary>
+    protected virtual void OnMatchEnd(ReducerContext ctx, MatchOutcome outcome) { }
+
     /// <summary>For generated code: registers the <c>OnMatch</c> that takes options.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     protected void RegisterMatch<TOptions>(Func<ReducerContext, TOptions, MatchRules> onMatch)
@@ -57,6 +63,7 @@ public abstract partial class Game
         if (OperatingSystem.IsBrowser())
             return;
         Matches.RegisterReducers(world, OnNoShow);
+        RatedMatches.Register(world, OnMatchEnd);
         world.Lifecycle<MatchWish>(MatchName, (ctx, wish) =>
         {
             var create = ctx.Db.Definition.FindReducer(CreateName)!;

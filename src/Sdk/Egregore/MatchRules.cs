@@ -51,6 +51,12 @@ public sealed record MatchRules
     /// </summary>
     public bool AllowInvites { get; init; }
 
+    /// <summary>
+    /// Whether it is a <see cref="RatedMatches">rated match</see>, whose players and teams are fixed. It cannot be used
+    /// with <see cref="Backfill"/> or <see cref="AllowInvites"/>.
+    /// </summary>
+    public bool Rated { get; init; }
+
     /// <summary>The time after which a search fails, 1 to 3,600 seconds. Default 120.</summary>
     public double TimeoutSeconds { get; init; } = 120;
 
@@ -71,6 +77,8 @@ public sealed record MatchRules
         Require(growth >= 0 && double.IsFinite(growth), nameof(SkillWindowPerSecond), growth, "at least 0, and finite");
         Require(Pool is { Length: <= 64 }, nameof(Pool), Pool, "a string of at most 64 characters");
         Require(!AllowInvites || Teams == 1, nameof(AllowInvites), AllowInvites, "false in a match with teams");
+        Require(!Rated || !(Backfill || AllowInvites), nameof(Rated), Rated, "false with Backfill or AllowInvites");
+        Require(!Rated || playersMin >= 2, nameof(PlayersMin), playersMin, "at least 2 in a rated match");
         return new MatchTerms
         {
             Options = options,
@@ -86,6 +94,7 @@ public sealed record MatchRules
             WindowPerSecond = growth,
             WindowMax = SkillWindowMax,
             Skill = Skill,
+            Rated = Rated,
         };
     }
 

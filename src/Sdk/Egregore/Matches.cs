@@ -16,15 +16,7 @@ public static class Matches
     /// other rooms.
     /// </summary>
     public static IReadOnlyList<MatchedPlayer> MatchedPlayers(this ReducerContext ctx) =>
-        [
-            .. Members(ctx.Db)
-                .Rows.OrderBy(member => member.Order)
-                .Select(member => new MatchedPlayer(
-                    IdOf(member),
-                    member.Team,
-                    !Reservations(ctx.Db).Contains(IdOf(member))
-                )),
-        ];
+        [.. Members(ctx.Db).Rows.OrderBy(member => member.Order).Select(member => PlayerOf(ctx.Db, member))];
 
     /// <summary>
     /// The team that matchmaking has chosen for a player, from 0; null if the player was not matched into this room.
@@ -59,9 +51,14 @@ public static class Matches
 
     internal static PeerId IdOf(MatchMember member) => new(member.High, member.Low);
 
+    internal static MatchedPlayer PlayerOf(Database room, MatchMember member) =>
+        new(IdOf(member), member.Team, HasJoined: !Reservations(room).Contains(IdOf(member)));
+
     /// <summary>Gives the sender its reserved seat, if it has one.</summary>
     internal static void Arrive(ReducerContext ctx)
     {
+        if (Members(ctx.Db).Find(ctx.Sender) is { HasForfeited: true })
+            throw ctx.Reject("You have left this match, and forfeited it.");
         if (Reservations(ctx.Db).Find(ctx.Sender) is not { } seat)
             return;
         Reservations(ctx.Db).Delete(ctx.Sender);
@@ -101,6 +98,8 @@ public static class Matches
     // The game's hook runs in a separate transaction, so that its failure cannot keep the seat taken.
     private static byte[]? Expire(ReducerContext ctx, MatchMember member)
     {
+        if (RatedMatches.IsUndecided(ctx.Db))
+            ctx.CloseRoom("A player did not come, so the match does not count.");
         Reservations(ctx.Db).Delete(IdOf(member));
         Members(ctx.Db).Delete(IdOf(member));
         ctx.Schedule(NoShowName, member, ctx.WorldTimeMs);

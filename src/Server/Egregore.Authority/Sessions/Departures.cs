@@ -48,7 +48,8 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options,
         if (!session.IsOpen)
             return;
         var connection = session.Connection;
-        if (mayReturn)
+        // A player who leaves a rated match has the grace period to change its mind.
+        if (mayReturn || RatedMatches.IsUndecided(_transactor.Db))
             Drop(session, nowMs);
         else
             End(session, RefusalCode.None, "goodbye", CloseStatus.Normal, nowMs);
@@ -150,6 +151,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options,
         }
 
         ReportPresence(nowMs);
+        RatedMatches.ForfeitAbsent(_transactor, nowMs);
     }
 
     /// <summary>Removes a player on behalf of the host. Call it between two transactions.</summary>
