@@ -45,9 +45,9 @@ public partial class Football : Game
     [Table]
     public partial record PowerUp([Key, Owner] PeerId Player, Power Power);
 
-    /// <summary>Belongs to the player, so all rooms share it.</summary>
-    [Table(Scope = Scope.Account)]
-    public partial record Career([Key] PeerId Player, int Wins, Rating Rating);
+    /// <summary>What a seat's last player has left behind, so that rejoining grants no new power-up.</summary>
+    [Table(Private = true)]
+    public partial record Locker([Key] int Seat, Power Power);
 
     /// <summary>Pages show it at once, even though a rollback may cancel it.</summary>
     [Event]
@@ -70,32 +70,34 @@ public partial class Football : Game
     // Teammates can talk to each other.
     public override IReadOnlyList<Module> Modules => [new VoiceModule { Team = id => Members.Find(id)?.Seat % 2 }];
 
-    // Bots play until others are found.
-    protected override MatchRules OnMatch(ReducerContext ctx) =>
-        new()
-        {
-            PlayersMin = 1,
-            FillSeconds = 2,
-            Backfill = true,
-            AllowInvites = true,
-            Skill = CareerOf(ctx.Sender).Rating.Mu,
-        };
-
     protected override void OnJoin(ReducerContext ctx)
     {
+        if (Members.Contains(ctx.Sender))
+            return;
         var free = Enumerable.Range(0, Seats).Except(Members.Rows.Select(member => member.Seat));
-        Members.Put(Members.Find(ctx.Sender) ?? new(ctx.Sender, free.First()));
-        // Leaving and joining again must not grant another power-up.
-        if (!PowerUps.Contains(ctx.Sender))
-            Deal(ctx, ctx.Sender);
+        var seat = ctx.IsRated() ? ctx.TeamOf(ctx.Sender)!.Value : free.First();
+        Members.Put(new(ctx.Sender, seat));
+        PowerUps.Put(new(ctx.Sender, Lockers.Find(seat)?.Power ?? DrawPower(ctx)));
+        if (Duels.Find(0) is { Winner: null } && Members.Count == 2)
+            Duels.Put(new(0, IsPlaying: true));
     }
 
-    protected override void OnLeave(ReducerContext ctx) => Members.Delete(ctx.Sender);
+    protected override void OnLeave(ReducerContext ctx)
+    {
+        Lockers.Put(new(Members.Find(ctx.Sender)!.Seat, PowerUps.Find(ctx.Sender)!.Power));
+        PowerUps.Delete(ctx.Sender);
+        Members.Delete(ctx.Sender);
+    }
 
     // The server and every client run it, so it reads only public tables.
     protected override void OnTick(ReducerContext ctx)
     {
+        if (Duels.Find(0) is { IsPlaying: false })
+            return;
         var pads = new Pad?[Seats];
+        // No bot plays for a rated player who is away.
+        if (Duels.Count > 0)
+            pads[0] = pads[1] = default(Pad);
         foreach (var (player, pad) in ctx.Inputs<Pad>())
             pads[Members.Find(player)!.Seat] = pad;
         var lastSeat = Array.FindLastIndex(pads, pad => pad is not null);
@@ -137,19 +139,14 @@ public partial class Football : Game
         Discs.Put(DiscOf(Members.Find(ctx.Sender)!.Seat) with { Power = owned.Power, PowerTicks = 5 * TicksPerSecond });
     }
 
-    /// <summary>Replaces used power-ups, and rates the players of a finished match.</summary>
+    /// <summary>Replaces used power-ups, and ends a rated match.</summary>
     [Reducer(Internal = true)]
     private void AfterGoal(ReducerContext ctx, int team, bool hasWon)
     {
         foreach (var member in Members.Rows.Where(member => PowerUps.Find(member.Player)!.Power == Power.None))
-            Deal(ctx, member.Player);
-        Career[][] teams = [CareersOf(team), CareersOf(1 - team)];
-        // Wins against bots alone do not count.
-        if (!hasWon || teams.Any(side => side.Length == 0))
-            return;
-        var ratings = Rating.UpdateTeams([.. teams.Select(side => side.Select(career => career.Rating).ToArray())]);
-        foreach (var (career, rating) in teams[0].Concat(teams[1]).Zip(ratings[0].Concat(ratings[1])))
-            Careers.Put(career with { Wins = career.Wins + (teams[0].Contains(career) ? 1 : 0), Rating = rating });
+            PowerUps.Put(new(member.Player, DrawPower(ctx)));
+        if (hasWon)
+            ctx.FinishMatch(winningTeam: team);
     }
 
     private void Count(ReducerContext ctx, Score score, int team)
@@ -212,12 +209,7 @@ public partial class Football : Game
         return disc with { At = disc.At + back, Velocity = disc.Velocity - impact };
     }
 
-    private void Deal(ReducerContext ctx, PeerId player) => PowerUps.Put(new(player, (Power)ctx.Random.Next(1, 4)));
-
-    private Career[] CareersOf(int team) =>
-        [.. Members.Rows.Where(one => one.Seat % 2 == team).Select(one => CareerOf(one.Player))];
-
-    private Career CareerOf(PeerId player) => Careers.Find(player) ?? new(player, 0, Rating.New);
+    private static Power DrawPower(ReducerContext ctx) => (Power)ctx.Random.Next(1, 4);
 
     private Disc DiscOf(int id) => Discs.Find(id) ?? AtHome(id);
 

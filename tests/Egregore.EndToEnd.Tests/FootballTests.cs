@@ -97,6 +97,31 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
     }
 
     [Fact]
+    public async Task A_player_on_a_phone_wins_a_rated_match_that_its_rival_leaves()
+    {
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Football"));
+        await using var ada = await chromium.VisitAsync(server.Address);
+        await ada.Page.SetViewportSizeAsync(390, 700);
+        await ada.Page.FillAsync("[name=name]", "Ada");
+        await ada.Page.ClickAsync("text=Play a rated match");
+        var rated = new GameClientOptions { Room = RoomChoice.Match(), RoomOptions = new Football.Mode(Rated: true) };
+        await using (var bob = await GameClient.JoinAsync(new Uri(server.Address), new Football(), rated))
+        {
+            var joined = ada.UntilAsync("/Server: /.test(pings.textContent)");
+            for (; !joined.IsCompleted; await Task.Delay(16))
+                bob.Update();
+            await joined;
+        }
+
+        await ada.UntilAsync("/Your rival is away/.test(banner.textContent)");
+        await ada.UntilAsync("end.open && /You win.*1 won · rating 1105/s.test(end.textContent)");
+        await ada.ScreenshotAsync("football-rated");
+        Assert.Empty(ada.Errors);
+        await ada.Page.ClickAsync("text=Play again");
+        await ada.Page.WaitForSelectorAsync("text=Play a rated match");
+    }
+
+    [Fact]
     [Trait("Suite", "Soak")]
     public async Task In_a_game_from_the_template_a_link_to_a_moment_opens_the_replay_there()
     {

@@ -10,15 +10,29 @@ public sealed class FootballTests(ITestOutputHelper output)
     public void Bots_finish_a_match_and_every_tick_is_deterministic()
     {
         var world = new TestWorld<Football>(options: new() { ChecksDeterminism = true });
-        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        var (ada, bob) = FindRatedMatch(world);
         // Ada leaves the way to her goal free.
         ada.Move(new Football.Pad(0, 1, 0));
         world.AdvanceUntil(() => Chase(world, bob) && world.Rows<Football.Career>().Count == 2, secondsMax: 600);
         world.Advance(seconds: 1);
 
-        var score = world.Rows<Football.Score>()[0];
+        var score = world.Rows<Football.Score>(ada.Room)[0];
         Assert.Equal(score.Blue + score.Red, ada.Events<Football.Goal>().Count);
         Assert.Equal([0, 1], world.Rows<Football.Career>().Select(career => career.Wins).Order());
+    }
+
+    [Fact]
+    public void A_player_who_leaves_a_rated_match_loses_it_and_gets_no_other_seat()
+    {
+        var world = new TestWorld<Football>();
+        var (ada, bob) = FindRatedMatch(world);
+
+        ada.Leave();
+        Assert.Throws<InvalidOperationException>(() => world.Join("Ada's spare key", ada.Room));
+        world.Advance(seconds: 32);
+
+        var careers = world.Rows<Football.Career>().OrderBy(career => career.Rating.Mu);
+        Assert.Equal([(ada.Id, 0), (bob.Id, 1)], careers.Select(career => (career.Player, career.Wins)));
     }
 
     [Fact]
@@ -49,7 +63,7 @@ public sealed class FootballTests(ITestOutputHelper output)
         world.Advance(seconds: 1);
         ada.Leave();
         world.Advance(seconds: 1);
-        ada = ada.Reload();
+        ada = world.Join("Ada's spare key");
         Assert.Equal(Football.Power.None, ada.Sees<Football.PowerUp>(ada.Id)!.Power);
     }
 
@@ -74,6 +88,13 @@ public sealed class FootballTests(ITestOutputHelper output)
 
         Assert.InRange(linked, 20, central / 2);
         Assert.InRange(slowLink, linked, central);
+    }
+
+    private static (TestPlayer, TestPlayer) FindRatedMatch(TestWorld world)
+    {
+        var rated = new Football.Mode(Rated: true);
+        var (ada, bob) = (world.FindMatch("Ada", rated), world.FindMatch("Bob", rated));
+        return (ada.Wait(), bob.Wait());
     }
 
     /// <summary>A central server runs the same rules alone, and sends every tick.</summary>

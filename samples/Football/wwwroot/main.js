@@ -5,6 +5,7 @@ import { Replays } from './replays.js';
 
 const $ = (selector) => document.querySelector(selector);
 const TEAMS = ['Blue', 'Red'];
+const WAYS = { match: { match: true }, rated: { match: true, options: { rated: true } }, create: { create: true } };
 const query = new URLSearchParams(location.search);
 const [session, local] = ['sessionStorage', 'localStorage'].map(storage);
 const pitch = new Pitch($('canvas'));
@@ -21,12 +22,13 @@ const { name, way } = await askPlayer();
 announce('Finding a match…', Infinity);
 const world = await join({
   name,
-  ...(resumed() ?? (query.has('room') ? {} : { [way]: true })),
+  ...(resumed() ?? (query.has('room') ? {} : WAYS[way])),
   // A link to a moment of a match joins as a spectator.
   spectate: query.has('at'),
   hideAddress: !$('#direct').checked,
 }).catch((error) => {
   announce(error.message, Infinity);
+  showEnd('No match', error.message);
   throw error;
 });
 const ownSeat = () => world.members.get(world.self)?.seat;
@@ -86,6 +88,7 @@ function showPanels() {
   [$('#score .blue').textContent, $('#score .red').textContent] = [blue, red];
   const career = world.careers.get(world.self);
   $('#you').textContent = career ? `${name} · ${career.wins} won · rating ${Math.round(40 * career.rating.mu)}` : name;
+  showDuel();
   const { power = 'None' } = world.powerUps.get(world.self) ?? {};
   const isSpent = power === 'None';
   Object.assign($('#power'), { disabled: isSpent, textContent: isSpent ? 'No power-up' : `Use ${power}` });
@@ -104,6 +107,23 @@ function showPanels() {
   );
 }
 
+function showDuel() {
+  const duel = world.duels.get(0);
+  if (!duel || world.isSpectator) return;
+  $('#invite').hidden = true;
+  if (duel.winner !== null) showEnd(duel.winner === ownSeat() ? 'You win' : 'You lose', $('#you').textContent);
+  else if (world.status === 'refused') showEnd('The match is over', '');
+  else if (!duel.isPlaying) announce('Waiting for your rival…', 0.5);
+  else if (world.players.length < 2) announce('Your rival is away, and will forfeit soon.', 0.5);
+}
+
+function showEnd(title, text) {
+  $('#end h2').textContent = title;
+  $('#end p').textContent = text;
+  $('#end').onclose = () => location.assign(location.pathname);
+  $('#end').showModal();
+}
+
 /** Somebody who reloads the page goes straight back in. */
 async function askPlayer() {
   const known = query.has('at')
@@ -112,7 +132,7 @@ async function askPlayer() {
   if (known) return { name: (session.playerName = known), way: 'match' };
   const [lobby, field] = [$('#lobby'), $('[name=name]')];
   field.value = local.playerName ?? '';
-  $('[value=create]').hidden = query.has('room');
+  $('[value=create]').hidden = $('[value=rated]').hidden = query.has('room');
   lobby.showModal();
   await new Promise((resolve) => (lobby.onclose = resolve));
   local.playerName = field.value.trim();
