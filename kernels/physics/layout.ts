@@ -32,6 +32,7 @@ export const CAPSULE: u32 = 8;
 export const REPORTS: u32 = 16;
 export const KINEMATIC: u32 = 32;
 export const UPRIGHT: u32 = 64;
+export const STACKED: u32 = 128;
 export const PLANAR: u32 = 1;
 export const OWN_MATERIALS: u32 = 2;
 export const TOUCHES_STATIC: u32 = 2;
@@ -54,7 +55,7 @@ export function allWithin(at: i32, count: i32, most: f32): bool {
 
 export function isValidBody(at: i32): bool {
   const flags = load<u32>(at);
-  if (flags >= UPRIGHT << 1 || (flags & (ASLEEP | IMMOVABLE)) == (ASLEEP | IMMOVABLE)) return false;
+  if (flags >= STACKED << 1 || (flags & (ASLEEP | IMMOVABLE)) == (ASLEEP | IMMOVABLE)) return false;
   for (let i = 4; i < 16; i += 4) if (!within(f(at + i), 0.01, 8192)) return false;
   if ((flags & BALL) != 0 && (f(at + 4) != f(at + 8) || f(at + 4) != f(at + 12))) return false;
   if ((flags & CAPSULE) != 0 && ((flags & BALL) != 0 || f(at + 4) != f(at + 12) || f(at + 8) <= f(at + 4)))

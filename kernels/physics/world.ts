@@ -2,7 +2,7 @@
 
 import * as rapier from './engine';
 import { BALL, CAPSULE, COORDINATE_MAX, IMMOVABLE, KINEMATIC, OWN_MATERIALS, PLANAR, UPRIGHT } from './layout';
-import { BODY, allWithin, f, isValidBody } from './layout';
+import { BODY, STACKED, allWithin, f, isValidBody } from './layout';
 
 /** Rapier's kinds of bodies. */
 const DYNAMIC: i32 = 0;
@@ -17,6 +17,9 @@ const GREATEST: i32 = 3;
 /** Rapier's flags for a mesh: drop degenerate triangles, and smooth the inner edges on both sides. */
 const MESH_FLAGS: i32 = 32 | 656;
 const MESHES_MAX: i32 = 4096;
+
+/** A new world has no impulses to start from, so the island of a stack needs more than the solver's 4 iterations. */
+const STACK_ITERATIONS: i32 = 16;
 
 /** The locked axes of a slider, and Rapier's numbers of the axes that a slider and a hinge leave free. */
 const SLIDER: i32 = 62;
@@ -279,7 +282,7 @@ function createBody(translation: i32, turned: i32, flags: u32, isSwept: bool): f
     0,
     i32(isSwept),
     0,
-    0,
+    (flags & STACKED) != 0 ? STACK_ITERATIONS : 0,
     0,
   );
 }

@@ -274,8 +274,11 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
                 continue;
             for (var i = 0; i < bodies.Length; i++)
             {
-                if (bodies[i].Solid is var solid && solid.Bounds.Meets(mover.Bounds))
-                    Add(bodies[i], solid.Shape.Fixed(), solid.Mesh);
+                if (bodies[i].Solid is var solid && !solid.Bounds.Meets(mover.Bounds))
+                    continue;
+                var isMover = Add(bodies[i], solid.Shape.Fixed(), solid.Mesh) < _movers.Count;
+                if (isMover && _around.Gravity > 0 && bodies[i].IsDynamic && solid.Shape.At.Y > mover.Bounds.Max.Y - Margin)
+                    _scene[mover.Index].Kind |= KernelBodyKinds.Stacked;
             }
 
             foreach (var (player, bounds) in _players)

@@ -18,6 +18,7 @@ public enum KernelBodyKinds
     ReportsImpacts = 16,
     Kinematic = 32,
     Upright = 64,
+    Stacked = 128,
 }
 
 /// <summary>A body in a call of the physics kernel.</summary>

@@ -183,7 +183,7 @@ public readonly ref struct PhysicsTask
 
     private static PhysicsBody ReadBody(ref LayoutReader reader, ref int highestMesh)
     {
-        var flags = reader.I32("body's flags", 0, 127);
+        var flags = reader.I32("body's flags", 0, 255);
         var body = new PhysicsBody
         {
             IsAsleep = (flags & 1) != 0,
@@ -211,6 +211,6 @@ public readonly ref struct PhysicsTask
             !body.IsCapsule || (half.X == half.Z && half.Y > half.X),
             "A capsule must be round, and longest along y."
         );
-        return body with { IsIrregular = flags >= 32 || mesh > 0 };
+        return body with { IsIrregular = (flags & (32 | 64)) != 0 || mesh > 0 };
     }
 }

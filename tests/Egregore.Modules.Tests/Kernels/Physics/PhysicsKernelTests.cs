@@ -229,7 +229,7 @@ public sealed class PhysicsKernelTests
             2,
             64,
             65,
-            128,
+            256,
             129,
             1024,
             1025,
