@@ -129,6 +129,7 @@ internal sealed class LevelReader(GltfFile file, BinaryWriter writer, Action<str
             Mass = Number(node, "mass", body.Mass, 0.01f, 1_000),
             Friction = Number(node, "friction", body.Friction, 0, 10),
             Bounce = Number(node, "bounce", body.Bounce, 0, 1),
+            Damping = Number(node, "damping", body.Damping, 0, 100),
             Layer = (byte)Number(node, "layer", 0, 0, RigidBody.LayerCount - 1),
             IsKinematic = kind == "kinematic",
             IsSensor = kind == "sensor",

@@ -104,6 +104,8 @@ internal sealed class BodyRecord(ulong id, TrackedBody tracked, Database db, Sur
             },
             Friction = body.Friction,
             Bounce = body.Bounce,
+            Damping = body.Damping,
+            SpinDamping = body.SpinDamping,
             ReportsImpacts = tracked.Kind.HasContactMethod,
             Groups = body.IsSensor ? 0 : KernelBody.GroupsOf(body) & ~(tracked.StopsPlayers ? 0 : KernelBody.Players),
             Mesh = surroundings.MeshOf(body),

@@ -43,6 +43,10 @@ internal readonly record struct BodyState
 
     public float Bounce { get; init; }
 
+    public float Damping { get; init; }
+
+    public float SpinDamping { get; init; }
+
     /// <summary>Whether its table has a contact method.</summary>
     public bool ReportsImpacts { get; init; }
 

@@ -24,9 +24,6 @@ internal sealed class BodyWorld : IBodies
     // Below this speed, a body may be about to fall asleep on what is around it. In units a second.
     private const double SlowSpeed = 1.5;
 
-    // A player cannot move a body that it would push more slowly than this.
-    private const float PushSpeedMin = 0.2f;
-
     // Bodies whose bounds are closer than this may touch. In units.
     private const double Margin = 0.1;
 
@@ -506,9 +503,10 @@ internal sealed class BodyWorld : IBodies
         {
             if (!_records.TryGetValue(tracked, out var body) || !body.IsLocal)
                 continue;
-            var (direction, speed) = (Vector3.Normalize(velocity), velocity.Length() / (1 + tracked.Body.Mass));
+            var direction = Vector3.Normalize(velocity);
+            var speed = BodyRules.PushSpeed(velocity.Length(), tracked.Body.Mass);
             AddContact(body, null, player, velocity.Length(), direction, nowMs);
-            if (speed < PushSpeedMin)
+            if (speed == 0)
                 continue;
             if (Cascade.IsMoving(body.Id, body.Touched))
                 AddKick(body, WithMinSpeed);
@@ -516,12 +514,7 @@ internal sealed class BodyWorld : IBodies
                 _writer.Add(body, WithMinSpeed(state), MoveKind.Woken);
 
             BodyState WithMinSpeed(BodyState state) =>
-                BodyRecord.Moving(
-                    state,
-                    state.Velocity + (direction * Math.Max(0, speed - Vector3.Dot(state.Velocity, direction))),
-                    state.Spin,
-                    _tuning
-                );
+                BodyRecord.Moving(state, BodyRules.Pushed(state.Velocity, direction, speed), state.Spin, _tuning);
         }
 
         _writer.Flush(nowMs);

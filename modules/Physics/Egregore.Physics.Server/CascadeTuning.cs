@@ -27,10 +27,4 @@ internal sealed record CascadeTuning(bool IsFlat = false, float Gravity = 20, fl
 
     /// <summary>The speed that an impact must add to move a sleeping body, in units a second.</summary>
     public float WakeSpeed => IsFlat ? 0.3f : 1;
-
-    /// <summary>The fraction of the velocity that is left after a frame.</summary>
-    public float Damping => IsFlat ? 0.995f : 0.98f;
-
-    /// <summary>The fraction of the spin that is left after a frame.</summary>
-    public float SpinDamping => IsFlat ? 0.97f : 0.92f;
 }

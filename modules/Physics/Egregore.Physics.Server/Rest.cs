@@ -32,9 +32,6 @@ internal readonly record struct Rest(int Frames, int Age, BodyState? Support, Bo
     // Without gravity, a sleeping body that is hit at the end of a frame has not moved yet, but is faster than this.
     private const float SlowSpeed = 0.1f;
 
-    // The gravity that presses bodies onto the floor in a top-down game, in units a second squared.
-    private const float FloorGravity = 10;
-
     private float Tolerance => 1 + (Age / SettleFrames);
 
     /// <summary>Returns the rest state after a frame.</summary>
@@ -66,12 +63,14 @@ internal readonly record struct Rest(int Frames, int Age, BodyState? Support, Bo
             return before;
         if (After(before, solved, tuning).Frames >= FramesToSleep)
             return solved.Asleep();
-        var velocity = BodyRecord.ClampLength(solved.Velocity, tuning.SpeedMax) * tuning.Damping;
+        var velocity = BodyRecord.ClampLength(solved.Velocity, tuning.SpeedMax);
+        var friction = tuning is { IsFlat: true, Gravity: 0 } ? before.Friction : 0;
+        var seconds = tuning.FrameMs / 1_000.0;
         return solved with
         {
             Awake = true,
-            Velocity = WithFloorFriction(velocity, before.Friction, tuning),
-            Spin = WithFloorFriction(solved.Spin * tuning.SpinDamping, before.Friction / before.Reach, tuning),
+            Velocity = BodyRules.Slowed(velocity, before.Damping, friction, seconds),
+            Spin = BodyRules.Slowed(solved.Spin, before.SpinDamping, friction / before.Reach, seconds),
         };
     }
 
@@ -79,15 +78,6 @@ internal readonly record struct Rest(int Frames, int Age, BodyState? Support, Bo
 
     private static bool IsNear(in BodyState a, in BodyState b, int distance) =>
         Math.Abs(a.X - b.X) <= distance && Math.Abs(a.Y - b.Y) <= distance && Math.Abs(a.Z - b.Z) <= distance;
-
-    // In a top-down game, bodies slide on a floor that the kernel does not have.
-    private static Vector3 WithFloorFriction(Vector3 velocity, float friction, CascadeTuning tuning)
-    {
-        if (!tuning.IsFlat || tuning.Gravity > 0)
-            return velocity;
-        var (speed, loss) = (velocity.Length(), friction * FloorGravity * tuning.FrameMs / 1000);
-        return speed > loss ? velocity * ((speed - loss) / speed) : Vector3.Zero;
-    }
 
     private int Distance(CascadeTuning tuning) => (int)(tuning.RestDistance * BodyState.BlockUnits * Tolerance);
 }

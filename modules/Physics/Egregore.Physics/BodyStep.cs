@@ -24,15 +24,11 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
     // Bodies whose bounds are closer than this may touch. In units.
     private const double Margin = 0.05;
 
-    // A player cannot move a body that it would push more slowly, and a contact needs the second speed.
-    private const double PushSpeedMin = 0.2;
+    // A push that adds less speed makes no contact.
     private const double ContactSpeedMin = 0.5;
 
     // A faster player pushes a body a tick later. In units a second.
     private const double WishSpeedMax = 30;
-
-    // The gravity that presses bodies onto the floor of a top-down game.
-    private const double FloorGravity = 10;
 
     private readonly Surroundings _around = index.Surroundings;
     private readonly ICollidingMotion? _colliding = motion as ICollidingMotion;
@@ -195,10 +191,10 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
         var (direction, speed) = (new Vec(push).Normalized(), new Vec(push).Length);
         var mover = AddMover(body, isWoken: false);
         ref var shape = ref _scene[mover.Index];
-        var pushedSpeed = speed / (1 + body.Body.Mass);
+        var pushedSpeed = BodyRules.PushSpeed(speed, body.Body.Mass);
         var added = pushedSpeed - new Vec(shape.Velocity).Dot(direction);
-        if (pushedSpeed >= PushSpeedMin && added > 0)
-            shape.Velocity = (new Vec(shape.Velocity) + (direction * added)).ToFloats();
+        if (pushedSpeed > 0)
+            shape.Velocity = BodyRules.Pushed(shape.Velocity, direction.ToFloats(), pushedSpeed);
         // A body that does not yield stays awake and at rest, and so makes only one contact.
         if (
             body.Kind.HasContactMethod && (body.Body.IsAsleep || (body.Body.RestTicks == 0 && added >= ContactSpeedMin))
@@ -383,29 +379,23 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
             : mover.IsPushed ? 1
             : body.RestTicks + 1;
         var isAsleep = restTicks * _seconds * 1_000 > RestMs;
-        velocity = isAsleep ? default : Slowed(velocity, _around.IsFlat ? 0.1 : 0.2, body.Friction);
-        spin = isAsleep
-            ? default
-            : Slowed(spin, _around.IsFlat ? 0.6 : 0.8, 2 * body.Friction / new Vec(body.Size).Length);
-        return body.With(body.At, result.Rotation, Truncated(velocity), Truncated(spin), isAsleep)
+        var friction = _around is { IsFlat: true, Gravity: 0 } ? body.Friction : 0;
+        var nextVelocity = isAsleep ? default : Slowed(velocity, body.Damping, friction);
+        var nextSpin = isAsleep ? default : Slowed(spin, body.SpinDamping, 2 * friction / new Vec(body.Size).Length);
+        return body.With(body.At, result.Rotation, nextVelocity, nextSpin, isAsleep)
             .WithCentre(centre) with
         {
             RestTicks = (byte)(isAsleep ? 0 : restTicks),
         };
-
-        // Rounding to the nearest value would undo the damping of a slow body.
-        static Position Truncated(Vec value) => Position.FromRaw(Raw(value.X), Raw(value.Y), Raw(value.Z));
-
-        static int Raw(double units) => DeterministicMath.ToInt(units * Position.RawPerUnit);
     }
 
-    /// <summary>
-    /// Applies a damping per second, and the friction of the floor that the kernel lacks in a top-down game.
-    /// </summary>
-    private Vec Slowed(Vec value, double damping, double friction)
+    private Position Slowed(Vec value, double damping, double friction)
     {
-        var loss = _around is { IsFlat: true, Gravity: 0 } ? friction * FloorGravity * _seconds : 0;
-        return value.Limited(Math.Max(0, (value.Length * (1 - (damping * _seconds))) - loss));
+        value = new Vec(BodyRules.Slowed(value.ToFloats(), damping, friction, _seconds));
+        // Rounding to the nearest value would undo the damping of a slow body.
+        return damping == 0 ? value.ToPosition() : Position.FromRaw(Raw(value.X), Raw(value.Y), Raw(value.Z));
+
+        static int Raw(double units) => DeterministicMath.ToInt(units * Position.RawPerUnit);
     }
 
     /// <summary>A body that has fallen for one tick is never slow.</summary>

@@ -34,7 +34,9 @@ public readonly record struct RigidBody(
     byte Layer,
     bool IsKinematic,
     bool IsSensor,
-    byte RestTicks
+    byte RestTicks,
+    float Damping,
+    float SpinDamping
 )
 {
     /// <summary>The limit of each coordinate, in units from the origin.</summary>
@@ -157,6 +159,12 @@ public readonly record struct RigidBody(
     /// <summary>In a rollback room: for how many ticks it has barely moved.</summary>
     public byte RestTicks { get; internal init; } = RestTicks;
 
+    /// <summary>The drag, as the rate per second at which the velocity decays, 0 to 100. Default 0.</summary>
+    public float Damping { get; init; } = Damping;
+
+    /// <summary>The same for the spin. Default 0.8, so that a rolling ball comes to rest.</summary>
+    public float SpinDamping { get; init; } = SpinDamping;
+
     /// <summary>The corners of the smallest axis-aligned box that contains the body; for a mesh, its box.</summary>
     public (Position Min, Position Max) Bounds
     {
@@ -265,13 +273,18 @@ public readonly record struct RigidBody(
             return $"it is at {At}; each coordinate must be within {CoordinateMax} of 0";
         if (Layer >= LayerCount)
             return $"its Layer is {Layer}; it must be 0 to {LayerCount - 1}";
-        return Rotation.LengthSquared is not (> 0.8 and < 1.2) ? "its Rotation is not a quaternion of length 1"
-            : Mass is not (>= 0.01f and <= 1_000)
-                ? FormattableString.Invariant($"its Mass is {Mass}; it must be 0.01 to 1000")
-            : Friction is not (>= 0 and <= 10)
-                ? FormattableString.Invariant($"its Friction is {Friction}; it must be 0 to 10")
-            : Bounce is not (>= 0 and <= 1) ? FormattableString.Invariant($"its Bounce is {Bounce}; it must be 0 to 1")
-            : null;
+        if (Rotation.LengthSquared is not (> 0.8 and < 1.2))
+            return "its Rotation is not a quaternion of length 1";
+        return Check(nameof(Mass), Mass, 0.01f, 1_000)
+            ?? Check(nameof(Friction), Friction, 0, 10)
+            ?? Check(nameof(Bounce), Bounce, 0, 1)
+            ?? Check(nameof(Damping), Damping, 0, 100)
+            ?? Check(nameof(SpinDamping), SpinDamping, 0, 100);
+
+        static string? Check(string name, float value, float min, float max) =>
+            value >= min && value <= max
+                ? null
+                : FormattableString.Invariant($"its {name} is {value}; it must be {min} to {max}");
     }
 
     /// <summary>The body with another pose and motion, and the same <see cref="Revision"/>.</summary>
@@ -313,6 +326,7 @@ public readonly record struct RigidBody(
             Size = size,
             Mass = 1,
             Friction = 0.8f,
+            SpinDamping = 0.8f,
         };
 
     private double Fine(int raw, int shift) =>

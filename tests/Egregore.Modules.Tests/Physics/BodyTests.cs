@@ -51,7 +51,7 @@ public sealed class BodyTests
 
         var hits = _world.Rows<Hit>();
         Assert.Equal([(0, Position.At(-1, 0)), (7, Position.At(1, 0))], hits.Select(hit => (hit.Crate, hit.Normal)));
-        Assert.Equal(9.7, hits[0].Speed, 0.3);
+        Assert.Equal(10, hits[0].Speed, 0.3);
         Assert.True(Body(7).At.X < 3.5, $"the crate is at {Body(7).At}");
         AssertReplays(_world);
     }
@@ -170,7 +170,7 @@ public sealed class BodyTests
     public void A_body_that_is_pushed_or_steered_at_every_tick_keeps_moving(bool isPushed)
     {
         Start(new Still(), new PhysicsModule { Is3D = true, Gravity = 0 });
-        _world.Call(Calls.Put(1, Box(0, 0)));
+        _world.Call(Calls.Put(1, Box(0, 0) with { Damping = 0.2f }));
 
         for (var i = 0; i < 40; i++)
         {
@@ -202,7 +202,7 @@ public sealed class BodyTests
     {
         var ada = _world.Join("Ada", network: new TestNetwork { LatencyMs = 40, JitterMs = 20 });
         ada.Smoothed<Crate, int>();
-        ada.Call(Calls.Put(1, Box(2, 2) with { Velocity = Position.At(6, 0), Friction = 0 }));
+        ada.Call(Calls.Put(1, Box(2, 2) with { Velocity = Position.At(6, 0), Friction = 0, Damping = 0.1f }));
         _world.Advance(seconds: 1);
 
         var drawn = new List<double>();

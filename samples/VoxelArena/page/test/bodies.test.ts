@@ -136,6 +136,8 @@ describe('BodyRows', () => {
       isKinematic: false,
       isSensor: false,
       restTicks: 0,
+      damping: 0,
+      spinDamping: 0,
     },
     born: 0n,
     by: 'me',

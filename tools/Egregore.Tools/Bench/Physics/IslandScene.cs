@@ -72,8 +72,8 @@ internal sealed class IslandScene
             {
                 Position = body.Position,
                 Rotation = Quaternion.Normalize(body.Rotation),
-                LinearVelocity = body.LinearVelocity * Tuning.Damping,
-                AngularVelocity = body.AngularVelocity * Tuning.SpinDamping,
+                LinearVelocity = body.LinearVelocity * 0.98f,
+                AngularVelocity = body.AngularVelocity * 0.92f,
             };
         }
     }
