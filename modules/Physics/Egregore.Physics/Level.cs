@@ -58,7 +58,10 @@ public sealed class Level
             Hash = Fnv.Add(Fnv.Add(Hash, MemoryMarshal.AsBytes(mesh.Vertices)), MemoryMarshal.AsBytes(mesh.Indices));
         }
 
-        _solids = [.. Solids.Select(Add)];
+        List<Solid> joined = [.. Solids.Select(SolidOf)];
+        FlushBoxes.Join(joined, SideMax);
+        joined.ForEach(Add);
+        _solids = [.. joined];
     }
 
     /// <summary>Its shapes.</summary>
@@ -156,7 +159,7 @@ public sealed class Level
 
     private static long KeyOf(int x, int z) => (x * 1_000_003L) + z;
 
-    private Solid Add(RigidBody body, int index)
+    private Solid SolidOf(RigidBody body, int index)
     {
         body = body with { IsKinematic = true, IsSensor = false, Velocity = default, Spin = default };
         if (FindProblem(body, SideMax) is { } problem)
@@ -164,13 +167,18 @@ public sealed class Level
         var solid = new Solid();
         solid.Set(body, MeshOf(body), isFlat: false);
         solid.Shape = solid.Shape.Fixed() with { Groups = (solid.Shape.Groups & 0xFFFF) | (KernelBody.Walls << 16) };
+        return solid;
+    }
+
+    private void Add(Solid solid)
+    {
         Hash = Fnv.Add(Hash, MemoryMarshal.AsBytes(new ReadOnlySpan<KernelBody>(in solid.Shape)));
         Bottom = Math.Min(Bottom, solid.Bounds.Min.Y);
         var (minX, minZ, maxX, maxZ) = SquaresOf(solid.Bounds);
         if ((maxX - minX + 1) * (maxZ - minZ + 1) > SquaresMax)
         {
             _large.Add(solid);
-            return solid;
+            return;
         }
 
         for (var x = minX; x <= maxX; x++)
@@ -178,8 +186,6 @@ public sealed class Level
             for (var z = minZ; z <= maxZ; z++)
                 (CollectionsMarshal.GetValueRefOrAddDefault(_squares, KeyOf(x, z), out _) ??= []).Add(solid);
         }
-
-        return solid;
     }
 }
 
