@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Runtime.InteropServices;
 using Egregore.World;
 
@@ -30,6 +31,15 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
 
     // How far the kernel moves a character out of the level's solids in a tick.
     private const double Ejection = 0.25;
+
+    // How far, and how often, a character on steep ground looks for what stops its slide.
+    private const double SlideProbe = 2 * Skin;
+    private const int SlideProbesMax = 4;
+    private const int SupportsMax = 12;
+
+    // The kernel lists no more collisions. The controller has then used its iterations without getting anywhere.
+    private const int JammedWalls = 8;
+    private const double UprightSine = 0.01;
 
     private const uint WallGroups = (KernelBody.Walls << 16) | 0xFFFF;
 
@@ -68,10 +78,23 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
         AddFound(scene);
         var moved = scene.Move(forced, own, character.Slope, climb, depth, out var walls);
         var by = new Vec(moved.At) - from;
+        var isJammed = walls.Length == JammedWalls && own.Y != 0;
         foreach (var wall in walls)
+        {
             Stop(new Vec(wall), (by - forced) * (1 / _seconds));
-        Feet += by;
+            isJammed &= wall.Y * Math.Sign(own.Y) > -UprightSine;
+        }
+
+        if (isJammed)
+            moved = MoveInShaft(scene, moved.At, own.Y - by.Y + forced.Y);
+        Feet += new Vec(moved.At) - from;
         var lands = moved.Ground != 0 && moved.GroundNormal.Y >= character.Slope.Y;
+        if (!lands && own.Y <= 0 && (IsGrounded || !walls.IsEmpty) && IsWedged(scene, new Vec(moved.At)))
+        {
+            Land(Feet.Y);
+            return;
+        }
+
         IsGrounded = lands && (IsGrounded || Velocity.Y <= Math.Max(0, scene[moved.Ground].Velocity.Y));
         if (!IsGrounded)
             return;
@@ -107,6 +130,71 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
         if (scene.Found.Count > 1)
             scene.Found.Sort(Compare);
         AddFound(scene);
+    }
+
+    /// <summary>
+    /// Finishes a rise or a fall with a thinner capsule. Between upright walls that leave no gap, the controller takes
+    /// them for obstacles in every direction.
+    /// </summary>
+    private readonly Scene.Moved MoveInShaft(Scene scene, Vector3 from, double rise)
+    {
+        var (capsule, radius) = (scene[0], (float)(character.Radius - (2 * Skin)));
+        scene[0] = capsule with { At = from, Half = new(radius, capsule.Half.Y, radius) };
+        var moved = scene.Move(default, new Vec(0, rise, 0), character.Slope, stepHeight: 0, Skin, out _);
+        scene[0] = capsule;
+        return moved;
+    }
+
+    /// <summary>
+    /// Whether steep surfaces together hold it as ground does, as in a ditch or among boulders: the steepest way down
+    /// that they leave is a slope on which it can stand.
+    /// </summary>
+    private readonly bool IsWedged(Scene scene, Vec centre)
+    {
+        Span<Vec> normals = stackalloc Vec[SupportsMax];
+        var (slide, count) = (new Vec(0, -1, 0), 0);
+        // A mesh reports only its deepest contact, so each probe follows the slide to the next one.
+        for (var probe = 0; probe < SlideProbesMax; probe++)
+        {
+            var known = count;
+            scene[0].At = (centre + (slide.Normalized() * SlideProbe)).ToFloats();
+            foreach (var touching in scene.Touch(Skin))
+            {
+                if (count < SupportsMax && Blocks(new Vec(touching.Normal), slide))
+                    normals[count++] = new Vec(touching.Normal);
+            }
+
+            if (count == known)
+                return false;
+            slide = SlideAmong(normals[..count]);
+            // Its length is the sine of its slope.
+            if (slide.Dot(slide) <= 1 - (character.Slope.Y * character.Slope.Y))
+                return true;
+        }
+
+        return false;
+
+        static bool Blocks(Vec normal, Vec slide) => slide.Dot(normal) < -0.01;
+    }
+
+    /// <summary>The part of gravity that some surfaces do not stop, by projected Gauss-Seidel iterations.</summary>
+    private static Vec SlideAmong(ReadOnlySpan<Vec> normals)
+    {
+        const int Iterations = 32;
+        Span<double> forces = stackalloc double[normals.Length];
+        forces.Clear();
+        var slide = new Vec(0, -1, 0);
+        for (var iteration = 0; iteration < (normals.Length > 1 ? Iterations : 1); iteration++)
+        {
+            for (var i = 0; i < normals.Length; i++)
+            {
+                var added = Math.Max(-forces[i], -slide.Dot(normals[i]));
+                forces[i] += added;
+                slide += normals[i] * added;
+            }
+        }
+
+        return slide;
     }
 
     /// <summary>How far it may move in this tick, if others force it at a speed.</summary>

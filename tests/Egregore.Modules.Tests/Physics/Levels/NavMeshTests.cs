@@ -317,10 +317,13 @@ public sealed class NavMeshTests
         return file;
     }
 
-    private static (Level? Level, string Log) Bake(Gltf file)
+    internal static (Level? Level, string Log) Bake(Gltf file) => Bake(path => file.Save(path));
+
+    internal static (Level? Level, string Log) Bake(Action<string> save)
     {
         var (root, log) = (Directory.CreateTempSubdirectory("egregore-levels-").FullName, new StringWriter());
-        var level = new LevelCompiler(root, bakes: true, log).Compile([file.Save(Path.Combine(root, "a.glb"))])
+        save(Path.Combine(root, "a.glb"));
+        var level = new LevelCompiler(root, bakes: true, log).Compile([Path.Combine(root, "a.glb")])
             ? LevelFile.Read(
                 name => File.OpenRead(root + (name[0] == 's' ? "/resources/A.navmesh" : "/resources/A.level")),
                 "A"
@@ -334,7 +337,7 @@ public sealed class NavMeshTests
         return (level, log.ToString());
     }
 
-    private static TestWorld Start(Character character, Netcode netcode = Netcode.Replicated)
+    internal static TestWorld Start(Character character, Netcode netcode = Netcode.Replicated)
     {
         var world = new TestWorld(() => new Couriers { Character = character, Code = netcode });
         world.Join("Ada");
