@@ -91,7 +91,7 @@ internal sealed class MapCompiler(string project, string output, TextWriter log)
             );
         }
 
-        var json = Drawing.Write(map, rows, image => CopyImage(image, files), missing: []);
+        var json = Drawing.Write(map, rows, FileOf, missing: []);
         File.WriteAllBytes(Path.Combine(PageFolder, name + ".json"), json);
         using (var file = File.Create(Path.Combine(PageFolder, name + ".json.br")))
         using (var brotli = new BrotliStream(file, CompressionLevel.Optimal))
@@ -99,6 +99,20 @@ internal sealed class MapCompiler(string project, string output, TextWriter log)
         foreach (var warning in map.Warnings.Take(WarningsMax))
             Report("warning EGGAME051", warning);
         return MapCode.Member(name, map, rows);
+
+        // The rules need no image, so a stale path only leaves its tiles undrawn.
+        string FileOf(Image image)
+        {
+            try
+            {
+                return CopyImage(image, files);
+            }
+            catch (TiledException problem)
+            {
+                map.Warnings.Add(problem);
+                return "";
+            }
+        }
 
         static string FolderOf(string folder) =>
             Path.TrimEndingDirectorySeparator(folder) + Path.DirectorySeparatorChar;

@@ -12,7 +12,9 @@ namespace Egregore.Physics.Compiler;
 /// </summary>
 internal sealed class GltfFile
 {
-    public const string Simplify = "End the names of details with -nocol, and add simple meshes named -colonly.";
+    public const string Simplify =
+        "End the names of details with -nocol, and add simple meshes named -colonly. Or merge and simplify all meshes, "
+        + "which drops their names: npx gltfpack -i FILE -o simple.glb -noq -mm -sa -si 0.1";
 
     private const int BytesMax = 256 << 20;
     private const int JsonLengthMax = 32 << 20;
@@ -101,7 +103,10 @@ internal sealed class GltfFile
         Json = JsonNode.Parse(text)!;
         var needs = Json["extensionsRequired"]?.ToString() ?? "";
         var isCompressed = needs.Contains("_draco_") || needs.Contains("_meshopt_");
-        Require(!isCompressed, "Its meshes are compressed with Draco or meshopt. Export it without compression.");
+        Require(
+            !isCompressed,
+            "Its meshes are compressed with Draco or meshopt. Convert it: npx @gltf-transform/cli copy FILE plain.glb"
+        );
         var geometry = new JsonObject { ["extensionsUsed"] = new JsonArray("KHR_mesh_quantization") };
         geometry["extensionsRequired"] = geometry["extensionsUsed"]!.DeepClone();
         foreach (var key in (string[])["asset", "meshes", "accessors", "bufferViews", "buffers"])

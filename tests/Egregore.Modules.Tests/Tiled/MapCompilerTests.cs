@@ -82,16 +82,19 @@ public sealed class MapCompilerTests : IDisposable
     [InlineData("art", "does not exist, or cannot be read.")]
     [InlineData("gone.png", "does not exist, or cannot be read.")]
     [InlineData("a&#10;b", "'a b' is not the path of a file.")]
-    public void A_map_can_publish_only_images_of_its_project(string source, string reason)
+    public void A_map_can_publish_only_images_of_its_project_and_compiles_without_others(string source, string reason)
     {
         Write("a.tmx", Map(Walls));
         Assert.Equal("", Compile("a.tmx"));
         Write("a.tmx", Map(Walls).Replace("art/set.png", source));
         var log = Compile("a.tmx");
-        Assert.StartsWith("a.tmx(2): error EGGAME050: ", log);
+        Assert.StartsWith("a.tmx(2): warning EGGAME051: ", log);
         Assert.Contains(reason, log);
-        Assert.False(File.Exists(Code));
-        Assert.Empty(Directory.GetFiles(InProject("obj/page")));
+        Assert.True(File.Exists(Code));
+        Assert.Equal(
+            ["A.json", "A.json.br"],
+            Directory.GetFiles(InProject("obj/page")).Select(Path.GetFileName).Order()
+        );
     }
 
     [Theory]

@@ -11,12 +11,14 @@ const TIMEOUT_MS = 120_000;
 /** `folder` is the address of the server's maps, with a final slash. */
 export async function loadMap(folder: string, name: string): Promise<TiledMap> {
   const drawing = JSON.parse(await (await download(`${name}.json`)).text()) as Drawing;
-  const images = drawing.images.map(async ({ file }) =>
+  const images = drawing.images.map(async ({ file }) => {
+    // The build has warned of it.
+    if (!file) return null;
     // Tiled ignores colour profiles too, and a transparent colour must match exactly.
-    createImageBitmap(await download(file), { colorSpaceConversion: 'none' }).catch(() => {
+    return createImageBitmap(await download(file), { colorSpaceConversion: 'none' }).catch(() => {
       throw new EgregoreError('bad-response', `An image of the map ${name} is damaged: ${folder}${file}`);
-    }),
-  );
+    });
+  });
   return mapOf(drawing, await Promise.all(images));
 
   async function download(file: string): Promise<Blob> {

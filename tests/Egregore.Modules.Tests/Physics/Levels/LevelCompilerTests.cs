@@ -239,7 +239,7 @@ public sealed class LevelCompilerTests : IDisposable
     [InlineData("large", "Node 'Ship-rigid': Its size is (9, 1, 1); a side can be 8.")]
     [InlineData("mass", "Node 'Ship-rigid': Its property mass must be a number from 0.01 to 1000.")]
     [InlineData("area", "Node 'Goal-area': Another area has the same name.")]
-    [InlineData("draco", "Its meshes are compressed with Draco or meshopt.")]
+    [InlineData("draco", "Its meshes are compressed with Draco or meshopt. Convert it: npx @gltf-transform/cli")]
     [InlineData("empty", "Its scene has no solid mesh.")]
     public void A_broken_or_oversized_file_gets_an_error_that_names_the_node(string fault, string expected)
     {
