@@ -40,15 +40,15 @@ internal sealed class Guard : NpcKind
     // Scanning for players costs more than reading a table that is usually empty.
     private static SeenPlayer? OutlawOf(Mind npc) =>
         npc.Rows<Outlaw>() is { Count: > 0 } outlaws
-            ? npc.Nearby.FirstOrDefault(other => outlaws.Any(outlaw => outlaw.Player == other.Id))
+            ? npc.NearbyPlayers.FirstOrDefault(other => outlaws.Any(outlaw => outlaw.Player == other.Id))
             : null;
 
+    // There are far fewer goblins than villagers in sight.
     private static SeenPlayer? GoblinOf(Mind npc) =>
-        npc.Rows<Creature>() is { Count: > 0 } goblins
-            ? npc.Nearby.FirstOrDefault(other =>
-                other.At.DistanceTo(npc.Home) <= PostBlocks && goblins.Any(goblin => goblin.Id == other.Id)
-            )
-            : null;
+        npc.Rows<Creature>()
+            .Select(goblin => npc.Locate(goblin.Id))
+            .Where(goblin => goblin?.At.DistanceTo(npc.Home) <= PostBlocks)
+            .MinBy(goblin => goblin!.At.DistanceTo(npc.Here));
 }
 
 /// <summary>Bites players and steals crops. It climbs one block, and cannot dig.</summary>
@@ -84,7 +84,7 @@ internal sealed class Goblin : NpcKind
     private static bool IsRaider(Mind npc) => npc.Find<Creature>(npc.Id)?.IsRaider() ?? false;
 
     private static SeenPlayer? PreyOf(Mind npc) =>
-        npc.Nearby.FirstOrDefault(other => !other.IsNpc && !VillagePlan.IsSafe(other.At)) is { } prey
+        npc.NearbyPlayers.FirstOrDefault(other => !VillagePlan.IsSafe(other.At)) is { } prey
         && (!IsRaider(npc) || prey.At.DistanceTo(npc.Here) <= RaiderBlocks)
             ? prey
             : null;

@@ -108,5 +108,5 @@ internal sealed class Pilgrim : NpcKind
     }
 
     private static Position? LeaderOf(Mind npc) =>
-        npc.Nearby.FirstOrDefault(other => npc.Recall(Leader, other.Id) is not null)?.At;
+        npc.NearbyPlayers.FirstOrDefault(other => npc.Recall(Leader, other.Id) is not null)?.At;
 }

@@ -75,10 +75,14 @@ public sealed partial class Mind
     /// <summary>
     /// All players and NPCs within its <see cref="NpcKind.Sight"/>, nearest first. The game's fog of war applies.
     /// </summary>
+    /// <remarks>It sorts them all. In a crowd, prefer <see cref="NearbyPlayers"/> or <see cref="Locate"/>.</remarks>
     public IReadOnlyList<SeenPlayer> Nearby => _nearby ??= [.. InSight(withNpcs: true)];
 
+    /// <summary><see cref="Nearby"/> without the NPCs.</summary>
+    public IEnumerable<SeenPlayer> NearbyPlayers => InSight(withNpcs: false);
+
     /// <summary>The nearest of <see cref="Nearby"/> that is not an NPC, or null.</summary>
-    public SeenPlayer? NearestPlayer => InSight(withNpcs: false).FirstOrDefault();
+    public SeenPlayer? NearestPlayer => NearbyPlayers.FirstOrDefault();
 
     /// <summary>All that it remembers, from reducers and from its own notes.</summary>
     public IEnumerable<NpcMemory> Memories => _memories.Where(memory => memory.IsAlive(TimeMs) && !memory.IsNeed());
