@@ -4,6 +4,7 @@ using System.Text.Json;
 using Egregore.Content;
 using Egregore.Content.Server;
 using Egregore.Modules;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Egregore.EndToEnd.Tests;
 
@@ -17,7 +18,7 @@ public sealed class LlmTextTests
     {
         using var model = new FakeModel();
         using var client = new OpenAiChatClient(model.Address, "small", "secret");
-        var writer = new LlmTextWriter(client);
+        var writer = new LlmTextWriter(client, NullLogger.Instance);
 
         model.Answer = "**The Kind Blade**\n\nIt never cut anybody.\nIt is proud of that.";
         var rewritten = await writer.WriteAsync(Sword, default);
@@ -53,7 +54,7 @@ public sealed class LlmTextTests
         model.Status = 500;
         Assert.Null(await writer.WriteAsync(Sword, default));
         model.IsSilent = true;
-        var hasty = new LlmTextWriter(client) { Timeout = TimeSpan.FromMilliseconds(100) };
+        var hasty = new LlmTextWriter(client, NullLogger.Instance) { Timeout = TimeSpan.FromMilliseconds(100) };
         Assert.Null(await hasty.WriteAsync(Sword, default));
     }
 }

@@ -30,7 +30,10 @@ public sealed class ContentServer : ServerModule
             .AddSingleton<Egregore.Server.Seams.IAssetCatalog>(s => AssetCatalog.Create(s)!)
             .AddModuleOptions<LlmTextOptions>("Prose")
             .AddSingleton(s => s.GetRequiredService<LlmTextOptions>().CreateClient())
-            .AddSingleton(s => new LlmTextWriter(s.GetRequiredService<OpenAiChatClient>()))
+            .AddSingleton(s => new LlmTextWriter(
+                s.GetRequiredService<OpenAiChatClient>(),
+                s.GetRequiredService<ILogger<LlmTextWriter>>()
+            ))
             .AddSingleton<LlmTextApi>()
             .AddSingleton<TiledApi>();
 

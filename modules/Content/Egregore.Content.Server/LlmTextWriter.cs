@@ -6,7 +6,7 @@ namespace Egregore.Content.Server;
 /// <summary>
 /// Has a language model rewrite an asset's name and story. Its output is untrusted, and must pass the same rules.
 /// </summary>
-internal sealed class LlmTextWriter(IChatClient model)
+internal sealed partial class LlmTextWriter(IChatClient model, ILogger log)
 {
     private const int TokensMax = 400;
     private const string Prompt =
@@ -39,6 +39,7 @@ internal sealed class LlmTextWriter(IChatClient model)
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             cancel.ThrowIfCancellationRequested();
+            LogFailure(log, e.Message);
             return null;
         }
 
@@ -62,4 +63,7 @@ internal sealed class LlmTextWriter(IChatClient model)
         };
         return rewritten is { } data ? asset with { Data = data } : null;
     }
+
+    [LoggerMessage(LogLevel.Warning, "the language model has not rewritten an asset: {Why}")]
+    private static partial void LogFailure(ILogger log, string why);
 }

@@ -97,7 +97,9 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         {
             var idleSeconds = Game.RoomIdleSeconds;
             Seats = new RoomSeats(options, Sessions, Transactor, room, Room, idleSeconds, services.Visits, Log);
-            var hasLoops = Definition.Reducers.Any(one => one.EveryMs is > 0 and < 1_000 || one.Name == Simulation.TickName);
+            var hasLoops = Definition.Reducers.Any(one =>
+                one.EveryMs is > 0 and < 1_000 || one.Name == Simulation.TickName
+            );
             _pace = new RoomPace(idleSeconds, options, Sessions, services.Slots, hasLoops);
         }
 
@@ -536,6 +538,8 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
 
     private void Refresh()
     {
+        if (Loop.TakeSnapshotFailure() is { } failure)
+            Log.LogNoSnapshot(Name, failure);
         Meter.Measure(NowMs);
         Statistics?.Refresh(_queue.Count, _relays.Percent, NowMs);
     }

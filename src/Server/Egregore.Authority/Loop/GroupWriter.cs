@@ -27,6 +27,7 @@ internal sealed class GroupWriter : IDisposable
     private long _sharedSinceMs;
     private long _writingSinceMs;
     private volatile SnapshotJob? _snapshot;
+    private string? _snapshotFailure;
 
     /// <param name="scheduler">The journal's scheduler.</param>
     /// <param name="store">Used on that thread only from now on, until <see cref="Dispose"/>.</param>
@@ -98,6 +99,9 @@ internal sealed class GroupWriter : IDisposable
         return true;
     }
 
+    /// <summary>Why a snapshot has failed since the last call; null if none has.</summary>
+    public string? TakeSnapshotFailure() => Interlocked.Exchange(ref _snapshotFailure, null);
+
     /// <summary>Stops after the current write. An unfinished snapshot is abandoned.</summary>
     public void Dispose() => _loop.Leave();
 
@@ -141,8 +145,9 @@ internal sealed class GroupWriter : IDisposable
                 _statistics = _statistics with { Snapshots = _statistics.Snapshots + 1 };
             }
         }
-        catch (JournalStoreException)
+        catch (JournalStoreException failure)
         {
+            _snapshotFailure = failure.Message;
             // Nothing is lost: the groups are still stored, and the next snapshot tries again.
             lock (_statisticsLock)
             {

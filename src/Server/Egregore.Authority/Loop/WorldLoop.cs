@@ -68,6 +68,9 @@ internal sealed class WorldLoop : IDisposable
     /// <summary>The journal's statistics. Any thread.</summary>
     public JournalStatistics Statistics => _writer.Statistics;
 
+    /// <inheritdoc cref="GroupWriter.TakeSnapshotFailure"/>
+    public string? TakeSnapshotFailure() => _writer.TakeSnapshotFailure();
+
     public TickClock Clock { get; }
 
     /// <summary>The total duration of its iterations. The world's thread only.</summary>

@@ -143,6 +143,9 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
     [LoggerMessage(LogLevel.Warning, "world {World}: {Why}")]
     public partial void LogTaken(string world, string why);
 
+    [LoggerMessage(LogLevel.Warning, "world {World} could not write a snapshot, so its journal keeps growing: {Why}")]
+    public partial void LogNoSnapshot(string world, string why);
+
     [LoggerMessage(LogLevel.Critical, "the world's loop ended")]
     public partial void LogFault(Exception exception);
 

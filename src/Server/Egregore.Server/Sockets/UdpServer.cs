@@ -156,8 +156,14 @@ internal sealed partial class UdpServer : IDisposable
         try
         {
             return addresses.Length > 0
-                ? new RtcDatagramChannel(_host!, _certificate!, offer, addresses, onMessage) { HandshakeFailed = OnFailed }
-                : null;
+                ? new RtcDatagramChannel(_host!, _certificate!, offer, addresses, onMessage)
+                {
+                    HandshakeFailed = OnFailed,
+                }
+                : throw new RtcException(
+                    RtcErrorKind.InvalidDescription,
+                    "the server's name has no address; set UdpHost"
+                );
         }
         catch (Exception e) when (e is RtcException or ObjectDisposedException)
         {

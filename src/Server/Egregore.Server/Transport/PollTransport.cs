@@ -10,7 +10,7 @@ namespace Egregore.Server.Transport;
 /// Kestrel's transport on Linux: connections on poll loops. Elsewhere Kestrel's own is used, and sessions go through
 /// its pipes.
 /// </summary>
-internal sealed class PollTransport : IConnectionListenerFactory, IDisposable
+internal sealed partial class PollTransport : IConnectionListenerFactory, IDisposable
 {
     private const int Backlog = 512;
 
@@ -21,6 +21,7 @@ internal sealed class PollTransport : IConnectionListenerFactory, IDisposable
 
     private readonly PollLoop[] _loops;
     private readonly PollLoop _prompt;
+    private readonly ILogger _log;
     private int _next;
 
     /// <summary>
@@ -35,6 +36,7 @@ internal sealed class PollTransport : IConnectionListenerFactory, IDisposable
                 .Range(0, Math.Clamp(Environment.ProcessorCount / 8, 1, 8))
                 .Select(i => new PollLoop($"poll {i}", BatchDelayMs, log)),
         ];
+        _log = log;
         _prompt = new PollLoop("poll prompt", batchDelayMs: 0, log);
     }
 
@@ -67,6 +69,9 @@ internal sealed class PollTransport : IConnectionListenerFactory, IDisposable
 
     private PollLoop NextLoop() => _loops[(uint)Interlocked.Increment(ref _next) % (uint)_loops.Length];
 
+    [LoggerMessage(LogLevel.Warning, "new connections have to wait: {Why}")]
+    private static partial void LogNotAccepted(ILogger log, string why);
+
     private sealed class Listener(PollTransport transport, Socket socket) : IConnectionListener
     {
         private static long _s_connections;
@@ -75,6 +80,7 @@ internal sealed class PollTransport : IConnectionListenerFactory, IDisposable
 
         public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
         {
+            var isReported = false;
             while (true)
             {
                 try
@@ -102,8 +108,11 @@ internal sealed class PollTransport : IConnectionListenerFactory, IDisposable
                 {
                     // The client disconnected before it was accepted. Continue with the next one.
                 }
-                catch (SocketException)
+                catch (SocketException e)
                 {
+                    if (!isReported)
+                        LogNotAccepted(transport._log, e.Message);
+                    isReported = true;
                     // Most likely out of file descriptors. Wait until some are released.
                     await Task.Delay(AcceptPauseMs, cancellationToken);
                 }

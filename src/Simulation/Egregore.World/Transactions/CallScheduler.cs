@@ -63,8 +63,11 @@ public sealed class CallScheduler : ISimulationHost
     /// <summary>Runs a hook now or later, but always after the earlier hooks of its player.</summary>
     public void RunHook(ReducerCall call, PeerId player, long nowMs)
     {
-        if (HasPostponed(player) || Run(call, player, nowMs).Code == RefusalCode.StorageUnavailable)
+        CallOutcome? outcome = HasPostponed(player) ? null : Run(call, player, nowMs);
+        if (outcome is null or { Code: RefusalCode.StorageUnavailable })
             TryPostpone(call, player);
+        else if (outcome is { Code: RefusalCode.Rejected, Text: var reason })
+            _output.ReducerRejected(_transactor.Definition.FindReducer(call.Reducer)!.Title, reason);
     }
 
     /// <summary>Puts the hooks that were undone ahead of those that are still postponed.</summary>

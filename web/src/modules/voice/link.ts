@@ -104,6 +104,6 @@ export class Link {
 
   /** A link whose partner sends nonsense never connects, and is replaced in time. */
   #enqueue(step: () => Promise<unknown>): void {
-    this.#work = this.#work.then(step).catch(() => {});
+    this.#work = this.#work.then(step).catch((error) => console.warn('A voice link has failed:', error));
   }
 }
