@@ -33,6 +33,7 @@ public sealed partial class Orchard : Game
     /// <param name="Sword">The sword's grade.</param>
     /// <param name="WhirlMs">When that skill is ready again.</param>
     /// <param name="BoltMs">When that skill is ready again.</param>
+    /// <param name="Wounds">The health that it lacked when it left, so that leaving does not heal.</param>
     [Table(Name = "Heroes")]
     public partial record Hero(
         [Key, Owner] PeerId Player,
@@ -43,7 +44,8 @@ public sealed partial class Orchard : Game
         int Apples = 2,
         int Sword = 1,
         long WhirlMs = 0,
-        long BoltMs = 0
+        long BoltMs = 0,
+        int Wounds = 0
     )
     {
         /// <summary>Level n takes 20 (n - 1)² points of experience.</summary>
@@ -97,10 +99,20 @@ public sealed partial class Orchard : Game
             return;
         }
 
-        Refresh(Heroes.Find(ctx.Sender) ?? Heroes.Insert(new Hero(ctx.Sender, Quests[0].Prey, Quests[0].Count)));
+        var hero = Heroes.Find(ctx.Sender) ?? new Hero(ctx.Sender, Quests[0].Prey, Quests[0].Count);
+        Refresh(hero);
+        Heroes.Put(hero with { Wounds = 0 });
+        // Rejoining neither ends a fight nor skips the pause between two strikes.
+        var restsAtMs = hero.Wounds > 0 ? ctx.WorldTimeMs + RestMs : 0;
+        Fighters.Put(Fighters.Find(ctx.Sender)! with { ReadyMs = ctx.WorldTimeMs + StrikeMs, RestsAtMs = restsAtMs });
     }
 
-    protected override void OnLeave(ReducerContext ctx) => Fighters.Delete(ctx.Sender);
+    protected override void OnLeave(ReducerContext ctx)
+    {
+        if (Heroes.Find(ctx.Sender) is { } hero && Fighters.Find(ctx.Sender) is { } fighter)
+            Heroes.Put(hero with { Wounds = fighter.HealthMax - fighter.Health });
+        Fighters.Delete(ctx.Sender);
+    }
 
     /// <summary>Eats an apple.</summary>
     [Reducer(Predicted = true)]
@@ -215,9 +227,12 @@ public sealed partial class Orchard : Game
         ctx.Emit(new News($"You have reached level {hero.Level}."), to: hero.Player);
     }
 
-    /// <summary>Gives a hero the full health of its level.</summary>
-    private void Refresh(Hero hero) =>
-        Fighters.Put(new Fighter(hero.Player, Kind.Hero, hero.Level, 40 + (20 * hero.Level), 40 + (20 * hero.Level)));
+    /// <summary>Gives a hero the health of its level, less its wounds.</summary>
+    private void Refresh(Hero hero)
+    {
+        var healthMax = 40 + (20 * hero.Level);
+        Fighters.Put(new Fighter(hero.Player, Kind.Hero, hero.Level, healthMax - hero.Wounds, healthMax));
+    }
 
     private Hero HeroOf(ReducerContext ctx) => Heroes.Find(ctx.Sender) ?? throw ctx.Reject("Only heroes can do that.");
 

@@ -1,4 +1,5 @@
 using Egregore;
+using Egregore.Npcs;
 
 // The rifle (hitscan), rockets (projectiles), damage and knockback.
 public sealed partial class Skirmish
@@ -16,9 +17,9 @@ public sealed partial class Skirmish
     [Table(Durable = false)]
     public partial record Rocket([Key(Auto = true)] int Id, int Seat, Vec From, Vec Velocity, long FiredAtMs);
 
-    /// <summary>The health with which a seat's fighter respawns, without a shield, after its player left.</summary>
+    /// <summary>What a seat's fighter respawns with, without a shield, after its player left.</summary>
     [Table(Durable = false)]
-    public partial record Wound([Key] int Seat, int Health);
+    public partial record Wound([Key] int Seat, int Health, int Ammo);
 
     /// <summary>Where a seat's last rocket or grenade exploded.</summary>
     [Table(Durable = false)]
@@ -170,21 +171,23 @@ public sealed partial class Skirmish
         ctx.Push(victim.Player, push.ToPosition());
     }
 
-    /// <summary>A player who leaves dies, but does not heal. The last enemy who wounded it gets the kill.</summary>
+    /// <summary>Leaving counts as a death that heals nothing. The last enemy who wounded it gets the kill.</summary>
     private void Forfeit(ReducerContext ctx, Fighter? fighter)
     {
         if (!IsPlaying || fighter is not { Health: > 0 })
             return;
-        Wounds.Put(new Wound(fighter.Seat, fighter.Health));
+        Wounds.Put(new Wound(fighter.Seat, fighter.Health, fighter.Ammo));
         if (fighter.HitBy is { } by)
             ctx.Emit(new Desertion(by, fighter.Seat));
+        if (!Fighters.Contains(fighter.HitBy ?? -1) && !ctx.IsNpc(fighter.Player))
+            Score(fighter.Team == Team.Blue ? Team.Red : Team.Blue);
         Kill(ctx, fighter.HitBy, fighter);
     }
 
     private void Kill(ReducerContext ctx, int? by, Fighter victim)
     {
         AwaitRespawn(ctx, victim with { Deaths = victim.Deaths + 1 });
-        if (Fighters.Find(by ?? -1) is not { Team: not Team.Monsters } killer || Rounds.Find(0) is not { } round)
+        if (Fighters.Find(by ?? -1) is not { Team: not Team.Monsters } killer)
             return;
         if (victim.Team == Team.Monsters)
         {
@@ -193,8 +196,12 @@ public sealed partial class Skirmish
         }
 
         Fighters.Put(killer with { Kills = killer.Kills + 1 });
-        Rounds.Put(
-            killer.Team == Team.Blue ? round with { Blue = round.Blue + 1 } : round with { Red = round.Red + 1 }
-        );
+        Score(killer.Team);
+    }
+
+    private void Score(Team team)
+    {
+        var round = Rounds.Find(0)!;
+        Rounds.Put(team == Team.Blue ? round with { Blue = round.Blue + 1 } : round with { Red = round.Red + 1 });
     }
 }

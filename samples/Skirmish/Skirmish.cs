@@ -107,7 +107,8 @@ public sealed partial class Skirmish : Game
         long BoostUntilMs = 0,
         int? HitBy = null,
         long GrenadeAtMs = 0,
-        bool IsPressing = false
+        bool IsPressing = false,
+        bool HasJoinedLeaders = false
     );
 
     /// <summary>The kills that win a round. Default 20.</summary>
@@ -238,6 +239,9 @@ public sealed partial class Skirmish : Game
     {
         foreach (var member in People(ctx).Where(member => TeamOf(member.Seat) == winner))
         {
+            // Or a loser would rejoin on the other side.
+            if (Fighters.Find(member.Seat) is { HasJoinedLeaders: true })
+                continue;
             Careers.Put(new Career(member.Player, (Careers.Find(member.Player)?.Wins ?? 0) + 1));
             // Rooms with custom assets do not count, because those can be designed for easy kills.
             if (Fighters.Find(member.Seat)?.Kills >= KillsForVote && Rifle == Standard)
@@ -289,7 +293,9 @@ public sealed partial class Skirmish : Game
     private void Seat(ReducerContext ctx, int seat, PeerId player)
     {
         Members.Put(new Member(player, seat));
-        Spawn(ctx, new Fighter(seat, player, TeamOf(seat)));
+        var lead = Rounds.Find(0) is { } round ? round.Blue - round.Red : 0;
+        var isLeading = TeamOf(seat) == Team.Blue ? lead > 0 : lead < 0;
+        Spawn(ctx, new Fighter(seat, player, TeamOf(seat), HasJoinedLeaders: isLeading));
         if (IsPlaying)
             AwaitRespawn(ctx, Fighters.Find(seat)!);
     }
@@ -311,11 +317,11 @@ public sealed partial class Skirmish : Game
 
     private void Respawn(ReducerContext ctx, Fighter fighter)
     {
-        Spawn(ctx, fighter, Wounds.Find(fighter.Seat)?.Health);
+        Spawn(ctx, fighter, Wounds.Find(fighter.Seat));
         Wounds.Delete(fighter.Seat);
     }
 
-    private void Spawn(ReducerContext ctx, Fighter fighter, int? healthLeft = null)
+    private void Spawn(ReducerContext ctx, Fighter fighter, Wound? wound = null)
     {
         var isMonster = fighter.Team == Team.Monsters;
         ctx.Teleport(fighter.Player, SpawnPoint(fighter.Seat));
@@ -323,9 +329,9 @@ public sealed partial class Skirmish : Game
         Fighters.Put(
             fighter with
             {
-                Health = isMonster ? 60 : healthLeft ?? 100,
-                Ammo = 1,
-                ShieldUntilMs = isMonster || healthLeft is not null ? 0 : ctx.WorldTimeMs + ShieldMs,
+                Health = isMonster ? 60 : wound?.Health ?? 100,
+                Ammo = wound?.Ammo ?? 1,
+                ShieldUntilMs = isMonster || wound is not null ? 0 : ctx.WorldTimeMs + ShieldMs,
                 BoostUntilMs = 0,
                 HitBy = null,
                 GrenadeAtMs = ctx.WorldTimeMs + GrenadeReloadMs - RespawnMs,

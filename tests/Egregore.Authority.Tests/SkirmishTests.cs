@@ -164,7 +164,7 @@ public abstract class SkirmishTests(bool isReplicated)
         _world.AdvanceUntil(() => !_world.Rows<Fighter>().Any(one => one.Player == _bob.Id && one.Health > 0));
         _world.Advance(seconds: 0.3);
 
-        Assert.Equal((shots, shots), (Of(_ada).Kills, _ada.Sees<Round>(0)!.Blue));
+        Assert.Equal((shots, 1), (Of(_ada).Kills, _ada.Sees<Round>(0)!.Blue));
         Assert.Equal(shots, _ada.Events<Desertion>().Count);
         Assert.True(JournalReplay.Run(WorldDefinition.Of(NewGame("b.......r.")), _world.Journal("")).IsEqual);
     }
@@ -185,15 +185,17 @@ public abstract class SkirmishTests(bool isReplicated)
     }
 
     [Fact]
-    public void An_unhurt_player_who_rejoins_gets_no_new_shield()
+    public void An_unhurt_player_who_rejoins_concedes_a_point_and_gets_no_new_shield_or_rocket()
     {
         Duel("b...r");
+        Press(_bob, RocketButton, Right, seconds: 1);
 
         _bob.Leave();
         var again = _world.Add("Bob", "", null, _bob.Client.Key).WaitUntilJoined();
         _world.Advance(seconds: 3);
 
-        Assert.Equal((100, 0), (Of(again).Health, Of(again).ShieldUntilMs));
+        Assert.Equal((100, 0, 0), (Of(again).Health, Of(again).ShieldUntilMs, Of(again).Ammo));
+        Assert.Equal(1, _world.Rows<Round>()[0].Blue);
     }
 
     [Fact]

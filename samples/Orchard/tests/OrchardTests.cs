@@ -33,6 +33,22 @@ public sealed class OrchardTests
     }
 
     [Fact]
+    public void Leaving_heals_no_wounds()
+    {
+        var ada = _world.Join("Ada");
+        Walk([ada], SlimesLair);
+        var slime = Nearest(ada, Kind.Slime);
+        Walk([ada], ada.PositionOf(slime)!.Value);
+        ada.Call(Calls.Strike(slime));
+        _world.AdvanceUntil(() => ada.Sees<Fighter>(ada.Id)!.Health < 45);
+
+        ada.Leave();
+        _world.Advance(seconds: 0.1);
+
+        Assert.InRange(ada.Reload().Sees<Fighter>(ada.Id)!.Health, 1, 44);
+    }
+
+    [Fact]
     public void A_monster_pursues_its_attacker_through_a_crowd()
     {
         var heroes = Enumerable.Range(0, 20).Select(i => _world.Join($"Hero {i}")).ToArray();
