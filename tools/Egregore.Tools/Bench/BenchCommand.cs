@@ -20,6 +20,10 @@ internal sealed class BenchCommand : Command
         DefaultValueFactory = _ => 3,
     };
 
+    private readonly Option<bool> _check = new("--check")
+    {
+        Description = "Run a few minutes of benchmarks, and list what is a fifth worse than tools/bench/baseline.json",
+    };
     private readonly Option<bool> _quick = new("--quick")
     {
         Description = "cluster, net, play, world: a short run that only shows that the benchmark works",
@@ -45,6 +49,7 @@ internal sealed class BenchCommand : Command
         Add(_area);
         Add(_json);
         Add(_repeats);
+        Add(_check);
         Add(_quick);
         Add(_part);
         Add(_ratings);
@@ -68,6 +73,12 @@ internal sealed class BenchCommand : Command
                 RatingsFile = result.GetValue(_ratings),
                 FoldsDirectory = result.GetValue(_folds),
             };
+            if (result.GetValue(_check))
+            {
+                var baselines = Baseline.Read(context);
+                return await Baseline.CheckAsync(baselines, BenchRunner.All.Areas, context, Console.Out, cancel);
+            }
+
             return await BenchRunner.All.RunAsync(
                 result.GetValue(_area),
                 result.GetValue(_json),
