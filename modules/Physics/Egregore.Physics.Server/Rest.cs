@@ -5,7 +5,7 @@ namespace Egregore.Physics.Server;
 /// <summary>Decides when a body falls asleep, and notices when it leaves a pose on which others may lie.</summary>
 /// <remarks>
 /// Each task builds a new solver without warm contacts, so bodies in a pile jitter. The thresholds therefore grow with
-/// the time that a body has been awake.
+/// the time that a body has been awake. But a body that keeps leaving its support is travelling, and never sleeps.
 /// </remarks>
 /// <param name="Frames">The consecutive frames in which it has barely moved.</param>
 /// <param name="Age">The frames since the game last changed it.</param>
@@ -43,7 +43,7 @@ internal readonly record struct Rest(int Frames, int Age, BodyState? Support, Bo
         var support = Support ?? (!before.Awake || Age == 0 || IsNear(before, after, SupportDistance) ? before : null);
         return support is { } pose && !IsNear(pose, after, SupportDistance)
             ? new Rest(0, Age + 1, null, pose)
-            : new Rest(rests ? Frames + 1 : 0, Age + 1, support, null);
+            : new Rest(rests && support is not null ? Frames + 1 : 0, Age + 1, support, null);
     }
 
     /// <summary>Applies sleep, damping and the speed limit to the solver's result for a dynamic body.</summary>

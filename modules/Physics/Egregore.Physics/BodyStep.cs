@@ -45,6 +45,7 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
     // The indices of the scene's bodies, and what each stands for: a TrackedBody, a PeerId or a level's Solid.
     private readonly Dictionary<object, int> _indices = [];
     private readonly List<object> _sources = [];
+    private long _tick;
 
     /// <summary>Moves the bodies, and returns the calls of their contact methods.</summary>
     public List<ReducerCall> Run(ReducerContext ctx)
@@ -73,7 +74,8 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
 
         foreach (var player in _colliding is null || !(hasDynamic || index.SensorCount > 0) ? [] : ctx.Players())
             AddPlayer(player, ctx.State(player), bodies);
-        AddProbes(bodies, new MotionClock(motion.TickRateHz).TickAt(ctx.WorldTimeMs));
+        _tick = new MotionClock(motion.TickRateHz).TickAt(ctx.WorldTimeMs);
+        AddProbes(bodies);
         // The list grows, so that an impact passes through a whole row of bodies.
         for (var i = 0; i < _movers.Count; i++)
             AddReached(_movers[i], bodies);
@@ -205,10 +207,10 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
         mover.IsPushed = true;
     }
 
-    private void AddProbes(TrackedBody[] bodies, long tick)
+    private void AddProbes(TrackedBody[] bodies)
     {
         var period = Math.Max(1, ProbeMs * motion.TickRateHz / 1_000);
-        for (var i = (int)(tick % period); _around.Gravity > 0 && i < bodies.Length; i += period)
+        for (var i = (int)(_tick % period); _around.Gravity > 0 && i < bodies.Length; i += period)
         {
             if (bodies[i].IsDynamic)
                 AddMover(bodies[i], isWoken: false);
@@ -272,9 +274,9 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
             {
                 if (bodies[i].Solid is var solid && !solid.Bounds.Meets(mover.Bounds))
                     continue;
-                var isMover = Add(bodies[i], solid.Shape.Fixed(), solid.Mesh) < _movers.Count;
-                if (isMover && _around.Gravity > 0 && bodies[i].IsDynamic && solid.Shape.At.Y > mover.Bounds.Max.Y - Margin)
-                    _scene[mover.Index].Kind |= KernelBodyKinds.Stacked;
+                var at = Add(bodies[i], solid.Shape.Fixed(), solid.Mesh);
+                if (at < _movers.Count && _around.Gravity > 0 && bodies[i].IsDynamic)
+                    StackIfAbove(_movers[at], mover);
             }
 
             foreach (var (player, bounds) in _players)
@@ -313,6 +315,16 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
         bool IsMover(TrackedBody body) => _indices.GetValueOrDefault(body, int.MaxValue) < _movers.Count;
 
         int IndexOf(TrackedBody body) => Add(body, body.Solid.Shape.Fixed(), body.Solid.Mesh);
+    }
+
+    /// <summary>A stack gets more of the solver's iterations, and its bodies fall asleep together.</summary>
+    private void StackIfAbove(Mover upper, Mover lower)
+    {
+        if (_scene[upper.Index].At.Y <= lower.Tracked.Solid.Bounds.Max.Y)
+            return;
+        _scene[lower.Index].Kind |= KernelBodyKinds.Stacked;
+        if (!upper.Tracked.Body.IsAsleep && !lower.Tracked.Body.IsAsleep)
+            upper.RestTicks = lower.RestTicks = Math.Min(upper.RestTicks, lower.RestTicks);
     }
 
     /// <summary>Merges regions that overlap, so that no body catches on a seam between two boxes of blocks.</summary>
@@ -377,13 +389,12 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
         var restTicks =
             !isSlow ? 0
             : mover.IsPushed ? 1
-            : body.RestTicks + 1;
+            : mover.RestTicks + 1;
         var isAsleep = restTicks * _seconds * 1_000 > RestMs;
         var friction = _around is { IsFlat: true, Gravity: 0 } ? body.Friction : 0;
         var nextVelocity = isAsleep ? default : Slowed(velocity, body.Damping, friction);
         var nextSpin = isAsleep ? default : Slowed(spin, body.SpinDamping, 2 * friction / new Vec(body.Size).Length);
-        return body.With(body.At, result.Rotation, nextVelocity, nextSpin, isAsleep)
-            .WithCentre(centre) with
+        return body.With(body.At, result.Rotation, nextVelocity, nextSpin, isAsleep).WithCentre(centre) with
         {
             RestTicks = (byte)(isAsleep ? 0 : restTicks),
         };
@@ -392,10 +403,11 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
     private Position Slowed(Vec value, double damping, double friction)
     {
         value = new Vec(BodyRules.Slowed(value.ToFloats(), damping, friction, _seconds));
-        // Rounding to the nearest value would undo the damping of a slow body.
-        return damping == 0 ? value.ToPosition() : Position.FromRaw(Raw(value.X), Raw(value.Y), Raw(value.Z));
+        // Rounding the same way in each tick would add up to a force, so the threshold cycles through 16 values.
+        var dither = ((_tick * 7 % 16) + 0.5) / 16;
+        return Position.FromRaw(Raw(value.X), Raw(value.Y), Raw(value.Z));
 
-        static int Raw(double units) => DeterministicMath.ToInt(units * Position.RawPerUnit);
+        int Raw(double units) => Aabb.Floor((units * Position.RawPerUnit) + dither);
     }
 
     /// <summary>A body that has fallen for one tick is never slow.</summary>
@@ -417,5 +429,7 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
         public bool IsWoken { get; set; }
 
         public bool IsPushed { get; set; }
+
+        public int RestTicks { get; set; } = tracked.Body.RestTicks;
     }
 }
