@@ -118,6 +118,9 @@ public sealed class MotionTrack
         var stepMs = Math.Abs(offsetMs - _offsetMs) > SlewMsMax ? double.MaxValue : SlewRate * passedMs;
         _offsetMs += Math.Clamp(offsetMs - _offsetMs, -stepMs, stepMs);
         var tick = (nowMs + _offsetMs) * _motion.TickRateHz / 1_000;
+        // Extrapolating one player of a rollback room would draw it inside the others.
+        if (_simulation.Db.Definition.IsRollback)
+            tick = Math.Min(tick, _baseTick);
 
         // The error to smooth is the difference between the last frame and what it should have shown.
         if (_drawn is { } drawn && passedMs < SlewMsMax && _teleportTick == 0)
@@ -129,6 +132,13 @@ public sealed class MotionTrack
         _drawn = (position, tick, nowMs);
         if (tick >= _teleportTick)
             _teleportTick = 0;
+        if (_simulation.Db.Definition.IsRollback)
+        {
+            // Fields that are not smoothed show the newest tick, as those of rows and of the local player do.
+            _base.CopyTo(_shown, 0);
+            _motion.Interpolate(StateAt(_baseTick - 1), Math.Max(0, tick + 1 - _baseTick), _shown);
+        }
+
         state = _shown;
         return position + _error;
     }
