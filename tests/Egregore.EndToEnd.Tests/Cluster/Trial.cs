@@ -47,6 +47,10 @@ internal sealed class Trial : IAsyncDisposable
                 .Select(i => Node.StartAsync(postgres.Database, i < upgraded ? NextGame : Game))
         );
         var trial = new Trial(postgres, output, nodes);
+        // Worlds that start together spread only roughly, and the nodes even that out just once, at the age of 10 s.
+        using var http = new HttpClient { BaseAddress = nodes[0].Address };
+        foreach (var world in worlds)
+            await http.GetStringAsync($"/where/{world}");
         for (var i = 0; i < playersPerWorld; i++)
         {
             trial.Players.AddRange(
