@@ -39,7 +39,7 @@ internal static class Recast
         var corners = faces.SelectMany(face => Shape.CrossOf(face).Y < 0 ? Enumerable.Reverse(face) : face).ToArray();
         IEnumerable<Vector3> bounds = level.Bounds is [] ? corners : level.Bounds;
         var (min, max) = (bounds.Aggregate(Vector3.Min) - Vector3.UnitY, bounds.Aggregate(Vector3.Max) + Vector3.UnitY);
-        var cell = Math.Max(radius / 4, MathF.Sqrt((max.X - min.X) * (max.Z - min.Z) / CellsMax));
+        var cell = Math.Max(radius / 8, MathF.Sqrt((max.X - min.X) * (max.Z - min.Z) / CellsMax));
         var (columns, rows, count) = (
             (int)((max.X - min.X) / cell) + 1,
             (int)((max.Z - min.Z) / cell) + 1,
@@ -82,8 +82,8 @@ internal static class Recast
         Step("Recast_filterLedgeSpans_4", height, 2 * climb, field);
         Step("Recast_filterWalkableLowHeightSpans_3", height, field);
         Step("Recast_buildCompactHeightfield_5", height, climb, field, compact);
-        // A wall already takes each cell that it touches.
-        Step("Recast_erodeWalkableArea_3", Math.Max(1, (int)Math.Round(radius / cell) - 1), compact);
+        // With any less, paths would lead through gaps that are narrower than a character.
+        Step("Recast_erodeWalkableArea_3", Math.Max(1, (int)Math.Round(radius / cell)), compact);
         Step("Recast_buildDistanceField_2", compact);
         Step("Recast_buildRegions_5", compact, 0, 16, 400);
         Step("Recast_buildContours_6", compact, 1.1f, (int)(12 / cell), contours, 1);

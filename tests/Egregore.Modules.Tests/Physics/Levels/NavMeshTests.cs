@@ -108,6 +108,24 @@ public sealed class NavMeshTests
         Assert.InRange(world.PositionOf(npc)!.Value.DistanceTo(top), 0, 0.7);
     }
 
+    [Theory]
+    [InlineData(1, 0, true)]
+    [InlineData(1, 0.03f, true)]
+    [InlineData(0.78f, 0, false)]
+    [InlineData(0.78f, 0.03f, false)]
+    public void A_path_leads_through_a_doorway_only_if_a_character_fits(float width, float offset, bool fits)
+    {
+        var file = new Gltf();
+        file.Node("Ground", [0, -0.5f, 0], [8, 1, 8]);
+        foreach (var side in (int[])[-1, 1])
+            file.Node("Wall", [offset + (side * (2 + (width / 2))), 1.5f, 0], [4, 3, 0.4f]);
+        List<Position> path = [];
+
+        Bake(file).Level!.NavMesh.FindPath(Position.At(0, 0, -3), Position.At(0, 0, 3), path);
+
+        Assert.Equal(fits, path[^1].Z > 0);
+    }
+
     [Fact]
     public void No_path_leads_up_a_step_that_is_too_high()
     {
@@ -337,7 +355,7 @@ public sealed class NavMeshTests
         return (level, log.ToString());
     }
 
-    internal static TestWorld Start(Character character, Netcode netcode = Netcode.Replicated)
+    private static TestWorld Start(Character character, Netcode netcode = Netcode.Replicated)
     {
         var world = new TestWorld(() => new Couriers { Character = character, Code = netcode });
         world.Join("Ada");
