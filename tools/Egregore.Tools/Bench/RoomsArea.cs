@@ -7,8 +7,8 @@ namespace Egregore.Bench;
 /// <summary>
 /// <c>rooms.cpu</c> and <c>rooms.memory</c>: one process's cost for 100 rooms of 8 players who walk at 20 Hz and see
 /// each other, compared with Colyseus with the same rows. The two alternate in the same run, and the clients run in a
-/// separate process. Both servers send each client 20 messages per second. A busy machine skips some, so CPU time is
-/// scaled to the full rate.
+/// separate process. <c>rooms.cpu</c> is scaled to 20 messages a second for each client, since a busy Colyseus skips
+/// some. Ours runs every tick, but sends only what clients cannot predict, so <c>rooms.cpu_used</c> is not scaled.
 /// </summary>
 public sealed class RoomsArea : IBenchArea
 {
@@ -23,7 +23,10 @@ public sealed class RoomsArea : IBenchArea
 
     private sealed record ClientsLine(int Live, double Neighbours, double MessagesInPerSecond);
 
-    private sealed record Window(double Cpu, double Megabytes, double Messages, double Others);
+    private sealed record Window(double UsedCpu, double Megabytes, double Messages, double Others)
+    {
+        public double Cpu => UsedCpu * Players * RateHz / Messages;
+    }
 
     /// <inheritdoc/>
     public string Name => "rooms";
@@ -52,6 +55,14 @@ public sealed class RoomsArea : IBenchArea
             peer,
             Figure.Of(theirs.Select(window => window.Cpu)),
             note
+        );
+        yield return Measure.LessIsBetter(
+            "rooms.cpu_used",
+            "CPU s/s",
+            Figure.Of(ours.Select(window => window.UsedCpu)),
+            peer,
+            Figure.Of(theirs.Select(window => window.UsedCpu)),
+            "the same without scaling to 20 messages a second for each client"
         );
         yield return Measure.LessIsBetter(
             "rooms.memory",
@@ -146,7 +157,7 @@ public sealed class RoomsArea : IBenchArea
             var messages = lines.Average(line => line.MessagesInPerSecond);
             windows.Add(
                 new Window(
-                    (server.CpuSeconds() - cpu) / seconds * (Players * RateHz / messages),
+                    (server.CpuSeconds() - cpu) / seconds,
                     server.PrivateBytes() / 1e6,
                     messages,
                     lines.Average(line => line.Neighbours)
