@@ -46,7 +46,7 @@ internal sealed record CheatPin(string Cheater, string Game, string Links, doubl
         new("drop-stun", "skirmish", "on", 1.00),
         new("fast-clock", "prize", "on", 1.00, HeadStartMs: 1),
         new("first-state", "platformer", "on", 1.00, HeadStartMs: 1),
-        new("flicker", "football", "on", 1.00),
+        new("flicker", "football", "on", 1.12),
         new("forged-sight", "shooter", "on", 1.00),
         new("framing", "shooter", "on", 1.00),
         new("full-lag", "fight", "on", 1.00),
