@@ -361,7 +361,10 @@ public sealed class RollbackTests
         var track = ada.ClientCore.FindNeighbour(bob.Id)!.Track;
 
         for (var frame = 0; frame < 90; frame++, world.Advance(seconds: 1.0 / 60))
-            Assert.InRange(ada.Draws(bob)!.Value.X, 0, track.PositionAt(ada.ClientCore.Rollback!.Replica.Tick).X + 0.01);
+        {
+            var newest = track.PositionAt(ada.ClientCore.Rollback!.Replica.Tick);
+            Assert.InRange(ada.Draws(bob)!.Value.X, 0, newest.X + 0.01);
+        }
     }
 
     [Fact]
