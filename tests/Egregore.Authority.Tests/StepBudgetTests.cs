@@ -267,6 +267,19 @@ public sealed partial class StepBudgetTests
     }
 
     [Fact]
+    public void Steps_that_keep_overrunning_pause_only_their_own_player()
+    {
+        var world = new TestWorld<Swamp> { ExpectsExceptions = true };
+        var (mallory, bob) = (world.Join("Mallory"), world.Join("Bob"));
+        world.World(null).Transactor.Db.Meter.Clock = new FastClock();
+        mallory.Move((byte)Wading.Stuck);
+        bob.Move((byte)1);
+        world.Advance(seconds: 5);
+
+        Assert.InRange(bob.State<int>(), 80, 110);
+    }
+
+    [Fact]
     public void A_motion_that_cannot_spawn_a_player_refuses_that_player()
     {
         var isFull = false;

@@ -149,7 +149,7 @@ public abstract class Motion<
     /// <inheritdoc/>
     void IMotionRules.Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, in StepContext step, Span<byte> next)
     {
-        using var scope = BeginScope(step.Meter);
+        using var scope = BeginScope(step);
         MemoryMarshal.Write(next, Step(Read(state), MemoryMarshal.Read<TInput>(input), step));
         input[..InputSizeBytes].CopyTo(next[StateBytes..]);
     }
@@ -181,7 +181,7 @@ public abstract class Motion<
     /// <inheritdoc/>
     int? IMotion.GroundHeight(in StepContext step, int x, int z, int nearHeight)
     {
-        using var scope = BeginScope(step.Meter);
+        using var scope = BeginScope(step);
         return GroundHeight(step, x, z, nearHeight);
     }
 
@@ -229,9 +229,9 @@ public abstract class Motion<
 
     private static TState Read(ReadOnlySpan<byte> state) => MemoryMarshal.Read<TState>(state);
 
-    /// <summary>Only a world's meter has a clock, so only steps in a world are throttled.</summary>
-    private StepScope BeginScope(StepMeter? ofWorld = null) =>
-        _meter is null ? default : (ofWorld ?? _meter).BeginShort(_throttle);
+    /// <summary>Only a world's meter has a clock, so only steps in a world are throttled, for each player.</summary>
+    private StepScope BeginScope(in StepContext step = default) =>
+        _meter is null ? default : (step.Meter ?? _meter).BeginShort(step.Throttle ?? _throttle);
 
     private Position PositionOf(in TState state)
     {

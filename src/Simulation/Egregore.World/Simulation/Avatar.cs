@@ -64,6 +64,9 @@ internal sealed class Avatar(PeerId id, int stateBytes)
     /// <summary>On a server, the real time of its steps that has not been charged yet.</summary>
     public TimeSpan Work { get; set; }
 
+    /// <summary>Pauses its steps while they keep exceeding their budget.</summary>
+    public StepThrottle Throttle => field ??= new();
+
     /// <summary>In a rollback room: the number under which its inputs are recorded.</summary>
     public int? Slot { get; set; }
 }
