@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Egregore.Mesh;
+using Egregore.Modules;
 using Egregore.Peer.Tests.Support;
 using Egregore.Voxels;
 using Egregore.Wire;
@@ -425,8 +426,15 @@ public sealed class ClientCoreTests
         arena.Run(5_000);
         Assert.True(ada.ClientCore.Mesh.IsLinked(bob.Id, LinkKind.Direct), "no direct link");
         Assert.True(bob.ClientCore.Mesh.IsLinked(ada.Id, LinkKind.Direct), "no direct link");
+        ada.ClientCore.Modules.Add("any", new Forwarder());
+        bob.ClientCore.Modules.Add("any", new Forwarder());
         return (ada, bob);
     }
 
     private static byte[] ModuleMessage(byte body) => new ContentShare { Id = "any", Body = new[] { body } }.ToArray();
+
+    private sealed class Forwarder : ClientModule
+    {
+        public override bool Receive(PeerId from, ReadOnlySpan<byte> message, bool isDirect) => true;
+    }
 }

@@ -351,7 +351,8 @@ public sealed class MeshNode
             return false;
         if (!IsLinked(origin) && from.Introductions.TryTake(1, _host.NowMs))
             AddKnownPeer(origin, join.Name, new MeshPosition(join.X, join.Y, join.Z));
-        return true;
+        // Origins are free, so the link pays.
+        return from.ForwardedJoins.TryTake(1, _host.NowMs);
     }
 
     /// <summary>Counts a result, and bans a peer that has sent too many invalid envelopes.</summary>

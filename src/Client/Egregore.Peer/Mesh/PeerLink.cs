@@ -16,6 +16,7 @@ public sealed class PeerLink
 
     // What the peer can make this node send on its behalf. The burst holds a few of the largest messages.
     internal TokenBucket RoutedBytes = new(8 * 1024, 4 * LinkTable.EnvelopeBytesMax, 0);
+    internal TokenBucket ForwardedJoins = new(1, 64, 0);
 
     // What other peers can make this node forward. It stays below the peer's limit, so inputs still pass.
     internal TokenBucket ForwardedBytes = PerSecond(256 * 1024);

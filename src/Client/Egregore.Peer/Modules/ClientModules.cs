@@ -131,10 +131,10 @@ public sealed class ClientModules
     internal bool ReceiveGossip(PeerId origin, ReadOnlySpan<byte> message) =>
         Limiter.Admits(origin, _context.NowMs, message.Length) && ReceiveFromPeer(origin, message, isDirect: false);
 
-    /// <summary>Returns whether to forward the message. One for a module that does not run here is forwarded.</summary>
+    /// <summary>Returns whether to forward the message. Only a module that runs here can vouch for it.</summary>
     internal bool ReceiveFromPeer(PeerId from, ReadOnlySpan<byte> message, bool isDirect) =>
         ContentShareView.TryRead(message, out var share) == VerifyError.None
-        && (Find(share.IdUtf8)?.Receive(from, share.Body, isDirect) ?? true);
+        && (Find(share.IdUtf8)?.Receive(from, share.Body, isDirect) ?? false);
 
     internal void ReceiveRouted(PeerId from, ReadOnlySpan<byte> message)
     {

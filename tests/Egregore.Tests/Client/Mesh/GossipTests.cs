@@ -210,6 +210,22 @@ public sealed class GossipTests
     }
 
     [Fact]
+    public void Joins_are_charged_to_the_link_that_brings_them()
+    {
+        var line = _mesh.Line(3);
+        var copies = 0;
+        _mesh.Deliver();
+        _mesh.Arriving = (receiver, _) => copies += receiver == line[2] ? 1 : 0;
+        for (var i = 0; i < 200; i++)
+        {
+            line[0].Node.Publish(GossipTopic.Join, Heartbeats.Introduction(line[0].Id, "Mallory", default));
+            _mesh.Deliver();
+        }
+
+        Assert.InRange(copies, 60, 66);
+    }
+
+    [Fact]
     public void What_the_host_refuses_is_not_forwarded()
     {
         var line = _mesh.Line(3);
