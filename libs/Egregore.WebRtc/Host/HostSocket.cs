@@ -22,6 +22,7 @@ internal sealed class HostSocket : IIceLink, IDisposable
     public const int DatagramBytesMax = 2048;
 
     private const int BufferBytes = 4 << 20;
+    private const int RetryMs = 100;
 
     // SIO_UDP_CONNRESET: on Windows, an ICMP error from one peer would otherwise fail the next receive.
     private const int UdpConnReset = -1744830452;
@@ -126,7 +127,13 @@ internal sealed class HostSocket : IIceLink, IDisposable
             {
                 continue;
             }
-            catch (Exception e) when (e is SocketException or ObjectDisposedException)
+            catch (SocketException)
+            {
+                // The network may come back. If the socket was closed, the next call says so.
+                Thread.Sleep(RetryMs);
+                continue;
+            }
+            catch (ObjectDisposedException)
             {
                 return;
             }

@@ -111,6 +111,20 @@ public sealed class RollbackTests
     }
 
     [Fact]
+    public void The_log_says_when_a_stored_match_cannot_go_on()
+    {
+        var factor = 31;
+        var world = Rink.Start(() => new Rink { Factor = factor });
+        world.Join("Ada").Move(new TopDownInput(20, 0));
+        world.Advance(seconds: 3);
+
+        factor = 37;
+        world.Restart();
+
+        Assert.Contains(world.Log, line => line.Contains("the rules have changed", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_killed_server_continues_from_the_last_stored_tick()
     {
         var world = Rink.Start();

@@ -67,7 +67,7 @@ internal sealed class RollbackHost
     /// <summary>Continues the stored match. Its players find their avatars when they return.</summary>
     public void Recover(IMotion motion, long nowMs)
     {
-        foreach (var avatar in _journal.Recover()?.All ?? [])
+        foreach (var avatar in _journal.Recover(_world.Log.MatchLost)?.All ?? [])
         {
             if (avatar.IsBot)
                 _recoveredBots[avatar.Id] = avatar;

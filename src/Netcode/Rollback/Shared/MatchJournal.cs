@@ -89,12 +89,15 @@ internal sealed class MatchJournal(Transactor transactor, TickRecorder recorder,
     /// Replaces the public rows that are not durable with those of the stored match, and returns its avatars. Returns
     /// null, and changes nothing, if there is no match or these rules do not reproduce it.
     /// </summary>
-    public Avatars? Recover()
+    /// <param name="onLost">Gets the reason why a stored match cannot go on.</param>
+    public Avatars? Recover(Action<string> onLost)
     {
         MatchPart[] parts = [.. _parts.Rows];
         var replica = new Replica(new Database(transactor.Definition), default);
-        if (parts.Length == 0 || parts[^1].Rules != _rules)
+        if (parts.Length == 0)
             return null;
+        if (parts[^1].Rules != _rules)
+            return Lost("it is from another version of the game");
         var start = FindStart(parts, seconds: 0);
         replica.Load(parts[start].Keyframe.Span);
         foreach (var part in parts.AsSpan(start + 1))
@@ -104,7 +107,7 @@ internal sealed class MatchJournal(Transactor transactor, TickRecorder recorder,
         }
 
         if (replica.State != ReplicaState.Synchronized)
-            return null;
+            return Lost("the rules have changed, or are not deterministic");
         var state = new PublicState(replica.Simulation);
         state.ApplyRows(parts[^1].Rows.Span);
         transactor.Write(() =>
@@ -120,6 +123,12 @@ internal sealed class MatchJournal(Transactor transactor, TickRecorder recorder,
             }
         });
         return replica.Simulation.Avatars;
+
+        Avatars? Lost(string reason)
+        {
+            onLost(reason);
+            return null;
+        }
     }
 
     /// <summary>

@@ -83,6 +83,9 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
     [LoggerMessage(LogLevel.Warning, "player {Player} ({Name}) is throttled: {Reason}")]
     private partial void LogThrottled(PeerId player, string name, string reason);
 
+    [LoggerMessage(LogLevel.Warning, "the stored match starts again from its durable rows: {Reason}")]
+    public partial void MatchLost(string reason);
+
     public void TickUsedSecret(string secret, long nowMs)
     {
         if (IsDue(nameof(TickUsedSecret), nowMs))

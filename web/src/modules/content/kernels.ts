@@ -39,6 +39,7 @@ export class InstalledKernels {
     const compiled = await Promise.allSettled(
       stored.map(async (kernel) => ({ ...kernel, module: await compile(kernel.bytes) })),
     );
+    for (const one of compiled) if (one.status === 'rejected') console.warn('A stored mod does not load.', one.reason);
     this.all = compiled.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
   }
 

@@ -76,7 +76,7 @@ export class Link {
   /** Without a track, no audio packet leaves. */
   send(track: MediaStreamTrack | null): void {
     const [sender] = this.#connection.getSenders();
-    if (sender && track !== this.#track) sender.replaceTrack((this.#track = track)).catch(() => {});
+    if (sender && track !== this.#track) sender.replaceTrack((this.#track = track)).catch(console.warn);
   }
 
   /** Sets the volume, 0 to 1, and the side, from -1 (left) to 1. Returns whether the player hears speech. */
