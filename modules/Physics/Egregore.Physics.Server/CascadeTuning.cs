@@ -10,6 +10,8 @@ internal sealed record CascadeTuning(bool IsFlat = false, float Gravity = 20, fl
     /// <summary>The time that one frame covers.</summary>
     public int FrameMs => IsFlat ? 50 : 100;
 
+    public double FrameSeconds => FrameMs / 1_000.0;
+
     /// <summary>The solver's steps in a frame without fast bodies.</summary>
     public int StepsPerFrame => IsFlat ? 3 : 6;
 
@@ -18,12 +20,6 @@ internal sealed record CascadeTuning(bool IsFlat = false, float Gravity = 20, fl
 
     /// <summary>The time from a frame's submission to its commit after late results.</summary>
     public int LateFrameMs => IsFlat ? 75 : 150;
-
-    /// <summary>
-    /// How far a resting body may move in a frame along each axis, in units. It shrinks in weak gravity, where a body
-    /// at the top of its arc would otherwise sleep in the air.
-    /// </summary>
-    public float RestDistance => (IsFlat ? 0.008f : 0.015f) * (Gravity is > 0 and < 20 ? Gravity / 20 : 1);
 
     /// <summary>The speed that an impact must add to move a sleeping body, in units a second.</summary>
     public float WakeSpeed => IsFlat ? 0.3f : 1;

@@ -13,8 +13,6 @@ namespace Egregore.Physics.Server;
 /// <param name="Vacated">That pose, in the frame in which it has left it.</param>
 internal readonly record struct Rest(int Frames, int Age, BodyState? Support, BodyState? Vacated)
 {
-    private const int FramesToSleep = 6;
-
     // The thresholds double after this many frames, and triple after twice as many.
     private const float SettleFrames = 20;
 
@@ -37,9 +35,13 @@ internal readonly record struct Rest(int Frames, int Age, BodyState? Support, Bo
     /// <summary>Returns the rest state after a frame.</summary>
     public Rest After(in BodyState before, in BodyState after, CascadeTuning tuning)
     {
-        var speed = RestSpeed * Tolerance;
+        // The change of its pose counts, since a velocity at the end of a frame is mostly jitter.
+        var seconds = tuning.FrameSeconds * Tolerance;
+        var angle = 2 * (after.Rotation * Quaternion.Conjugate(before.Rotation)).AsVector4().AsVector3().Length();
         var rests =
-            IsNear(before, after, Distance(tuning)) && after.Velocity.LengthSquared() < speed * speed && !Turns(after);
+            BodyRules.Rests(Travel(before, after) / seconds / BodyState.BlockUnits, angle / seconds, tuning.Gravity)
+            && after.Velocity.Length() < RestSpeed * Tolerance
+            && !Turns(after);
         var support = Support ?? (!before.Awake || Age == 0 || IsNear(before, after, SupportDistance) ? before : null);
         return support is { } pose && !IsNear(pose, after, SupportDistance)
             ? new Rest(0, Age + 1, null, pose)
@@ -61,11 +63,11 @@ internal readonly record struct Rest(int Frames, int Age, BodyState? Support, Bo
             && (tuning.Gravity > 0 || solved.Velocity.Length() < SlowSpeed);
         if (!before.Awake && !mustWake && hasOnlyJittered)
             return before;
-        if (After(before, solved, tuning).Frames >= FramesToSleep)
+        if (BodyRules.FallsAsleep(After(before, solved, tuning).Frames, tuning.FrameSeconds))
             return solved.Asleep();
         var velocity = BodyRecord.ClampLength(solved.Velocity, tuning.SpeedMax);
         var friction = tuning is { IsFlat: true, Gravity: 0 } ? before.Friction : 0;
-        var seconds = tuning.FrameMs / 1_000.0;
+        var seconds = tuning.FrameSeconds;
         return solved with
         {
             Awake = true,
@@ -76,8 +78,11 @@ internal readonly record struct Rest(int Frames, int Age, BodyState? Support, Bo
 
     private static bool Turns(in BodyState body) => body.HasTag && body.Spin.Length() > SlowSpeed;
 
-    private static bool IsNear(in BodyState a, in BodyState b, int distance) =>
-        Math.Abs(a.X - b.X) <= distance && Math.Abs(a.Y - b.Y) <= distance && Math.Abs(a.Z - b.Z) <= distance;
+    private static bool IsNear(in BodyState a, in BodyState b, int distance) => Travel(a, b) <= distance;
 
-    private int Distance(CascadeTuning tuning) => (int)(tuning.RestDistance * BodyState.BlockUnits * Tolerance);
+    private static int Travel(in BodyState a, in BodyState b) =>
+        Math.Max(Math.Abs(a.X - b.X), Math.Max(Math.Abs(a.Y - b.Y), Math.Abs(a.Z - b.Z)));
+
+    private int Distance(CascadeTuning tuning) =>
+        (int)(BodyRules.RestSpeed(tuning.Gravity) * tuning.FrameSeconds * BodyState.BlockUnits * Tolerance);
 }

@@ -13,6 +13,25 @@ public static class BodyRules
     // The gravity that presses bodies onto the floor of a top-down game.
     private const double FloorGravity = 10;
 
+    // A body falls asleep when it has been slower than this for so long. In units and radians a second.
+    private const double RestSpeedMax = 0.15;
+    private const double RestSpinMax = 0.3;
+    private const double RestSeconds = 0.4;
+
+    // In weaker gravity the rest speed shrinks, or a body would fall asleep at the top of its arc.
+    private const double UsualGravity = 20;
+
+    /// <summary>The speed below which a body rests, in units a second.</summary>
+    public static double RestSpeed(double gravity) =>
+        RestSpeedMax * (gravity is > 0 and < UsualGravity ? gravity / UsualGravity : 1);
+
+    /// <summary>Whether a body rests at a speed and a spin, in units and radians a second.</summary>
+    public static bool Rests(double speed, double spin, double gravity) =>
+        speed < RestSpeed(gravity) && spin < RestSpinMax;
+
+    /// <summary>Whether a body that has rested for some steps of this length falls asleep.</summary>
+    public static bool FallsAsleep(int steps, double seconds) => steps * seconds > RestSeconds;
+
     /// <summary>The speed at which a player pushes a body; 0 if that is too heavy.</summary>
     public static double PushSpeed(double playerSpeed, double mass) =>
         playerSpeed / (1 + mass) is var speed and >= PushSpeedMin ? speed : 0;

@@ -13,11 +13,6 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
     private const int SolverRateHz = 60;
     private const int ImpactsMax = 256;
 
-    // A body sleeps when it has been slower than this for so long. In units and radians a second.
-    private const double RestSpeed = 0.15;
-    private const double RestSpin = 0.3;
-    private const int RestMs = 400;
-
     // Nothing records what a sleeping body lies on, so each one is simulated this often, and wakes if it falls.
     private const int ProbeMs = 200;
 
@@ -385,12 +380,12 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
         if (body.IsAsleep && isSlow && !mover.IsPushed)
             return null;
         // The solver separates bodies that overlap without giving them a velocity.
-        isSlow &= (centre - body.Centre).Length < RestSpeed * _seconds;
+        isSlow &= IsSlow((centre - body.Centre).Length / _seconds, spin: 0);
         var restTicks =
             !isSlow ? 0
             : mover.IsPushed ? 1
             : mover.RestTicks + 1;
-        var isAsleep = restTicks * _seconds * 1_000 > RestMs;
+        var isAsleep = BodyRules.FallsAsleep(restTicks, _seconds);
         var friction = _around is { IsFlat: true, Gravity: 0 } ? body.Friction : 0;
         var nextVelocity = isAsleep ? default : Slowed(velocity, body.Damping, friction);
         var nextSpin = isAsleep ? default : Slowed(spin, body.SpinDamping, 2 * friction / new Vec(body.Size).Length);
@@ -412,8 +407,8 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
 
     /// <summary>A body that has fallen for one tick is never slow.</summary>
     private bool IsSlow(double speed, double spin) =>
-        spin < RestSpin
-        && speed < (_around.Gravity > 0 ? Math.Min(RestSpeed, _around.Gravity * _seconds / 2) : RestSpeed);
+        BodyRules.Rests(speed, spin, _around.Gravity)
+        && (_around.Gravity == 0 || speed < _around.Gravity * _seconds / 2);
 
     /// <summary>A body that may move in this tick. These are the scene's first bodies.</summary>
     private sealed class Mover(TrackedBody tracked, int index)
