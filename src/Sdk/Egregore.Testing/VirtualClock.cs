@@ -116,6 +116,8 @@ internal sealed class VirtualScheduler(VirtualClock clock, double delayMs) : ISc
         private bool _hasJoined;
         private bool _hasLeft;
 
+        public int Price { get; set; } = 1;
+
         public void Join()
         {
             _hasJoined = true;

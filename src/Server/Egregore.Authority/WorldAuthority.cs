@@ -293,7 +293,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     public void Dispose() => Loop.Dispose();
 
     /// <summary>Runs the ticks that are due, except those whose inputs may still be in the queue.</summary>
-    public void RunTicks(long nowMs) => Motion?.Ticks.RunUntil(Math.Min(nowMs, _queue.OldestMs ?? nowMs), IsSlow);
+    public void RunTicks(long nowMs) => Motion?.Ticks.RunUntil(Math.Min(nowMs, _queue.OldestMs ?? nowMs), IsSlow, _pace is { IsOneOfMany: true } ? _time : null);
 
     public void StorePositions()
     {
@@ -371,6 +371,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         _relays.Tick(Log.Logger, nowMs);
         Zone?.Measure(Loop.TakeLoadPercent(), nowMs);
         _pace?.Update(Loop.TakeLoadPercent(), nowMs);
+        Loop.SetPrice(_pace?.Price ?? 1);
         Refresh();
     }
 

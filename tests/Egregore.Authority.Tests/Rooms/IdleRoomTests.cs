@@ -92,13 +92,13 @@ public sealed partial class IdleRoomTests
     }
 
     [Fact]
-    public void A_saturated_thread_slows_the_rooms_of_an_address_with_many_connections()
+    public void A_saturated_thread_slows_the_rooms_of_an_address_with_many_of_them()
     {
         _world = new TestWorld(() => new Mill { Idle = null });
         var (ada, eve) = (_world.Join("Ada", "home"), _world.Join("Eve", Room));
         var sockets = _world.Server!.Services.Slots;
         sockets.Take(_world.World("home").Sessions.Find(ada.Id)!.Address);
-        for (var i = 0; i < 100; i++)
+        for (var i = 0; i < 5; i++)
             sockets.Take(_world.World(Room).Sessions.Find(eve.Id)!.Address);
         AssertRuns(FullRuns);
 

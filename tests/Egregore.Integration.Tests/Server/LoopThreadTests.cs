@@ -6,6 +6,33 @@ namespace Egregore.Server.Tests;
 public sealed class LoopThreadTests
 {
     [Fact]
+    public async Task A_loop_does_not_queue_behind_the_many_loops_of_another_address()
+    {
+        const int Rooms = 30;
+        var (iterations, ranAfter) = (
+            0,
+            new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously)
+        );
+        using var thread = new LoopThread("test");
+        var bystander = thread.Add(() => ranAfter.TrySetResult(iterations), () => Timeout.Infinite);
+        for (var i = 0; i < Rooms; i++)
+        {
+            var room = thread.Add(Work, () => 0);
+            room.Price = Rooms;
+            room.Join();
+        }
+
+        Assert.Equal(100, await ranAfter.Task.WaitAsync(TimeSpan.FromSeconds(60)));
+
+        void Work()
+        {
+            Thread.Sleep(2);
+            if (++iterations == 100)
+                bystander.Join();
+        }
+    }
+
+    [Fact]
     public void A_loop_with_long_iterations_gets_fewer_of_them()
     {
         var (heavy, light) = (0, 0);

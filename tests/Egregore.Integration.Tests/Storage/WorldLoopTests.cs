@@ -231,6 +231,8 @@ public sealed class WorldLoopTests
     {
         public Action RunIteration { get; private set; } = null!;
 
+        public int Price { get; set; }
+
         public IScheduledLoop Add(Action iteration, Func<int> waitMs)
         {
             RunIteration = iteration;

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Egregore.Authority.Loop;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Wire;
@@ -201,7 +202,8 @@ internal sealed class TickRunner
     /// <summary>Runs the ticks that are due at a time.</summary>
     /// <param name="untilMs">Everything that arrived before it has been received.</param>
     /// <param name="isSlow">Whether game loops run in the newest of these ticks only.</param>
-    public void RunUntil(long untilMs, bool isSlow)
+    /// <param name="turnClock">If not null, ticks beyond a short turn on this clock wait for the next call.</param>
+    public void RunUntil(long untilMs, bool isSlow, TimeProvider? turnClock = null)
     {
         var due = _clock.TickAt(untilMs);
         var runs = HasTicks && Rollback?.AwaitsPlayers(untilMs) != true;
@@ -211,8 +213,11 @@ internal sealed class TickRunner
 
         // Reducers also run between ticks.
         CollectChanges(hasStepped: false);
+        var started = turnClock?.GetTimestamp() ?? 0;
         while (_simulation.Tick < due)
         {
+            if (turnClock?.GetElapsedTime(started).TotalMilliseconds >= WorldLoop.TurnMs)
+                due = _simulation.Tick + 1;
             _world.Transactor.Scheduler.SkipsLoops = isSlow && _simulation.Tick + 1 < due;
             if (Rollback is not null)
                 Rollback.Recorder.Step();

@@ -13,9 +13,6 @@ namespace Egregore.Authority.Loop;
 /// </summary>
 internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, AddressBudgets budgets, TimeProvider time)
 {
-    /// <summary>After this much time on commands, the loop ticks, and other worlds on its thread run.</summary>
-    private const double CommandsMsMax = 2.5 * AddressBudgets.CommandMsMax;
-
     private readonly Transactor _transactor = world.Transactor;
     private long _receivedMs;
 
@@ -35,7 +32,7 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
             }
 
             totalMs += ChargeLoopTime(command.Connection.Address, started);
-            if (totalMs >= CommandsMsMax && !world.Loop.IsFinishing)
+            if (totalMs >= WorldLoop.TurnMs && !world.Loop.IsFinishing)
             {
                 world.Loop.Wake();
                 return;

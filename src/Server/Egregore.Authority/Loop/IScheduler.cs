@@ -12,6 +12,9 @@ internal interface IScheduler
 /// <summary>One loop of an <see cref="IScheduler"/>.</summary>
 internal interface IScheduledLoop
 {
+    /// <summary>How many times its work counts when loops compete; at first 1. Set it within an iteration.</summary>
+    int Price { get; set; }
+
     /// <summary>Starts the loop. The first iteration follows soon.</summary>
     void Join();
 

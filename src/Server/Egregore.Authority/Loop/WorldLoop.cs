@@ -17,6 +17,9 @@ internal sealed class WorldLoop : IDisposable
     /// <summary>The message for players. The failure itself may name files, and is for the log.</summary>
     internal const string CannotStore = "the server cannot store changes at the moment";
 
+    /// <summary>After this much time on a backlog, a loop lets the other worlds on its thread run.</summary>
+    internal const double TurnMs = 4;
+
     private readonly Transactor _transactor;
     private readonly ILoopWork _work;
     private readonly WorldLoopOptions _options;
@@ -78,6 +81,9 @@ internal sealed class WorldLoop : IDisposable
 
     /// <summary>As <see cref="IScheduledLoop.TakeLoadPercent"/>. The world's thread only.</summary>
     internal int TakeLoadPercent() => _loop.TakeLoadPercent();
+
+    /// <summary>Sets <see cref="IScheduledLoop.Price"/>. The world's thread only.</summary>
+    internal void SetPrice(int price) => _loop.Price = price;
 
     /// <summary>
     /// When the current iteration began, milliseconds since the Unix epoch; 0 between iterations. Any thread.

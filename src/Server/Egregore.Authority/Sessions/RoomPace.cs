@@ -5,7 +5,7 @@ namespace Egregore.Authority.Sessions;
 
 /// <summary>
 /// Decides when a room runs its game only once a second: while nobody plays in it, and while its thread is saturated
-/// and all its clients come from addresses with many connections. The second rule is for clients that fake activity.
+/// and all its clients come from addresses with many rooms. The second rule is for clients that fake activity.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
 /// <param name="idleSeconds">The game's <see cref="Game.RoomIdleSeconds"/>.</param>
@@ -25,13 +25,22 @@ internal sealed class RoomPace(
     private const int UnconnectedIdleMs = 5_000;
 
     private const int SaturatedPercent = 90;
-    private const int ManyConnections = 32;
+    private const int ManyRooms = 5;
     private const int ShedMs = 10_000;
 
     private long _activeMs;
     private long _shedUntilMs;
 
     public bool IsSlow { get; private set; }
+
+    /// <summary>
+    /// The fewest rooms that one of its clients' addresses has, estimated from their connections. Its time counts that
+    /// many times, so all rooms of an address together get the share of one.
+    /// </summary>
+    public int Price { get; private set; } = 1;
+
+    /// <summary>Whether it has no clients, or only ones whose addresses have many rooms.</summary>
+    public bool IsOneOfMany => Price >= ManyRooms;
 
     /// <summary>
     /// Records activity: the room has started, a client has acted, or the server has called a reducer.
@@ -41,7 +50,8 @@ internal sealed class RoomPace(
     /// <summary>Call it once a second, with the load of the room's thread.</summary>
     public void Update(int loadPercent, long nowMs)
     {
-        if (loadPercent >= SaturatedPercent && options.ConnectionsPerAddressMax == 0 && StarvesOtherAddresses())
+        Price = CountRooms();
+        if (loadPercent >= SaturatedPercent && options.ConnectionsPerAddressMax == 0 && IsOneOfMany)
             _shedUntilMs = nowMs + ShedMs;
         var isWatched = Array.Exists(sessions.All, static session => session.Connection is not null);
         var isIdle =
@@ -57,10 +67,18 @@ internal sealed class RoomPace(
             session.Send(Kind.Announcement, notice);
     }
 
-    // If one address has the server to itself, slowing its rooms helps nobody.
-    private bool StarvesOtherAddresses() =>
-        sessions.All.All(session =>
-            session.Connection is not { } connection
-            || (sockets.CountOf(connection.Address) is > ManyConnections and var own && own < sockets.Count)
-        );
+    private int CountRooms()
+    {
+        var sites = sessions
+            .All.Select(session => session.Connection?.Address)
+            .OfType<string>()
+            .GroupBy(AddressPrefix.SiteOf);
+        return sites.Select(RoomsOf).DefaultIfEmpty(Math.Max(Price, ManyRooms)).Min();
+
+        // If one address has the server to itself, slowing its rooms helps nobody.
+        int RoomsOf(IEnumerable<string> connections) =>
+            sockets.CountOf(connections.First()) is var own && own < sockets.Count
+                ? Math.Max(1, own / connections.Count())
+                : 1;
+    }
 }

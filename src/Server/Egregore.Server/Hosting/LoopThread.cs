@@ -7,16 +7,18 @@ namespace Egregore.Server.Hosting;
 /// Runs many loops on one thread. A loop gets an iteration when it is woken or due. A long iteration delays the others.
 /// </summary>
 /// <remarks>
-/// Loops that are due get equal shares of the thread's time, as in Linux's Completely Fair Scheduler: one that has used
-/// more than the others skips rounds until they have caught up, or are no longer due.
+/// This is weighted fair queueing (Demers, Keshav and Shenker, 1989). Each loop has a virtual time, which grows with
+/// its work times its <see cref="IScheduledLoop.Price"/>. Of the loops that are due, the one that would finish a slice
+/// soonest in virtual time runs first. So a room does not queue behind the many rooms of another address.
 /// </remarks>
 internal sealed class LoopThread : IScheduler, IDisposable
 {
-    // How far a loop may be ahead of the others before it skips a round.
-    private static readonly TimeSpan s_slice = TimeSpan.FromMilliseconds(5);
+    // After this much work, the thread looks again which loops are due.
+    private static readonly TimeSpan s_slice = TimeSpan.FromMilliseconds(1);
 
     private readonly object _gate = new();
     private readonly Thread _thread;
+    private readonly List<HostedLoop> _due = [];
     private volatile HostedLoop[] _loops = [];
     private bool _woken;
     private bool _stop;
@@ -74,19 +76,24 @@ internal sealed class LoopThread : IScheduler, IDisposable
 
     private void RunRound()
     {
-        var (loops, least) = (_loops, TimeSpan.MaxValue);
-        foreach (var loop in loops)
+        var least = TimeSpan.MaxValue;
+        foreach (var loop in _loops)
         {
-            if (loop.Used < least && loop.WaitMs() == 0)
-                least = loop.Used;
+            if (loop.WaitMs() != 0)
+                continue;
+            loop.Used = loop.Used > _floor ? loop.Used : _floor;
+            least = loop.Used < least ? loop.Used : least;
+            _due.Add(loop);
         }
-        if (least != TimeSpan.MaxValue && least > _floor)
-            _floor = least;
-        foreach (var loop in loops)
-        {
-            if (loop.Used <= _floor + s_slice)
-                loop.Iterate();
-        }
+
+        if (_due.Count == 0)
+            return;
+        _floor = least;
+        _due.Sort(static (a, b) => a.FinishTicks.CompareTo(b.FinishTicks));
+        var (end, limit) = (_worked + s_slice, _due[0].FinishTicks + (_due[0].Price * s_slice.Ticks));
+        for (var i = 0; i < _due.Count && _worked < end && _due[i].FinishTicks <= limit; i++)
+            _due[i].Iterate();
+        _due.Clear();
     }
 
     private void Wake()
@@ -124,8 +131,12 @@ internal sealed class LoopThread : IScheduler, IDisposable
         private TimeSpan _threadWorkedBefore = thread._worked;
         private long _measuredAt = Stopwatch.GetTimestamp();
 
-        /// <summary>The time of its iterations, on the scale of the thread's floor.</summary>
-        public TimeSpan Used { get; private set; }
+        /// <summary>Its virtual time.</summary>
+        public TimeSpan Used { get; set; }
+
+        public int Price { get; set; } = 1;
+
+        public long FinishTicks => Used.Ticks + (Price * s_slice.Ticks);
 
         /// <summary>Starts the loop. Its first iteration follows soon.</summary>
         public void Join()
@@ -172,8 +183,6 @@ internal sealed class LoopThread : IScheduler, IDisposable
 
         internal void Iterate()
         {
-            if (WaitMs() != 0)
-                return;
             // Cleared before the iteration, so that work queued from now on triggers another one.
             _woken = false;
             var started = Stopwatch.GetTimestamp();
@@ -183,7 +192,7 @@ internal sealed class LoopThread : IScheduler, IDisposable
                     iterate();
             }
             var worked = Stopwatch.GetElapsedTime(started);
-            Used = (Used > thread._floor ? Used : thread._floor) + worked;
+            Used += Price * worked;
             _worked += worked;
             thread._worked += worked;
         }
