@@ -27,7 +27,10 @@ internal sealed record SessionDescription(
     IReadOnlyList<IceCandidate> Candidates
 )
 {
-    private const int TextLengthMax = 65_536;
+    private const int TextLengthMax = 16_384;
+
+    /// <summary>Further lines are ignored.</summary>
+    private const int LinesMax = 512;
     private const int MidLengthMax = 64;
     private const string FingerprintPrefix = "a=fingerprint:sha-256 ";
 
@@ -43,7 +46,8 @@ internal sealed record SessionDescription(
     /// </summary>
     public static SessionDescription? TryParse(string text, out string error)
     {
-        var lines = text.Length > TextLengthMax ? [] : text.Split(['\r', '\n'], StringSplitOptions.TrimEntries);
+        var lines =
+            text.Length > TextLengthMax ? [] : text.Split(['\r', '\n'], LinesMax, StringSplitOptions.TrimEntries);
         var (ufrag, password, mid) = (Value("a=ice-ufrag:"), Value("a=ice-pwd:"), Value("a=mid:") ?? "0");
         var fingerprint = Value(FingerprintPrefix);
         error =

@@ -20,6 +20,7 @@ internal abstract class DatagramPath(Connection connection, IConnectionHost host
     private const int UnacknowledgedMsMax = 1_000;
 
     private volatile bool _isOpen;
+    private bool _hasReplied;
     private uint _offer;
 
     // The world's loop and the receiving thread each count their own bytes.
@@ -106,8 +107,13 @@ internal abstract class DatagramPath(Connection connection, IConnectionHost host
         return true;
     }
 
-    /// <summary>Sends a short answer to the datagram that is being received, on the receiving thread.</summary>
-    public void Reply(Kind kind, ReadOnlySpan<byte> payload) => _replyBytes += Write(kind, 0, payload);
+    /// <summary>Answers the datagram that is being received, at most once, on the receiving thread.</summary>
+    public void Reply(Kind kind, ReadOnlySpan<byte> payload)
+    {
+        if (!_hasReplied)
+            _replyBytes += Write(kind, 0, payload);
+        _hasReplied = true;
+    }
 
     public void Close()
     {
@@ -120,7 +126,7 @@ internal abstract class DatagramPath(Connection connection, IConnectionHost host
     {
         if (!_isOpen)
             ServerMeter.DatagramChannels.Add(1);
-        (_isOpen, connection.LastReceivedMs) = (true, host.NowMs);
+        (_isOpen, _hasReplied, connection.LastReceivedMs) = (true, false, host.NowMs);
         BytesReceived += HeaderBytes + datagram.Length;
         lock (connection.Reading)
         {

@@ -110,13 +110,9 @@ internal sealed partial class MessageRouter
         Span<byte> bytes = stackalloc byte[pong.SizeMax];
         bytes = bytes[..pong.Write(bytes)];
         if (connection.IsInDatagram)
-        {
             connection.Datagrams!.Reply(Kind.Pong, bytes);
-            return true;
-        }
-
-        session.Send(Kind.Pong, bytes);
-        session.Flush();
+        else
+            session.Send(Kind.Pong, bytes);
         return true;
     }
 
@@ -128,9 +124,10 @@ internal sealed partial class MessageRouter
         ReadOnlySpan<byte> payload
     )
     {
-        if (MeshReport.TryRead(payload, out var report) != VerifyError.None || report!.Links.Length > ReportedLinksMax)
+        if (MeshReportView.TryRead(payload, out var view) != VerifyError.None || view.Links.Count > ReportedLinksMax)
             return false;
-        session.Links = [.. report.Links];
+        MeshReport.TryRead(payload, out var report);
+        session.Links = [.. report!.Links];
         router._services.Relays.Add(connection, session.Links);
         foreach (var link in session.Links)
         {

@@ -56,8 +56,11 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
         _host = host;
         _options = host.Limits;
         _log = log;
+        NetworkHash = AddressPrefix.SiteOf(address).GetHashCode();
         _outbox = new Outbox(poll?.Socket, transport.Output, _options.SendQueueBytesMax);
     }
+
+    public int NetworkHash { get; }
 
     public override bool IsClosing => _closing;
 

@@ -22,6 +22,10 @@ internal sealed partial class PollLoop : IDisposable
     private const int ReadBytes = 64 * 1024;
     private const ulong WakeMark = ulong.MaxValue;
 
+    // A network gets this much time in a round. Its other sockets stay ready, and wait for a later one.
+    private static readonly TimeSpan s_slice = TimeSpan.FromMilliseconds(1);
+
+    private readonly TimeSpan[] _usedByNetwork = new TimeSpan[EventsMax];
     private readonly int _epoll;
     private readonly int _wake;
     private readonly ConcurrentQueue<Action> _posted = new();
@@ -132,15 +136,17 @@ internal sealed partial class PollLoop : IDisposable
         var scratch = GC.AllocateUninitializedArray<byte>(ReadBytes, pinned: true);
         Span<byte> count = stackalloc byte[sizeof(ulong)];
         var roundAt = 0L;
-        while (!_stop)
+        for (var round = 0L; !_stop; round++)
         {
             if (Stopwatch.GetElapsedTime(roundAt).TotalMilliseconds < _batchDelayMs)
                 Thread.Sleep(_batchDelayMs);
             roundAt = Stopwatch.GetTimestamp();
             var ready = Native.EpollWait(_epoll, events, EventsMax, -1);
+            Array.Clear(_usedByNetwork);
             for (var i = 0; i < ready; i++)
             {
-                var at = events.AsSpan(i * Native.EventBytes, Native.EventBytes);
+                // The first socket varies, so that none is always left over.
+                var at = events.AsSpan((int)((round + i) % ready) * Native.EventBytes, Native.EventBytes);
                 var data = MemoryMarshal.Read<ulong>(at[Native.EventDataOffset..]);
                 if (data == WakeMark)
                     Native.Read(_wake, count, sizeof(ulong));
@@ -158,9 +164,14 @@ internal sealed partial class PollLoop : IDisposable
     /// </summary>
     private void Ready(PollSocket socket, uint events, Span<byte> scratch)
     {
+        ref var used = ref _usedByNetwork[(uint)socket.NetworkHash % EventsMax];
+        if (used >= s_slice)
+            return;
         try
         {
+            var started = Stopwatch.GetTimestamp();
             socket.Ready(events, scratch);
+            used += Stopwatch.GetElapsedTime(started);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

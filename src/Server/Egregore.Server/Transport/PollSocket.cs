@@ -40,6 +40,8 @@ internal sealed class PollSocket
     /// <summary>The socket's index in its loop.</summary>
     public int Slot { get; set; }
 
+    public int NetworkHash => _handler.NetworkHash;
+
     public void Start() => _loop.Add(this, Interest);
 
     /// <summary>Sends as many bytes as the system accepts without blocking.</summary>
