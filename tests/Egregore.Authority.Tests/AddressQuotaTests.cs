@@ -165,6 +165,23 @@ public sealed class AddressQuotaTests
         Assert.Single(bob.Drain(), message => message.Kind == Kind.Chat);
     }
 
+    [Fact]
+    public void Postponed_calls_hold_little_memory()
+    {
+        var world = LineWorld.Start(LineWorld.Unlinked);
+        var eve = RawClient.Join(world, address: Attacker).Connection;
+        var sockets = new AddressSlots(10, perAddressMax: 0);
+        sockets.Take(Victim);
+        var budgets = new AddressBudgets(new(), sockets, new SteppedTime());
+        var queue = new CommandQueue(4_096, budgets);
+        budgets.ChargeLoopTime(Attacker, 1_000);
+
+        while (queue.TryAdd(Command.Message(eve, eve.Session!, Kind.Call, new byte[64 * 1024])))
+            Assert.False(queue.TryTake(out _));
+
+        Assert.Equal(4, queue.Count);
+    }
+
     [Theory]
     [InlineData(false, 10_000)]
     [InlineData(true, 2_650)]

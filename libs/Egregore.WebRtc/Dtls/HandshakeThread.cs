@@ -26,8 +26,14 @@ internal sealed class HandshakeThread(TimeSpan timeout, Action<byte[]> send) : D
     private const int ThreadsPerNetworkMax = 16;
     private const int NetworkQueues = 1_024;
 
-    /// <summary>The most datagrams that a handshake reads. It needs 2 to 8, and their retransmissions.</summary>
-    private const int DatagramsMax = 128;
+    /// <summary>
+    /// The most bytes that a handshake reads. It needs about 2 kB, and their retransmissions. BouncyCastle takes
+    /// quadratic time to join a message's fragments.
+    /// </summary>
+    private const int ReadBytesMax = 32 * 1024;
+
+    /// <summary>A datagram counts as at least this long, which also limits their number.</summary>
+    private const int ChargedBytesMin = 256;
 
     /// <summary>The 1,280 bytes of IPv6, less the headers of IP, UDP and TURN. Each of our flights fits.</summary>
     private const int MtuBytes = 1200;
@@ -40,7 +46,7 @@ internal sealed class HandshakeThread(TimeSpan timeout, Action<byte[]> send) : D
     private byte[] _flight = [];
     private ulong _lastRecordNumber;
     private TimeSpan _waited;
-    private int _datagrams;
+    private int _readBytes;
     private volatile bool _isClosed;
 
     /// <param name="networkHash">See <see cref="IDtlsOwner.NetworkHash"/>.</param>
@@ -79,9 +85,9 @@ internal sealed class HandshakeThread(TimeSpan timeout, Action<byte[]> send) : D
     {
         lock (_inbox)
         {
-            if (_datagrams == DatagramsMax)
+            if (_readBytes >= ReadBytesMax)
                 return;
-            _datagrams++;
+            _readBytes += Math.Max(ChargedBytesMin, datagram.Length);
             _inbox.Enqueue(datagram.ToArray());
             Monitor.Pulse(_inbox);
         }

@@ -7,9 +7,12 @@ namespace Egregore.Authority.Routing;
 /// </summary>
 internal sealed class CommandQueue(int capacity, AddressBudgets budgets)
 {
+    /// <summary>An address gets no further command in while this many of its bytes are postponed.</summary>
+    private const int PostponedBytesMax = 256 * 1024;
+
     private readonly Lock _lock = new();
     private readonly Queue<Command> _queue = new();
-    private readonly Dictionary<string, Queue<Command>> _postponed = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Backlog> _postponed = new(StringComparer.Ordinal);
     private readonly AddressSlots _slots = new(capacity, perAddressMax: 0);
 
     /// <summary>Wakes the loop; set by it before the first command.</summary>
@@ -57,11 +60,8 @@ internal sealed class CommandQueue(int capacity, AddressBudgets budgets)
     {
         lock (_lock)
         {
-            if (command.Type != CommandType.Closed && _slots.TryTake(command.Connection.Address) != SlotResult.Taken)
-            {
+            if (command.Type != CommandType.Closed && !TryTakeSlot(command.Connection.Address))
                 return false;
-            }
-
             _queue.Enqueue(command);
             // Inputs pile up while an idle world sleeps.
             wakes |= WakesAlways || _queue.Count > capacity / 8;
@@ -86,6 +86,10 @@ internal sealed class CommandQueue(int capacity, AddressBudgets budgets)
         }
     }
 
+    private bool TryTakeSlot(string address) =>
+        _postponed.GetValueOrDefault(address) is not { Bytes: >= PostponedBytesMax }
+        && _slots.TryTake(address) == SlotResult.Taken;
+
     private bool TryTakePostponed(out Command command, bool isDraining)
     {
         foreach (var (address, commands) in _postponed)
@@ -93,6 +97,7 @@ internal sealed class CommandQueue(int capacity, AddressBudgets budgets)
             if (!isDraining && budgets.HasUsedLoopTime(address))
                 continue;
             command = commands.Dequeue();
+            commands.Bytes -= command.Length;
             if (commands.Count == 0)
                 _postponed.Remove(address);
             return true;
@@ -107,15 +112,23 @@ internal sealed class CommandQueue(int capacity, AddressBudgets budgets)
         while (_queue.TryDequeue(out command))
         {
             var address = command.Connection.Address;
-            if (_postponed.TryGetValue(address, out var earlier))
-                earlier.Enqueue(command);
-            else if (!isDraining && budgets.HasUsedLoopTime(address))
-                _postponed[address] = new([command]);
-            else
-                return true;
+            if (!_postponed.TryGetValue(address, out var backlog))
+            {
+                if (isDraining || !budgets.HasUsedLoopTime(address))
+                    return true;
+                _postponed[address] = backlog = new();
+            }
+
+            backlog.Enqueue(command);
+            backlog.Bytes += command.Length;
             command.Connection.Throttle("its address takes too much of the server's time");
         }
 
         return false;
+    }
+
+    private sealed class Backlog : Queue<Command>
+    {
+        public int Bytes { get; set; }
     }
 }
