@@ -39,6 +39,56 @@ public sealed partial class HistoryTests
         }
     }
 
+    [Fact]
+    public void An_hour_costs_as_much_as_ten_minutes() =>
+        AssertLevel<CoinRush>(room: null, hours: 1, keptBytesMax: 200_000);
+
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public void A_day_in_a_world_costs_as_much_as_ten_minutes() =>
+        AssertLevel<CoinRush>(room: null, hours: 24, keptBytesMax: 2_500_000);
+
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public void A_day_in_a_rollback_room_costs_as_much_as_ten_minutes() =>
+        AssertLevel<Football>("pitch", hours: 24, keptBytesMax: 2_500_000);
+
+    /// <summary>One player stays, and a new one visits every 20 seconds. Allocations stand in for CPU time.</summary>
+    /// <remarks>Some memory is kept: bounded records of players, such as their positions and reputations.</remarks>
+    private static void AssertLevel<TGame>(string? room, int hours, int keptBytesMax)
+        where TGame : Game, new()
+    {
+        var world = new TestWorld<TGame>();
+        var host = world.Join("Host", room);
+
+        var first = Play(minutes: 10);
+        Play(minutes: (60 * hours) - 20);
+        var last = Play(minutes: 10);
+
+        Assert.InRange(last.Downloaded, 1, first.Downloaded * 6 / 5);
+        Assert.InRange(last.Allocated, 1, first.Allocated * 6 / 5);
+        last.Memory.AssertLike(first.Memory, keptBytesMax);
+
+        (long Downloaded, long Allocated, Census Memory) Play(int minutes)
+        {
+            var (downloaded, before) = (0L, GC.GetAllocatedBytesForCurrentThread());
+            for (var i = 0; i < 3 * minutes; i++)
+            {
+                var visitor = world.Join("Visitor", room);
+                world.Advance(seconds: 5);
+                downloaded += visitor.Traffic.FromServerBytes;
+                if (i % 3 == 0)
+                    visitor.Drop();
+                else
+                    visitor.Leave();
+                world.Advance(seconds: 15);
+            }
+
+            var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+            return (downloaded, allocated, new Census(world.World(room), host.ClientCore));
+        }
+    }
+
     internal sealed partial class Inn : Game
     {
         [Table]

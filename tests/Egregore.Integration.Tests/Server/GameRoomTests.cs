@@ -93,6 +93,33 @@ public sealed partial class GameRoomTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
+    public async Task A_day_of_matches_leaves_little_in_memory()
+    {
+        await using var server = await StartAsync();
+
+        var (early, late) = (await PlayAsync(matches: 4), await PlayAsync(matches: 24));
+
+        // SQLite's library remembers each file for some minutes of real time.
+        late.AssertLike(early, growthBytesMax: 100_000);
+
+        async Task<Census> PlayAsync(int matches)
+        {
+            for (var i = 0; i < matches; i++)
+            {
+                var key = new TestKey();
+                var room = await MatchAsync(server, key);
+                await using (var ada = await TestClient.JoinAsync(server, key, path: "/ws/" + room))
+                    await ada.MarkAsync(1, "played");
+                await SleepAsync(server, room);
+                await PassAsync(server, TimeSpan.FromHours(1));
+            }
+
+            return new Census(server.Server.Services);
+        }
+    }
+
+    [Fact]
     public async Task A_search_needs_an_unused_ticket_and_the_games_options()
     {
         await using var server = await StartAsync();

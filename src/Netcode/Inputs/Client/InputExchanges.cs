@@ -39,6 +39,9 @@ internal sealed class InputExchanges(
     // Beyond this many, the exchange with the fewest points is forgotten.
     private const int ExchangesMax = 256;
 
+    // An exchange without points is forgotten when its link is gone, and its last offer is this old.
+    private const int ForgetMs = 60_000;
+
     private readonly List<InputExchange> _all = [];
     private readonly List<ushort> _used = [];
     private readonly List<ushort> _reported = [];
@@ -253,6 +256,11 @@ internal sealed class InputExchanges(
     private void Offer()
     {
         _offeredMs = context.NowMs;
+        _all.RemoveAll(exchange =>
+            exchange is { State: ExchangeState.Offering, Points: 0 }
+            && context.NowMs - exchange.OfferedMs > ForgetMs
+            && !network.IsDirect(exchange.Peer)
+        );
         var isLive = server.IsLive;
         foreach (var link in network.Mesh.Links)
         {

@@ -19,7 +19,7 @@ namespace Egregore.Authority.Interest;
 /// </para>
 /// </summary>
 /// <remarks>
-/// One thread. It allocates only when a slot is first used or a relevant set grows. A snapshot costs O(relevant
+/// One thread. It allocates only when a body joins or a relevant set grows. A snapshot costs O(relevant
 /// bodies), and an update of a relevant set O(bodies in range).
 /// </remarks>
 internal sealed class InterestManager
@@ -134,10 +134,7 @@ internal sealed class InterestManager
         handle = _free[_freeHead];
         _freeHead = (_freeHead + 1) % _capacity;
         Count++;
-        var viewer = _viewers[handle] ??= new InterestViewer();
-        viewer.Active = true;
-        viewer.Count = 0;
-        viewer.Tokens = viewer.Reserve = 0;
+        _viewers[handle] = new InterestViewer();
         _bodies[handle] ??= new SnapshotBody(_packedBytes);
         return true;
     }
@@ -183,14 +180,13 @@ internal sealed class InterestManager
     /// </summary>
     public void Leave(ushort handle)
     {
-        var viewer = ViewerOf(handle);
+        _ = ViewerOf(handle);
         if (HasPosition(handle))
             _grid.Remove(handle, Cell.OnAxis(_x[handle]), Cell.OnAxis(_z[handle]));
         _placed.Remove(_bodies[handle]!);
         _bodies[handle]!.Clear();
         _generations[handle]++;
-        viewer.Active = false;
-        viewer.Count = 0;
+        _viewers[handle] = null;
         _free[(_freeHead + _capacity - Count) % _capacity] = handle;
         Count--;
     }
@@ -534,7 +530,7 @@ internal sealed class InterestManager
     }
 
     private InterestViewer ViewerOf(ushort handle) =>
-        handle < _viewers.Length && _viewers[handle] is { Active: true } viewer
+        handle < _viewers.Length && _viewers[handle] is { } viewer
             ? viewer
             : throw new ArgumentOutOfRangeException(nameof(handle), handle, "no such body");
 }

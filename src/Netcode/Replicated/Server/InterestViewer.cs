@@ -23,8 +23,6 @@ internal sealed class InterestViewer
     /// </summary>
     public long Reserve;
 
-    public bool Active;
-
     /// <summary>Whether its client has no game rules, and extrapolates along straight lines.</summary>
     public bool IsThin;
 
