@@ -166,6 +166,22 @@ public sealed class AddressQuotaTests
     }
 
     [Fact]
+    public void More_keys_do_not_let_an_address_relay_more_to_a_player()
+    {
+        var world = LineWorld.Start(LineWorld.Linked);
+        var (ada, bob) = (RawClient.Join(world, address: Victim), RawClient.Join(world));
+        var keys = Enumerable.Range(0, 10).Select(_ => RawClient.Join(world, address: Attacker)).ToList();
+        world.Server!.Services.Slots.Take(Victim);
+
+        foreach (var client in keys.Append(bob))
+            client.Send(Kind.ContentShare, new byte[30_000], ada.Id);
+        world.Advance(seconds: 0.2);
+
+        // Two of the attacker's, and Bob's.
+        Assert.Equal(3, ada.Drain().Count(message => message.Kind == Kind.ContentShare));
+    }
+
+    [Fact]
     public void Postponed_calls_hold_little_memory()
     {
         var world = LineWorld.Start(LineWorld.Unlinked);

@@ -148,7 +148,15 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         {
             if (setup.Room is null && Definition.ZoneCells > 0 && Motion is not null)
                 Zone = new ZoneHost(this, zone, options, services, setup.Log);
-            Router = new MessageRouter(options, Definition, Sessions, _queue, services, Zone?.Ghosts);
+            Router = new MessageRouter(
+                options,
+                Definition,
+                Sessions,
+                _queue,
+                services,
+                Zone?.Ghosts,
+                Game.ActiveModules.Any(module => module.NeedsMesh)
+            );
             Modules.Start(this, services);
             if (setup.HostReports is { } hostReports)
             {
@@ -293,7 +301,12 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     public void Dispose() => Loop.Dispose();
 
     /// <summary>Runs the ticks that are due, except those whose inputs may still be in the queue.</summary>
-    public void RunTicks(long nowMs) => Motion?.Ticks.RunUntil(Math.Min(nowMs, _queue.OldestMs ?? nowMs), IsSlow, _pace is { IsOneOfMany: true } ? _time : null);
+    public void RunTicks(long nowMs) =>
+        Motion?.Ticks.RunUntil(
+            Math.Min(nowMs, _queue.OldestMs ?? nowMs),
+            IsSlow,
+            _pace is { IsOneOfMany: true } ? _time : null
+        );
 
     public void StorePositions()
     {

@@ -107,6 +107,9 @@ public abstract class ReducerDefinition
     /// <summary>Decodes the arguments. Returns null if the bytes are not this reducer's argument table.</summary>
     internal abstract object? ReadArguments(ReadOnlySpan<byte> bytes);
 
+    /// <summary>Encodes valid arguments anew, so that a caller cannot pad what other players are sent.</summary>
+    internal virtual ReadOnlySpan<byte> Reencode(ReadOnlySpan<byte> arguments) => arguments;
+
     /// <summary>Why a player may not send these arguments; null if they are valid.</summary>
     internal virtual string? Validate(object arguments) => null;
 
@@ -156,6 +159,9 @@ public sealed class ReducerDefinition<TArgs> : ReducerDefinition
 
     internal override object? ReadArguments(ReadOnlySpan<byte> bytes) =>
         TArgs.TryRead(bytes, ArgumentLimits, out var arguments) == VerifyError.None ? arguments : null;
+
+    internal override ReadOnlySpan<byte> Reencode(ReadOnlySpan<byte> arguments) =>
+        ((TArgs)ReadArguments(arguments)!).ToArray() is var own && own.Length < arguments.Length ? own : arguments;
 
     internal override string? Validate(object arguments) => _validate?.Invoke((TArgs)arguments);
 

@@ -1,12 +1,28 @@
+using Egregore.Authority.Tests.Support;
 using Egregore.Mesh;
 using Egregore.Testing;
 using Egregore.Wire;
 
 namespace Egregore.Authority.Tests.Rollback;
 
-/// <summary>What a linked player of Football can make the others send.</summary>
+/// <summary>The traffic that one player of a rollback room can cause the others.</summary>
 public sealed class BystanderTests
 {
+    [Fact]
+    public void The_padding_of_a_call_reaches_nobody()
+    {
+        var world = Rink.Start();
+        var (ada, mallory) = (world.Join("Ada"), RawClient.Join(world));
+        var call = Rink.Calls.Place(7);
+        world.Advance(seconds: 1);
+        var before = ada.Traffic.FromServerBytes;
+
+        mallory.SendCall(1, call.Reducer, [.. call.Arguments.Span, .. new byte[4_000]]);
+        world.AdvanceUntil(() => ada.Rows<Rink.Mark>().Any(mark => mark.Value == 7));
+
+        Assert.InRange(ada.Traffic.FromServerBytes - before, 1, 2_000);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

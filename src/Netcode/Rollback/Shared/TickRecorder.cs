@@ -277,7 +277,7 @@ internal sealed class TickRecorder : ISimulationHost
         _entry.Byte(caller.Slot!.Value);
         _entry.UInt32(call.Request);
         _entry.Text(call.Reducer!.Name);
-        _entry.Raw(call.ArgumentBytes);
+        _entry.Raw(call.Reducer.Reencode(call.ArgumentBytes));
         EndEntry(TickEntry.Call);
     }
 

@@ -17,13 +17,21 @@ internal sealed partial class MessageRouter(
     SessionTable sessions,
     CommandQueue commands,
     AuthorityServices services,
-    ZoneGhosts? ghosts
+    ZoneGhosts? ghosts,
+    bool hasMeshModules
 ) : IConnectionHost
 {
     private const int RefusalIntervalMs = 100;
 
     // How far a message's timestamp may be ahead of the server's clock.
     private const int ClockSkewMsMax = 5_000;
+
+    // What one address may have relayed to one player. Unless modules use the mesh, that is only
+    // signals and heartbeats.
+    private const int RelayedBytesPerSecond = 2 * 1024;
+    private const int RelayedModuleBytesPerSecond = 32 * 1024;
+    private const double RelayedBurstBytes = 64 * 1024;
+    private const int RelayedHeaderBytes = 64;
 
     private readonly WorldDefinition _game = game;
     private readonly SessionTable _sessions = sessions;
@@ -269,6 +277,14 @@ internal sealed partial class MessageRouter(
         var other = _sessions.Find(target) is { IsSpectator: false } player ? player : null;
         if (other?.Connection is null && ghosts?.TryRelay(session.Peer, target, envelope) == true)
             return;
+        if (other?.Connection is { } receiver && !MayRelay(connection.Address, receiver, envelope.Payload.Length))
+        {
+            const string Text = "too many bytes for one peer";
+            connection.Throttle(Text);
+            SendRefusal(connection, RefusalCode.Overloaded, header.Sequence, Text, target);
+            return;
+        }
+
         var result = (other == session ? null : other?.Connection?.Relay(envelope, session.Peer)) ?? RelayResult.Gone;
         switch (result)
         {
@@ -283,6 +299,15 @@ internal sealed partial class MessageRouter(
                 Drop(connection, header.Sequence, envelope.Payload.Length, target);
                 break;
         }
+    }
+
+    private bool MayRelay(string address, Connection receiver, int bytes)
+    {
+        if (Slots.HoldsAll(address))
+            return true;
+        var rate = hasMeshModules ? RelayedModuleBytesPerSecond : RelayedBytesPerSecond;
+        receiver.Relayed ??= new AddressRate(rate, RelayedBurstBytes / rate, _services.Time);
+        return receiver.Relayed.TryTake(address, RelayedHeaderBytes + bytes);
     }
 
     /// <summary>
