@@ -140,6 +140,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
                     : Math.Min(options.SnapshotEveryBytes, options.JournalBytesMax / 8),
         };
         Loop = new WorldLoop(Transactor, setup.Store, this, loopOptions, _time, setup.Schedulers);
+        Loop.SetPrice(_pace?.Price ?? 1);
         Health = new WorldHealth(Name, Loop, Transactor.Context, Log, _time);
         _queue.Woken = Loop.Wake;
         Shared?.Wake = Loop.Wake;
@@ -384,7 +385,6 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         _relays.Tick(Log.Logger, nowMs);
         Zone?.Measure(Loop.TakeLoadPercent(), nowMs);
         _pace?.Update(Loop.TakeLoadPercent(), nowMs);
-        Loop.SetPrice(_pace?.Price ?? 1);
         Refresh();
     }
 
@@ -406,6 +406,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     {
         Zone?.Settle(NowMs);
         Seats?.Update(NowMs);
+        Loop.SetPrice(_pace?.Price ?? 1);
         _queue.WakesAlways = IsSlow || _isResting;
         if (_opensOnDemand)
             Status.Publish(NowMs);

@@ -12,7 +12,7 @@ internal interface IScheduler
 /// <summary>One loop of an <see cref="IScheduler"/>.</summary>
 internal interface IScheduledLoop
 {
-    /// <summary>How many times its work counts when loops compete; at first 1. Set it within an iteration.</summary>
+    /// <summary>How many times its work counts when loops compete; at first 1. Not thread-safe.</summary>
     int Price { get; set; }
 
     /// <summary>Starts the loop. The first iteration follows soon.</summary>

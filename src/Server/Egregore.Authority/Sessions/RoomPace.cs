@@ -28,6 +28,8 @@ internal sealed class RoomPace(
     private const int ManyRooms = 5;
     private const int ShedMs = 10_000;
 
+    private Session[]? _pricedSessions;
+    private int _price;
     private long _activeMs;
     private long _shedUntilMs;
 
@@ -37,7 +39,15 @@ internal sealed class RoomPace(
     /// The fewest rooms that one of its clients' addresses has, estimated from their connections. Its time counts that
     /// many times, so all rooms of an address together get the share of one.
     /// </summary>
-    public int Price { get; private set; } = 1;
+    public int Price
+    {
+        get
+        {
+            if (_pricedSessions != sessions.All)
+                (_pricedSessions, _price) = (sessions.All, CountRooms());
+            return _price;
+        }
+    }
 
     /// <summary>Whether it has no clients, or only ones whose addresses have many rooms.</summary>
     public bool IsOneOfMany => Price >= ManyRooms;
@@ -50,7 +60,7 @@ internal sealed class RoomPace(
     /// <summary>Call it once a second, with the load of the room's thread.</summary>
     public void Update(int loadPercent, long nowMs)
     {
-        Price = CountRooms();
+        _pricedSessions = null;
         if (loadPercent >= SaturatedPercent && options.ConnectionsPerAddressMax == 0 && IsOneOfMany)
             _shedUntilMs = nowMs + ShedMs;
         var isWatched = Array.Exists(sessions.All, static session => session.Connection is not null);
@@ -73,7 +83,7 @@ internal sealed class RoomPace(
             .All.Select(session => session.Connection?.Address)
             .OfType<string>()
             .GroupBy(AddressPrefix.SiteOf);
-        return sites.Select(RoomsOf).DefaultIfEmpty(Math.Max(Price, ManyRooms)).Min();
+        return sites.Select(RoomsOf).DefaultIfEmpty(Math.Max(_price, ManyRooms)).Min();
 
         // If one address has the server to itself, slowing its rooms helps nobody.
         int RoomsOf(IEnumerable<string> connections) =>

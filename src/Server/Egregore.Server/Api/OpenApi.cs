@@ -34,6 +34,8 @@ internal static class OpenApi
             return bytes.ToArray();
         });
         app.MapGet($"/openapi/{Document}.json", async () => TypedResults.Bytes(await json.Value, "application/json"))
+            // It is compressed for each response.
+            .WithCost(100)
             .ExcludeFromDescription();
     }
 }

@@ -1,4 +1,5 @@
 using Egregore.Authority;
+using Egregore.Authority.Routing;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Api;
 using Egregore.Server.Nodes;
@@ -55,6 +56,9 @@ internal static class RoomApi
     /// What it costs to open a room's journal and run its world for a moment; see <see cref="RouteLimits"/>.
     /// </summary>
     public const int WakeCost = 300;
+
+    // A network wakes one room at a time, since each takes a core for a moment. Networks are hashed to these.
+    private static readonly SemaphoreSlim[] Wakes = [.. Enumerable.Range(0, 256).Select(_ => new SemaphoreSlim(1))];
 
     public static void Map(WebApplication app, RouteGroupBuilder api)
     {
@@ -217,7 +221,7 @@ internal static class RoomApi
             return;
         }
 
-        var router = found?.Enter(time.GetUtcNow().ToUnixTimeMilliseconds());
+        var router = found is null ? null : await EnterInTurnAsync(found, RateLimits.AddressOf(context), time);
         if (router is null)
         {
             if (refusal == RoomRefusal.None)
@@ -284,4 +288,19 @@ internal static class RoomApi
 
     public static ProblemHttpResult Problem(int status, string code, string detail) =>
         TypedResults.Problem(detail, statusCode: status, extensions: [new("code", code)]);
+
+    private static async Task<MessageRouter?> EnterInTurnAsync(GameRoom room, string address, TimeProvider time)
+    {
+        var turn = room.IsAwake ? null : Wakes[(uint)AddressPrefix.SiteOf(address).GetHashCode() % Wakes.Length];
+        if (turn is not null)
+            await turn.WaitAsync();
+        try
+        {
+            return room.Enter(time.GetUtcNow().ToUnixTimeMilliseconds());
+        }
+        finally
+        {
+            turn?.Release();
+        }
+    }
 }
