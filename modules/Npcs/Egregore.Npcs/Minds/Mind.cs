@@ -121,6 +121,8 @@ public sealed partial class Mind
         where TKey : notnull, IComparable<TKey>
     {
         var table = TableOf<TRow>();
+        if (table is Table<TRow, TKey> typed && _view.SeesAllOf(table))
+            return typed.Find(key);
         var codec = (table.Definition as TableDefinition<TRow, TKey>)?.Codec
             ?? throw new ArgumentException($"The key of {typeof(TRow).Name} is not of the type {typeof(TKey).Name}.");
         var bytes = new byte[codec.SizeBytes(key)];

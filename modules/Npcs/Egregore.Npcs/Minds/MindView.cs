@@ -46,7 +46,10 @@ internal abstract class MindView(NpcKind kind, PeerId id)
     public abstract TRow[] Read<TRow>(Table table, byte[]? key)
         where TRow : class, IFlatTable<TRow>;
 
-    /// <summary>The same rows, including those that are hidden from it.</summary>
+    /// <summary>Whether a mind may read a table itself, since <see cref="Read"/> would only copy its rows.</summary>
+    public virtual bool SeesAllOf(Table table) => false;
+
+    /// <summary>The rows of <see cref="Read"/>, including those that are hidden from it.</summary>
     protected IEnumerable<object> Candidates(Table table, byte[]? key, IMotion motion)
     {
         if (key is not null)

@@ -95,8 +95,13 @@ internal sealed class Agent : MindView, IBotDriver
         return Body.Locate(player) is var (at, isBot) ? new SeenPlayer(player, at, isBot) : null;
     }
 
+    public override bool SeesAllOf(Table table) =>
+        Lease.Host is null && table.Definition is { HasSecrets: false, HasCells: false, IsNearPlayer: false };
+
     public override TRow[] Read<TRow>(Table table, byte[]? key)
     {
+        if (SeesAllOf(table))
+            return [.. Candidates(table, key, _world.Motion).Cast<TRow>()];
         if (Lease.Host is not null)
             Record(table, key);
         return [.. Visible(table, key).Cast<TRow>()];
