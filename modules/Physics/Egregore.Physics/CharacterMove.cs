@@ -147,7 +147,7 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
 
     /// <summary>
     /// Whether steep surfaces together hold it as ground does, as in a ditch or among boulders: the steepest way down
-    /// that they leave is a slope on which it can stand.
+    /// that they leave is half as steep as ground may be. With more, it could climb the corner between two banks.
     /// </summary>
     private readonly bool IsWedged(Scene scene, Vec centre)
     {
@@ -168,7 +168,7 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
                 return false;
             slide = SlideAmong(normals[..count]);
             // Its length is the sine of its slope.
-            if (slide.Dot(slide) <= 1 - (character.Slope.Y * character.Slope.Y))
+            if (4 * slide.Dot(slide) <= 1 - (character.Slope.Y * character.Slope.Y))
                 return true;
         }
 
