@@ -35,11 +35,21 @@ internal sealed class Census
 
     private void Add(object? value, string holder)
     {
-        if (value is null or MemberInfo or Assembly or Pointer or Thread or TimeProvider or World.Journal.IJournalStore)
+        if (value is null or MemberInfo or TimeProvider or World.Journal.IJournalStore)
             return;
-        if (value.GetType() is { IsPrimitive: false, Namespace: not "Egregore.Testing" } && _seen.Add(value))
+        if (IsFollowed(value.GetType()) && _seen.Add(value))
             _open.Enqueue((value, holder));
     }
+
+    /// <summary>Timers, meters and other objects of the framework lead to the whole process.</summary>
+    private static bool IsFollowed(Type type) =>
+        !type.IsPrimitive
+        && (type.Namespace ?? "").Split('.') switch
+        {
+            ["System"] or ["System", "Collections", ..] or [_, _, "DependencyInjection", ..] => true,
+            ["System" or "Microsoft", ..] or ["Egregore", "Testing"] => false,
+            _ => true,
+        };
 
     private long Visit(object value, string holder)
     {

@@ -100,7 +100,6 @@ public sealed partial class GameRoomTests
 
         var (early, late) = (await PlayAsync(matches: 4), await PlayAsync(matches: 24));
 
-        // SQLite's library remembers each file for some minutes of real time.
         late.AssertLike(early, growthBytesMax: 100_000);
 
         async Task<Census> PlayAsync(int matches)
