@@ -84,7 +84,7 @@ public sealed partial class TiledTests(BrowserFixture browser) : IClassFixture<B
     }
 
     [Fact]
-    public async Task The_guides_game_plays_and_a_changed_tileset_fails_the_next_build_at_its_line()
+    public async Task The_guides_game_plays_and_the_next_build_warns_of_a_changed_tileset_at_its_line()
     {
         using var maker = new Maker();
         var maps = await WriteGameAsync(maker);
@@ -107,8 +107,8 @@ public sealed partial class TiledTests(BrowserFixture browser) : IClassFixture<B
 
         await maker.ChangeAsync("maps/sheet.tsx", text => text.Replace("art/sheet.png", "../MyGame.csproj"));
         using var build = maker.Start("build");
-        Assert.NotEqual(0, await build.ExitAsync());
-        Assert.Contains($"{maps}/sheet.tsx(3): error EGGAME050", build.Output, StringComparison.Ordinal);
+        Assert.Equal(0, await build.ExitAsync());
+        Assert.Contains($"{maps}/sheet.tsx(3): warning EGGAME051", build.Output, StringComparison.Ordinal);
     }
 
     [Theory]
