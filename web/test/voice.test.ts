@@ -78,3 +78,12 @@ test('a link that does not connect is replaced less and less often, and a connec
   for (let nowMs = 30_000; nowMs < 300_000; nowMs += 100) partner.update(nowMs);
   expect(Connection.all).toHaveLength(3);
 });
+
+test('the link to a former partner is silent at once, and is kept for five seconds', () => {
+  const link = { isConnected: true, send: vi.fn(), play: vi.fn() };
+  const partner = new Partner(true, () => link as unknown as Link, 0);
+  partner.update(1_000);
+  expect(partner.hold(1_100)).toBe(true);
+  expect([link.send.mock.calls, link.play.mock.calls]).toEqual([[[null]], [[0, 0]]]);
+  expect([partner.hold(5_900), partner.hold(6_000)]).toEqual([true, false]);
+});

@@ -40,8 +40,12 @@ internal sealed class VoiceHost(VoiceModule voice, IWorldHost world) : WorldModu
     public override void PlayerLeft(PeerId player)
     {
         _signalBudgets.Remove(player);
-        if (_members.GetValueOrDefault(player) is { IsHere: true } member)
-            member.ExpiresMs = _updatedMs + RememberMs;
+        if (_members.GetValueOrDefault(player) is not { IsHere: true } member)
+            return;
+        member.ExpiresMs = _updatedMs + RememberMs;
+        // The player's next zone may have only just begun to listen, and must know these before it arrives.
+        foreach (var partner in member.Partners.Where(partner => HasPartner(partner, player)))
+            SendToZones(partner, new() { Member = ReportOf(_members[partner]) });
     }
 
     public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs)

@@ -210,6 +210,24 @@ public sealed class VoiceTests
     }
 
     [Fact]
+    public void Partners_stay_partners_whenever_one_teleports_into_a_zone_that_was_empty()
+    {
+        for (var delayMs = 0; delayMs < 500; delayMs += 50)
+        {
+            Start();
+            var (ada, bob) = (Enter(270).Join(), Enter(266).Join());
+            _world.Advance(12 + (delayMs / 1000.0));
+            Assert.Equal([bob.Id], ada.Partners);
+            ada.Received.Clear();
+            bob.Received.Clear();
+
+            Go(bob, 274);
+            Assert.Empty(ada.States);
+            Assert.Equal([ada.Id], Assert.Single(bob.States).Partners.ToArray());
+        }
+    }
+
+    [Fact]
     public void Partners_find_each_other_after_a_restart_and_forget_a_player_who_stays_away()
     {
         Start();

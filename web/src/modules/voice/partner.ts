@@ -8,6 +8,8 @@ const CONNECT_MS = 8_000;
 const CONNECT_MS_MAX = 64_000;
 /** A partner can make this page open a connection no more often than this. */
 const ANSWER_INTERVAL_MS = 1_000;
+/** The link to a former partner stays open for this long, since a slow handoff or reconnect brings it back. */
+const HOLD_MS = 5_000;
 
 /**
  * Keeps a link to one partner. A page without a working link makes an offer, and an offer replaces the receiver's link.
@@ -22,6 +24,7 @@ export class Partner {
   #offerAtMs: number;
   #timeoutMs = CONNECT_MS;
   #answeredMs = -Infinity;
+  #updatedMs = -Infinity;
 
   /** `isLower`: whether the own id is lower than the partner's. */
   constructor(isLower: boolean, newLink: (call?: number) => Link, nowMs: number) {
@@ -29,8 +32,16 @@ export class Partner {
   }
 
   update(nowMs: number): void {
+    this.#updatedMs = nowMs;
     if (this.link?.isConnected) this.#offerAtMs = nowMs + (this.#timeoutMs = CONNECT_MS);
     else if (nowMs >= this.#offerAtMs) this.#open(nowMs);
+  }
+
+  /** Silences the link while the server does not list this partner. Returns whether it is still worth keeping. */
+  hold(nowMs: number): boolean {
+    this.link?.send(null);
+    this.link?.play(0, 0);
+    return !!this.link?.isConnected && nowMs - this.#updatedMs < HOLD_MS;
   }
 
   receive({ call, isOffer, sdp }: VoiceSignal, nowMs: number): void {

@@ -157,7 +157,11 @@ export class Voice implements api.Voice {
   #mix(): void {
     const [world, state, nowMs] = [this.#world, this.#state, performance.now()];
     const ids = state?.partners.filter((id) => !this.blocked.has(id)) ?? [];
-    for (const [id, { link }] of this.#partners) if (!ids.includes(id) && this.#partners.delete(id)) link?.close();
+    for (const [id, partner] of this.#partners) {
+      if (ids.includes(id) || (state && !this.blocked.has(id) && partner.hold(nowMs))) continue;
+      this.#partners.delete(id);
+      partner.link?.close();
+    }
     this.partners = ids.map((id) => {
       const partner = this.#partners.get(id) ?? new Partner(world.self < id, (call) => this.#newLink(call), nowMs);
       this.#partners.set(id, partner);
