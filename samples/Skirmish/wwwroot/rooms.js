@@ -40,7 +40,7 @@ export function initMenu(world) {
     while (menu.open) {
       for (const [field, kind] of Object.entries(KINDS)) {
         const listed = [...elements[field].options].map((option) => option.value);
-        const added = newestAssets(content, 50, kind).filter(({ id }) => !listed.includes(id));
+        const added = newestAssets(content, 50, kind).filter(({ id, isGroup }) => !isGroup && !listed.includes(id));
         elements[field].append(...added.map((asset) => new Option(asset.name, asset.id)));
       }
       await new Promise((resolve) => setTimeout(resolve, 1000));

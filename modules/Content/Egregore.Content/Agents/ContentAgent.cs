@@ -10,7 +10,8 @@ namespace Egregore.Content.Agents;
 /// <remarks>
 /// For each group of tags, such as the theme or the class, the agent requests a liked tag at most half of the time, and
 /// otherwise leaves the choice to the generator. It never requests a tag that half of the recent drafts already have.
-/// So the player's favourite reaches about half of the drafts, and the other half explores.
+/// So the player's favourite reaches about half of the drafts, and the other half explores. Likewise, the agent
+/// avoids the most disliked tag nine times out of ten, so that the player can still revise that opinion.
 /// </remarks>
 /// <param name="recipe">What to make. The agent chooses the wanted tags, and the theme if it is empty.</param>
 /// <param name="player">The player whose preferences apply.</param>
@@ -26,6 +27,8 @@ public sealed class ContentAgent(
 )
 {
     private const int RecalledMax = 12;
+    private const int AttemptsMax = 4;
+    private const int AvoidedPercentMax = 90;
 
     // The highest probability that a group's tag is requested, and the share at which requests stop.
     private const double ShareMax = 0.5;
@@ -66,40 +69,56 @@ public sealed class ContentAgent(
     /// <summary>The same as <see cref="Make()"/>, with a generator that may fail.</summary>
     internal Asset? Make(Func<Recipe, Asset?> generate)
     {
-        if (generate(Plan()) is not { } generated)
+        var plan = Plan(out var avoided);
+        if (generate(plan) is not { } generated)
             return null;
+        var seeds = new DeterministicRandom(plan.Seed);
+        for (var i = 1; i < AttemptsMax && Flaws(generated) > 0; i++)
+        {
+            if (generate(plan with { Seed = seeds.NextUInt64() }) is { } other && Flaws(other) < Flaws(generated))
+                generated = other;
+        }
         memories.AddDraft(recipe.KindName, _generatedTags = ContentTags.Of(generated));
         return generated;
+
+        int Flaws(Asset draft) => ContentTags.Of(draft).Count(tag => tag != $"theme:{draft.Theme}" && avoided.Contains(tag));
     }
 
-    /// <summary>Draws the theme and the tags to request.</summary>
-    internal Recipe Plan()
+    /// <summary>Draws the theme, the tags to request and those to avoid.</summary>
+    internal Recipe Plan(out HashSet<string> avoided)
     {
         // The generator draws from the seed itself.
         var random = new DeterministicRandom(~recipe.Seed);
         var anyTheme = random.Pick(ContentGenerator.Themes);
         ImmutableArray<string> wanted = [];
-        foreach (var group in Weights().GroupBy(one => one.Tag.Split(':')[0]))
+        foreach (var group in Weights(sign: 1).GroupBy(one => one.Tag.Split(':')[0]))
         {
             var draw = random.Next(1_000) / (1_000 * ShareMax) * Math.Max(1, group.Sum(one => one.Weight));
             var tag = group.FirstOrDefault(one => (draw -= one.Weight) < 0).Tag;
             if (tag is not null && memories.ShareOfDrafts(recipe.KindName, tag) < ShareMax)
                 wanted = wanted.Add(tag);
         }
+        var disliked = Weights(sign: -1).Where(one => random.Next(100) < AvoidedPercentMax * one.Weight);
+        avoided = [.. disliked.Select(one => one.Tag)];
+        var themes = ContentGenerator.Themes.RemoveRange(new WantedTags([.. avoided]).Of("theme"));
+        if (!themes.IsEmpty && !themes.Contains(anyTheme))
+            anyTheme = random.Pick(themes);
         var theme = recipe.Theme is "" ? new WantedTags(wanted).Of("theme").FirstOrDefault(anyTheme) : recipe.Theme;
         return recipe with { Theme = recipe.Kind == AssetDataType.Custom ? "" : theme, Wanted = wanted };
     }
 
-    /// <summary>The liked tags, the favourite first, with weights up to 1. Squaring weakens accidental ones.</summary>
-    private IEnumerable<(string Tag, double Weight)> Weights()
+    /// <summary>Tags with weights up to 1, the strongest first. Squaring weakens accidental ones.</summary>
+    /// <param name="sign">1 for the liked tags, -1 for the disliked ones.</param>
+    private IEnumerable<(string Tag, double Weight)> Weights(int sign)
     {
         var remembered = new TagWeights([
             .. _recalled.Select(one => (one.Tags, (double)one.Stars - Entry.NeutralStars, 1.0)),
         ]);
         var likes = preferences
-            .Likes(player)
-            .Concat(remembered.Liked())
-            .GroupBy(like => like.Tag, (tag, all) => (Tag: tag, Stars: all.Sum(like => like.Stars)))
+            .Opinions(player)
+            .Concat(remembered.Significant())
+            .GroupBy(like => like.Tag, (tag, all) => (Tag: tag, Stars: sign * all.Sum(like => like.Stars)))
+            .Where(like => like.Stars > 0)
             .OrderByDescending(like => like.Stars)
             .ToArray();
         var best = Math.Max(SignificantStars, likes.FirstOrDefault().Stars);

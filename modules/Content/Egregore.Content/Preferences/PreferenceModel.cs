@@ -113,7 +113,11 @@ public sealed class PreferenceModel
 
     /// <summary>The tags that a player likes, the most liked first, for <see cref="Recipe.Wanted"/>.</summary>
     public ImmutableArray<string> LikedTags(PeerId player) =>
-        [.. Likes(player).Select(one => one.Tag).Take(LikedTagsMax)];
+        [.. Opinions(player).Where(one => one.Stars > 0).Select(one => one.Tag).Take(LikedTagsMax)];
+
+    /// <summary>The tags that a player dislikes, the most disliked first.</summary>
+    public ImmutableArray<string> DislikedTags(PeerId player) =>
+        [.. Opinions(player).Where(one => one.Stars < 0).Select(one => one.Tag).Reverse().Take(LikedTagsMax)];
 
     /// <summary>A player's ratings, for <see cref="Import"/>.</summary>
     public byte[] Export(PeerId player) => ProfileOf(player).ToArray();
@@ -167,14 +171,14 @@ public sealed class PreferenceModel
         };
 
     /// <summary>
-    /// The liked tags with the stars that each adds. They are fitted to the stars themselves: the residuals are almost
+    /// The stars that each tag adds or costs. They are fitted to the stars themselves: the residuals are almost
     /// zero if nobody else has rated the same assets. The baseline moves from neutral to the player's mean.
     /// </summary>
-    internal IEnumerable<(string Tag, double Stars)> Likes(PeerId player)
+    internal IEnumerable<(string Tag, double Stars)> Opinions(PeerId player)
     {
         FitIfDue();
         if (!IsPersonal(player))
-            return _commonTags.Liked();
+            return _commonTags.Significant();
         var rater = _players[player];
         if (_liked?.Player != rater)
         {
@@ -182,7 +186,7 @@ public sealed class PreferenceModel
             var baseline = Entry.NeutralStars + (excess / (rater.Ratings.Count + BaselineShrinkage));
             _liked = (rater, new([.. rater.Ratings.Select(one => (one.Asset.Tags, one.Stars - baseline, 1.0))]));
         }
-        return _liked.Value.Tags.Liked();
+        return _liked.Value.Tags.Significant();
     }
 
     internal void FitIfDue()

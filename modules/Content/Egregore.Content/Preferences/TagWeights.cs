@@ -6,7 +6,7 @@ namespace Egregore.Content.Preferences;
 internal sealed class TagWeights
 {
     private const int Sweeps = 4;
-    private const double LikedStarsMin = 0.1;
+    private const double StarsMin = 0.1;
 
     // With this many ratings, half of a tag's effect counts.
     private const double Shrinkage = 4;
@@ -33,10 +33,10 @@ internal sealed class TagWeights
         }
     }
 
-    /// <summary>The tags that clearly add stars, the best first, without the kinds of assets.</summary>
-    public IEnumerable<(string Tag, double Stars)> Liked() =>
+    /// <summary>The tags that clearly add or cost stars, the best first, without the kinds of assets.</summary>
+    public IEnumerable<(string Tag, double Stars)> Significant() =>
         _stars
-            .Where(one => one.Value >= LikedStarsMin && !one.Key.StartsWith("kind:", StringComparison.Ordinal))
+            .Where(one => Math.Abs(one.Value) >= StarsMin && !one.Key.StartsWith("kind:", StringComparison.Ordinal))
             .OrderByDescending(one => one.Value)
             .ThenBy(one => one.Key, StringComparer.Ordinal)
             .Select(one => (one.Key, one.Value));

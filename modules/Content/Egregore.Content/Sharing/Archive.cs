@@ -57,6 +57,8 @@ internal sealed class Archive(PeerId self, int breadth, RosterSync roster, Prese
     /// <summary>Stores an asset, and indexes its name and tags, if their keys are in this client's region.</summary>
     public void Offer(Entry entry)
     {
+        if (entry.IsGroup)
+            return;
         var peers = NetworkSizes()(entry.Kinds);
         if (ShouldStore(entry.Id.A, peers) && (Find(entry.Id)?.Decisions.Count ?? 0) < entry.Decisions.Count)
             _entries[entry.Id] = entry;

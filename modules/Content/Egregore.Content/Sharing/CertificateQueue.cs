@@ -53,7 +53,7 @@ internal sealed class CertificateQueue(
             return;
         var ballots = next
             .Certificate.Ballots.Where(ballot => ballot.Yes && ContentId.Read(ballot.Proposal.Span) == round.Id)
-            .Where(ballot => Round.VoterOf(ballot) is { } voter && roster.Voters.MayCertify(voter))
+            .Where(ballot => Round.VoterOf(ballot) is { } voter && (round.IsGroup || roster.Voters.MayCertify(voter)))
             .Take(Electorate.Max)
             .ToArray();
         // Check credibility before verifying any signature, and again with only the valid ballots.
@@ -84,13 +84,14 @@ internal sealed class CertificateQueue(
     private Round? Read(Certificate certificate) =>
         Proposal.TryRead(certificate.Proposal.Span, out var proposal) == VerifyError.None
         && Electorate.IsWellFormed(proposal!.Electors)
+        && (!proposal.IsGroup || rules.AllowsGroups)
         && library.IsNext(proposal)
         && rules.Validate(proposal.Asset.Span, out var asset) is null
             ? new Round(certificate.Proposal, proposal, asset, 0)
             : null;
 
     /// <summary>
-    /// Any established voters may accept a valid asset. A removal needs more, since its voters may all be one player:
+    /// Any eligible voters may accept a valid asset. A removal needs more, since its voters may all be one player:
     /// they must have a third of the weight of this client's own draw. If they have left, two thirds of the weight of
     /// the linked peers must hold the same decision.
     /// </summary>

@@ -11,6 +11,9 @@ internal sealed class ClientRules(IClientHost host, ContentCatalog catalog)
     /// <summary>False if the game has validator kernels that this client cannot run.</summary>
     public bool CanValidate => host.RunsKernels || catalog.Options.Kernels.All(one => one.Role != ModRole.Validator);
 
+    /// <summary>A group's voters may all be one attacker, so only a client that checks every rule takes part.</summary>
+    public bool AllowsGroups => CanValidate && !catalog.IsServerFirst;
+
     /// <summary>Returns why an asset is invalid, or null.</summary>
     public string? Validate(ReadOnlySpan<byte> bytes, out Asset asset) =>
         catalog.Check(bytes, out asset).FirstMessage

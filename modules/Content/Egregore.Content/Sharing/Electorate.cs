@@ -23,9 +23,10 @@ internal sealed class Electorate(
     bool canValidate
 )
 {
-    /// <summary>With fewer electors, the server certifies.</summary>
+    /// <summary>With fewer electors, the group votes and the server certifies.</summary>
     public const int Min = 3;
     public const int Max = 24;
+    public const int GroupMin = 2;
 
     private const int LiarMs = 600_000;
     private const int AbsentMs = 60_000;
@@ -42,10 +43,29 @@ internal sealed class Electorate(
         && electors.All(elector => elector.Weight is > 0 and <= int.MaxValue / Max)
         && electors.Zip(electors.Skip(1)).All(pair => ((PeerId)pair.First.Member).CompareTo(pair.Second.Member) < 0);
 
+    /// <summary>Whether a new asset's electors are its author and at least one other player, with equal votes.</summary>
+    public static bool IsGroup(Proposal proposal) =>
+        proposal is { Stage: 0, Electors.Length: >= GroupMin }
+        && proposal.Electors.All(elector => elector.Weight == 1)
+        && proposal.Electors.Any(elector => elector.Member == proposal.Author);
+
     /// <summary>Whether two electorates have this percentage of each one's weight in common.</summary>
     public static bool Overlap(ImmutableArray<Elector> one, ImmutableArray<Elector> other, int percent) =>
         100 * one.Join(other, a => a.Member, b => b.Member, (a, b) => (long)Math.Min(a.Weight, b.Weight)).Sum()
         >= percent * Math.Max(one.Sum(elector => elector.Weight), other.Sum(elector => elector.Weight));
+
+    /// <summary>This player and the peers present. In a crowd, new keys cannot displace those known longest.</summary>
+    public PeerId[] GroupFor(Proposal proposal)
+    {
+        presence.Sweep();
+        var kinds = networks.Of(proposal);
+        var peers =
+            from peer in presence.Peers
+            where (peer.Kinds & kinds) != 0 && !peer.Abstains && host.WeightOf(peer.Id) > 0
+            orderby peer.SinceMs, peer.Id
+            select peer.Id;
+        return [host.Self, .. peers.Take(Max - 1)];
+    }
 
     /// <summary>Never draws the proposer or the asset's author. Each stage has different electors.</summary>
     public ImmutableArray<Elector> Draw(Proposal proposal)

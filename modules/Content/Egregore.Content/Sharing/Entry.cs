@@ -18,7 +18,7 @@ internal enum Backing
 }
 
 /// <summary>An accepted asset, with the later decisions about it and its ratings.</summary>
-internal sealed class Entry(Round accepted, byte kinds, bool isOwn)
+internal sealed class Entry(Round accepted, byte kinds, PeerId self)
 {
     /// <summary>After an objection and an appeal, the decision is final.</summary>
     public const int StageMax = 2;
@@ -33,13 +33,19 @@ internal sealed class Entry(Round accepted, byte kinds, bool isOwn)
     private readonly Dictionary<PeerId, AssetRating> _ratings = [];
     private (Voters? By, double Score) _scored;
 
-    public ContentId Id => accepted.AssetId;
+    public ContentId Id { get; } = accepted.AssetId;
 
-    public Asset Asset => accepted.Asset;
+    public Asset Asset => Decisions[0].Asset;
 
-    public PeerId Author => accepted.Proposal.Author;
+    public PeerId Author => Decisions[0].Proposal.Author;
 
-    public long TimeMs => accepted.Proposal.Time;
+    public long TimeMs => Decisions[0].Proposal.Time;
+
+    /// <summary>Whether only a group has accepted it. A certificate of the public library replaces the group's.</summary>
+    public bool IsGroup => Decisions[0].IsGroup;
+
+    /// <summary>The key of a group's certificate for this asset.</summary>
+    public ulong GroupKey => Id.A - 1;
 
     /// <summary>The mask of its sub-network.</summary>
     public byte Kinds => kinds;
@@ -65,13 +71,13 @@ internal sealed class Entry(Round accepted, byte kinds, bool isOwn)
     public int SizeBytes => Decisions.Sum(round => round.SizeBytes) + (RatingBytes * _ratings.Count);
 
     /// <summary>The key that libraries compare: equal for equal decisions, regardless of the voters.</summary>
-    public ulong KeyOf(int stage) => Id.A + (ulong)stage;
+    public ulong KeyOf(int stage) => stage == 0 && IsGroup ? GroupKey : Id.A + (ulong)stage;
 
     /// <summary>Decides what a full library evicts. The player's own rating overrides all others.</summary>
     public (Backing Backing, double Stars) WorthBy(Voters voters)
     {
         var backing =
-            OwnRating?.Stars > NeutralStars || (isOwn && OwnRating is null) ? Backing.Own
+            OwnRating?.Stars > NeutralStars || (Author == self && OwnRating is null) ? Backing.Own
             : voters.Has(Author) || ScoreBy(voters) > NeutralStars ? Backing.Established
             : Backing.Newcomers;
         return (backing, OwnRating?.Stars ?? ScoreBy(voters));

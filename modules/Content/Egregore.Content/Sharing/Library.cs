@@ -5,10 +5,13 @@ namespace Egregore.Content.Sharing;
 /// <summary>
 /// A client's accepted assets. It is a grow-only set of certificates, so libraries converge in any order of arrival.
 /// Beyond its bounds, it evicts the assets that are worth least, and offers them to the <see cref="Archive"/>.
+/// Any two keys can form a group, so groups' assets have separate bounds, and never displace public ones.
 /// </summary>
 internal sealed class Library(PeerId self, int countMax, RosterSync roster, SubNetworks networks, Archive archive)
 {
     private const int BytesMax = 8 << 20;
+    private const int GroupCountMax = 256;
+    private const int GroupBytesMax = 2 << 20;
     private const int EvictedMax = 16_384;
     private const int PinnedMax = 64;
 
@@ -47,7 +50,7 @@ internal sealed class Library(PeerId self, int countMax, RosterSync roster, SubN
     public ulong DigestOf(byte kinds) =>
         EntriesOf(kinds)
             .Aggregate(0UL, (digest, one) =>
-                digest ^ (one.KeyOf(one.Decisions.Count) + (one.Id.B * one.RatingsDigest))
+                digest ^ (one.KeyOf(one.Decisions.Count) + (one.Id.B * one.RatingsDigest) + (one.IsGroup ? one.Id.C : 0))
             );
 
     /// <summary>Whether a proposal is for its asset's next stage. Only the author can appeal.</summary>
@@ -55,6 +58,8 @@ internal sealed class Library(PeerId self, int countMax, RosterSync roster, SubN
     {
         var id = proposal.AssetId();
         var entry = proposal.Stage == 0 ? Find(id) : FindHeld(id);
+        if (entry is { IsGroup: true } && proposal is { Stage: 0, IsGroup: false })
+            entry = null;
         return !roster.Voters.IsRemoved(id.A)
             && proposal.Stage <= Entry.StageMax
             && proposal.Stage == (entry?.Decisions.Count ?? 0)
@@ -70,8 +75,15 @@ internal sealed class Library(PeerId self, int countMax, RosterSync roster, SubN
         {
             var isOwn = round.Proposal.Author == self;
             var kinds = networks.Of(round.Asset);
-            if ((kinds & networks.Joined) != 0 || isOwn || _pinned[round.AssetId])
-                Add(new Entry(round, kinds, isOwn));
+            if (Find(round.AssetId) is { } promoted)
+            {
+                promoted.Decisions[0] = round;
+                OnChanged(promoted);
+            }
+            else if ((kinds & networks.Joined) != 0 || isOwn || _pinned[round.AssetId])
+            {
+                Add(new Entry(round, kinds, self));
+            }
             return;
         }
 
@@ -88,7 +100,7 @@ internal sealed class Library(PeerId self, int countMax, RosterSync roster, SubN
     {
         if (WasEvicted(entry.Id.A) && !_pinned[entry.Id])
         {
-            archive.Offer(entry);
+            Evict(entry);
             return;
         }
         _entries[entry.Id] = entry;
@@ -133,12 +145,28 @@ internal sealed class Library(PeerId self, int countMax, RosterSync roster, SubN
 
     private void Trim()
     {
-        while (!_isLoading && (_entries.Count > countMax || Entries.Sum(entry => entry.SizeBytes) > BytesMax))
+        var (group, certified) = (Entries.Where(one => one.IsGroup), Entries.Where(one => !one.IsGroup));
+        while (Exceeds(certified, countMax, BytesMax))
+            Evict(certified.MinBy(one => (_pinned[one.Id], one.WorthBy(roster.Voters), one.TimeMs))!);
+        while (Exceeds(group, Math.Min(countMax, GroupCountMax), GroupBytesMax))
         {
-            var victim = Entries.MinBy(one => (_pinned[one.Id], one.WorthBy(roster.Voters), one.TimeMs))!;
-            _entries.Remove(victim.Id);
-            _evicted[victim.Id.A] = true;
-            archive.Offer(victim);
+            // A flood has either certificates that this client has not voted on, or a rate limit for each author.
+            var counts = group.CountBy(one => one.Author).ToDictionary();
+            Evict(group.MinBy(one => (IsFavourite(one), HasVoted(one), -counts[one.Author], one.TimeMs))!);
         }
+
+        bool IsFavourite(Entry entry) => entry.WorthBy(roster.Voters).Backing == Backing.Own;
+
+        bool HasVoted(Entry entry) => entry.Decisions[0].Voters.Contains(self);
+    }
+
+    private bool Exceeds(IEnumerable<Entry> entries, int count, int bytes) =>
+        !_isLoading && (entries.Count() > count || entries.Sum(entry => entry.SizeBytes) > bytes);
+
+    private void Evict(Entry entry)
+    {
+        _entries.Remove(entry.Id);
+        _evicted[entry.KeyOf(0)] = true;
+        archive.Offer(entry);
     }
 }

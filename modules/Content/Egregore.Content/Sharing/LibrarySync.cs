@@ -69,9 +69,10 @@ internal sealed class LibrarySync(IClientHost host, RosterSync roster, Presence 
         }
         var missing = peerDigests
             .Keys.Except(Items(library.Entries).Select(one => one.Key))
+            .Except(library.Entries.Select(entry => entry.GroupKey))
             .Where(key => !library.WasEvicted(key));
         var differing = library.Entries.Where(one =>
-            peerDigests.GetValueOrDefault(one.Id.A, one.RatingsDigest) != one.RatingsDigest
+            peerDigests.GetValueOrDefault(one.KeyOf(0), one.RatingsDigest) != one.RatingsDigest
         );
         var fetch = new Fetch
         {
@@ -116,7 +117,8 @@ internal sealed class LibrarySync(IClientHost host, RosterSync roster, Presence 
 
     private bool SendKeys(PeerId to, byte kinds)
     {
-        var items = Items(library.EntriesOf(kinds)).Take(KeysMax).ToArray();
+        // Public assets come first, so that groups' assets cannot delay them.
+        var items = Items(library.EntriesOf(kinds).OrderBy(entry => entry.IsGroup)).Take(KeysMax).ToArray();
         var answer = Summarize(kinds) with
         {
             IsAnswer = true,

@@ -4,7 +4,8 @@ namespace Egregore.Content.Sharing;
 
 /// <summary>
 /// The player's own assets, until the server has stored them. Each is first proposed to peers, with new electors if a
-/// vote fails or stalls. Then it is uploaded, and the server certifies it if the peers have not.
+/// vote fails or stalls. Then it is uploaded, and the server certifies it if the peers have not. Meanwhile the
+/// group of players present votes on it, which needs neither the server nor established players.
 /// </summary>
 internal sealed class Outbox(
     IClientHost host,
@@ -19,9 +20,12 @@ internal sealed class Outbox(
     private const int UploadMs = 3_000;
     private const int RedrawMs = 500;
     private const int RedrawsMax = 8;
+    private const int GroupCheckMs = 500;
+    private const int GroupRetryMs = 30_000;
 
     private readonly List<Pending> _pending = [];
     private long _uploadDueMs;
+    private long _groupCheckDueMs;
 
     /// <summary>Raised when the player has shared an asset.</summary>
     public event Action<Asset>? Added;
@@ -36,13 +40,18 @@ internal sealed class Outbox(
     public bool IsInVote(ContentId id) => Find(id)?.Round is not null;
 
     /// <summary>Returns null, or a sentence that says why the asset cannot be shared.</summary>
-    public string? Share(ReadOnlyMemory<byte> bytes)
+    public string? Share(ReadOnlyMemory<byte> bytes, bool isUnchecked = false)
     {
         // The other clients apply the same rate limit.
         if (!voting.TryCharge(host.Self))
             return "You are sharing too quickly. Wait a moment.";
         if (rules.Validate(bytes.Span, out var asset) is { } problem)
         {
+            if (isUnchecked)
+            {
+                Sign(bytes, signed => ProposeToGroup(new(signed.AssetId(), signed)));
+                return null;
+            }
             voting.Penalize(host.Self);
             return problem;
         }
@@ -56,23 +65,19 @@ internal sealed class Outbox(
             return "A vote on it is already open.";
         if (_pending.Count >= CountMax)
             return "Too many of your assets are waiting for the server. Try again when it is back.";
-        host.Sign(Signed.Asset(id), signature =>
+        Sign(bytes, signed =>
         {
-            var pending = Add(
-                new()
-                {
-                    Asset = bytes,
-                    Author = (Member)host.Self,
-                    PublicKey = host.PublicKey,
-                    Signature = signature,
-                }
-            );
+            var pending = Add(signed);
             Added?.Invoke(asset);
             if (!rules.Catalog.IsServerFirst)
                 Propose(pending);
+            if (pending.Round is null)
+                ProposeToGroup(pending);
             // Otherwise a peer could copy it from the proposal, and become its author on the server.
             if (pending.Round is not null)
                 Upload(pending);
+            else if (pending.GroupRound is not null)
+                UploadAndWait(pending);
         });
         return null;
     }
@@ -98,10 +103,20 @@ internal sealed class Outbox(
                 Supervise(pending, round);
         }
         if (host.NowMs >= _uploadDueMs && _pending is [{ Round: null } first, ..])
+            UploadAndWait(first);
+        if (host.NowMs >= _groupCheckDueMs && rules.AllowsGroups)
+            SuperviseGroups();
+    }
+
+    private void Sign(ReadOnlyMemory<byte> asset, Action<Proposal> then)
+    {
+        var proposal = new Proposal
         {
-            _uploadDueMs = host.NowMs + UploadMs;
-            Upload(first);
-        }
+            Asset = asset,
+            Author = (Member)host.Self,
+            PublicKey = host.PublicKey,
+        };
+        host.Sign(Signed.Asset(proposal.AssetId()), signature => then(proposal with { Signature = signature }));
     }
 
     private Pending? Find(ContentId id) => _pending.Find(one => one.Id == id);
@@ -114,6 +129,12 @@ internal sealed class Outbox(
     }
 
     private void Upload(Pending pending) => host.SendToServer(MessageBody.Proposal(pending.Proposal).Pack());
+
+    private void UploadAndWait(Pending pending)
+    {
+        _uploadDueMs = host.NowMs + UploadMs;
+        Upload(pending);
+    }
 
     private void Propose(Pending pending)
     {
@@ -143,10 +164,55 @@ internal sealed class Outbox(
         Propose(pending);
     }
 
+    private void ProposeToGroup(Pending pending, PeerId[]? members = null)
+    {
+        members ??= electorate.GroupFor(pending.Proposal);
+        if (!rules.AllowsGroups || members.Length < Electorate.GroupMin)
+            return;
+        var proposal = pending.Proposal with
+        {
+            Time = host.NowMs,
+            Electors = [.. members.Order().Select(member => new Elector((Member)member, 1))],
+            IsGroup = true,
+        };
+        pending.GroupRound = voting.Propose(proposal, out _);
+        if (pending.GroupRound is { } round)
+            voting.Vote(round, yes: true);
+    }
+
+    /// <summary>Repeats a vote without its silent electors, and proposes the assets that still wait for a group.</summary>
+    private void SuperviseGroups()
+    {
+        _groupCheckDueMs = host.NowMs + GroupCheckMs;
+        var waiting = _pending.Where(one =>
+            one.Round is null && one.GroupRound is not { IsAccepted: true } && library.Find(one.Id) is null
+        );
+        foreach (var pending in waiting.OrderBy(one => one.GroupRound?.StartMs))
+        {
+            if (NextGroup(pending) is { Length: >= Electorate.GroupMin } members && voting.TryCharge(host.Self))
+                ProposeToGroup(pending, members);
+        }
+    }
+
+    private PeerId[] NextGroup(Pending pending)
+    {
+        var waitedMs = host.NowMs - pending.GroupRound?.StartMs ?? GroupRetryMs;
+        if (pending.GroupRound is { IsOpen: true } round)
+        {
+            var wouldPass = round.Voters.Contains(host.Self) && round.YesWeight >= 2 * round.NoWeight;
+            return waitedMs >= Voting.AnswerMs && wouldPass ? [.. round.Voters] : [];
+        }
+        // Retries leave half of the rate limit for new assets.
+        return waitedMs >= GroupRetryMs && voting.HasSpareTokens(host.Self) ? electorate.GroupFor(pending.Proposal) : [];
+    }
+
     private sealed record Pending(ContentId Id, Proposal Proposal)
     {
-        /// <summary>The latest vote; null when only the server is left to answer.</summary>
+        /// <summary>The latest vote of established players; null when the server is to certify it.</summary>
         public Round? Round { get; set; }
+
+        /// <summary>The latest vote of a group. It does not delay the server.</summary>
+        public Round? GroupRound { get; set; }
 
         public long ProposedMs { get; set; }
 

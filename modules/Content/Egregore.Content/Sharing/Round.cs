@@ -26,6 +26,9 @@ internal sealed class Round(ReadOnlyMemory<byte> bytes, Proposal proposal, Asset
     /// <summary>Whether it is an objection or an appeal, on which players vote manually.</summary>
     public bool IsAppeal => proposal.Stage > 0;
 
+    /// <summary>Whether the players present vote, established or not. Ballots sign this with the proposal.</summary>
+    public bool IsGroup => proposal.IsGroup;
+
     /// <summary>Why this client finds the asset invalid, or null.</summary>
     public string? Problem { get; init; }
 
@@ -84,6 +87,7 @@ internal sealed class Round(ReadOnlyMemory<byte> bytes, Proposal proposal, Asset
     public static bool IsWellFormed(Proposal proposal, long nowMs) =>
         proposal.Time <= nowMs + Signed.AheadMsMax
         && Electorate.IsWellFormed(proposal.Electors)
+        && (!proposal.IsGroup || Electorate.IsGroup(proposal))
         && (
             proposal.Stage == 0
                 ? proposal.Objection is "" && Signed.Signer(proposal.PublicKey, proposal.Signature) == proposal.Author

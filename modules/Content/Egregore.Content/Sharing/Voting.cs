@@ -19,11 +19,11 @@ internal sealed class Voting(
     /// <summary>How long a vote on a new asset may take.</summary>
     public const int VoteMs = 10_000;
 
+    /// <summary>After this time, a silent elector is absent. A closed round collects late ballots this long.</summary>
+    public const int AnswerMs = 2_000;
+
     private const int AppealMs = 600_000;
     private const int RepeatAppealMs = 3_600_000;
-
-    // After this time, a silent elector is absent. A closed round is kept this long, to collect late ballots.
-    private const int AnswerMs = 2_000;
 
     // The limit of open votes on new assets. Manual votes have a separate limit of the same size.
     private const int OpenMax = 64;
@@ -49,6 +49,9 @@ internal sealed class Voting(
     public IEnumerable<Round> Open => _rounds.Values.Where(round => round.IsOpen);
 
     public bool TryCharge(PeerId proposer) => _proposers.TryTake(proposer, ProposalCost, host.NowMs);
+
+    /// <summary>Whether a proposer is far from the rate limit.</summary>
+    public bool HasSpareTokens(PeerId proposer) => _proposers.Has(proposer, TokensMax / 2, host.NowMs);
 
     public void Penalize(PeerId proposer) => _proposers.Charge(proposer, RefusalCost, host.NowMs);
 
@@ -109,16 +112,18 @@ internal sealed class Voting(
             return true;
         // A proposal with the wrong electors is ignored, but forwarded: other clients may know other peers.
         var own = electorate.Draw(proposal);
-        if (proposal.Electors.Length < Electorate.Min || !electorate.IsFair(proposal, own))
+        var isAdmitted = proposal.IsGroup
+            ? rules.AllowsGroups
+            : proposal.Electors.Length >= Electorate.Min && electorate.IsFair(proposal, own);
+        if (!isAdmitted)
             return true;
         host.Verify(proposal, isValid =>
         {
             // Electors may ignore a proposer who is near the rate limit, or whose draw differs from theirs.
-            var isHeeded =
-                _proposers.Has(from, TokensMax / 2, host.NowMs) && Electorate.Overlap(proposal.Electors, own, 75);
+            var isHeeded = HasSpareTokens(from) && Electorate.Overlap(proposal.Electors, own, 75);
             if (!isValid || Start(proposal, isHeeded) is not { IsAppeal: false } round)
                 return;
-            if (rules.CanValidate && roster.Voters.Has(host.Self) && round.WeightOf(host.Self) > 0)
+            if (rules.CanValidate && MayVote(round, host.Self))
                 Vote(round, round.Problem is null, round.Problem ?? "");
         });
         return true;
@@ -127,15 +132,20 @@ internal sealed class Voting(
     /// <summary>Returns whether to forward the ballot.</summary>
     public bool Receive(PeerId from, Ballot ballot)
     {
-        if (!roster.Voters.Has(from) || Round.VoterOf(ballot) != from)
+        if (Round.VoterOf(ballot) != from)
             return false;
         var id = ContentId.Read(ballot.Proposal.Span);
+        // Newcomers cannot crowd out the ballots of established players.
+        var earlyMax = roster.Voters.Has(from) ? EarlyBallotsMax : EarlyBallotsMax / 2;
         if (_rounds.TryGetValue(id, out var round))
             Count(round, ballot);
-        else if (_earlyBallots.Count < EarlyBallotsMax)
+        else if (_earlyBallots.Count < earlyMax)
             _earlyBallots.Add((id, ballot, host.NowMs));
-        return true;
+        return round is null || round.IsGroup || roster.Voters.Has(from);
     }
+
+    private bool MayVote(Round round, PeerId player) =>
+        round.WeightOf(player) > 0 && (round.IsGroup || roster.Voters.Has(player));
 
     /// <summary>Opens a round; null if the question is decided or open already, or if there is no room.</summary>
     private Round? Start(Proposal proposal, bool detectsAbsence)
@@ -144,7 +154,7 @@ internal sealed class Voting(
             return null;
         var problem = rules.Validate(proposal.Asset.Span, out var asset);
         var round = new Round(proposal.ToArray(), proposal, asset, host.NowMs) { Problem = problem, IsOpen = true };
-        round.DetectsAbsence = detectsAbsence && !round.IsAppeal;
+        round.DetectsAbsence = detectsAbsence && !round.IsAppeal && !round.IsGroup;
         if (!_rounds.TryAdd(round.Id, round))
             return null;
         if (displaced is not null)
@@ -190,7 +200,7 @@ internal sealed class Voting(
 
     private void Count(Round round, Ballot ballot)
     {
-        if (Round.VoterOf(ballot) is not { } voter || round.WeightOf(voter) == 0)
+        if (Round.VoterOf(ballot) is not { } voter || !MayVote(round, voter))
             return;
         round.Answered.Add(voter);
         // A no vote may come from a kernel that this client cannot run.
@@ -216,7 +226,7 @@ internal sealed class Voting(
         round.IsOpen = false;
         if (_rounds.Count > RoundsMax)
             _rounds.Remove(round.Id);
-        if (round.IsAccepted)
+        if (round.IsAccepted && round.Problem is null)
         {
             library.Apply(round);
             return;

@@ -85,7 +85,7 @@ internal sealed class DraftGenerator
             }
         }
 
-        var input = ContentKernel.InputOf(StartAgent(request.Seed).Plan());
+        var input = ContentKernel.InputOf(StartAgent(request.Seed).Plan(out _));
         drafts.AddRange(_node.Rules.Run(ModRole.Generator, input).SelectMany(output => Import(input, output).Assets));
         return new()
         {
@@ -147,11 +147,14 @@ internal sealed class DraftGenerator
             problem = Memories.Import(added.Memories.Span);
         if (request.Erase || !request.Add.IsEmpty)
             ProfileChanged?.Invoke();
+        var profile = Preferences.ProfileOf(_host.Self) with { Memories = Memories.Export() };
         return new()
         {
             Text = problem ?? "",
-            Profile = (Preferences.ProfileOf(_host.Self) with { Memories = Memories.Export() }).ToArray(),
+            Profile = profile.ToArray(),
+            Total = (uint)profile.Ratings.Length,
             LikedTags = Preferences.LikedTags(_host.Self),
+            DislikedTags = Preferences.DislikedTags(_host.Self),
         };
     }
 

@@ -61,14 +61,14 @@ internal sealed class StudioApi
             return Result("This page is from a different version of the game.");
         var response = read!.Request.Value switch
         {
-            ListKinds => new() { Kinds = Catalog.ListKinds() },
+            ListKinds => new() { Kinds = Catalog.ListKinds(), NeedsServer = !_node.Rules.AllowsGroups },
             Open open => Catalog.Open(open.Asset.Span),
             Edit edit => Catalog.Edit(edit),
             Generate generate => _drafts.Generate(generate),
             ImportDraft import => _drafts.Import(import.Input.Span, import.Output.Span),
             Train train => _drafts.Train(train.Kind),
             EditProfile profile => _drafts.EditProfile(profile),
-            Share share => Result(_node.Outbox.Share(share.Asset)),
+            Share share => Result(_node.Outbox.Share(share.Asset, share.IsUnchecked)),
             Browse browse => Browse(browse),
             AssetRating rating => Result(
                 Rate(ContentId.Read(rating.AssetId.Span), rating.Stars) ? null : "It cannot be rated."
@@ -116,7 +116,7 @@ internal sealed class StudioApi
     /// <summary>Requests assets that the library lacks from the server.</summary>
     public void Fetch(IEnumerable<ulong> keys)
     {
-        var missing = keys.Except(Library.Entries.Select(entry => entry.Id.A)).Take(ContentWorld.FetchMax);
+        var missing = keys.Except(Library.Entries.Select(entry => entry.KeyOf(0))).Take(ContentWorld.FetchMax);
         if (new Fetch { Certificates = [.. missing] } is { Certificates.IsEmpty: false } fetch)
             _host.SendToServer(MessageBody.Fetch(fetch).Pack());
     }
@@ -230,6 +230,7 @@ internal sealed class StudioApi
             No = (uint)round.NoWeight,
             Weight = (uint)round.Weight,
             Reasons = round.Reasons,
+            IsGroup = round.IsGroup,
         };
 
     private AssetInfo Describe(Entry entry) =>

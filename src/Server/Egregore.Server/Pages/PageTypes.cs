@@ -86,7 +86,15 @@ public static class PageTypes
                 content: Pick<Module, 'request'>,
                 count: number,
                 kind?: string,
-              ): { id: string; name: string; bytes: Uint8Array }[];
+              ): { id: string; name: string; bytes: Uint8Array; isGroup: boolean }[];
+
+              export const AssetStatus: { Draft: 0; Voting: 1; Accepted: 2; Refused: 3; Removed: 4 };
+
+              /** Sends one of the studio's requests, such as `'Share', bytes`. The content guide lists them. */
+              export function requestContent(content: Pick<Module, 'request'>, name: string, ...fields: unknown[]): any;
+
+              /** Calls a listener when an asset's status, tally or ratings change. */
+              export function onAssetChanged(content: Pick<Module, 'onEvent'>, listener: (asset: any) => void): void;
 
               /** Draws an asset on a canvas, which gets the image's size. `cutOut` omits the background. */
               export function drawAsset(

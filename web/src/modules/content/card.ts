@@ -4,7 +4,7 @@ import { element, h, labelOf, link, plain } from './dom';
 import { drawGrid, paletteOf, parseGrid } from './editor/grid';
 import { leaves, type Form, type Value } from './fields';
 import { draw } from './picture';
-import { fieldsOf, kindOf } from './session';
+import { fieldsOf, kindOf, needsServer } from './session';
 import { AssetStatus } from './sharing_generated';
 import type { AssetInfo } from './wire';
 
@@ -20,12 +20,13 @@ export function statusOf({ status, yes, no, weight, reasons, stars, ratingCount,
   if (status === AssetStatus.Voting)
     return weight
       ? `Voting: ${yes} of ${weight} say yes${no ? `, ${no} no` : ''}.`
-      : 'Waiting for the server to certify it.';
+      : `Waiting for the server${needsServer ? '' : ', or for other players to accept it'}.`;
   if (asset.objection) return `Players are voting on an objection: “${asset.objection}”`;
   const rated = ratingCount
     ? `${stars.toFixed(1)} of 5 stars by ${ratingCount} ${ratingCount === 1 ? 'player' : 'players'}.`
     : `Accepted${weight > 1 ? ` by ${yes} of ${weight} votes` : ''}.`;
-  return asset.expected >= 3.5 ? `${rated} You may like it.` : rated;
+  const scope = asset.isGroup ? ' Shared in your group, not yet in the public library.' : '';
+  return rated + scope + (asset.expected >= 3.5 ? ' You may like it.' : '');
 }
 
 /** An asset's image, texts and stats, without actions. */

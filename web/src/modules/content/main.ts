@@ -16,7 +16,7 @@ import { initMeeting } from './meet';
 import { initMods } from './mods';
 import { cachePage } from './offline';
 import { afterPress } from './press';
-import { connect, onAsset } from './session';
+import { connect, needsServer, onAsset } from './session';
 import { initPreferences } from './preferences';
 import type { AssetInfo } from './wire';
 
@@ -28,6 +28,7 @@ declare global {
 }
 
 const status = element('status');
+let connection = { status: '', text: '' };
 let cached: Promise<void> | undefined;
 
 void showBrand();
@@ -44,6 +45,7 @@ async function begin(): Promise<void> {
       return;
     }
     await connect(world);
+    if (connection.status) showStatus(connection);
     initAuthor(name);
     initMeeting(world, element('meet'));
     if (!location.search.includes('identity=') && /^tab:(?!1$)/.test(tabValue('egregore.identity') ?? ''))
@@ -73,6 +75,7 @@ function update(asset: AssetInfo): void {
 }
 
 function showStatus({ status: now, text }: { status: string; text: string }): void {
+  connection = { status: now, text };
   if (now === 'live') {
     setStatusText('Other players see what you share.', 'live');
     // A new version of the server reloads the page, so these files are current.
@@ -80,8 +83,8 @@ function showStatus({ status: now, text }: { status: string; text: string }): vo
       // A more important notice may have reported the full disk already.
       if (element('notice').hidden) showNotice(`This page cannot be cached for offline use (${error.message}).`);
     });
-  } else
-    setStatusText(now === 'refused' ? text : `${text} Players can still vote and share without the server.`, 'lost');
+  } else if (now === 'refused' || needsServer) setStatusText(text, 'lost');
+  else setStatusText(`${text} You can still share with players who are linked with you.`, 'lost');
 }
 
 function setStatusText(text: string, state: string): void {

@@ -28,7 +28,8 @@ async function publish({ id, bytes }: AssetInfo): Promise<string> {
   try {
     if (!findAsset(id)) problem = request('Share', bytes).text || problem;
     for (let waited = 0; !problem && waited < WAIT_MS_MAX; waited += POLL_MS) {
-      if (findAsset(id)?.isPending === false) return '';
+      const found = findAsset(id);
+      if (found && !found.isPending && !found.isGroup) return '';
       await sleep(POLL_MS);
     }
     return problem || 'The server does not have it yet, so no room can load it. Try again later.';

@@ -6,13 +6,15 @@ import { readResponse, writeRequest, type AssetInfo, type Kind, type Reply, type
 
 export let world: World;
 export let kinds: Kind[] = [];
+/** Whether the game sells assets, and so shares them only through the server. */
+export let needsServer = true;
 let content: Module;
 const listeners = new Set<(asset: AssetInfo) => void>();
 
 export async function connect(joined: World): Promise<void> {
   world = joined;
   content = await world.module('content').load();
-  kinds = request('ListKinds').kinds;
+  ({ kinds, needsServer } = request('ListKinds'));
   content.onEvent((event) => {
     const { assets, text } = readResponse(event);
     for (const listener of listeners) assets.forEach(listener);

@@ -20,7 +20,7 @@ interface Requests {
   Open: [asset: Uint8Array];
   Edit: [kind: string, fields: Uint8Array, theme: string, level: number, seed: bigint, original: Uint8Array];
   EditProfile: [add: Uint8Array, erase: boolean];
-  Share: [asset: Uint8Array];
+  Share: [asset: Uint8Array, isUnchecked?: boolean];
   Browse: [text: string, kind: string, order: fb.Order, count: number];
   AssetRating: [id: Uint8Array, stars: number];
   AssetReport: [id: Uint8Array, reason: string];
