@@ -41,9 +41,6 @@ public abstract class ContentKind : Module
     /// <summary>Changes the description of each field, where a generated record can have no attributes.</summary>
     internal Func<FieldForm, FieldForm>? Refine { get; init; }
 
-    /// <summary>Creates a model that learns from valid assets of this kind.</summary>
-    internal Func<IReadOnlyList<Asset>, Learning.LearnedModel>? Learn { get; init; }
-
     internal abstract bool CanGenerate { get; }
 
     private protected FieldCodec Codec

@@ -1,7 +1,6 @@
 using Egregore.Content.Characters;
 using Egregore.Content.Dialogs;
 using Egregore.Content.Items;
-using Egregore.Content.Learning;
 using Egregore.Content.Maps;
 using Egregore.Content.Quests;
 
@@ -18,7 +17,6 @@ public static class StandardContent
             Wrap = AssetData.Character,
             Refine = Refine,
             Validate = CharacterRules.Check,
-            Learn = characters => new NameModel(characters),
             Follow = recipe => CharacterGenerator.Generate(new(recipe, "characters"), new(recipe.Wanted), recipe.Level),
         };
 
@@ -51,7 +49,6 @@ public static class StandardContent
             Kind = "map",
             Type = AssetDataType.Map,
             Wrap = layout => AssetData.Map(layout.ToMap()),
-            Learn = maps => new MapModel(maps),
             Unwrap = data => MapLayout.Of((Map)data.Value),
             Validate = (layout, check) => MapRules.Check(layout.ToMap(), check),
             Follow = recipe => MapLayout.Of(MapGenerator.Generate(recipe)),

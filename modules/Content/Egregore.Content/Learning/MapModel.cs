@@ -4,13 +4,14 @@ namespace Egregore.Content.Learning;
 
 /// <summary>Learns each tile of a map from the tiles before it, the theme and the distance to the edges.</summary>
 /// <param name="maps">Valid maps, at least one.</param>
-internal sealed class MapModel(IReadOnlyList<Asset> maps) : LearnedModel(Inputs, Symbols, StepsPerMap * maps.Count)
+internal sealed class MapModel(IReadOnlyList<Asset> maps)
 {
     public const int Inputs = 17;
     public const int Symbols = Outside + 1;
 
     private const byte Outside = (int)Tile.Pillar + 1;
     private const int StepsPerMap = 3_000;
+    private const int FirstRate = IntegerNet.One / 32;
     private const int RoomMin = 6;
     private const int Tries = 4;
 
@@ -32,6 +33,16 @@ internal sealed class MapModel(IReadOnlyList<Asset> maps) : LearnedModel(Inputs,
         (2, -2),
     ];
 
+    private readonly DeterministicRandom _random = new(2);
+    private int _step;
+
+    public IntegerNet Net { get; } = new(Inputs, Symbols);
+
+    /// <summary>How much of the training is done, 0 to 100.</summary>
+    public int Percent => (int)(100L * _step / Steps);
+
+    private int Steps => StepsPerMap * maps.Count;
+
     /// <summary>Writes the <see cref="Inputs"/> symbols from which a cell is predicted.</summary>
     public static void ReadContext(ReadOnlySpan<byte> tiles, int width, string theme, int cell, Span<byte> context)
     {
@@ -46,7 +57,8 @@ internal sealed class MapModel(IReadOnlyList<Asset> maps) : LearnedModel(Inputs,
         context[^1] = (byte)Math.Min((tiles.Length / width) - 1 - y, 4);
     }
 
-    public override Asset Make(Recipe recipe)
+    /// <summary>Generates a map, which may be invalid.</summary>
+    public Asset Make(Recipe recipe)
     {
         if (maps.All(map => map.Theme != recipe.Theme))
             recipe = recipe with { Theme = maps[(int)(recipe.Seed % (ulong)maps.Count)].Theme };
@@ -55,13 +67,18 @@ internal sealed class MapModel(IReadOnlyList<Asset> maps) : LearnedModel(Inputs,
         );
     }
 
-    protected override byte DrawExample(DeterministicRandom random, Span<byte> context)
+    /// <summary>Learns from some more tiles. Slices keep a page responsive, and do not change the result.</summary>
+    public void Train(int count = int.MaxValue)
     {
-        var example = maps[random.Next(maps.Count)];
-        var map = (Map)example.Data.Value;
-        var cell = random.Next(map.Tiles.Length);
-        ReadContext(map.Tiles.Span, map.Width, example.Theme, cell, context);
-        return map.Tiles.Span[cell];
+        Span<byte> context = stackalloc byte[Inputs];
+        for (; count > 0 && _step < Steps; count--, _step++)
+        {
+            var example = maps[_random.Next(maps.Count)];
+            var map = (Map)example.Data.Value;
+            var cell = _random.Next(map.Tiles.Length);
+            ReadContext(map.Tiles.Span, map.Width, example.Theme, cell, context);
+            Net.Learn(context, map.Tiles.Span[cell], (int)((long)FirstRate * (Steps - _step) / Steps));
+        }
     }
 
     /// <summary>Samples a map without entry, exit and treasure. Returns false if it has too little ground.</summary>

@@ -15,7 +15,6 @@ internal static class DraftEditor
                 Name = kind.Kind,
                 Form = kind.Form.ToArray(),
                 CanGenerate = kind.CanGenerate,
-                CanLearn = kind.Learn is not null,
                 Themes = kind.Type == AssetDataType.Custom ? [] : ContentGenerator.Themes,
                 PlayUrl = kind.PlayUrl,
             }),

@@ -29,7 +29,7 @@ internal sealed class DraftGenerator
     private readonly SharingNode _node;
     private readonly BoundedMap<ContentId, ImmutableArray<string>> _shownTags = new(ShownMax);
     private BoundedMap<ContentId, ContentAgent> _agents = new(AgentsMax);
-    private (ContentKind Kind, LearnedModel Model)? _learned;
+    private LearnedModel? _learned;
 
     public DraftGenerator(IClientHost host, SharingNode node)
     {
@@ -76,7 +76,9 @@ internal sealed class DraftGenerator
             var agent = StartAgent(request.Seed + i);
             var mayFail = kind.Type == AssetDataType.Custom || request.IsLearned;
             if (
-                agent.Make(recipe => mayFail ? Search(kind, recipe, out problem) : ContentGenerator.Make(recipe)) is
+                agent.Make(recipe =>
+                    mayFail ? Search(kind, request, recipe, out problem) : ContentGenerator.Make(recipe)
+                ) is
                 { } draft
             )
             {
@@ -116,9 +118,9 @@ internal sealed class DraftGenerator
     /// <summary>Trains for a moment on the best-rated assets. After a finished training, it starts again.</summary>
     public StudioResponse Train(string name)
     {
-        if (Catalog.Find(name) is not { Learn: { } learn } kind)
+        if (Catalog.Find(name) is not { CanGenerate: true } kind)
             return new() { Text = "This kind cannot be learned." };
-        if (_learned is not ({ } trained, { Percent: < 100 } model) || trained != kind)
+        if (_learned is not { Percent: < 100 } || _learned.Kind != kind)
         {
             var liked =
                 from entry in _node.Library.Entries
@@ -128,11 +130,11 @@ internal sealed class DraftGenerator
                 select entry.Asset;
             if (liked.Take(ExamplesMax).ToArray() is not { Length: >= ExamplesMin } examples)
                 return new() { Text = $"Give four or five stars to at least {ExamplesMin} {name}s in the library." };
-            _learned = (kind, model = learn(examples));
+            _learned = new(kind, examples);
         }
 
-        model.Train(StepsPerBatch);
-        return new() { Total = (uint)model.Percent };
+        _learned.Train(StepsPerBatch);
+        return new() { Total = (uint)_learned.Percent };
     }
 
     public StudioResponse EditProfile(EditProfile request)
@@ -185,7 +187,7 @@ internal sealed class DraftGenerator
     /// Runs the kind's learned model, or else its generator, until the result is valid. A game's generator takes no
     /// tags, so this picks the draft with the most wanted tags among a few valid ones.
     /// </summary>
-    private Asset? Search(ContentKind kind, Recipe recipe, out string? problem)
+    private Asset? Search(ContentKind kind, Generate request, Recipe recipe, out string? problem)
     {
         var (seeds, valid) = (new DeterministicRandom(recipe.Seed), new List<Asset>());
         var groups = kind.Type == AssetDataType.Custom ? kind.Form.Fields.Select(field => field.Name) : [];
@@ -195,8 +197,8 @@ internal sealed class DraftGenerator
         {
             var next = recipe with { Seed = seeds.NextUInt64() };
             var draft =
-                _learned is var (trained, model) && trained == kind
-                    ? model.Make(next)
+                request.IsLearned && _learned?.Kind == kind
+                    ? _learned.Make(next, keepsTheme: request.Theme is not "")
                     : new Asset
                     {
                         Data = kind.Make(next),

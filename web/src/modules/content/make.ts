@@ -34,14 +34,14 @@ function selected(): Kind {
 }
 
 function showKind(): void {
-  const { themes, canGenerate, canLearn } = selected();
+  const { themes, canGenerate } = selected();
   theme.replaceChildren(
     new Option('Any', ''),
     ...themes.map((name) => new Option(labelOf(name), name, false, name === theme.value)),
   );
   theme.parentElement!.hidden = level.parentElement!.hidden = themes.length === 0;
   element('generate').hidden = !canGenerate && own.all.every(({ isRule }) => isRule);
-  element('learn').hidden = !canLearn;
+  element('learn').hidden = !canGenerate;
 }
 
 async function learn(kind: Kind): Promise<void> {
