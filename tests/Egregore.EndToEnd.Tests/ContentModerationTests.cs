@@ -17,6 +17,8 @@ public sealed class ContentModerationTests(BrowserFixture browser) : IClassFixtu
         await using var bob = await browser.VisitAsync(server.Address + "/studio");
         await ShareAsync(ada, "Item", bob);
         var library = bob.Page.Locator("#library");
+        // The server takes a newcomer's report only for an asset that it has.
+        await Expect(library.Locator(".state")).ToHaveTextAsync("Accepted.");
         await PressAsync(library, "Report");
         await library.GetByLabel("Why are you reporting it?").FillAsync("<b>Stolen</b>");
         await PressAsync(library, "Send the report");

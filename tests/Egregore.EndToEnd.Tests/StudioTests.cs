@@ -17,6 +17,66 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
     private const string First = "document.querySelector('#library li h3')?.textContent";
 
     [Fact]
+    public async Task New_players_share_each_kind_without_the_server_and_vote_down_an_overpowered_item()
+    {
+        using var server = await ServerProcess.StartAsync();
+        await using var eve = await OpenAsync(server);
+        await eve.UntilAsync("caches.match('/studio')");
+        await eve.Page.GotoAsync("about:blank");
+        await using var ada = await OpenAsync(server);
+        await using var bob = await OpenAsync(server, isPhone: true);
+        await ada.UntilAsync("window.studio.direct() === 1");
+        await bob.UntilAsync("window.studio.direct() === 1");
+        await server.KillAsync();
+
+        // Ada and Bob have met through the server.
+        string[] kinds = ["Character", "Item", "Quest", "Map", "Dialog"];
+        foreach (var kind in kinds)
+            await ShareAsync(ada, kind, ada, bob);
+        await Expect(ada.Page.Locator("#status")).ToContainTextAsync("You can still share");
+        await Expect(bob.Page.Locator("#library .state").First)
+            .ToContainTextAsync("2 of 2 votes. Shared in your group");
+        await bob.ScreenshotAsync("studio-group", "#library li:first-child");
+
+        // Eve joins by a code, gets their assets, and offers an item far beyond its level.
+        await eve.Page.GotoAsync(server.Address + "/studio");
+        await MeetAsync(eve, ada);
+        await eve.UntilAsync("window.studio.direct() === 2 && document.querySelectorAll('#library li').length === 5");
+        var sword = ContentGenerator.Make(new(AssetDataType.Item, 1) { Level = 20 }) with { Level = 1 };
+        var offer = new StudioRequest
+        {
+            Request = Request.Share(new() { Asset = sword.ToArray(), IsUnchecked = true }),
+        };
+        await eve.Page.EvaluateAsync(
+            """
+            async (bytes) => {
+              const content = await (await (await import('/egregore.js')).join()).module('content').load();
+              content.onEvent((event) => (window.isRefused ||= new TextDecoder().decode(event).includes('Stats is')));
+              content.request(new Uint8Array(bytes));
+            }
+            """,
+            Array.ConvertAll(offer.ToArray(), unit => (int)unit)
+        );
+        await eve.UntilAsync("window.isRefused");
+        await ShareAsync(ada, "Item", bob, eve);
+        await Expect(bob.Page.Locator("#library li")).ToHaveCountAsync(6);
+
+        // Only the two who have met by a code are left.
+        await bob.Page.GotoAsync("about:blank");
+        foreach (var kind in kinds)
+            await ShareAsync(eve, kind, eve, ada);
+        await Expect(ada.Page.Locator("#library li")).ToHaveCountAsync(11);
+
+        for (var i = 0; i < 5; i++)
+            await ada.Page.Locator("#library li").Nth(i).GetByLabel("1 star").ClickAsync();
+        await Expect(ada.Page.Locator("#preferences-text")).ToContainTextAsync("You seem to dislike");
+
+        await server.RestartAsync();
+        await ada.UntilAsync("!document.querySelector('#library').textContent.includes('Shared in your group')");
+        Assert.Empty(ada.Errors.Concat(bob.Errors).Concat(eve.Errors));
+    }
+
+    [Fact]
     [Trait("Suite", "Soak")]
     public async Task Players_create_share_rate_and_vote_without_a_server_and_a_latecomer_syncs_from_them()
     {
@@ -176,6 +236,20 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         }
         // Without ratings, it would be a sixth of the 200.
         Assert.InRange(tags.Count(line => line.Contains(" sea ", StringComparison.Ordinal)), 70, 120);
+
+        // A game's page can do the same.
+        await page.EvaluateAsync(
+            """
+            async () => {
+              const { requestContent, onAssetChanged, AssetStatus } = await import('/content.js');
+              const content = await (await (await import('/egregore.js')).join()).module('content').load();
+              onAssetChanged(content, ({ status }) => (window.isAccepted = status === AssetStatus.Accepted));
+              const [draft] = requestContent(content, 'Generate', 'item', '', 1, 7n, 1, false).assets;
+              requestContent(content, 'Share', draft.bytes);
+            }
+            """
+        );
+        await ada.UntilAsync("window.isAccepted");
         Assert.Empty(ada.Errors);
     }
 
@@ -231,7 +305,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         foreach (
             var (from, to, hint) in new[]
             {
-                (host, guest, "linked with 4"),
+                (host, guest, "linked with"),
                 (guest, host, "Send it"),
                 (host, guest, "Send it"),
             }

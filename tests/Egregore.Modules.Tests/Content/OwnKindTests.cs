@@ -48,11 +48,25 @@ public sealed class OwnKindTests
         _world.StopServer();
         var id = players[0].Share(Sword);
         _world.Advance(seconds: 3);
-        Assert.All(players, player => Assert.Equal(areEstablished ? 1 : 0, player.Browse().Length));
+        Assert.All(players, player => Assert.Equal(!areEstablished, Assert.Single(player.Browse()).IsGroup));
 
         _world.StartServer();
         _world.Advance(seconds: 10);
         Assert.Equal(30, players[1].Call(Armoury.Calls.Wield(id)));
+        _world.AdvanceUntil(() => players.TrueForAll(player => player.Browse() is [{ IsGroup: false }]));
+    }
+
+    [Fact]
+    public void A_game_that_sells_assets_shows_none_to_a_group()
+    {
+        var world = new TestWorld<Bazaar>();
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        world.Advance(seconds: 10);
+        world.StopServer();
+        ada.Share(Sword);
+        world.Advance(seconds: 3);
+        Assert.Empty(bob.Browse());
+        Assert.True(ada.AskStudio(Request.ListKinds(new())).NeedsServer);
     }
 
     [Fact]

@@ -75,13 +75,19 @@ public sealed class ContentAgent(
         var seeds = new DeterministicRandom(plan.Seed);
         for (var i = 1; i < AttemptsMax && Flaws(generated) > 0; i++)
         {
-            if (generate(plan with { Seed = seeds.NextUInt64() }) is { } other && Flaws(other) < Flaws(generated))
+            if (generate(plan with { Seed = seeds.NextUInt64() }) is { } other && IsBetter(other))
                 generated = other;
         }
         memories.AddDraft(recipe.KindName, _generatedTags = ContentTags.Of(generated));
         return generated;
 
-        int Flaws(Asset draft) => ContentTags.Of(draft).Count(tag => tag != $"theme:{draft.Theme}" && avoided.Contains(tag));
+        // Avoiding one tag must not let another take over.
+        bool IsBetter(Asset other) =>
+            Flaws(other) < Flaws(generated) && ContentTags.Of(other).Except(ContentTags.Of(generated)).All(HasRoom);
+
+        // The plan has settled the theme, so another attempt cannot change it.
+        int Flaws(Asset draft) =>
+            ContentTags.Of(draft).Count(tag => tag != $"theme:{draft.Theme}" && avoided.Contains(tag));
     }
 
     /// <summary>Draws the theme, the tags to request and those to avoid.</summary>
@@ -95,7 +101,7 @@ public sealed class ContentAgent(
         {
             var draw = random.Next(1_000) / (1_000 * ShareMax) * Math.Max(1, group.Sum(one => one.Weight));
             var tag = group.FirstOrDefault(one => (draw -= one.Weight) < 0).Tag;
-            if (tag is not null && memories.ShareOfDrafts(recipe.KindName, tag) < ShareMax)
+            if (tag is not null && HasRoom(tag))
                 wanted = wanted.Add(tag);
         }
         var disliked = Weights(sign: -1).Where(one => random.Next(100) < AvoidedPercentMax * one.Weight);
@@ -106,6 +112,8 @@ public sealed class ContentAgent(
         var theme = recipe.Theme is "" ? new WantedTags(wanted).Of("theme").FirstOrDefault(anyTheme) : recipe.Theme;
         return recipe with { Theme = recipe.Kind == AssetDataType.Custom ? "" : theme, Wanted = wanted };
     }
+
+    private bool HasRoom(string tag) => memories.ShareOfDrafts(recipe.KindName, tag) < ShareMax;
 
     /// <summary>Tags with weights up to 1, the strongest first. Squaring weakens accidental ones.</summary>
     /// <param name="sign">1 for the liked tags, -1 for the disliked ones.</param>

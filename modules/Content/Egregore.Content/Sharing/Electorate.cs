@@ -43,7 +43,7 @@ internal sealed class Electorate(
         && electors.All(elector => elector.Weight is > 0 and <= int.MaxValue / Max)
         && electors.Zip(electors.Skip(1)).All(pair => ((PeerId)pair.First.Member).CompareTo(pair.Second.Member) < 0);
 
-    /// <summary>Whether a new asset's electors are its author and at least one other player, with equal votes.</summary>
+    /// <summary>Whether a new asset's electors are its author and other players, with equal votes.</summary>
     public static bool IsGroup(Proposal proposal) =>
         proposal is { Stage: 0, Electors.Length: >= GroupMin }
         && proposal.Electors.All(elector => elector.Weight == 1)

@@ -41,7 +41,7 @@ internal sealed class Entry(Round accepted, byte kinds, PeerId self)
 
     public long TimeMs => Decisions[0].Proposal.Time;
 
-    /// <summary>Whether only a group has accepted it. A certificate of the public library replaces the group's.</summary>
+    /// <summary>Whether only a group has accepted it. A public certificate replaces the group's.</summary>
     public bool IsGroup => Decisions[0].IsGroup;
 
     /// <summary>The key of a group's certificate for this asset.</summary>

@@ -50,7 +50,8 @@ internal sealed class Library(PeerId self, int countMax, RosterSync roster, SubN
     public ulong DigestOf(byte kinds) =>
         EntriesOf(kinds)
             .Aggregate(0UL, (digest, one) =>
-                digest ^ (one.KeyOf(one.Decisions.Count) + (one.Id.B * one.RatingsDigest) + (one.IsGroup ? one.Id.C : 0))
+                digest
+                ^ (one.KeyOf(one.Decisions.Count) + (one.Id.B * one.RatingsDigest) + (one.IsGroup ? one.Id.C : 0))
             );
 
     /// <summary>Whether a proposal is for its asset's next stage. Only the author can appeal.</summary>

@@ -180,12 +180,14 @@ internal sealed class Outbox(
             voting.Vote(round, yes: true);
     }
 
-    /// <summary>Repeats a vote without its silent electors, and proposes the assets that still wait for a group.</summary>
+    /// <summary>Repeats a vote without its silent electors, and proposes the assets that wait for a group.</summary>
     private void SuperviseGroups()
     {
         _groupCheckDueMs = host.NowMs + GroupCheckMs;
         var waiting = _pending.Where(one =>
-            one.Round is null && one.GroupRound is not { IsAccepted: true } && library.Find(one.Id) is null
+            one is { Round: null, GroupRound: not { IsAccepted: true } }
+            && library.Find(one.Id) is null
+            && !library.WasEvicted(one.Id.A)
         );
         foreach (var pending in waiting.OrderBy(one => one.GroupRound?.StartMs))
         {
@@ -203,7 +205,9 @@ internal sealed class Outbox(
             return waitedMs >= Voting.AnswerMs && wouldPass ? [.. round.Voters] : [];
         }
         // Retries leave half of the rate limit for new assets.
-        return waitedMs >= GroupRetryMs && voting.HasSpareTokens(host.Self) ? electorate.GroupFor(pending.Proposal) : [];
+        return waitedMs >= GroupRetryMs && voting.HasSpareTokens(host.Self)
+            ? electorate.GroupFor(pending.Proposal)
+            : [];
     }
 
     private sealed record Pending(ContentId Id, Proposal Proposal)

@@ -8,6 +8,9 @@ public sealed class RosterTests
 {
     private const ushort Heavy = 1_000;
 
+    // Without established players, the four who are present vote.
+    private const uint Group = 4;
+
     private static readonly byte[] Bow = ContentGenerator.Make(new Recipe(AssetDataType.Item, 7)).ToArray();
 
     private readonly TestMesh _mesh = new();
@@ -49,9 +52,9 @@ public sealed class RosterTests
 
     [Theory]
     [InlineData("newer", 3 * Heavy)]
-    [InlineData("older", 0)]
-    [InlineData("altered", 0)]
-    [InlineData("another key", 0)]
+    [InlineData("older", Group)]
+    [InlineData("altered", Group)]
+    [InlineData("another key", Group)]
     public void Without_the_server_a_client_accepts_only_a_newer_roster_with_its_signature(string shown, uint weight)
     {
         var before = _mesh.Add("Ada");

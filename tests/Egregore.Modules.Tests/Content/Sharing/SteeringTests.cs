@@ -52,6 +52,39 @@ public sealed class SteeringTests(ITestOutputHelper output)
     public void A_tag_that_all_liked_drafts_have_does_not_take_over(string kind, string tag) =>
         AssertSteered(new TestMesh().Add("Ada"), kind, ["theme:sea", tag], stars: 5, lowRatings: 7);
 
+    [Theory]
+    [Trait("Suite", "Full")]
+    [InlineData("character")]
+    [InlineData("item")]
+    [InlineData("quest")]
+    [InlineData("map")]
+    [InlineData("dialog")]
+    public void Five_ratings_of_one_star_halve_the_share_of_a_theme(string kind)
+    {
+        foreach (var theme in ContentGenerator.Themes)
+            Five_ratings_of_one_star_halve_the_share_of_a_tag(kind, "theme:" + theme);
+    }
+
+    [Theory]
+    [InlineData("item", "theme:sea")]
+    [InlineData("item", "rarity:common")]
+    [InlineData("character", "class:bard")]
+    public void Five_ratings_of_one_star_halve_the_share_of_a_tag(string kind, string tag)
+    {
+        var ada = new TestMesh().Add("Ada");
+        var drafts = Generate(ada, kind, Drafts);
+        foreach (var draft in drafts.Where(draft => draft.Tags.Contains(tag)).TakeLast(5))
+            Assert.Equal("", Rate(ada, draft, 1));
+        var profile = ada.AskStudio(Request.EditProfile(new()));
+        Assert.Equal(5u, profile.Total);
+        Assert.Contains(tag, profile.DislikedTags);
+
+        var (before, after) = (Shares(drafts)[tag], Shares(Generate(ada, kind, Drafts)).GetValueOrDefault(tag));
+        output.WriteLine($"{kind}: {tag} {before:P0} to {after:P0}");
+        Assert.InRange(after, 0, before / 2);
+        Assert.All(Generate(ada, kind, 4, "sea"), draft => Assert.Contains("theme:sea", draft.Tags));
+    }
+
     [Fact]
     public void Ratings_steer_the_generator_of_a_game()
     {
