@@ -16,6 +16,9 @@ public static class VillagePlan
     /// <summary>The middle of the plaza.</summary>
     public static Position Well => Position.At(0.5, Floor, 0.5);
 
+    /// <summary>Where a trapped villager escapes to by day.</summary>
+    public static Position Refuge => At(0.5, -3.5);
+
     /// <summary>Where the smith lives and works.</summary>
     public static Plot Smithy => new(PlotKind.Smithy, -7, -14);
 

@@ -187,13 +187,16 @@ public partial class VoxelArenaGame
 
     /// <summary>
     /// Players can trap an NPC with a wall or a pit. It then leaps to where it belongs, or on top of what has been
-    /// built there. These NPCs run only on trusted hosts, so the position is not checked.
+    /// built there. A player's machine may run a villager's mind, so a villager's destination is checked.
     /// </summary>
     [Reducer]
     private void Escape(ReducerContext ctx, Position to)
     {
         if (ctx.FindNpc(ctx.Sender) is not { } npc || Creatures.Contains(npc.Id))
             throw ctx.Reject("You are not allowed to do that.");
+        var isInVillage = to == VillagePlan.Refuge || VillagePlan.Plots.Any(plot => plot.Middle.DistanceTo(to) < 1);
+        if (!isInVillage && npc.Kind is not ("guard" or "settler" or "pilgrim"))
+            throw ctx.Reject("A villager can escape only to a house or to the plaza.");
         ctx.Log.Info($"{npc.Name} was trapped at {ctx.Here}.");
         var feet = new BlockAt(to.RawX >> 8, to.RawY >> 8, to.RawZ >> 8);
         while (IsSolid(feet) || IsSolid(feet with { Y = feet.Y + 1 }))

@@ -1,35 +1,77 @@
+using System.Collections.Immutable;
 using Egregore;
 using Egregore.Npcs;
 using static VoxelArena.VoxelArenaGame;
 
 namespace VoxelArena.Minds;
 
-/// <summary>Sleeps at home, has lunch at the well, and otherwise does the work that its kind adds.</summary>
+/// <summary>
+/// Sleeps at home, has lunch at the well, runs errands, and otherwise does the work that its kind adds. Planning that
+/// costs more than sending a thought, so players who help run these minds.
+/// </summary>
 internal abstract class Villager : NpcKind
 {
-    private const int LunchHour = 13;
+    private const int ReplanMs = 1_000;
+    private const int ErrandLastsSeconds = 30;
+    private const string Intention = "intends to";
 
-    protected Villager(string job, Func<Mind, bool> work)
+    private static readonly ImmutableArray<Activity> Errands =
+    [
+        new("have tools sharpened", VillagePlan.Smithy.Porch, FromHour: 14, Hours: 2, Worth: 20),
+        new("buy bread", VillagePlan.Bakery.Porch, FromHour: 16, Hours: 2, Worth: 20),
+        new("fetch water", VillagePlan.Well, FromHour: 19, Hours: 2, Worth: 20),
+    ];
+
+    protected Villager(string job, Position workplace, Func<Mind, bool> work)
     {
         ThinkMs = 500;
-        var night = Fact("night", npc => IsNight(npc));
-        var noon = Fact("lunchtime", npc => npc.Find<Village>(0)?.HoursAt(npc.TimeMs) % 24 == LunchHour);
+        Hosts = NpcHosts.Anyone;
+        Allow(nameof(Calls.Mend), perMinute: 20);
+        Allow(nameof(Calls.Hammer), perMinute: 30);
+        Allow(nameof(Calls.Escape), perMinute: 20);
 
-        Goal("sleep", npc => npc.WalkTo(npc.Home, within: 0.8) && npc.Wait(10), weight: 3, [night]);
-        Goal("have lunch", npc => npc.WalkTo(VillagePlan.Well, within: 3.5) && npc.Wait(10), weight: 2, [noon]);
-        Goal(job, work, weight: 1, [!night]);
+        // Facts are sensed in order, so the later ones see the new plan.
+        Fact("has replanned", npc => npc.TimeMs % ReplanMs < ThinkMs && Replan(npc, job, workplace));
+
+        PlannedGoal("sleep", npc => npc.WalkTo(npc.Home, within: 0.8) && npc.Wait(10), weight: 3);
+        PlannedGoal("have lunch", npc => npc.WalkTo(VillagePlan.Well, within: 3.5) && npc.Wait(10), weight: 2);
+        foreach (var errand in Errands)
+            PlannedGoal(errand.Name, npc => Run(npc, errand), weight: 1.5);
+        Goal(job, work, weight: 1, [Fact("may work", npc => !IsNight(npc) || !Intends(npc, "sleep"))]);
         // This goal runs only when all others have failed.
-        Goal("escape", npc => npc.Call(Calls.Escape(IsNight(npc) ? npc.Home : VillagePlan.At(0.5, -3.5))), 0.01);
+        Goal("escape", npc => npc.Call(Calls.Escape(IsNight(npc) ? npc.Home : VillagePlan.Refuge)), 0.01);
     }
 
     public static bool IsNight(Mind npc) => npc.Find<Village>(0)?.IsNightAt(npc.TimeMs) ?? false;
 
     protected static bool Mend(Mind npc, Plot plot, double seconds) =>
         npc.WalkTo(plot.Porch, within: 1) && npc.Wait(seconds) && npc.Call(Calls.Mend(VillagePlan.Plots.IndexOf(plot)));
+
+    private static bool Replan(Mind npc, string job, Position workplace)
+    {
+        if (npc.Find<Village>(0) is not { } village)
+            return false;
+        Activity[] errands = [.. Errands.Where(errand => npc.Recall(errand.Name) is null)];
+        Activity[] routine =
+        [
+            new("sleep", npc.Home, FromHour: 21, Hours: 8, Worth: 4),
+            new("have lunch", VillagePlan.Well, FromHour: 13, Hours: 1, Worth: 4),
+            new(job, workplace, FromHour: 5, Hours: 16, Worth: 1),
+        ];
+        return npc.Remember(Intention, text: DayPlan.Next(errands, routine, npc.Here, village, npc.TimeMs).Name);
+    }
+
+    private static bool Run(Mind npc, Activity errand) =>
+        npc.WalkTo(errand.At, within: 3.5) && npc.Remember(errand.Name, seconds: ErrandLastsSeconds);
+
+    private static bool Intends(Mind npc, string activity) => npc.Recall(Intention)?.Text == activity;
+
+    private void PlannedGoal(string name, Func<Mind, bool> run, double weight) =>
+        Goal(name, run, weight, [Fact($"{Intention} {name}", npc => Intends(npc, name))]);
 }
 
 internal sealed class Smith()
-    : Villager("forge", npc =>
+    : Villager("forge", VillagePlan.Smithy.Porch, npc =>
         npc.WalkTo(VillagePlan.Smithy.Porch, within: 0.5)
         && npc.Call(Calls.Hammer())
         && npc.Wait(1)
@@ -38,20 +80,20 @@ internal sealed class Smith()
     );
 
 internal sealed class Baker()
-    : Villager("bake and sell", npc =>
+    : Villager("bake and sell", VillagePlan.Bakery.Porch, npc =>
         npc.WalkTo(VillagePlan.Bakery.Porch, within: 0.5)
         && npc.Wait(15)
         && npc.WalkTo(npc.Home, within: 0.8)
         && npc.Wait(4)
     );
 
-internal sealed class Farmer() : Villager("tend the fields", npc => Mend(npc, npc.Random.Pick(VillagePlan.Fields), 8));
+internal sealed class Farmer() : Villager("tend the fields", VillagePlan.At(0.5, 10.5), npc => Mend(npc, npc.Random.Pick(VillagePlan.Fields), 8));
 
 /// <summary>Repairs what blasts have broken, and otherwise fills up the quarry.</summary>
 internal sealed class Mason : Villager
 {
     public Mason()
-        : base("cut stone", npc => Mend(npc, VillagePlan.Quarry, 5) && npc.Wander(VillagePlan.Quarry.Porch, 1))
+        : base("cut stone", VillagePlan.Quarry.Porch, npc => Mend(npc, VillagePlan.Quarry, 5) && npc.Wander(VillagePlan.Quarry.Porch, 1))
     {
         foreach (var (index, plot) in VillagePlan.Plots.Index())
         {
