@@ -90,7 +90,7 @@ const MODULES: Record<string, Entries> = {
     'modules/content/panel': 'panel.ts',
   },
   helpers: { lend: 'lend.html', 'modules/helpers': 'play.ts', 'modules/helpers/panel': 'panel.ts' },
-  npcs: { 'modules/dialogs': 'dialogs.ts', 'modules/npcs': 'host.ts', 'modules/npcs/panel': 'panel.ts' },
+  npcs: { 'modules/dialogs': 'dialogs.ts', 'modules/npcs/panel': 'panel.ts' },
   payments: { market: 'market.html', 'modules/wallet': 'wallet.ts', 'modules/payments/panel': 'panel.ts' },
   photos: { 'modules/photos': 'main.ts' },
   physics: { 'modules/physics/panel': 'panel.ts' },

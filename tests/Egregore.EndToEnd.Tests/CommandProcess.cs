@@ -33,9 +33,9 @@ internal sealed class CommandProcess : IDisposable
     public static CommandProcess Lend(string address, params string[] arguments) =>
         new(["lend", address, "--json", .. arguments]);
 
-    /// <summary>Starts a trusted host for NPC minds.</summary>
-    public static CommandProcess Npcs(ServerProcess server, string name) =>
-        new(["npcs", server.Address, "--name", name], server.Key);
+    /// <summary>Starts a helper with an API key, which never pauses for other programs.</summary>
+    public static CommandProcess CloudWorker(ServerProcess server) =>
+        new(["lend", server.Address, "--tier", "cloud", "--cores", "1", "--busy", "100", "--on-battery"], server.Key);
 
     /// <summary>Sends SIGKILL to it and its workers, like a machine that loses power.</summary>
     public void Kill()

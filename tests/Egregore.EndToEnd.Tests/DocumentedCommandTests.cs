@@ -50,7 +50,6 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
         ["ledger verify"] = new("--data DATA", Game: "Labyrinth"),
         ["lend"] = new("--seconds 2 --cores 1", Bare: "URL"),
         ["migrate"] = new("--data STOPPED"),
-        ["npcs"] = new(Bare: "URL", Says: "running up to"),
         ["replay"] = new(Bare: "STOPPED"),
         ["restore"] = new("--data NEW", Bare: "STOPPED"),
         ["schema"] = new(),
@@ -176,7 +175,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
             ["EGREGORE_GAME"] = ServerProcess.Game(run.Game),
             ["TMPDIR"] = _folder,
         };
-        if (name == "npcs")
+        if (name == "lend")
             environment["EGREGORE_API_KEY"] = (await servers.RunningAsync(run)).Key;
         using var command = new MakerCommand(_folder, _folder, [ServerProcess.Cli, .. words], variables: environment);
         if (name == "serve")

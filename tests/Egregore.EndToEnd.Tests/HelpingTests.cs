@@ -45,14 +45,19 @@ public sealed class HelpingTests(BrowserFixture browser) : IClassFixture<Browser
     [Fact]
     public async Task A_tab_runs_an_NPCs_mind_only_while_its_player_agrees_and_is_plugged_in()
     {
-        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Meadow", "tests"));
+        // A sheep's thoughts are cheaper to run than to send.
+        using var server = await ServerProcess.StartAsync(
+            ServerProcess.Game("Meadow", "tests"),
+            "--set",
+            "Helpers:Coordinator:SendFuel=0"
+        );
         await using var ada = await browser.VisitAsync(server.Address + "/health", Battery);
         await ada.Page.EvaluateAsync(
             """
             async () => {
               const { join, helping } = await import('/egregore.js');
-              const { hostNpcs } = await import('/modules/npcs.js');
-              hostNpcs((window.world = await join()), (window.help = await helping()));
+              [window.world, window.help] = [await join(), await helping()];
+              help.host(world.module('npcs'));
             }
             """
         );
@@ -62,12 +67,12 @@ public sealed class HelpingTests(BrowserFixture browser) : IClassFixture<Browser
 
         await ada.EvaluateAsync<object?>("help.agree()");
         await ada.UntilAsync($"{host}.then(host => host === `player ${{world.self}}`)");
-        // The server would take the mind back if the tab did not answer, or answered wrongly.
+        // Only results that match the server's own earn credits.
         await ada.UntilAsync($"world.meals.size > {await ada.EvaluateAsync<int>("world.meals.size + 5")}");
-        Assert.StartsWith("player ", await ada.EvaluateAsync<string>(host), StringComparison.Ordinal);
+        await ada.UntilAsync("help.credits > 0");
 
         await ada.EvaluateAsync<object?>("void (window.battery.charging = false)");
-        await ada.UntilAsync($"{host}.then(host => host === 'server' && world.npcVolunteers.size === 0)");
+        await ada.UntilAsync($"{host}.then(host => host === 'server')");
         Assert.Empty(ada.Errors);
     }
 

@@ -13,13 +13,13 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
     public async Task A_player_trades_and_finishes_a_quest_and_the_smith_survives_the_death_of_her_host()
     {
         using var village = await ArenaVillage.StartAsync();
-        using var host = CommandProcess.Npcs(village.Server, "forge");
+        using var host = CommandProcess.CloudWorker(village.Server);
         await using var ada = await browser.OpenAsync(village.Server.Address, "Ada");
         var (page, gold) = (ada.Page, ada.Page.Locator("#gold"));
         await Expect(page.Locator("#goal")).ToContainTextAsync("pickaxe");
         await Expect(gold).ToHaveTextAsync("8");
 
-        await UntilSmithThinksAsync(village, "forge");
+        await UntilSmithThinksAsync(village, "cloud worker");
         await village.SetHourAsync(6);
         await ArenaVillage.TalkAsync(ada, "Mira", "Buy a pickaxe");
         await Expect(gold).ToHaveTextAsync("3");
@@ -28,7 +28,7 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
         await Expect(page.Locator("#goal-count")).ToHaveTextAsync("0 / 3");
 
         await village.SetHourAsync(6);
-        await UntilSmithThinksAsync(village, "forge");
+        await UntilSmithThinksAsync(village, "cloud worker");
         host.Kill();
         await UntilSmithThinksAsync(village, "server");
         // She works at x = -6.5 and x = -3.5 alternately, and each walk takes a new thought. The page has one Mira.
@@ -75,11 +75,11 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
     public async Task The_goal_shows_within_five_seconds_and_the_server_takes_a_mind_back_within_two()
     {
         using var village = await ArenaVillage.StartAsync();
-        using var host = CommandProcess.Npcs(village.Server, "forge");
+        using var host = CommandProcess.CloudWorker(village.Server);
         await using var ada = await browser.OpenAsync(village.Server.Address, "Ada");
         await Expect(ada.Page.Locator("#goal")).ToContainTextAsync("pickaxe", new() { Timeout = 5_000 });
         await village.SetHourAsync(6);
-        await UntilSmithThinksAsync(village, "forge");
+        await UntilSmithThinksAsync(village, "cloud worker");
 
         var sinceKill = Stopwatch.StartNew();
         host.Kill();

@@ -224,6 +224,11 @@ export interface Helping {
   readonly text: string;
   /** Whether the player has agreed and the device has time to spare. Other background work should follow it too. */
   readonly mayWork: boolean;
+  /**
+   * Also runs the minds of this room's NPCs while the player helps: `help.host(world.module('npcs'))`. They run on the
+   * page's thread, one thought at a time. Call it again after joining another world.
+   */
+  host(module: Module): void;
   /** The share of one core's time that tasks may use, from 0.1 to 1; 0.25 by default. */
   readonly share: number;
   /** The tasks computed on this visit. */

@@ -30,7 +30,7 @@ class Page {
       storage: { getItem: (key) => stored.get(key) ?? null, setItem: (key, value) => void stored.set(key, value) },
       start: (report) => {
         [this.report, this.tasks] = [report, 0];
-        return { set: (throttle) => (this.throttle = throttle), stop: () => (this.throttle = null) };
+        return { set: (throttle) => (this.throttle = throttle), host() {}, stop: () => (this.throttle = null) };
       },
       now: () => this.nowMs,
     });

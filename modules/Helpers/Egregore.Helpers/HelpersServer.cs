@@ -14,7 +14,7 @@ namespace Egregore.Helpers;
 public sealed class HelpersServer : ServerModule
 {
     /// <inheritdoc/>
-    public override IEnumerable<Command> Commands => [new LendCommand()];
+    public override IEnumerable<Command> Commands => [new LendCommand(Game)];
 
     /// <inheritdoc/>
     public override IEnumerable<ServeFlag> Flags =>

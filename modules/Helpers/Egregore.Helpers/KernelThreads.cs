@@ -33,14 +33,16 @@ internal sealed class KernelThreads : IDisposable
             foreach (var run in _runs.GetConsumingEnumerable())
             {
                 var (kernel, started) = (run.Kernel, Stopwatch.GetTimestamp());
-                var result = library.Run(
-                    kernel.Hash,
-                    run.Shared.Span,
-                    run.Input.Span,
-                    kernel.FuelMax,
-                    kernel.OutputBytesMax,
-                    _stop.Token
-                );
+                var result = kernel.GameCode is { } code
+                    ? KernelRun.Of(code(run.Input))
+                    : library.Run(
+                        kernel.Hash,
+                        run.Shared.Span,
+                        run.Input.Span,
+                        kernel.FuelMax,
+                        kernel.OutputBytesMax,
+                        _stop.Token
+                    );
                 if (_stop.IsCancellationRequested)
                     return;
                 onEnded(run, result, (long)Stopwatch.GetElapsedTime(started).TotalMicroseconds);

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Egregore.Kernels;
+using Egregore.Modules;
 using Egregore.Sandbox;
 using Egregore.Server;
 using Egregore.Server.Hosting;
@@ -102,6 +103,8 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
 
     public int HelperCount => Read((coordinator, _) => coordinator.HelperCount);
 
+    public long SendFuel => _coordinator.SendFuel;
+
     private long NowUs =>
         _lastNowUs = Math.Max(_lastNowUs, (long)_time.GetElapsedTime(_startTimestamp).TotalMicroseconds);
 
@@ -187,6 +190,9 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
         Library.Find(hash)?.Sample ??= sample;
         return hash;
     }
+
+    public IReadOnlyList<HelperEntry> FindHelpers(IGameKernel kernel, IEnumerable<PeerId> owners) =>
+        Read((coordinator, nowUs) => coordinator.FindHelpers(kernel, owners, nowUs));
 
     public SubmitResult Submit(WorkTask task)
     {

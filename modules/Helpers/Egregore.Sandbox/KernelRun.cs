@@ -11,4 +11,7 @@ public readonly record struct KernelRun(WorkFault Fault, byte[] Output, ulong Fu
 {
     /// <summary>The code with which the kernel refused its input, or 0.</summary>
     public long RefusalCode { get; init; }
+
+    /// <summary>A run that has succeeded.</summary>
+    public static KernelRun Of((byte[] Output, ulong Fuel) run) => new(WorkFault.None, run.Output, run.Fuel, null);
 }

@@ -1,5 +1,6 @@
 using Egregore.Modules;
 using Egregore.Sandbox;
+using Egregore.Wire;
 using Egregore.Work;
 
 namespace Egregore.Tasks;
@@ -19,6 +20,12 @@ public interface IWorkHost
 
     /// <summary>The number of connected helpers.</summary>
     int HelperCount { get; }
+
+    /// <inheritdoc cref="WorkOptions.SendFuel"/>
+    long SendFuel { get; }
+
+    /// <inheritdoc cref="WorkCoordinator.FindHelpers"/>
+    IReadOnlyList<HelperEntry> FindHelpers(IGameKernel kernel, IEnumerable<PeerId> owners);
 
     /// <summary>Registers a kernel, unless it is known, and returns its hash.</summary>
     /// <param name="kernel">The kernel.</param>

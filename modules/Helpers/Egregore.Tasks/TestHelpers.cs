@@ -22,7 +22,6 @@ public enum TestHelperKind
 public sealed class TestHelper : IHelperLink
 {
     private const int Slots = 4;
-    private const int RoundTripUs = 40_000;
 
     private readonly TestHelpers _host;
     private readonly HelperEntry _entry;
@@ -51,6 +50,11 @@ public sealed class TestHelper : IHelperLink
     /// <summary>What it has earned, in millionths of a credit.</summary>
     public long Credits { get; private set; }
 
+    internal long RoundTripUs { get; set; } = 40_000;
+
+    /// <summary>Wraps each run, to time it or to forge its output.</summary>
+    internal Func<Func<KernelRun>, KernelRun> Intercept { get; set; } = run => run();
+
     /// <summary>Disconnects it. Its tasks go to other helpers, or to the server.</summary>
     public void Leave() => _host.Coordinator.Leave(_entry, _host.NowUs);
 
@@ -63,7 +67,9 @@ public sealed class TestHelper : IHelperLink
         if (Kind == TestHelperKind.Silent)
             return;
 
-        var run = _host.Run(KernelHash.Read(task.Kernel.Span), _blocks.GetValueOrDefault(block), task.Input);
+        var run = Intercept(() =>
+            _host.Run(KernelHash.Read(task.Kernel.Span), _blocks.GetValueOrDefault(block), task.Input)
+        );
         if (Kind == TestHelperKind.Lying && run.Output.Length > 0)
             run.Output[^1] ^= 1;
         var result = new WorkResult
@@ -94,6 +100,8 @@ public sealed class TestHelper : IHelperLink
 
     void IHelperLink.SendStanding() { }
 
+    internal void Install(KernelHash kernel) => _entry.Held.Add(kernel);
+
     private void Send(Kind kind, byte[] payload) => _host.Coordinator.Receive(_entry, kind, payload, _host.NowUs);
 }
 
@@ -121,6 +129,8 @@ public sealed class TestHelpers : IWorkHost
 
     private readonly TimeProvider _time;
     private readonly Dictionary<KernelHash, Kernel> _kernels = [];
+    private readonly Dictionary<KernelHash, IGameKernel> _gameKernels = [];
+    private readonly List<TestHelper> _helpers = [];
     private ulong _lastOwner;
     private bool _isTicking;
 
@@ -138,6 +148,8 @@ public sealed class TestHelpers : IWorkHost
 
     int IWorkHost.HelperCount => Coordinator.HelperCount;
 
+    long IWorkHost.SendFuel => Coordinator.SendFuel;
+
     internal WorkCoordinator Coordinator { get; }
 
     internal long NowUs => (long)_time.GetElapsedTime(0).TotalMicroseconds;
@@ -147,8 +159,22 @@ public sealed class TestHelpers : IWorkHost
     /// <param name="isCloud">
     /// Whether it is one of the operator's workers, which are asked after players' machines.
     /// </param>
-    public TestHelper Add(TestHelperKind kind = TestHelperKind.Honest, bool isCloud = false) =>
-        new(this, new PeerId(1, ++_lastOwner), isCloud ? HelperTier.Cloud : HelperTier.Peer, kind);
+    /// <param name="player">The player whose device it runs on. Default: a stranger, who gets no NPC minds.</param>
+    public TestHelper Add(TestHelperKind kind = TestHelperKind.Honest, bool isCloud = false, PeerId? player = null)
+    {
+        _helpers.Add(
+            new(this, player ?? new PeerId(1, ++_lastOwner), isCloud ? HelperTier.Cloud : HelperTier.Peer, kind)
+        );
+        return _helpers[^1];
+    }
+
+    IReadOnlyList<HelperEntry> IWorkHost.FindHelpers(IGameKernel kernel, IEnumerable<PeerId> owners)
+    {
+        var hash = KernelHash.Read(kernel.Id.Span);
+        _gameKernels.TryAdd(hash, kernel);
+        _helpers.ForEach(helper => helper.Install(hash));
+        return Coordinator.FindHelpers(kernel, owners, NowUs);
+    }
 
     KernelHash IWorkHost.Use(Kernel kernel, byte[]? sample)
     {
@@ -169,6 +195,8 @@ public sealed class TestHelpers : IWorkHost
 
     internal KernelRun Run(KernelHash hash, ReadOnlyMemory<byte> shared, ReadOnlyMemory<byte> input)
     {
+        if (_gameKernels.TryGetValue(hash, out var code))
+            return KernelRun.Of(code.Run(input));
         var kernel = _kernels[hash];
         Sandbox.Load(hash, kernel.Module.Span);
         return Sandbox.Run(hash, shared.Span, input.Span, kernel.Manifest.FuelMax, kernel.Manifest.OutputBytesMax);

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Egregore.Modules;
 using Egregore.Server;
 using Egregore.Server.Access;
@@ -7,12 +6,9 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Egregore.Npcs.Server;
 
-/// <summary>The server part of <see cref="NpcsModule"/>: hosts, paths on helpers, and the language model.</summary>
+/// <summary>The server part of <see cref="NpcsModule"/>: minds and paths on helpers, and the language model.</summary>
 public sealed class NpcsServer : ServerModule
 {
-    /// <inheritdoc/>
-    public override IEnumerable<Command> Commands => [new NpcsCommand(Game)];
-
     /// <inheritdoc/>
     public override IEnumerable<ServeFlag> Flags =>
         [
@@ -28,8 +24,7 @@ public sealed class NpcsServer : ServerModule
     /// <inheritdoc/>
     public override void ConfigureServices(IServiceCollection services)
     {
-        services.TryAddSingleton(new NpcHostPool());
-        services.TryAddSingleton<IPathService, PathService>();
+        services.TryAddSingleton<IHelperService, HelperService>();
         services.AddModuleOptions<NpcModelOptions>("NpcModel");
         // Without an address, the service is null, as if it were not registered.
         services.TryAddSingleton<IChatClient>(static provider =>
@@ -46,9 +41,6 @@ public sealed class NpcsServer : ServerModule
     /// <inheritdoc/>
     public override void Map(IEndpointRouteBuilder routes)
     {
-        var sockets = routes.CreateApplicationBuilder().UseWebSockets(HostSockets.Options);
-        sockets.Run(HostSockets.ServeAsync);
-        routes.MapGet("/" + HostSockets.Path, sockets.Build()).ExcludeFromDescription().RequireApiKey(ApiRoles.Worker);
         routes
             .MapGet("/api/npcs/minds", (EgregoreWorlds worlds, TimeProvider time, string? room, string? find) =>
                 worlds.ReadAsync(

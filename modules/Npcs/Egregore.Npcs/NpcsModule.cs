@@ -11,12 +11,10 @@ namespace Egregore.Npcs;
 /// </summary>
 /// <remarks>In a game with zones, an NPC stays in the zone that has spawned it. Zones must not split.</remarks>
 [ServerModule("Egregore.Npcs.Server.NpcsServer, Egregore.Npcs.Server")]
+[RemovedTable("NpcVolunteers")]
 public sealed partial class NpcsModule : Module
 {
     private const double HourMs = 3_600_000;
-
-    // The maximum number of minds that one player may run.
-    private const int NpcsPerPlayerMax = 32;
 
     /// <param name="kinds">The game's kinds of NPC, each with its own name.</param>
     /// <exception cref="ArgumentException">Two kinds have one name, or a kind is incomplete.</exception>
@@ -42,7 +40,7 @@ public sealed partial class NpcsModule : Module
     /// <param name="Id">The NPC.</param>
     /// <param name="Goal">The name of its goal; empty if it has none.</param>
     /// <param name="Plan">The names of the actions that are left. The first one is running.</param>
-    /// <param name="Host">Where its mind runs: <c>server</c>, <c>player ID</c> or <c>machine NAME</c>.</param>
+    /// <param name="Host">Where its mind runs: <c>server</c>, <c>player ID</c> or <c>cloud worker</c>.</param>
     /// <param name="Problem">Why a goal has failed in the last ten seconds; otherwise empty.</param>
     [Table(Private = true, Durable = false)]
     public partial record NpcStatus(
@@ -52,12 +50,6 @@ public sealed partial class NpcsModule : Module
         string Host,
         string Problem
     );
-
-    /// <summary>A player who has offered to run minds. Only that player receives the row.</summary>
-    /// <param name="Player">The player.</param>
-    /// <param name="Capacity">The maximum number of minds that it runs.</param>
-    [Table]
-    public partial record NpcVolunteer([Key, Owner] PeerId Player, int Capacity);
 
     /// <summary>
     /// An NPC's stored state. <c>GiftsDueMs</c> is the time at which its allowance is full again. <c>State</c> is its
@@ -85,24 +77,13 @@ public sealed partial class NpcsModule : Module
     } = 1_024;
 
     /// <summary>
-    /// How long the server waits for a host's decision before it takes the host's NPCs back, 300 to 10,000
-    /// milliseconds. Default 1,000.
+    /// The time that helpers have for a thought before the server runs it, 300 to 10,000 milliseconds. Default 1,000.
     /// </summary>
     public int HostTimeoutMs
     {
         get;
         init => field = Bounds.Within(value, 300, 10_000);
     } = 1_000;
-
-    /// <summary>
-    /// The server repeats one thought of each NPC on an untrusted host in this time, on average, and at least one in
-    /// twice this time. 1 to 3,600,000 milliseconds; default 3,500.
-    /// </summary>
-    public int AuditEveryMs
-    {
-        get;
-        init => field = Bounds.Within(value, 1, 3_600_000);
-    } = 3_500;
 
     /// <summary>
     /// How often the positions of NPCs that have walked are stored, and so how much walking a crash can undo. 100 to
@@ -123,7 +104,7 @@ public sealed partial class NpcsModule : Module
     internal ImmutableArray<NpcKind> Kinds { get; }
 
     /// <summary>Null on a client.</summary>
-    internal NpcWorld? World { get; private set; }
+    internal NpcWorld? World { get; set; }
 
     /// <inheritdoc/>
     public override WorldModule CreateWorld(IWorldHost world) => World = new NpcWorld(this, world);
@@ -134,6 +115,9 @@ public sealed partial class NpcsModule : Module
     /// <inheritdoc/>
     public override ClientModule? CreateClient() =>
         Kinds.Any(kind => kind.Hosts == NpcHosts.Anyone) ? new PlayerHost() : null;
+
+    /// <inheritdoc/>
+    public override IGameKernel CreateKernel(Func<ulong, WorldDefinition> define) => new MindKernel(define);
 
     /// <exception cref="InvalidOperationException">The game does not list the module.</exception>
     internal static NpcsModule Of(WorldDefinition game) =>
@@ -174,23 +158,6 @@ public sealed partial class NpcsModule : Module
         if (dueMs - ctx.WorldTimeMs > HourMs + 1)
             throw ctx.Reject($"{npc.Name} may give away only {kind.GiftsPerHourMax} an hour (GiftsPerHourMax).");
         NpcRecords.Put(record with { GiftsDueMs = dueMs });
-    }
-
-    /// <inheritdoc/>
-    protected override void OnLeave(ReducerContext ctx) => NpcVolunteers.Delete(ctx.Sender);
-
-    /// <summary>Offers to run this many minds on the caller's machine. 0 withdraws the offer.</summary>
-    [Reducer]
-    private void HostNpcs(ReducerContext ctx, int count)
-    {
-        if (Npcs.Contains(ctx.Sender) || !Kinds.Any(kind => kind.Hosts == NpcHosts.Anyone))
-            throw ctx.Reject("No NPC of this game may run on your machine.");
-        if (count < 0 || count > NpcsPerPlayerMax)
-            throw ctx.Reject($"Offer 0 to {NpcsPerPlayerMax} NPCs.");
-        if (count == 0)
-            NpcVolunteers.Delete(ctx.Sender);
-        else
-            NpcVolunteers.Put(new NpcVolunteer(ctx.Sender, count));
     }
 
     /// <summary>The server calls it as the NPC.</summary>

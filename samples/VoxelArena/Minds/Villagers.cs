@@ -11,7 +11,7 @@ namespace VoxelArena.Minds;
 /// </summary>
 internal abstract class Villager : NpcKind
 {
-    private const int ReplanMs = 1_000;
+    private const int ReplanMeanMs = 1_000;
     private const int ErrandLastsSeconds = 30;
     private const string Intention = "intends to";
 
@@ -31,7 +31,7 @@ internal abstract class Villager : NpcKind
         Allow(nameof(Calls.Escape), perMinute: 20);
 
         // Facts are sensed in order, so the later ones see the new plan.
-        Fact("has replanned", npc => npc.TimeMs % ReplanMs < ThinkMs && Replan(npc, job, workplace));
+        Fact("has replanned", npc => npc.Random.Chance(ThinkMs, ReplanMeanMs) && Replan(npc, job, workplace));
 
         PlannedGoal("sleep", npc => npc.WalkTo(npc.Home, within: 0.8) && npc.Wait(10), weight: 3);
         PlannedGoal("have lunch", npc => npc.WalkTo(VillagePlan.Well, within: 3.5) && npc.Wait(10), weight: 2);
@@ -51,7 +51,7 @@ internal abstract class Villager : NpcKind
     {
         if (npc.Find<Village>(0) is not { } village)
             return false;
-        Activity[] errands = [.. Errands.Where(errand => npc.Recall(errand.Name) is null)];
+        Activity[] errands = [.. Errands.Where(errand => !IsDone(npc, errand))];
         Activity[] routine =
         [
             new("sleep", npc.Home, FromHour: 21, Hours: 8, Worth: 4),
@@ -62,7 +62,13 @@ internal abstract class Villager : NpcKind
     }
 
     private static bool Run(Mind npc, Activity errand) =>
-        npc.WalkTo(errand.At, within: 3.5) && npc.Remember(errand.Name, seconds: ErrandLastsSeconds);
+        npc.WalkTo(errand.At, within: 3.5)
+        && npc.Forget(errand.Name)
+        && npc.Remember(errand.Name, seconds: ErrandLastsSeconds);
+
+    // A lying host could make the memory last for ever, but the server sets its time.
+    private static bool IsDone(Mind npc, Activity errand) =>
+        npc.TimeMs - npc.Recall(errand.Name)?.AtMs < ErrandLastsSeconds * 1_000;
 
     private static bool Intends(Mind npc, string activity) => npc.Recall(Intention)?.Text == activity;
 
@@ -87,13 +93,16 @@ internal sealed class Baker()
         && npc.Wait(4)
     );
 
-internal sealed class Farmer() : Villager("tend the fields", VillagePlan.At(0.5, 10.5), npc => Mend(npc, npc.Random.Pick(VillagePlan.Fields), 8));
+internal sealed class Farmer()
+    : Villager("tend the fields", VillagePlan.At(0.5, 10.5), npc => Mend(npc, npc.Random.Pick(VillagePlan.Fields), 8));
 
 /// <summary>Repairs what blasts have broken, and otherwise fills up the quarry.</summary>
 internal sealed class Mason : Villager
 {
     public Mason()
-        : base("cut stone", VillagePlan.Quarry.Porch, npc => Mend(npc, VillagePlan.Quarry, 5) && npc.Wander(VillagePlan.Quarry.Porch, 1))
+        : base("cut stone", VillagePlan.Quarry.Porch, npc =>
+            Mend(npc, VillagePlan.Quarry, 5) && npc.Wander(VillagePlan.Quarry.Porch, 1)
+        )
     {
         foreach (var (index, plot) in VillagePlan.Plots.Index())
         {

@@ -19,7 +19,8 @@ internal sealed class TestServices(TestWorld test) : IServiceProvider
             return test.Clock;
         if (serviceType.GetCustomAttribute<TestServiceAttribute>() is not { } attribute)
             return null;
-        var type = Type.GetType(attribute.TypeName, throwOnError: true)!;
+        if (Type.GetType(attribute.TypeName) is not { } type)
+            return null;
         return _created.TryGetValue(type, out var service)
             ? service
             : _created[type] = Activator.CreateInstance(type, Constructors, binder: null, [this], culture: null)!;

@@ -45,6 +45,10 @@ public abstract class Module
     /// <remarks>If it throws, the server does not start, or the room refuses players.</remarks>
     public virtual WorldModule? CreateWorld(IWorldHost world) => null;
 
+    /// <summary>Creates the part that <c>egregore lend</c> runs for a server. Default: there is none.</summary>
+    /// <param name="define">Returns the game's definition for a world's seed.</param>
+    public virtual IGameKernel? CreateKernel(Func<ulong, WorldDefinition> define) => null;
+
     /// <summary>Runs when a player joins, before the game's <c>OnJoin</c> and in the same transaction.</summary>
     protected virtual void OnJoin(ReducerContext ctx) { }
 

@@ -151,6 +151,8 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
         }
     }
 
+    public PeerId DeviceOf(PeerId player) => world.Sessions.Find(player)?.Login?.Device ?? player;
+
     public int BytesQueued(PeerId player) => world.Sessions.Find(player)?.Connection?.BytesWaiting ?? 0;
 
     public ReadOnlySpan<byte> MotionState(PeerId player) => world.Sessions.FindBody(player)?.LastState;

@@ -13,7 +13,6 @@ public static class EgregoreCli
     {
         ["accounts"] = "Egregore.Accounts",
         ["lend"] = "Egregore.Helpers",
-        ["npcs"] = "Egregore.Npcs",
         ["--no-helpers"] = "Egregore.Helpers",
         ["--cluster"] = "Egregore.Cluster",
         ["content"] = "Egregore.Content",
@@ -124,7 +123,8 @@ public static class EgregoreCli
     private static ServerModules FindModules(string[] args)
     {
         var hosts = ServerModules.Of(null);
-        if (hosts.SelectMany(module => module.Commands).Any(command => command.Name == args[0]))
+        // `lend` works without a game, but runs the code of one that it has.
+        if (args[0] != "lend" && hosts.SelectMany(module => module.Commands).Any(command => command.Name == args[0]))
             return hosts;
         var library = LibraryOf(args);
         return File.Exists(library) ? ServerModules.Of(GameLibrary.Load(library)) : hosts;

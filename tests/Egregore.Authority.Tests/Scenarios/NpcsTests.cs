@@ -10,16 +10,13 @@ public sealed class NpcsTests
     {
         var settings = new NpcsSettings
         {
-            Npcs = 60,
-            Hosts = 15,
-            Seconds = 20,
+            Npcs = 120,
+            Hosts = 8,
+            Seconds = 60,
             Liars = 0.5,
             StaySeconds = 8,
         };
         var report = NpcsReport.Sum([NpcsRun.Run(settings)], settings);
-        Assert.True(
-            report is { Passed: true, HostsLost: > 0, HostsDismissed: > 0, Fenced: > 0, RefusedCalls: > 0 },
-            report.ToString()
-        );
+        Assert.True(report is { Passed: true, HostsLost: > 0, LiesCaught: > 0, RefusedCalls: > 0 }, report.ToString());
     }
 }

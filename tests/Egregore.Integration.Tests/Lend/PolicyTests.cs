@@ -79,6 +79,10 @@ public sealed class PolicyTests : IDisposable
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(path));
         using var nameless = HelperIdentity.Load(null);
         Assert.NotEqual(created.Peer, nameless.Peer);
+        // As a game client stores it.
+        File.WriteAllBytes(path, nameless.ExportPrivateKey());
+        using var players = HelperIdentity.Load(path);
+        Assert.Equal(nameless.Peer, players.Peer);
 
         File.SetUnixFileMode(path, File.GetUnixFileMode(path) | UnixFileMode.GroupRead);
         Assert.Contains(

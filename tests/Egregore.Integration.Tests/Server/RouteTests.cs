@@ -79,7 +79,7 @@ public sealed class RouteTests
                 .Select(route => $"{route}")
                 .Order(StringComparer.Ordinal)
         );
-        Assert.Equal("GET /api/npcs/trusted-host", await ListAsync(ApiRoles.Worker));
+        Assert.Equal("", await ListAsync(ApiRoles.Worker));
         Assert.Equal("POST /api/call/{reducer}", await ListAsync(ApiRoles.Caller));
         Assert.Equal("POST /api/hooks/{reducer}", await ListAsync(ApiRoles.Webhook));
 

@@ -1,5 +1,8 @@
+using Egregore.Tasks;
 using Egregore.Testing;
 using Egregore.Wire;
+using Egregore.Work;
+using Microsoft.Extensions.DependencyInjection;
 using static Egregore.Npcs.NpcsModule;
 
 #pragma warning disable CA1822 // A reducer cannot be static.
@@ -56,10 +59,6 @@ public sealed partial class Forge(Func<NpcKind[]> kinds) : Game
 
     public int NpcsMax { get; init; } = 8;
 
-    public int AuditEveryMs { get; init; } = 3_500;
-
-    public int HostTimeoutMs { get; init; } = 1_000;
-
     public int StoreEveryMs { get; init; } = 10_000;
 
     public override int PlayersMax => 2;
@@ -70,8 +69,6 @@ public sealed partial class Forge(Func<NpcKind[]> kinds) : Game
             {
                 NpcsMax = NpcsMax,
                 MemoriesMax = 4,
-                AuditEveryMs = AuditEveryMs,
-                HostTimeoutMs = HostTimeoutMs,
                 StoreEveryMs = StoreEveryMs,
             },
         ];
@@ -211,7 +208,17 @@ internal sealed class Doer : NpcKind
 internal static class ForgeWorlds
 {
     public static TestWorld With(Func<NpcKind> kind, bool hasFog = false) =>
-        new(() => new Forge(() => [kind()]) { HasFog = hasFog });
+        SendingAll(() => new Forge(() => [kind()]) { HasFog = hasFog });
+
+    /// <summary>A world that sends even cheap thoughts to its helpers.</summary>
+    public static TestWorld SendingAll(Func<Game> game)
+    {
+        var services = new ServiceCollection().AddSingleton(new WorkOptions { SendFuel = 0 });
+        return new(game, options: new() { Services = services.BuildServiceProvider() });
+    }
+
+    public static TestHelper Help(this TestWorld world, TestPlayer player) =>
+        world.Service<TestHelpers>().Add(player: player.Id);
 
     public static TestWorld Doing(Func<Mind, bool> run, NpcHosts hosts = default, bool hasFog = false) =>
         With(() => new Doer(run) { Hosts = hosts, GiftsPerHourMax = 5 }, hasFog);

@@ -1,8 +1,9 @@
 using Egregore.Npcs.Protocol;
+using Egregore.Tasks;
 using Egregore.Testing;
 using Egregore.Wire;
-using Egregore.World;
 using static Egregore.Npcs.NpcsModule;
+using Decisions = Egregore.Npcs.Protocol.Decisions;
 
 namespace Egregore.Npcs.Tests;
 
@@ -16,19 +17,19 @@ public sealed class HostTests
     {
         var world = ForgeWorlds.Doing(Count, NpcHosts.Anyone);
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
-        ada.Call(Calls.HostNpcs(4));
+        var helper = world.Help(ada);
         var mira = world.Hire("doer");
         world.Advance(3);
         Assert.Equal($"player {ada.Id}", world.Status(mira).Host);
-        bob.Call(Calls.HostNpcs(4));
 
         if (isSilent)
-            ada.Network = new TestNetwork { LatencyMs = 3_000 };
+            helper.RoundTripUs = 6_000_000;
         else
-            ada.Drop();
+            helper.Leave();
         world.AdvanceUntil(() => world.Status(mira).Host == "server", secondsMax: 1.5);
-        world.AdvanceUntil(() => world.Status(mira).Host == $"player {bob.Id}", secondsMax: 12);
-        world.Advance(2);
+        world.Help(bob);
+        world.AdvanceUntil(() => world.Status(mira).Host == $"player {bob.Id}", secondsMax: 2);
+        world.Advance(12);
 
         // No thought was applied twice, although Ada's late answer has arrived.
         var counts = world.Diary().Skip(3).ToArray();
@@ -46,19 +47,21 @@ public sealed class HostTests
     [Fact]
     public void An_honest_player_runs_nearly_all_thoughts_and_passes_every_audit()
     {
-        var world = new TestWorld<Forge>();
-        var ada = world.Join("Ada");
-        ada.Call(Calls.HostNpcs(8));
+        var world = ForgeWorlds.SendingAll(() => new Forge());
+        var helper = world.Help(world.Join("Ada"));
         var smiths = Enumerable.Range(0, 4).Select(_ => world.Hire("smith")).ToArray();
         foreach (var smith in smiths)
             world.Call(Forge.Calls.Teach(smith, "order", 3, 0));
         world.AdvanceUntil(() => smiths.All(smith => world.Bag(smith).Tools == 3), secondsMax: 30);
+        world.Advance(60);
 
         Assert.InRange(world.Counter("hostThoughts"), 20 * world.Counter("serverThoughts"), long.MaxValue);
-        Assert.InRange(world.Counter("audits"), 10, 40);
+        Assert.InRange(world.Counter("audits"), 10, world.Counter("hostThoughts") / 5);
+        Assert.Equal(0, WrongAnswers(world));
+        Assert.InRange(helper.Credits, 1, long.MaxValue);
         Assert.Empty(world.Log);
 
-        ada.Call(Calls.HostNpcs(0));
+        helper.Leave();
         world.Advance(0.5);
         Assert.All(smiths, smith => Assert.Equal("server", world.Status(smith).Host));
     }
@@ -70,13 +73,14 @@ public sealed class HostTests
             npc => npc.Wait(2) && npc.Call(Forge.Calls.Tell($"sees {npc.Nearby.Count}")),
             NpcHosts.Anyone
         );
-        world.Join("Ada").Call(Calls.HostNpcs(1));
+        world.Help(world.Join("Ada"));
         world.Hire("doer");
         world.Advance(3);
         var before = world.Counter("serverThoughts");
         world.Advance(26);
 
-        Assert.Equal(before, world.Counter("serverThoughts"));
+        // Eleven of these thoughts look around. The server runs one in fifty of all, to measure their cost.
+        Assert.InRange(world.Counter("serverThoughts") - before, 0, 5);
         Assert.Equal(["npc Mira sees 1"], world.Diary().Skip(2).Distinct());
         Assert.Empty(world.Log);
     }
@@ -84,17 +88,48 @@ public sealed class HostTests
     [Fact]
     public void A_player_gets_only_the_kinds_that_may_run_on_untrusted_hosts()
     {
-        var world = new TestWorld(() =>
+        var world = ForgeWorlds.SendingAll(() =>
             new Forge(() => [new Smith(), new Doer(_ => true) { Hosts = NpcHosts.Anyone }])
         );
-        world.Join("Ada").Call(Calls.HostNpcs(8));
+        world.Help(world.Join("Ada"));
         var (smith, doer) = (world.Hire("smith"), world.Hire("doer"));
-        world.Advance(1);
+        world.Advance(2);
         Assert.Equal("server", world.Status(smith).Host);
         Assert.StartsWith("player", world.Status(doer).Host, StringComparison.Ordinal);
 
-        var ada = ForgeWorlds.With(() => new Smith()).Join("Ada");
-        Assert.Throws<ReducerRejectedException>(() => ada.Call(Calls.HostNpcs(1)));
+        world.Service<TestHelpers>().Add(isCloud: true);
+        world.AdvanceUntil(() => world.Status(smith).Host == "cloud worker", secondsMax: 2);
+    }
+
+    [Fact]
+    public void A_helper_gets_no_thought_of_a_room_that_its_player_is_not_in()
+    {
+        var world = ForgeWorlds.Doing(_ => true, NpcHosts.Anyone);
+        var (inside, outside) = (world.Help(world.Join("Ada")), world.Help(world.Join("Eve", room: "other")));
+        var stranger = world.Service<TestHelpers>().Add();
+        world.Hire("doer");
+        world.Advance(30);
+        Assert.Equal((true, 0, 0), (inside.Tasks > 100, outside.Tasks, stranger.Tasks));
+    }
+
+    [Fact]
+    public void By_default_a_player_gets_the_arenas_villagers_and_the_cheap_minds_stay_on_the_server()
+    {
+        var world = new TestWorld<VoxelArena.VoxelArenaGame>();
+        var ada = world.Join("Ada");
+        var helper = world.Help(ada);
+        world.Service<TestHelpers>().Add(isCloud: true);
+        world.Advance(20);
+
+        var hosted = world.Rows<Npc>().Where(npc => world.Status(npc.Id).Host != "server").ToArray();
+        Assert.Equal(["baker", "farmer", "farmer", "mason", "smith"], hosted.Select(npc => npc.Kind).Order());
+        Assert.All(hosted, npc => Assert.Equal($"player {ada.Id}", world.Status(npc.Id).Host));
+        Assert.Equal(0, WrongAnswers(world));
+
+        Falsify(helper, decision =>
+            [decision with { Calls = [Request(VoxelArena.VoxelArenaGame.Calls.Escape(Position.At(90, 40, 90)))] }]
+        );
+        world.AdvanceUntil(() => world.Status(hosted[0].Id).Problem.Contains("only to a house"), secondsMax: 5);
     }
 
     [Fact]
@@ -137,14 +172,14 @@ public sealed class HostTests
     }
 
     [Theory]
-    [InlineData("idle", 7.5)]
-    [InlineData("gives up", 1)]
-    [InlineData("plan", 1)]
-    [InlineData("input", 1)]
-    [InlineData("note", 1)]
-    public void A_host_that_lies_is_dismissed_for_good_and_the_npc_continues(string lie, double seconds)
+    [InlineData("idle")]
+    [InlineData("gives up")]
+    [InlineData("plan")]
+    [InlineData("input")]
+    [InlineData("note")]
+    public void A_trusted_host_that_starts_to_lie_is_banned_and_the_npc_continues(string lie)
     {
-        var (world, eve, mira) = Attack(
+        var (world, _, mira) = Attack(
             (_, decision) =>
                 lie switch
                 {
@@ -167,73 +202,62 @@ public sealed class HostTests
                 },
             npc => npc.WalkTo(Forge.Mine) && npc.WalkTo(Forge.Start)
         );
-        world.ExpectsExceptions = true;
-        world.AdvanceUntil(() => world.Log.Count > 0, seconds);
-        Assert.Contains($"The player {eve.Id} no longer hosts NPCs", world.Log.Single(), StringComparison.Ordinal);
-        eve.Call(Calls.HostNpcs(0));
-        eve.Call(Calls.HostNpcs(2));
+        world.AdvanceUntil(() => world.Service<TestHelpers>().Coordinator.Counters.Bans == 1, secondsMax: 30);
         world.AdvanceUntil(() => world.PositionOf(mira)!.Value.DistanceTo(Forge.Mine) < 2, secondsMax: 5);
         world.Advance(12);
         Assert.Equal("server", world.Status(mira).Host);
     }
 
-    [Theory]
-    [InlineData("old token")]
-    [InlineData("other npc")]
-    [InlineData("twice")]
-    public void A_decision_counts_once_and_only_for_the_thought_that_was_asked_for(string trick)
+    [Fact]
+    public void No_lie_of_two_new_helpers_is_applied_although_they_agree()
     {
-        PeerId other = default;
-        var tell = Request(Forge.Calls.Tell("forged"));
-        var (world, _, _) = Attack(
-            (_, decision) =>
-                trick switch
-                {
-                    "old token" => decision with { Token = decision.Token - 1, Calls = [tell] },
-                    "other npc" => decision with { Npc = other.ToActor(), Calls = [tell] },
-                    _ => decision,
-                },
-            npc => npc.Call(Forge.Calls.Tell($"{npc.TimeMs}")),
-            copies: 2,
-            tellsPerMinute: 600
-        );
-        other = world.Hire("doer", "Other");
-        world.Advance(3);
-        Assert.DoesNotContain(world.Diary(), entry => entry.EndsWith("forged", StringComparison.Ordinal));
-        Assert.Distinct(world.Diary());
-        Assert.InRange(world.Counter("fenced"), 1, 100);
+        var world = ForgeWorlds.Doing(_ => true, NpcHosts.Anyone);
+        var forged = Request(Forge.Calls.Tell("forged"));
+        foreach (var name in (string[])["Eve", "Mallory"])
+            Falsify(world.Help(world.Join(name)), decision => [decision with { Calls = [forged] }]);
+        world.Hire("doer");
+        world.Advance(5);
+        Assert.DoesNotContain("npc Mira forged", world.Diary());
+        Assert.Equal(8, WrongAnswers(world));
     }
+
+    [Fact]
+    public void An_answer_with_more_decisions_than_thoughts_is_dropped()
+    {
+        var (world, _, _) = Attack(
+            (_, decision) => decision with { Calls = [Request(Forge.Calls.Tell("forged"))] },
+            copies: 2
+        );
+        world.AdvanceUntil(() => WrongAnswers(world) > 0, secondsMax: 30);
+        Assert.DoesNotContain("npc Mira forged", world.Diary());
+    }
+
+    private static long WrongAnswers(TestWorld world) => world.Service<TestHelpers>().Coordinator.Counters.Wrong;
 
     private static Request Request(ReducerCall call) => new() { Reducer = call.Reducer, Arguments = call.Arguments };
 
-    /// <summary>
-    /// Eve's client changes each honest decision. Her own game has no client part that would answer too.
-    /// </summary>
+    /// <summary>Eve's helper earns trust, so that few of its answers are audited. Then it changes each one.</summary>
     private static (TestWorld World, TestPlayer Eve, PeerId Npc) Attack(
         Func<PeerId, Decision, Decision> change,
         Func<Mind, bool>? run = null,
-        int copies = 1,
-        int tellsPerMinute = 2
+        int copies = 1
     )
     {
-        var world = new TestWorld(() => Game(NpcHosts.Anyone));
-        var eve = world.Add("Eve", "", null, world.Random.NextKey(), Game(NpcHosts.Server)).WaitUntilJoined();
-        var minds = new MindHost(new Database(WorldDefinition.Of(Game(NpcHosts.Anyone))));
-        eve.ModuleMessageReceived += (_, bytes) =>
-        {
-            Percepts.TryRead(bytes.Span, out var percepts);
-            var answer = minds.Answer(percepts!);
-            var items = answer.Items.SelectMany(decision => Enumerable.Repeat(change(eve.Id, decision), copies));
-            world.Clock.After(1, () => eve.SendToModule("npcs", (answer with { Items = [.. items] }).ToArray()));
-        };
-        eve.Call(Calls.HostNpcs(1));
-        return (world, eve, world.Hire("doer"));
-
-        // Unless the test supplies a function, audits are rare, so that the other limits have to hold alone.
-        Forge Game(NpcHosts hosts) =>
-            new(() => [new Doer(run ?? (_ => true), tellsPerMinute) { Hosts = hosts, GiftsPerHourMax = 5 }])
-            {
-                AuditEveryMs = run is null ? 3_600_000 : 3_500,
-            };
+        var world = ForgeWorlds.With(() =>
+            new Doer(run ?? (_ => true), tellsPerMinute: 2) { Hosts = NpcHosts.Anyone, GiftsPerHourMax = 5 }
+        );
+        var eve = world.Join("Eve");
+        var (helper, npc) = (world.Help(eve), world.Hire("doer"));
+        world.Advance(120);
+        Falsify(helper, decision => Enumerable.Repeat(change(eve.Id, decision), copies));
+        return (world, eve, npc);
     }
+
+    private static void Falsify(TestHelper helper, Func<Decision, IEnumerable<Decision>> change) =>
+        helper.Intercept = think =>
+        {
+            var honest = think();
+            Decisions.TryRead(honest.Output, out var answer);
+            return honest with { Output = new Decisions { Items = [.. answer!.Items.SelectMany(change)] }.ToArray() };
+        };
 }

@@ -71,7 +71,7 @@ public sealed class MindTests
         );
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         if (hosts == NpcHosts.Anyone)
-            ada.Call(Calls.HostNpcs(1));
+            world.Help(ada);
         var mira = world.Hire("doer");
         world.Advance(1);
         world.Call(Forge.Calls.Furnish(mira));

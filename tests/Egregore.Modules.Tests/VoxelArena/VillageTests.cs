@@ -29,7 +29,10 @@ public sealed class VillageTests
         Until(hour: 14);
         Assert.All(homes.Keys, name => Assert.True(world.PositionOfNpc(name).DistanceTo(VillagePlan.Well) < 5, name));
         Until(hour: 18);
-        Assert.Equal(homes.Count, world.Rows<Egregore.Npcs.NpcsModule.NpcMemory>().Count(memory => memory.Topic == "buy bread"));
+        Assert.Equal(
+            homes.Count,
+            world.Rows<Egregore.Npcs.NpcsModule.NpcMemory>().Count(memory => memory.Topic == "buy bread")
+        );
         Until(hour: 23);
         Assert.All(homes, home =>
             Assert.True(world.PositionOfNpc(home.Key).DistanceTo(home.Value.Middle) < 1.5, world.Statuses())

@@ -11,7 +11,6 @@ namespace Egregore.Bench;
 public sealed class NpcsArea : IBenchArea
 {
     private const int Hosts = 50;
-    private const int HostCapacity = 40;
     private const double WarmUpSeconds = 12.5;
     private const int Seconds = 60;
 
@@ -57,7 +56,7 @@ public sealed class NpcsArea : IBenchArea
             "npcs.offloaded",
             "share",
             Of(helped, cost => cost.Offloaded),
-            $"of the thoughts, 1 to 4 per second as in the arena, that {Hosts} trusted hosts run"
+            $"of the thoughts, 1 to 4 per second as in the arena, that {Hosts} cloud workers run"
         );
         yield return Measure.Alone(
             "npcs.server_saving",
@@ -73,7 +72,7 @@ public sealed class NpcsArea : IBenchArea
     {
         var town = Town.OfVillage(thinkMs);
         for (var i = 0; i < hosts; i++)
-            town.AddHost(HostCapacity);
+            town.AddHost();
         town.Advance(WarmUpSeconds);
         var (npcs, thoughts, time) = (town.Count, town.Thoughts, Environment.CpuUsage.TotalTime - town.HostTime);
         town.Advance(Seconds);

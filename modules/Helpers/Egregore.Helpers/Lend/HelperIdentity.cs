@@ -40,7 +40,9 @@ internal static class HelperIdentity
         if (new FileInfo(path).Length > FileBytesMax)
             throw new EgregoreEnvironmentException($"--identity {path}: too large for a key");
         var text = File.ReadAllText(path);
-        var fields = PemEncoding.Find(text);
+        // A game client's KeyFile has the same bytes without the PEM encoding.
+        if (!PemEncoding.TryFind(text, out var fields))
+            return EcdsaP256.FromPrivateKey(File.ReadAllBytes(path));
         if (!text.AsSpan()[fields.Label].SequenceEqual(Label))
             throw new EgregoreEnvironmentException($"--identity {path}: the file contains no private key");
         return EcdsaP256.FromPrivateKey(Convert.FromBase64String(text[fields.Base64Data]));

@@ -156,7 +156,8 @@ internal sealed class LeaseTable(LendOptions options, KernelStore kernels, LendS
         if (_socket is null || Pause is not null || slots <= 0)
             return;
         _parked += slots;
-        var held = kernels.Held.Concat(_blocks.Hashes).TakeLast(HeldMax).SelectMany(hash => hash.ToArray());
+        var own = options.GameKernels.Select(kernel => KernelHash.Read(kernel.Id.Span));
+        var held = kernels.Held.Concat(_blocks.Hashes).Concat(own).TakeLast(HeldMax).SelectMany(hash => hash.ToArray());
         var speeds = kernels.FuelPerMs.SelectMany(one => one.Key.ToArray().Concat(BitConverter.GetBytes(one.Value)));
         var park = new WorkPark
         {

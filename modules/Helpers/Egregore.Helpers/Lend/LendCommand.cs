@@ -3,9 +3,11 @@ using System.Net.Http.Json;
 using System.Numerics;
 using System.Text.Json;
 using Egregore.Client;
+using Egregore.Modules;
 using Egregore.Sandbox;
 using Egregore.Server;
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Helpers.Lend;
 
@@ -17,6 +19,7 @@ internal sealed class LendCommand : Command
     // With less, a worker starts but has no room for a kernel.
     private const int WorkerMbMin = 96;
 
+    private readonly Game? _game;
     private readonly Argument<string?> _url = new("url")
     {
         Description = "Address of the server [default: the Url option]",
@@ -39,9 +42,10 @@ internal sealed class LendCommand : Command
     private readonly Option<bool> _worlds;
     private readonly Option<bool> _json;
 
-    public LendCommand()
+    public LendCommand(Game? game)
         : base("lend", "Compute a server's tasks in sandboxed processes, and get a receipt for each")
     {
+        _game = game;
         Add(_url);
         var half = Math.Clamp(Environment.ProcessorCount / 2, 1, 64);
         _cores = Add("--cores", "Number of workers, 1 to 64; by default half of the processors", half, 1, 64);
@@ -110,6 +114,14 @@ internal sealed class LendCommand : Command
         return null;
     }
 
+    private static IGameKernel[] KernelsOf(Game? game)
+    {
+        return [.. (game?.Modules ?? []).Select(module => module.CreateKernel(Define)).OfType<IGameKernel>()];
+
+        WorldDefinition Define(ulong seed) =>
+            WorldDefinition.Of((Game)Activator.CreateInstance(game!.GetType())!, new WorldOptions { Seed = seed });
+    }
+
     private Option<T> Add<T>(string name, string description)
     {
         var option = new Option<T>(name) { Description = description };
@@ -174,6 +186,9 @@ internal sealed class LendCommand : Command
             {
                 Cores = cores,
                 WorkerBytes = bytes,
+                // The server sends their tasks only to its workers and to its players.
+                GameKernels =
+                    hello.Tier == HelperTier.Cloud || result.GetValue(_identity) is not null ? KernelsOf(_game) : [],
                 Share = result.GetValue(_share) / 100.0,
             },
             () => Isolation.Worker(bubblewrap, bytes, pages),

@@ -1,3 +1,5 @@
+using Egregore.Modules;
+
 namespace Egregore.Helpers.Lend;
 
 /// <summary>How much of this machine its owner lends.</summary>
@@ -8,6 +10,9 @@ internal sealed record LendOptions
 
     /// <summary>The resident memory above which a worker is restarted.</summary>
     public long WorkerBytes { get; init; } = 1L << 30;
+
+    /// <summary>The kernels of the game on this machine. They run in this process.</summary>
+    public IReadOnlyList<IGameKernel> GameKernels { get; init; } = [];
 
     /// <summary>Each worker's duty cycle, 0.1 to 1.</summary>
     public double Share { get; init; } = 1;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Egregore.Modules;
 using Egregore.Wire;
 using Egregore.Work;
 
@@ -75,6 +76,8 @@ internal sealed class WorkerSlot(
     /// <summary>Runs a task and answers it. Returns the time that the worker has computed.</summary>
     private async Task<TimeSpan> RunAsync(WorkerProcess process, Lease lease, CancellationToken stop)
     {
+        if (options.GameKernels.FirstOrDefault(one => one.Id.Span.SequenceEqual(lease.Task.Kernel.Span)) is { } own)
+            return await RunInProcessAsync(own, lease, stop);
         try
         {
             if (await LoadAsync(process, KernelHash.Read(lease.Task.Kernel.Span), stop) is { } problem)
@@ -91,6 +94,23 @@ internal sealed class WorkerSlot(
             leases.Complete(lease, new(WorkFault.Internal, "the worker has exited"));
             throw;
         }
+    }
+
+    private async Task<TimeSpan> RunInProcessAsync(IGameKernel kernel, Lease lease, CancellationToken stop)
+    {
+        var started = Stopwatch.GetTimestamp();
+        var (output, fuel) = await Task.Run(() => kernel.Run(lease.Task.Input), stop);
+        var took = Stopwatch.GetElapsedTime(started);
+        leases.Complete(
+            lease,
+            new(WorkFault.None, "")
+            {
+                Output = output,
+                Fuel = fuel,
+                RunUs = (uint)took.TotalMicroseconds,
+            }
+        );
+        return took;
     }
 
     /// <summary>Returns why the worker cannot run the kernel, or null.</summary>

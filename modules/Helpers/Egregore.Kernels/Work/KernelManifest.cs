@@ -30,6 +30,9 @@ public sealed record KernelManifest
     /// <summary>The pay for a million units of fuel, in millionths of a credit.</summary>
     public long PricePerMegafuel { get; init; } = 1_000;
 
+    /// <summary>Runs a kernel that is the game's own code. Null for a WebAssembly module.</summary>
+    public Func<ReadOnlyMemory<byte>, (byte[] Output, ulong Fuel)>? GameCode { get; init; }
+
     /// <summary>The check of each result. Without one, results are only compared with each other.</summary>
     public IInvariant? Invariant { get; init; }
 }

@@ -119,6 +119,9 @@ internal sealed class TaskEntry
     public Answer? First { get; set; }
     public long AnsweredUs { get; set; }
 
+    /// <summary>Whether its submitter has got that result as a provisional one.</summary>
+    public bool WasReported { get; set; }
+
     /// <summary>Whether the audit should run on the server, and not on another helper.</summary>
     public bool WantsServerAudit { get; set; }
 

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Egregore.Modules;
 using Egregore.Wire;
 
 namespace Egregore.Work;
@@ -32,6 +33,7 @@ public sealed class WorkCoordinator
     private readonly WorkOptions _options;
     private readonly IWorkLedger _ledger;
     private readonly Dictionary<KernelHash, KernelEntry> _kernels = [];
+    private readonly List<HelperEntry> _cloud = [];
     private readonly BlockStore _blocks = new();
     private readonly TaskTable _tasks;
     private readonly HelperPool _pool;
@@ -85,6 +87,9 @@ public sealed class WorkCoordinator
     /// <summary>Increases whenever a reputation changes.</summary>
     public ulong ReputationVersion => Reputations.Version;
 
+    /// <inheritdoc cref="WorkOptions.SendFuel"/>
+    public long SendFuel => _options.SendFuel;
+
     internal Reputations Reputations { get; }
 
     /// <summary>Registers a kernel, unless it is known.</summary>
@@ -96,10 +101,34 @@ public sealed class WorkCoordinator
     /// <summary>Refuses further tasks of a kernel. Those in progress continue.</summary>
     public void RemoveKernel(KernelHash kernel) => _kernels.Remove(kernel);
 
+    /// <summary>
+    /// Lists the cloud workers, and the helpers of some owners, that have a game's kernel and accept tasks. If there
+    /// are any, it registers the kernel.
+    /// </summary>
+    public IReadOnlyList<HelperEntry> FindHelpers(IGameKernel kernel, IEnumerable<PeerId> owners, long nowUs)
+    {
+        if (HelperCount == 0)
+            return [];
+        var hash = KernelHash.Read(kernel.Id.Span);
+        var found = _cloud
+            .Union(owners.SelectMany(owner => Reputations.Find(owner)?.Helpers ?? []))
+            .Where(helper => helper.Held.Contains(hash) && !helper.IsPaused && !helper.Owner.IsBanned(nowUs))
+            .ToArray();
+        var manifest = new KernelManifest
+        {
+            Hash = hash,
+            Name = kernel.Name,
+            GameCode = kernel.Run,
+        };
+        return found.Length > 0 && AddKernel(manifest) ? found : [];
+    }
+
     /// <summary>Accepts or refuses a task. An accepted one gets exactly one final settlement.</summary>
     public SubmitResult Submit(WorkTask work, long nowUs)
     {
-        if (!_kernels.TryGetValue(work.Kernel, out var kernel))
+        var kernel = _kernels.GetValueOrDefault(work.Kernel);
+        // A game's code has no sandbox, so only its own module may give it tasks.
+        if (kernel is null || (kernel.Manifest.GameCode is not null && work.Helpers is null))
             return new(default, TaskFailure.UnknownKernel);
         if (work.Input.Length + (long)work.Shared.Bytes.Length > kernel.Manifest.InputBytesMax)
             return new(default, TaskFailure.TooLarge);
@@ -139,6 +168,8 @@ public sealed class WorkCoordinator
             return null;
         var helper = new HelperEntry(profile, owner, link) { Load = _pool.AverageLoad };
         Reputations.Connect(helper);
+        if (profile.Tier == HelperTier.Cloud)
+            _cloud.Add(helper);
         HelperCount++;
         return helper;
     }
@@ -149,6 +180,7 @@ public sealed class WorkCoordinator
         if (helper.Link is null)
             return;
         helper.Link = null;
+        _cloud.Remove(helper);
         HelperCount--;
         Withdraw(helper, nowUs);
         Reputations.Disconnect(helper);
@@ -273,10 +305,19 @@ public sealed class WorkCoordinator
         if (park.Held.Length % KernelHash.Size != 0 || park.Tried.Length % SampleRunBytes != 0)
             return false;
 
-        if (park.HasHeld)
+        if (!park.Held.IsEmpty)
+        {
             helper.Blocks.Clear();
+            helper.Held.Clear();
+        }
+
         for (var i = 0; i < Math.Min(park.Held.Length / KernelHash.Size, HelperEntry.BlocksMax); i++)
-            _blocks.Find(KernelHash.Read(park.Held.Slice(i * KernelHash.Size, KernelHash.Size)))?.AddHolder(helper);
+        {
+            var hash = KernelHash.Read(park.Held.Slice(i * KernelHash.Size, KernelHash.Size));
+            helper.Held.Add(hash);
+            _blocks.Find(hash)?.AddHolder(helper);
+        }
+
         for (var i = 0; i < Math.Min(park.Tried.Length / SampleRunBytes, SampleRunsMax); i++)
         {
             var run = park.Tried[(i * SampleRunBytes)..];

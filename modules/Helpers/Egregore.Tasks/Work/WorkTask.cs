@@ -74,6 +74,12 @@ public sealed record WorkTask
     /// <summary>Whether a second helper or the server must agree even with a trusted helper.</summary>
     public bool IsAlwaysAudited { get; init; }
 
+    /// <summary>Whether a result that is audited is withheld until the verdict. Others are still provisional.</summary>
+    public bool WaitsForAudit { get; init; }
+
+    /// <summary>The only helpers that may get it, from <see cref="WorkCoordinator.FindHelpers"/>. Null: any.</summary>
+    public IReadOnlyList<HelperEntry>? Helpers { get; init; }
+
     /// <summary>The player whose allowance pays for it, and whose helpers never get it. Default: the world.</summary>
     public PeerId Payer { get; init; }
 

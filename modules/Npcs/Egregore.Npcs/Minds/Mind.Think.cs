@@ -86,7 +86,6 @@ public sealed partial class Mind
 
         return new Decision
         {
-            Npc = view.Id.ToActor(),
             Plan = _plan,
             Route = _route,
             Input = _input,

@@ -85,7 +85,8 @@ public sealed partial class Mind
     public SeenPlayer? NearestPlayer => NearbyPlayers.FirstOrDefault();
 
     /// <summary>All that it remembers, from reducers and from its own notes.</summary>
-    public IEnumerable<NpcMemory> Memories => _memories.Where(memory => memory.IsAlive(TimeMs) && !memory.IsNeed());
+    public IEnumerable<NpcMemory> Memories =>
+        Recallable(MindView.AllTopics).Where(memory => memory.IsAlive(TimeMs) && !memory.IsNeed());
 
     internal long SpawnedMs => _view.SpawnedMs;
 
@@ -153,7 +154,7 @@ public sealed partial class Mind
     /// <summary>The memory with this topic and player, or null.</summary>
     public NpcMemory? Recall(string topic, PeerId about = default)
     {
-        foreach (var memory in _memories)
+        foreach (var memory in Recallable(topic))
         {
             if (memory.About == about && memory.Topic == topic && memory.IsAlive(TimeMs))
                 return memory;
@@ -260,6 +261,12 @@ public sealed partial class Mind
     {
         if (sizeBytes != expectedBytes)
             throw new ArgumentException($"The input of the game's motion has {expectedBytes} bytes, not {sizeBytes}.");
+    }
+
+    private NpcMemory[] Recallable(string topic)
+    {
+        _view.OnRecall(topic);
+        return _memories;
     }
 
     private IEnumerable<SeenPlayer> InSight(bool withNpcs)

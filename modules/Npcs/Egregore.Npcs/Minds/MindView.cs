@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Egregore.Npcs.Protocol;
 using Egregore.Wire;
 using Egregore.World;
@@ -8,6 +9,9 @@ namespace Egregore.Npcs;
 /// <summary>One NPC and what it perceives: on the server, on a host, or in the client of a load test.</summary>
 internal abstract class MindView(NpcKind kind, PeerId id)
 {
+    /// <summary>The topic of a mind that lists all its memories.</summary>
+    public const string AllTopics = "";
+
     public NpcKind Kind => kind;
 
     public PeerId Id => id;
@@ -33,6 +37,9 @@ internal abstract class MindView(NpcKind kind, PeerId id)
     /// <summary>Where its steering is taking it.</summary>
     public abstract Route Route { get; }
 
+    /// <summary>Called before the mind reads its memories of a topic.</summary>
+    public virtual void OnRecall(string topic) { }
+
     /// <summary>Adds the players within its sight, in no particular order.</summary>
     public abstract void FindNearby(List<(PeerId Id, Position At, bool IsBot)> seen);
 
@@ -48,6 +55,9 @@ internal abstract class MindView(NpcKind kind, PeerId id)
 
     /// <summary>Whether a mind may read a table itself, since <see cref="Read"/> would only copy its rows.</summary>
     public virtual bool SeesAllOf(Table table) => false;
+
+    protected static bool Covers(ImmutableArray<string> topics, string topic) =>
+        topics.Contains(topic) || topics.Contains(AllTopics);
 
     /// <summary>The rows of <see cref="Read"/>, including those that are hidden from it.</summary>
     protected IEnumerable<object> Candidates(Table table, byte[]? key, IMotion motion)

@@ -9,15 +9,15 @@ namespace Egregore.Npcs;
 /// <summary>Where the minds of a kind of NPC may run, apart from the server.</summary>
 public enum NpcHosts
 {
-    /// <summary>Also on machines that have an API key.</summary>
+    /// <summary>Also on cloud workers, which have an API key.</summary>
     Trusted,
 
     /// <summary>Only on the server.</summary>
     Server,
 
     /// <summary>
-    /// Also on players' machines. Such a host sees all that the NPC sees and remembers, and can make it call the
-    /// reducers that its kind allows.
+    /// Also on the helpers of the world's players. Such a host gets what the mind reads and recalls, and can make the
+    /// NPC call the reducers that its kind allows.
     /// </summary>
     Anyone,
 }

@@ -4,11 +4,14 @@ using Egregore.Modules;
 namespace Egregore.Npcs;
 
 /// <summary>Implemented by the module's server part, which clients do not load.</summary>
-[TestService("Egregore.Npcs.Server.PathService, Egregore.Npcs.Server")]
-public interface IPathService
+[TestService("Egregore.Npcs.Server.HelperService, Egregore.Npcs.Server")]
+public interface IHelperService
 {
     /// <summary>Returns null if the server has no helpers module.</summary>
-    IPathHelpers? Open(IWorldHost world);
+    IPathHelpers? OpenPaths(IWorldHost world);
+
+    /// <inheritdoc cref="OpenPaths"/>
+    IMindHelpers? OpenMinds(IWorldHost world, IGameKernel kernel);
 }
 
 /// <summary>Finds one world's paths as tasks, for which the world pays. Disposing cancels them.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Egregore.Modules;
 using Egregore.Npcs.Protocol;
 using Egregore.Wire;
@@ -16,10 +17,10 @@ internal sealed class Agent : MindView, IBotDriver
 
     private readonly NpcWorld _world;
 
-    // What its thoughts on the server have read since it was assigned to its host. Each percept has the current
-    // answers.
+    // What its thoughts on the server have read since it was offered. Each percept has the current answers.
     private readonly List<(Table Table, byte[]? Key)> _reads = [];
     private PeerId[] _located = [];
+    private ImmutableArray<string> _topics = [];
     private bool _readsNearby;
 
     public Agent(NpcWorld world, NpcKind kind, PeerId id, IBot body)
@@ -35,7 +36,17 @@ internal sealed class Agent : MindView, IBotDriver
 
     public Walker Walker { get; }
 
-    public Lease Lease { get; } = new();
+    /// <summary>Counts the world's NPCs in the order of their creation.</summary>
+    public required long Number { get; init; }
+
+    /// <summary>Whether its thoughts may go to helpers, so that its reads are recorded.</summary>
+    public bool IsOffered { get; set; }
+
+    /// <summary>The helper that runs its mind, as its status names it; null for the server.</summary>
+    public string? Host { get; set; }
+
+    /// <summary>The percept that waits for its decision. There is never more than one.</summary>
+    public Percept? Pending { get; set; }
 
     public bool IsRemoved { get; set; }
 
@@ -57,7 +68,7 @@ internal sealed class Agent : MindView, IBotDriver
     public (string Text, long AtMs) Problem { get; set; } = ("", 0);
 
     /// <summary>What its status row says.</summary>
-    public (long Goal, ulong Actions, HostLink? Host, string? Problem) Reported { get; set; }
+    public (long Goal, ulong Actions, string? Host, string? Problem) Reported { get; set; }
 
     public Position Here => _world.Motion.Position(State);
 
@@ -79,9 +90,15 @@ internal sealed class Agent : MindView, IBotDriver
         }
     }
 
+    public override void OnRecall(string topic)
+    {
+        if (IsOffered && !_topics.Contains(topic))
+            _topics = [.. _topics.TakeLast(ReadsMax - 1), topic];
+    }
+
     public override void FindNearby(List<(PeerId Id, Position At, bool IsBot)> seen)
     {
-        _readsNearby |= Lease.Host is not null;
+        _readsNearby |= IsOffered;
         Body.FindNearby(Kind.Sight, seen);
     }
 
@@ -90,36 +107,34 @@ internal sealed class Agent : MindView, IBotDriver
 
     public override SeenPlayer? Locate(PeerId player)
     {
-        if (Lease.Host is not null && !_located.Contains(player))
+        if (IsOffered && !_located.Contains(player))
             _located = [.. _located.TakeLast(ReadsMax - 1), player];
         return Body.Locate(player) is var (at, isBot) ? new SeenPlayer(player, at, isBot) : null;
     }
 
     public override bool SeesAllOf(Table table) =>
-        Lease.Host is null && table.Definition is { HasSecrets: false, HasCells: false, IsNearPlayer: false };
+        !IsOffered && table.Definition is { HasSecrets: false, HasCells: false, IsNearPlayer: false };
 
     public override TRow[] Read<TRow>(Table table, byte[]? key)
     {
         if (SeesAllOf(table))
             return [.. Candidates(table, key, _world.Motion).Cast<TRow>()];
-        if (Lease.Host is not null)
+        if (IsOffered)
             Record(table, key);
         return [.. Visible(table, key).Cast<TRow>()];
     }
 
-    /// <summary>Takes its mind back from its host. If a thought was under way, the server runs it at once.</summary>
-    public void EndLease(long nowMs)
+    /// <summary>Takes its mind back from the helpers.</summary>
+    public void Withdraw()
     {
-        Lease.Host?.AddLeases(-1);
-        if (Lease.Pending is not null)
-            ThinkAtMs = nowMs;
-        (Lease.Host, Lease.Pending, Lease.EndedMs, _readsNearby) = (null, null, nowMs, false);
+        (IsOffered, Host, Pending, _readsNearby) = (false, null, null, false);
+        _topics = [];
         _reads.Clear();
         _located = [];
     }
 
     /// <summary>All that a host needs for one thought.</summary>
-    public Percept Perceive(int kind, ulong token, long nowMs)
+    public Percept Perceive(int kind, long nowMs)
     {
         List<(PeerId Id, Position At, bool IsBot)> seen = [];
         if (_readsNearby)
@@ -127,7 +142,6 @@ internal sealed class Agent : MindView, IBotDriver
         return new Percept
         {
             Npc = Id.ToActor(),
-            Token = token,
             Kind = (ushort)kind,
             TimeMs = nowMs,
             State = State.ToArray(),
@@ -136,7 +150,13 @@ internal sealed class Agent : MindView, IBotDriver
             Name = Name,
             Home = Home.ToPoint(),
             SpawnedMs = SpawnedMs,
-            Memories = [.. Memories.Select(memory => new Blob { Bytes = memory.ToArray() })],
+            Topics = _topics,
+            Memories =
+            [
+                .. Memories
+                    .Where(memory => Covers(_topics, memory.Topic))
+                    .Select(memory => new Blob { Bytes = memory.ToArray() }),
+            ],
             Reads = [.. _reads.Select(read => Answer(read.Table, read.Key))],
             ReadsNearby = _readsNearby,
             Nearby = [.. seen.Select(one => new Sighting(one.Id.ToActor(), one.At.ToPoint(), one.IsBot ? 1 : 0))],

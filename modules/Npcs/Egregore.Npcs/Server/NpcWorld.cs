@@ -22,14 +22,6 @@ internal sealed class NpcCounters
     /// <summary>Paths that were found as tasks.</summary>
     public long HelperPaths { get; set; }
 
-    public long Timeouts { get; set; }
-
-    /// <summary>Decisions that were dropped because their tokens were not current.</summary>
-    public long Fenced { get; set; }
-
-    /// <summary>Hosts whose decisions were wrong.</summary>
-    public long Dismissed { get; set; }
-
     public long RefusedCalls { get; set; }
 }
 
@@ -38,17 +30,18 @@ internal sealed class NpcWorld : WorldModule
 {
     private const int ProblemMs = 10_000;
     private const int MinuteMs = 60_000;
+    private const int AuditMs = 700;
+    private const int BatchSpacingMs = 50;
 
     // The number of squares that pathfinding may visit in one tick, after which other NPCs wait. It takes about 5 ms.
     private const int PathSquaresPerTick = 50_000;
 
     private readonly NpcsModule _module;
     private readonly IWorldHost _host;
-    private readonly Leases _leases;
+    private readonly Dictionary<NpcHosts, HelperMinds> _helperMinds = [];
     private readonly Navigator _navigator;
     private readonly IPathHelpers? _helpers;
     private readonly HelperPaths? _helperPaths;
-    private readonly HashSet<PeerId> _changedOffers;
     private readonly Queue<Agent> _awaitingPaths = new();
     private readonly Dictionary<(NpcKind Kind, string Reducer), int> _allowed = [];
     private readonly HashSet<(NpcKind Kind, string Event)> _handledEvents = [];
@@ -68,9 +61,10 @@ internal sealed class NpcWorld : WorldModule
             Resolve(kind, game);
         Mind = new Mind(db);
         _navigator = new Navigator(Motion, db);
+        var service = host.Services.GetService(typeof(IHelperService)) as IHelperService;
         if (module.Kinds.Any(kind => kind.HelpersFindPaths))
         {
-            _helpers = (host.Services.GetService(typeof(IPathService)) as IPathService)?.Open(host)
+            _helpers = service?.OpenPaths(host)
                 ?? throw new InvalidOperationException(
                     "A kind of NPC sets HelpersFindPaths: reference the package Egregore.Helpers."
                 );
@@ -78,13 +72,13 @@ internal sealed class NpcWorld : WorldModule
         }
 
         Population = new Population(this, module, host);
-        _leases = new Leases(this, module, host);
-        _changedOffers = [.. db.Rows<NpcVolunteer>().Select(offer => offer.Player)];
-        db.RowChanged += (_, before, after) =>
+        var kernel = new MindKernel(_ => game);
+        foreach (var hosts in module.Kinds.Select(kind => kind.Hosts).Except([NpcHosts.Server]))
         {
-            if ((after ?? before) is NpcVolunteer offer)
-                _changedOffers.Add(offer.Player);
-        };
+            if (service?.OpenMinds(host, kernel) is { } helpers)
+                _helperMinds[hosts] = new HelperMinds(this, module, host, helpers, hosts);
+        }
+
         if (_handledEvents.Count > 0)
             host.Transactor.Replicator.EventsSent += QueueEvents;
     }
@@ -104,9 +98,6 @@ internal sealed class NpcWorld : WorldModule
     public override void Poll(long nowMs)
     {
         Population.FollowRows(nowMs);
-        foreach (var player in _changedOffers)
-            _leases.SetOffer(player, _host.Transactor.Db.Table<NpcVolunteer, PeerId>().Find(player)?.Capacity ?? 0);
-        _changedOffers.Clear();
         if (_host.IsStopping)
             Population.StoreStates(nowMs);
     }
@@ -114,46 +105,41 @@ internal sealed class NpcWorld : WorldModule
     public override void Tick(long nowMs)
     {
         Poll(nowMs);
-        _leases.Collect(nowMs);
+        foreach (var minds in _helperMinds.Values)
+            minds.Collect(nowMs);
         _helpers?.Poll();
         foreach (var agent in Population.Agents)
         {
             if (agent.Body.IsKicked)
                 Population.Recheck(agent.Id);
-            else if (!_leases.IsWaiting(agent, nowMs) && nowMs >= agent.ThinkAtMs && nowMs >= agent.PausedUntilMs)
+            else if (!IsWaiting(agent, nowMs) && nowMs >= agent.ThinkAtMs && nowMs >= agent.PausedUntilMs)
                 BeginThought(agent, nowMs);
-            else if (agent.Reported.Host is not null && agent.Lease.Host is null)
-                ReportStatus(agent, nowMs);
             if (!agent.Walker.NeedsPath || agent.WaitsForPath)
                 continue;
             agent.WaitsForPath = true;
             _awaitingPaths.Enqueue(agent);
         }
 
-        _leases.Flush(nowMs);
+        foreach (var minds in _helperMinds.Values)
+            minds.Flush(nowMs);
         FindPaths(nowMs);
         _helperPaths?.Flush(nowMs);
         Population.StoreStates(nowMs);
     }
 
-    public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs) =>
-        _leases.Receive(player, message);
-
-    public override void PlayerLeft(PeerId player) => _leases.Disconnect(player, _host.Transactor.WorldTimeMs);
-
     public override object Report(long nowMs) =>
         new
         {
             Npcs = Population.Agents.Count,
-            Hosts = _leases.Hosts.Count(),
-            Hosted = Population.Agents.Count(agent => agent.Lease.Host is not null),
+            Hosts = _helperMinds.Values.Select(minds => minds.HelperCount).DefaultIfEmpty().Max(),
+            Hosted = Population.Agents.Count(agent => agent.Host is not null),
             Counters,
         };
 
     public override void Stop()
     {
-        foreach (var agent in Population.Agents)
-            agent.EndLease(0);
+        // The coordinator keeps the kernel, and with it the module.
+        _module.World = null;
         _helpers?.Dispose();
     }
 
@@ -165,6 +151,7 @@ internal sealed class NpcWorld : WorldModule
         try
         {
             decision = Mind.Think(agent, nowMs);
+            _helperMinds.GetValueOrDefault(agent.Kind.Hosts)?.Measure(agent.Kind, _host.Transactor.Db.Meter.LastSteps);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -241,23 +228,21 @@ internal sealed class NpcWorld : WorldModule
         static string NormalizeName(string name) => name.Replace("_", "", StringComparison.Ordinal).ToUpperInvariant();
     }
 
+    /// <summary>A task has no deadline while it is queued on a busy server, so the NPC has its own.</summary>
+    private bool IsWaiting(Agent agent, long nowMs) => nowMs - agent.Pending?.TimeMs < _module.HostTimeoutMs + AuditMs;
+
     private void BeginThought(Agent agent, long nowMs)
     {
-        // It keeps its phase, so that the thoughts of many NPCs stay spread over the ticks.
-        var periodMs = agent.Kind.ThinkMs;
-        agent.ThinkAtMs = nowMs + periodMs - ((nowMs + (long)(agent.Id.High % MinuteMs)) % periodMs);
-        try
-        {
-            if (_leases.TrySend(agent, nowMs))
-                return;
-        }
-        // A visibility method has failed, and is about to fail in the thought.
-        catch (Exception e) when (e is not OutOfMemoryException)
-        {
-            agent.EndLease(nowMs);
-        }
-
-        Think(agent, nowMs);
+        if (agent.Pending is not null)
+            agent.Withdraw();
+        var isDeferred = _helperMinds.GetValueOrDefault(agent.Kind.Hosts)?.TryDefer(agent) ?? false;
+        // Phases spread the thoughts of many NPCs over the ticks. The NPCs of one batch share a phase.
+        var phaseMs = agent.IsOffered
+            ? agent.Number / HelperMinds.BatchMax * BatchSpacingMs
+            : (long)(agent.Id.High % MinuteMs);
+        agent.ThinkAtMs = nowMs + agent.Kind.ThinkMs - ((nowMs + phaseMs) % agent.Kind.ThinkMs);
+        if (!isDeferred)
+            Think(agent, nowMs);
     }
 
     /// <summary>Returns why the call was refused; null if it ran.</summary>
@@ -349,7 +334,7 @@ internal sealed class NpcWorld : WorldModule
     {
         var (kind, plan) = (agent.Kind, agent.Plan);
         var problem = nowMs - agent.Problem.AtMs < ProblemMs ? agent.Problem.Text : "";
-        var status = (plan.Goal, plan.Actions, agent.Lease.Host, problem);
+        var status = (plan.Goal, plan.Actions, agent.Host, problem);
         // Between two plans, the status keeps showing the previous one.
         if (plan is { Goal: not 0, Actions: 0 } && agent.Reported.Goal == plan.Goal)
             status.Actions = agent.Reported.Actions;
@@ -360,7 +345,7 @@ internal sealed class NpcWorld : WorldModule
         for (var actions = status.Actions; actions != 0; actions >>= 8)
             names.Add(kind.Actions[(byte)actions - 1].Name);
         var goal = plan.Goal == 0 ? "" : kind.Goals[(int)plan.Goal - 1].Name;
-        var call = Calls.ReportNpc(agent.Id, goal, names.DrainToImmutable(), status.Host?.Name ?? "server", problem);
+        var call = Calls.ReportNpc(agent.Id, goal, names.DrainToImmutable(), status.Host ?? "server", problem);
         _host.Transactor.Run(call, default, nowMs);
     }
 }

@@ -23,6 +23,7 @@ internal sealed class Population
     private readonly HashSet<PeerId> _changed;
     private readonly HashSet<PeerId> _changedMemories = [];
     private long _storedMs;
+    private long _created;
 
     public Population(NpcWorld world, NpcsModule module, IWorldHost host)
     {
@@ -98,7 +99,7 @@ internal sealed class Population
         if (record is null)
         {
             agent.IsRemoved = _agents.Remove(id);
-            agent.EndLease(nowMs);
+            agent.Pending = null;
             agent.Body.Remove();
             return;
         }
@@ -107,7 +108,7 @@ internal sealed class Population
         if (nowMs >= record.PausedUntilMs)
             return;
         agent.Walker.Set(default, default, nowMs);
-        agent.Lease.Pending = null;
+        agent.Pending = null;
     }
 
     /// <summary>Null if the NPC is not valid in this version of the game. Its rows stay.</summary>
@@ -124,6 +125,7 @@ internal sealed class Population
             var state = record.Layout == StoredPositions.LayoutOf(_world.Motion) ? record.State.Span : default;
             var agent = new Agent(_world, kind, npc.Id, _host.AddBot(npc.Id, npc.Name, record.At, state))
             {
+                Number = _created++,
                 Name = npc.Name,
                 SpawnedMs = record.SpawnedMs,
                 ThinkAtMs = nowMs + (long)(npc.Id.High % (uint)Math.Min(kind.ThinkMs, 1_000)),

@@ -89,15 +89,16 @@ export async function startGame(): Promise<void> {
   if (typeof RTCPeerConnection === 'undefined')
     hud.toast('warning', 'This browser has no WebRTC: others reach you through the server only.');
   new VoxelArena(world, screens, hud, input, settings);
-  void offerToHelp(hud);
+  void offerToHelp(world, hud);
 }
 
 /**
  * The menu always shows the control. The corner shows it while the player helps, and to ask desktop users for consent.
  */
-async function offerToHelp(hud: Hud): Promise<void> {
+async function offerToHelp(world: World, hud: Hud): Promise<void> {
   try {
     const help = await helping();
+    help.host(world.module('npcs'));
     help.showControl(element('helping'));
     help.showControl(element('menu-helping'));
     const show = () => {

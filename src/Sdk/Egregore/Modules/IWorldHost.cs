@@ -83,6 +83,9 @@ public interface IWorldHost
     /// </summary>
     IceServers IceServersOf(PeerId player);
 
+    /// <summary>The id of the key that a player has logged in with. Without accounts, it is the player's id.</summary>
+    PeerId DeviceOf(PeerId player);
+
     /// <summary>The bytes in a player's send queue, for backpressure; 0 if the player is not connected.</summary>
     int BytesQueued(PeerId player);
 

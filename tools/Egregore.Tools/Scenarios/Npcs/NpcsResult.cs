@@ -24,11 +24,8 @@ public sealed record NpcsResult
     /// <summary>Hosts that left, died or froze.</summary>
     public int HostsLost { get; init; }
 
-    /// <summary>Hosts that the server caught lying.</summary>
-    public long HostsDismissed { get; init; }
-
-    /// <summary>Decisions that the server dropped because of their tokens.</summary>
-    public long Fenced { get; init; }
+    /// <summary>Answers that an audit found wrong.</summary>
+    public long LiesCaught { get; init; }
 
     /// <summary>Calls that the limits or the rules refused.</summary>
     public long RefusedCalls { get; init; }
@@ -46,8 +43,7 @@ public sealed record NpcsReport(
     int LostMsMax,
     long StuckMsMax,
     int HostsLost,
-    long HostsDismissed,
-    long Fenced,
+    long LiesCaught,
     long RefusedCalls,
     double Offloaded,
     string WorstRun
@@ -71,8 +67,7 @@ public sealed record NpcsReport(
             lost[^1],
             runs.Max(run => run.StuckMsMax),
             runs.Sum(run => run.HostsLost),
-            runs.Sum(run => run.HostsDismissed),
-            runs.Sum(run => run.Fenced),
+            runs.Sum(run => run.LiesCaught),
             runs.Sum(run => run.RefusedCalls),
             Math.Round(1 - (runs.Sum(run => run.Thoughts.OnServer) / (double)runs.Sum(run => run.Thoughts.All)), 3),
             (settings with { Seed = worst.Seed }).ToCommandLine() + " --seeds 1"
@@ -91,9 +86,9 @@ public sealed record NpcsReport(
             doubled thoughts: {Doubled}; broken rules: {RulesBroken}
             an NPC's longest time without a decision: {LostMsP99} ms at the 99th percentile, {LostMsMax} ms at most
             longest time in one place: {StuckMsMax} ms
-            hosts: {HostsLost} left, died or froze; {HostsDismissed} were caught lying
+            hosts: {HostsLost} left, died or froze; {LiesCaught} lies were caught
             thoughts that only a host ran: {Offloaded:P0}
-            dropped by their tokens: {Fenced} decisions; refused: {RefusedCalls} calls
+            refused: {RefusedCalls} calls
             the worst run: {WorstRun}
             """
         );

@@ -1,6 +1,8 @@
 using Egregore.Npcs;
 using Egregore.Npcs.Protocol;
+using Egregore.Tasks;
 using Egregore.Wire;
+using Decisions = Egregore.Npcs.Protocol.Decisions;
 
 namespace Egregore.Scenarios.Npcs;
 
@@ -23,7 +25,7 @@ public sealed record NpcsSettings
     /// <summary>The number of NPCs, 1 to 20,000.</summary>
     public int Npcs { get; init; } = 1_000;
 
-    /// <summary>The number of concurrent hosts, 1 to 1,000. Their total capacity is twice the number of NPCs.</summary>
+    /// <summary>The number of concurrent hosts, 1 to 1,000.</summary>
     public int Hosts { get; init; } = 50;
 
     /// <summary>The virtual time, 1 to 3,600 seconds.</summary>
@@ -67,6 +69,9 @@ public sealed class NpcsRun
 {
     private const int SampleMs = 100;
 
+    // A liar first earns trust with up to this many honest answers, since all answers of a new helper are audited.
+    private const int HonestTasksMax = 60;
+
     private readonly NpcsSettings _settings;
     private readonly Town _town;
     private readonly DeterministicRandom _random;
@@ -93,8 +98,8 @@ public sealed class NpcsRun
         /// <summary>Its NPCs call a reducer that their kind does not allow.</summary>
         Riot,
 
-        /// <summary>It repeats old decisions, and decides for NPCs that it does not have.</summary>
-        Impersonation,
+        /// <summary>It sends each decision twice.</summary>
+        Repetition,
 
         /// <summary>It changes a random byte of each answer.</summary>
         Noise,
@@ -147,8 +152,7 @@ public sealed class NpcsRun
             LostMs = lostMs,
             StuckMsMax = stuckMs,
             HostsLost = _hostsLost,
-            HostsDismissed = counters.Dismissed,
-            Fenced = counters.Fenced,
+            LiesCaught = _town.Helpers.Coordinator.Counters.Wrong,
             RefusedCalls = counters.RefusedCalls,
             Thoughts = _town.Thoughts,
         };
@@ -158,31 +162,32 @@ public sealed class NpcsRun
     {
         var clock = _town.World.Clock;
         var forgery = _random.Next(1_000) < _settings.Liars * 1_000 ? (Forgery)_random.Next(1, 6) : Forgery.None;
-        var (latencyMs, stallsUntilMs, isDead) = (_random.Next(5, 100), 0L, false);
-        Decision[] earlier = [];
-        HostLink link = null!;
-        link = _town.AddHost(
-            ((2 * _settings.Npcs) + _settings.Hosts - 1) / _settings.Hosts,
-            () => latencyMs + _random.Next(20) + Math.Max(0, stallsUntilMs - clock.NowMs),
-            (message, minds) =>
-            {
-                Percepts.TryRead(message, out var percepts);
-                return isDead ? null : Falsify(minds.Answer(percepts!), forgery, link, ref earlier);
-            }
-        );
-        link.Closed += () => clock.After(1_000, AddHost);
+        var honestTasks = _random.Next(HonestTasksMax);
+        // A cloud worker is audited like a player's helper, and needs no client.
+        var helper = _town.Helpers.Add(isCloud: true);
+        helper.RoundTripUs = _random.Next(10_000, 240_000);
+        helper.Intercept = run =>
+        {
+            var honest = run();
+            return helper.Tasks <= honestTasks ? honest : honest with { Output = Falsify(honest.Output, forgery) };
+        };
         clock.After(_random.Next((int)(2_000 * _settings.StaySeconds)), () =>
         {
-            _hostsLost += link.IsClosed ? 0 : 1;
+            _hostsLost++;
             // The host leaves cleanly, dies silently, or freezes and then sends stale answers.
             var end = _random.Next(3);
-            (isDead, stallsUntilMs) = (end == 1, end == 2 ? clock.NowMs + 2_500 : 0);
-            clock.After(end == 0 ? 0 : 4_000, link.Close);
+            helper.Kind = end == 1 ? TestHelperKind.Silent : TestHelperKind.Honest;
+            helper.RoundTripUs = 2_500_000;
+            var leavesMs = end == 0 ? 0 : 4_000;
+            clock.After(leavesMs, helper.Leave);
+            clock.After(leavesMs + 1_000, AddHost);
         });
     }
 
-    private byte[] Falsify(Decisions honest, Forgery forgery, HostLink link, ref Decision[] earlier)
+    private byte[] Falsify(byte[] output, Forgery forgery)
     {
+        Decisions.TryRead(output, out var read);
+        var honest = read!;
         var items = forgery switch
         {
             Forgery.Idle => honest.Items.Select(one => one with { Route = default }),
@@ -193,22 +198,10 @@ public sealed class NpcsRun
                 }
             ),
             Forgery.Riot => honest.Items.Select(one => one with { Calls = [Request(Hamlet.Calls.Riot())] }),
-            Forgery.Impersonation => earlier
-                .Concat(
-                    honest.Items.Select(one => one with { Token = one.Token + 1, Npc = _random.Pick(_npcs).ToActor() })
-                )
-                // A guess that hits one of its own open thoughts would be that thought's only decision.
-                .Where(one =>
-                    _town.Npcs.Population.Find(one.Npc.ToPeer())!.Lease is var lease
-                    && (lease.Host != link || lease.Pending?.Token != one.Token)
-                )
-                .Select(one => one with { Calls = [Request(Hamlet.Calls.Work(0))] })
-                .Concat(honest.Items)
-                .Concat(honest.Items),
+            Forgery.Repetition => honest.Items.Concat(honest.Items),
             _ => null,
         };
         var bytes = (items is null ? honest : honest with { Items = [.. items] }).ToArray();
-        earlier = forgery == Forgery.Impersonation ? [.. honest.Items] : [];
         // A changed argument is a legal call of a lying host, which the rules would mistake for a duplicated thought.
         if (forgery == Forgery.Noise && honest.Items.All(one => one.Calls.IsEmpty))
             bytes[_random.Next(bytes.Length)] ^= (byte)_random.Next(1, 256);

@@ -1,26 +1,23 @@
 using Egregore.Npcs;
-using Egregore.Npcs.Protocol;
+using Egregore.Tasks;
 using Egregore.Testing;
-using Egregore.Wire;
-using Egregore.World;
+using Egregore.Work;
 using VoxelArena;
 
 namespace Egregore.Scenarios.Npcs;
 
-/// <summary>The production server with many NPCs, and hosts on a virtual network.</summary>
+/// <summary>The production server with many NPCs, and helpers on a virtual network.</summary>
 public sealed class Town : IServiceProvider
 {
     private const int SettledAtOnce = 500;
 
-    private readonly NpcHostPool _pool = new();
-    private readonly Database _tables;
-    private int _hosts;
+    private readonly WorkOptions _work;
 
-    private Town(Func<Game> newGame, ulong seed)
+    private Town(Func<Game> newGame, ulong seed, WorkOptions work)
     {
-        // Hosts that lie or are late are logged as failures, and callers check the log.
+        _work = work;
+        // Callers check the log.
         World = new TestWorld(newGame, seed, new TestWorldOptions { Services = this }) { ExpectsExceptions = true };
-        _tables = new Database(WorldDefinition.Of(newGame()));
     }
 
     /// <summary>The number of NPCs.</summary>
@@ -41,6 +38,8 @@ public sealed class Town : IServiceProvider
 
     internal TestWorld World { get; }
 
+    internal TestHelpers Helpers => World.Service<TestHelpers>();
+
     internal NpcWorld Npcs => Module.World!;
 
     private NpcsModule Module => field ??= NpcsModule.Of(World.World(null).Transactor.Definition);
@@ -51,7 +50,7 @@ public sealed class Town : IServiceProvider
     /// </param>
     public static Town OfVillage(int? thinkMs)
     {
-        var town = new Town(() => new VoxelArenaGame(), seed: 1);
+        var town = new Town(() => new VoxelArenaGame(), seed: 1, new WorkOptions());
         // Only players attract a raid. They leave, because their clients would use this process's time.
         var players = Enumerable.Range(1, 5).Select(i => town.World.Join($"Player {i}")).ToList();
         town.World.AdvanceUntil(() => town.Count > 0);
@@ -67,60 +66,24 @@ public sealed class Town : IServiceProvider
     /// <summary>Lets virtual time pass.</summary>
     public void Advance(double seconds) => World.Advance(seconds);
 
-    /// <summary>Adds a trusted host with a one-way delay of 20 ms.</summary>
-    public void AddHost(int capacity) =>
-        AddHost(
-            capacity,
-            () => 20,
-            (percepts, minds) =>
-            {
-                var before = Environment.CpuUsage.TotalTime;
-                Percepts.TryRead(percepts, out var read);
-                var answer = minds.Answer(read!).ToArray();
-                HostTime += Environment.CpuUsage.TotalTime - before;
-                return answer;
-            },
-            isTrusted: true
-        );
+    /// <summary>Adds a cloud worker with a one-way delay of 20 ms.</summary>
+    public void AddHost() =>
+        Helpers.Add(isCloud: true).Intercept = run =>
+        {
+            var before = Environment.CpuUsage.TotalTime;
+            var result = run();
+            HostTime += Environment.CpuUsage.TotalTime - before;
+            return result;
+        };
 
-    object? IServiceProvider.GetService(Type serviceType) => serviceType == typeof(NpcHostPool) ? _pool : null;
+    object? IServiceProvider.GetService(Type serviceType) => serviceType == typeof(WorkOptions) ? _work : null;
 
     internal static Town OfHamlet(ulong seed, int npcs)
     {
-        var town = new Town(() => new Hamlet(), seed);
+        // These minds are cheap, so they would otherwise stay on the server.
+        var town = new Town(() => new Hamlet(), seed, new WorkOptions { SendFuel = 0 });
         for (var left = npcs; left > 0; left -= SettledAtOnce)
             town.World.Call(Hamlet.Calls.Settle(Math.Min(left, SettledAtOnce)));
         return town;
-    }
-
-    /// <param name="capacity">The maximum number of minds that the host runs.</param>
-    /// <param name="delayMs">Returns the delay of each message. Messages keep their order.</param>
-    /// <param name="answer">
-    /// Computes the answer from the server's message and an honest runner; returns null for no answer.
-    /// </param>
-    /// <param name="isTrusted">Whether it has an API key.</param>
-    internal HostLink AddHost(
-        int capacity,
-        Func<double> delayMs,
-        Func<byte[], MindHost, byte[]?> answer,
-        bool isTrusted = false
-    )
-    {
-        var (minds, clock) = (new MindHost(_tables), World.Clock);
-        var (downUs, upUs) = (0L, 0L);
-        HostLink link = null!;
-        link = new HostLink($"machine {++_hosts}", isTrusted, message =>
-        {
-            clock.At(downUs = Math.Max(downUs, clock.NowUs + (long)(delayMs() * 1_000)), () =>
-            {
-                if (answer(message, minds) is { } bytes)
-                {
-                    clock.At(upUs = Math.Max(upUs, clock.NowUs + (long)(delayMs() * 1_000)), () => link.Receive(bytes));
-                }
-            });
-            return true;
-        }) { Capacity = capacity };
-        _pool.Add(link);
-        return link;
     }
 }

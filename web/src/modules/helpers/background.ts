@@ -1,4 +1,5 @@
 import script from './background.worker.ts?worker&url';
+import type { HostedKernel, HostedRun } from './hosted';
 import type { LinkState } from './link';
 import { spawn } from './spawn';
 
@@ -32,8 +33,14 @@ export interface Login {
 
 /** A failed login has the server's refusal, or nothing if the server did not answer. */
 export type LoginAnswer = { login: Login } | { refusal: { code: number; text: string } | null };
-export type ToBackground = { name: string } | { throttle: Throttle } | ({ attempt: number } & LoginAnswer);
-export type FromBackground = { attempt: number } | { activity: Activity };
+export type ToBackground =
+  | { name: string }
+  | { throttle: Throttle }
+  | { hosts: string }
+  | { task: number; ran: HostedRun | null }
+  | ({ attempt: number } & LoginAnswer);
+export type FromBackground =
+  { attempt: number } | { activity: Activity } | { task: number; input: Uint8Array; timeMs: number };
 
 /**
  * A helper that runs outside the page's thread: its socket, its hashing and its bookkeeping are in a worker, and its
@@ -42,11 +49,13 @@ export type FromBackground = { attempt: number } | { activity: Activity };
 export class BackgroundHelper {
   private readonly worker: Worker;
   private throttleSent = '';
+  private hosted?: HostedKernel;
 
   constructor(name: string, logIn: () => Promise<Login>, onActivity: (activity: Activity) => void) {
     this.worker = spawn(script, 'helper');
     this.worker.onmessage = async ({ data }: MessageEvent<FromBackground>) => {
       if ('activity' in data) return onActivity(data.activity);
+      if ('input' in data) return this.send({ task: data.task, ran: await this.hosted!.run(data.input, data.timeMs) });
       const answer = await logIn().then(
         (login): LoginAnswer => ({ login }),
         ({ code, text }: { code?: unknown; text: string }) => ({
@@ -67,6 +76,12 @@ export class BackgroundHelper {
     const text = JSON.stringify(throttle);
     if (text !== this.throttleSent) this.send({ throttle });
     this.throttleSent = text;
+  }
+
+  /** Lets it pass this kernel's tasks to the page. */
+  host(kernel: HostedKernel): void {
+    if (kernel !== this.hosted) this.send({ hosts: kernel.hash });
+    this.hosted = kernel;
   }
 
   /** Closes its socket, and the server reassigns its tasks. */

@@ -1,6 +1,7 @@
 import { send as sendRequest } from '../../edge/http';
 import { Refused } from '../../edge/session';
 import type { FromBackground, LoginAnswer, Throttle, ToBackground } from './background';
+import type { HostedRun } from './hosted';
 import { Kernels } from './kernels';
 import { Lender } from './lender';
 import { Link, type SocketPort } from './link';
@@ -16,10 +17,12 @@ let isPaused = true;
 let server = '';
 let attempts = 0;
 let answerLogin: (answer: LoginAnswer) => void = () => {};
+let lastPageTask = 0;
 let hasWorked = false;
 let reportedAtMs = 0;
 let reportedBusyMs = 0;
 
+const pageTasks = new Map<number, (run: HostedRun | null) => void>();
 const pool = new RunnerPool(startRunner);
 const link = new Link(() => new WebSocket(`${server}/work`.replace(/^http/, 'ws')) as unknown as SocketPort, logIn);
 const kernels = new Kernels((path, options) => sendRequest(server + path, options));
@@ -28,6 +31,8 @@ const lender = new Lender(link, pool, kernels, verifyReceipt);
 self.onmessage = ({ data }: MessageEvent<ToBackground>) => {
   if ('name' in data) link.start(data.name, 1);
   else if ('throttle' in data) setThrottle(data.throttle);
+  else if ('hosts' in data) lender.host({ hash: data.hosts, run: runInPage });
+  else if ('ran' in data) pageTasks.get(data.task)?.(data.ran);
   else if (data.attempt === attempts) answerLogin(data);
 };
 setInterval(tick, TICK_MS);
@@ -41,6 +46,12 @@ async function logIn(): Promise<string> {
     throw answer.refusal ? new Refused(answer.refusal.code, answer.refusal.text) : new Error('no answer');
   server = answer.login.server;
   return answer.login.ticket;
+}
+
+function runInPage(input: Uint8Array, timeMs: number): Promise<HostedRun | null> {
+  const task = ++lastPageTask;
+  send({ task, input, timeMs });
+  return new Promise<HostedRun | null>((resolve) => pageTasks.set(task, resolve)).finally(() => pageTasks.delete(task));
 }
 
 function setThrottle(throttle: Throttle): void {

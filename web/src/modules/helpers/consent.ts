@@ -1,7 +1,8 @@
-import type { Helping, HelpingPause } from '../../../npm/api';
+import type { Helping, HelpingPause, Module } from '../../../npm/api';
 import type { Activity, Throttle } from './background';
 import type { Conditions } from './conditions';
 import { FrameGuard } from './frames';
+import { hostKernel, type HostedKernel } from './hosted';
 
 /** The key of the player's answer in `localStorage`. */
 export const ANSWER_KEY = 'egregore.help';
@@ -21,6 +22,7 @@ const PAUSE_TEXT: Record<HelpingPause, string> = {
 
 export interface RunningHelper {
   set(throttle: Throttle): void;
+  host(kernel: HostedKernel): void;
   stop(): void;
 }
 
@@ -50,6 +52,8 @@ export class PlayerHelper implements Omit<Helping, 'showControl'> {
   private helper: RunningHelper | null = null;
   private activity: Activity | null = null;
   private workedAtMs = -Infinity;
+  private moduleToLoad: Module | null = null;
+  private hosted: HostedKernel | null = null;
   private published = '';
 
   constructor(environment: HelperEnvironment) {
@@ -77,6 +81,11 @@ export class PlayerHelper implements Omit<Helping, 'showControl'> {
 
   decline(): void {
     this.answer(false);
+  }
+
+  host(module: Module): void {
+    this.moduleToLoad = module;
+    this.update();
   }
 
   onChange(listener: () => void): () => void {
@@ -107,6 +116,7 @@ export class PlayerHelper implements Omit<Helping, 'showControl'> {
     if (this.isAgreed && (pause === null || (pause === 'frames' && this.helper))) {
       this.helper ??= this.environment.start((activity) => this.onActivity(activity));
       this.helper.set({ share: this.share, fuelPerMs: Infinity, isPaused: pause !== null });
+      this.offerHosted(this.helper);
     } else {
       this.helper?.stop();
       this.helper = this.activity = null;
@@ -123,6 +133,16 @@ export class PlayerHelper implements Omit<Helping, 'showControl'> {
         console.error(error);
       }
     }
+  }
+
+  /** The module is downloaded only for a player who helps. */
+  private offerHosted(helper: RunningHelper): void {
+    if (this.hosted) helper.host(this.hosted);
+    this.moduleToLoad
+      ?.load()
+      .then((module) => (this.hosted = hostKernel(module, () => this.share)))
+      .catch((error) => console.error('help.host needs a kind of NPC with Hosts = NpcHosts.Anyone:', error));
+    this.moduleToLoad = null;
   }
 
   private devicePause(): HelpingPause | null {

@@ -1,5 +1,6 @@
 import { toHex } from '../../edge/bytes';
 import { messageOf } from '../../edge/errors';
+import type { HostedKernel } from './hosted';
 import { sha256, type Kernels } from './kernels';
 import { Ledger, type TaskRecord } from './ledger';
 import type { Link } from './link';
@@ -68,6 +69,7 @@ export class Lender {
   private readonly now: () => number;
   private readonly leases = new Map<number, Lease>();
   private readonly shared = new Map<string, Uint8Array<ArrayBuffer>>();
+  private hosted: HostedKernel | null = null;
   private cores = 0;
   private isPaused = false;
   private lastId = 0;
@@ -112,6 +114,13 @@ export class Lender {
     this.cores = cores;
     this.pool.share = share;
     this.pool.resize(cores);
+    this.fill();
+  }
+
+  /** Also accepts the tasks of this kernel. The next offer of slots tells the server. */
+  host(kernel: HostedKernel): void {
+    this.hosted = kernel;
+    this.withdrawSlots();
     this.fill();
   }
 
@@ -218,7 +227,7 @@ export class Lender {
   /** Offers slots. The message also has the cached hashes if they changed, and the speeds that were not sent yet. */
   private offerSlots(slots: number): void {
     if (slots === 0) return;
-    const hashes = [...this.kernels.held(), ...this.shared.keys()].slice(-HELD_MAX).join('');
+    const hashes = [...this.kernels.held(), ...this.shared.keys(), this.hosted?.hash ?? ''].slice(-HELD_MAX).join('');
     const speeds = [...this.speeds].slice(this.speedsSent, WARM_UPS_MAX);
     const tried = fromHex(speeds.map(([hash]) => `${hash}00000000`).join(''));
     speeds.forEach(([, speed], i) =>
@@ -253,6 +262,7 @@ export class Lender {
     if (this.isPaused || this.leases.size >= LEASES_MAX)
       return this.fail(lease, Fault.Declined, this.isPaused ? 'the helper is paused' : 'too many tasks');
     this.leases.set(lease.id, lease);
+    if (record.kernel === this.hosted?.hash) return this.runHosted(this.hosted, lease, assign);
     let task: Task;
     try {
       const shared = assign.shared.length > 0 ? await this.block(toHex(assign.shared), sharedBytes) : EMPTY;
@@ -268,6 +278,16 @@ export class Lender {
     lease.task = task;
     record.state = 'waiting';
     this.runWaiting();
+  }
+
+  /** It needs no worker, so its slot is free again at once. */
+  private async runHosted(kernel: HostedKernel, lease: Lease, { input, runMs }: WorkAssign): Promise<void> {
+    lease.record.state = 'running';
+    this.fill();
+    const run = await kernel.run(input, runMs);
+    if (run)
+      this.onRan({ ...run, id: lease.id, fault: Fault.None, hash: await sha256(run.output), text: '', restMs: 0 });
+    else if (this.leases.has(lease.id)) this.fail(lease, Fault.Declined, 'the page did not finish it');
   }
 
   private onRan(ran: Ran): void {

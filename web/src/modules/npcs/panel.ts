@@ -30,11 +30,8 @@ interface NpcsReport {
 
 const COUNTERS = {
   serverThoughts: 'Decisions by the server',
-  hostThoughts: 'Decisions by other machines',
+  hostThoughts: 'Decisions by helpers',
   audits: 'Decisions checked',
-  timeouts: 'Decisions timed out',
-  fenced: 'Outdated decisions',
-  dismissed: 'Machines dismissed',
   refusedCalls: 'Refused calls',
   serverPaths: 'Paths by the server',
   helperPaths: 'Paths by helpers',
@@ -64,7 +61,7 @@ export function render(element: HTMLElement, report: NpcsReport): void {
 function countsOf({ npcs, hosts, hosted, counters }: NpcsReport): [string, string][] {
   return [
     ['NPCs', formatCount(npcs)],
-    ['On other machines', `${formatCount(hosted)} on ${formatCount(hosts)}`],
+    ['On helpers', `${formatCount(hosted)} on ${formatCount(hosts)}`],
     ...Object.entries(COUNTERS).map(([name, label]): [string, string] => [label, formatCount(counters[name] ?? 0)]),
   ];
 }

@@ -57,6 +57,9 @@ public sealed class HelperEntry
     /// <summary>The expected fuel of its leases.</summary>
     internal double LeasedFuel { get; set; }
 
+    /// <summary>The kernels and blocks that it has last claimed to hold.</summary>
+    internal HashSet<KernelHash> Held { get; } = [];
+
     /// <summary>The shared blocks that it is known to hold.</summary>
     internal Queue<KernelHash> Blocks { get; } = new();
 

@@ -34,6 +34,8 @@ internal sealed class HelperPool(Random random, bool isPaid)
             return false;
         if (profile.Owner == task.Work.Payer || (task.Work.IsSecret && profile.Tier != HelperTier.Cloud))
             return false;
+        if (task.Work.Helpers?.Contains(helper) == false)
+            return false;
         foreach (var (owner, _, _, range) in task.TriedHelpers)
         {
             if (owner == profile.Owner || (range != 0 && range == profile.AddressRange))
@@ -68,10 +70,14 @@ internal sealed class HelperPool(Random random, bool isPaid)
     {
         // Critical tasks and audits go to proven helpers, as long as there are any.
         var prefersProven = task.Class == VerificationClass.Critical || task.State == TaskState.Auditing;
+        var (peers, cloud) = (Allowed(HelperTier.Peer) ?? _peers, Allowed(HelperTier.Cloud) ?? _cloud);
         var (first, second) = task is { State: TaskState.Open, TriedHelpers.Count: >= 2 }
-            ? (_cloud, _peers)
-            : (_peers, _cloud);
+            ? (cloud, peers)
+            : (peers, cloud);
         return isPaid ? Draw(first) ?? Holder() ?? Draw(second) : Holder() ?? Draw(first) ?? Draw(second);
+
+        List<HelperEntry>? Allowed(HelperTier tier) =>
+            task.Work.Helpers?.Where(helper => helper.Profile.Tier == tier && helper.FreeSlots > 0).ToList();
 
         HelperEntry? Holder() => task.Block is { } block ? Best(block.Holders, task, prefersProven, nowUs) : null;
 

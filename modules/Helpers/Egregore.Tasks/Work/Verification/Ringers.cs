@@ -21,8 +21,9 @@ internal sealed class Ringers
 
     public void Offer(TaskEntry task, Answer result)
     {
-        // Any helper may get a ringer, so a secret task never becomes one.
-        if (task.Work.IsSecret || _ringers.Count == RingersMax || task.Input.Length > InputBytesMax)
+        // Any helper may get a ringer, so a task for only some of them never becomes one.
+        var isRestricted = task.Work.IsSecret || task.Work.Helpers is not null;
+        if (isRestricted || _ringers.Count == RingersMax || task.Input.Length > InputBytesMax)
             return;
         HashSet<PeerId> seenBy = [task.Work.Payer, .. task.TriedHelpers.Select(helper => helper.Owner)];
         _ringers.Add(new(task.Input.ToArray(), task.Block?.Hash ?? default, result with { Output = [] }, seenBy));

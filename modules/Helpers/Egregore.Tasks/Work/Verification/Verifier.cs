@@ -119,7 +119,7 @@ internal sealed class Verifier(
         {
             if (agreed is not null)
                 Conclude(task, agreed, VerifiedBy.Replication, nowUs);
-            else if (isUrgent || task.Class == VerificationClass.Critical)
+            else if (isUrgent || !task.WasReported)
                 Fail(task, TaskFailure.Undecided, nowUs);
             else
                 Conclude(task, task.First!, VerifiedBy.Trust, nowUs);
@@ -199,10 +199,13 @@ internal sealed class Verifier(
         (task.First, task.AnsweredUs, task.LeasesEndUs) = (answer, nowUs, nowUs + (AuditUs / 2));
         task.State = isAudited ? TaskState.Auditing : TaskState.Unsampled;
         tasks.StopWaiting(task);
-        if (task.Class != VerificationClass.Critical)
+        task.WasReported = task.Class != VerificationClass.Critical && !(isAudited && task.Work.WaitsForAudit);
+        if (task.WasReported)
             Report(task, TaskOutcome.Provisional, answer, VerifiedBy.None, nowUs);
+        // Among a task's few helpers, two new keys could easily confirm each other's lies.
+        var needsServer = isExcessive || (task.Work.Helpers is not null && !owner.IsProven(task.Kernel));
         if (isAudited)
-            task.WantsServerAudit = server.HasSpareCapacity && (isExcessive || random.NextDouble() < ServerAuditShare);
+            task.WantsServerAudit = server.HasSpareCapacity && (needsServer || random.NextDouble() < ServerAuditShare);
         else
             owner.Unsampled.Add(task);
 
@@ -219,10 +222,9 @@ internal sealed class Verifier(
         var fuel = right.HasTrapped ? task.Kernel.Manifest.FuelMax : right.Fuel;
         budgets.CorrectCharge(task, by == VerifiedBy.Server ? fuel : Math.Min(fuel, task.FuelExpected));
 
-        var wasReported = task.First is not null && task.Class != VerificationClass.Critical;
         var upheld = task.First?.Hash == right.Hash ? task.First : null;
         var outcome =
-            !wasReported ? TaskOutcome.Verified
+            !task.WasReported ? TaskOutcome.Verified
             : upheld is null ? TaskOutcome.RolledBack
             : TaskOutcome.Confirmed;
         if (right.HasTrapped)

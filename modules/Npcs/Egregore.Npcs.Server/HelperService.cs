@@ -4,13 +4,17 @@ using Egregore.Tasks;
 
 namespace Egregore.Npcs.Server;
 
-/// <summary>Runs long searches as <see cref="GridPaths"/> tasks. A <c>TestWorld</c> creates it too.</summary>
+/// <summary>Runs long searches and costly thoughts as tasks. A <c>TestWorld</c> creates it too.</summary>
 #pragma warning disable CS9113 // A TestWorld passes its services.
-internal sealed class PathService(IServiceProvider services) : IPathService
+internal sealed class HelperService(IServiceProvider services) : IHelperService
 #pragma warning restore CS9113
 {
-    public IPathHelpers? Open(IWorldHost world) =>
-        Type.GetType("Egregore.Tasks.TaskQueue, Egregore.Tasks") is null ? null : OpenTasks(world);
+    private static readonly bool HasTasks = Type.GetType("Egregore.Tasks.TaskQueue, Egregore.Tasks") is not null;
+
+    public IPathHelpers? OpenPaths(IWorldHost world) => HasTasks ? OpenTasks(world) : null;
+
+    public IMindHelpers? OpenMinds(IWorldHost world, IGameKernel kernel) =>
+        HasTasks ? MindTasks.Open(world, kernel) : null;
 
     // Compiling it loads Egregore.Tasks, which a game without the package Egregore.Helpers lacks.
     [MethodImpl(MethodImplOptions.NoInlining)]

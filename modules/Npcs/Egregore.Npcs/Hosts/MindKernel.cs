@@ -7,68 +7,83 @@ using static Egregore.Npcs.NpcsModule;
 namespace Egregore.Npcs;
 
 /// <summary>Runs thoughts from percepts alone, and keeps no state. The server has one too, for audits.</summary>
-/// <param name="world">Supplies the game's definition. Its rows are not read.</param>
-public sealed class MindHost(Database world)
+/// <param name="define">Returns the game's definition for a seed.</param>
+internal sealed class MindKernel(Func<ulong, WorldDefinition> define) : IGameKernel
 {
-    /// <summary>An upper bound on the size of an incomplete decision.</summary>
-    internal const int IncompleteBytes = 256;
-
-    private readonly NpcsModule _module = Of(world.Definition);
-    private readonly Mind _mind = new(world);
-
-    /// <summary>Hosts and servers with the same signature make the same decisions, unless only code differs.</summary>
-    internal ulong Signature { get; } = SignatureOf(world.Definition);
-
-    /// <summary>Answers a message from the server.</summary>
-    public Decisions Answer(Percepts percepts)
+    private static readonly Decision Incomplete = new()
     {
-        if (percepts.Signature != Signature)
-            return new Decisions { IsOtherGame = true };
-        var decisions = new List<Decision>(percepts.Items.Length);
-        // The server sends few enough percepts for incomplete answers to fit.
-        var room = HostLink.MessageBytesMax - (percepts.Items.Length * IncompleteBytes);
-        foreach (var percept in percepts.Items)
-        {
-            var decision = Decide(percept);
-            var extra = decision.SizeMax - IncompleteBytes;
-            decisions.Add(extra <= room ? decision : Incomplete(percept));
-            room -= extra <= room ? extra : 0;
-        }
+        IsIncomplete = true,
+        Plan = default,
+        Route = default,
+    };
 
-        return new Decisions { Items = [.. decisions] };
+    // There is one for each thread that has run at the same time. All worlds of a server have the same seed.
+    private readonly Stack<Thinker> _idle = new();
+
+    // Locking any other object needs Monitor, which is trimmed from .NET for browsers.
+    private readonly Lock _gate = new();
+
+    public string Name => "minds";
+
+    public ReadOnlyMemory<byte> Id { get; } =
+        (byte[])[.. BitConverter.GetBytes(SignatureOf(define(0))), .. new byte[24]];
+
+    public (byte[] Output, ulong Fuel) Run(ReadOnlyMemory<byte> input)
+    {
+        var percepts = Parse(input.Span);
+        var decisions = new Decisions { Items = [.. percepts.Items.Select(one => TryDecide(one, percepts.Seed))] };
+        return (decisions.ToArray(), percepts.Fuel);
     }
 
-    /// <summary>Computes the decision that an honest host returns.</summary>
-    internal Decision Decide(Percept percept)
+    /// <summary>A malformed input has no percepts.</summary>
+    public static Percepts Parse(ReadOnlySpan<byte> input) =>
+        Percepts.TryRead(input, out var percepts) == VerifyError.None ? percepts! : new();
+
+    /// <summary>The game's exceptions pass through.</summary>
+    public Decision Decide(Percept percept, ulong seed)
     {
-        var view = new View(_module.Kinds[percept.Kind], percept);
+        Thinker? thinker;
+        lock (_gate)
+        {
+            if (!_idle.TryPop(out thinker) || thinker.Seed != seed)
+            {
+                var game = define(seed);
+                thinker = new(seed, Of(game), new Mind(new Database(game)));
+            }
+        }
+
         try
         {
-            var decision = _mind.Think(view, percept.TimeMs);
-            return view.IsIncomplete ? Incomplete(percept) : decision with { Token = percept.Token };
+            var view = new View(thinker.Module.Kinds[percept.Kind], percept);
+            var decision = thinker.Mind.Think(view, percept.TimeMs);
+            return view.IsIncomplete ? Incomplete : decision;
         }
-        // The server runs the thought itself, and logs the exception if it gets the same one.
-        catch (Exception e) when (e is not OutOfMemoryException)
+        finally
         {
-            return Incomplete(percept);
+            lock (_gate)
+                _idle.Push(thinker);
         }
     }
 
-    private static Decision Incomplete(Percept percept) =>
-        new()
+    private Decision TryDecide(Percept percept, ulong seed)
+    {
+        try
         {
-            Npc = percept.Npc,
-            Token = percept.Token,
-            IsIncomplete = true,
-            Plan = default,
-            Route = default,
-        };
+            return Decide(percept, seed);
+        }
+        // The world runs the thought itself, and logs the exception if it gets the same one.
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return Incomplete;
+        }
+    }
 
+    /// <summary>Games with the same signature make the same decisions, unless only their code differs.</summary>
     private static ulong SignatureOf(WorldDefinition game)
     {
         IEnumerable<string> words =
         [
-            $"{game.Name} {game.Version} {game.Motion!.Fingerprint}",
+            $"{game.Name} {game.Version} {game.Motion!.StateSizeBytes}",
             .. game.Tables.Where(table => !table.IsHidden).Select(table => $"{table.Name} {table.Schema.Hash}"),
             .. Of(game)
                 .Kinds.SelectMany(kind =>
@@ -80,6 +95,8 @@ public sealed class MindHost(Database world)
         ];
         return string.Join('\n', words).Aggregate(0xCBF29CE484222325, (hash, c) => (hash ^ c) * 0x100000001B3);
     }
+
+    private sealed record Thinker(ulong Seed, NpcsModule Module, Mind Mind);
 
     private sealed class View : MindView
     {
@@ -99,6 +116,8 @@ public sealed class MindHost(Database world)
         public override ReadOnlySpan<byte> State => _percept.State.Span;
 
         public override Route Route => _percept.Route;
+
+        public override void OnRecall(string topic) => IsIncomplete |= !Covers(_percept.Topics, topic);
 
         public override void FindNearby(List<(PeerId Id, Position At, bool IsBot)> seen)
         {
@@ -132,21 +151,5 @@ public sealed class MindHost(Database world)
                 .. rows.Select(blob => TRow.TryRead(blob.Bytes.Span, out var row) == VerifyError.None ? row : null)
                     .OfType<TRow>(),
             ];
-    }
-}
-
-/// <summary>
-/// The module's part on a client. The server sends it percepts only after its player has offered to host.
-/// </summary>
-internal sealed class PlayerHost : ClientModule
-{
-    private MindHost? _minds;
-
-    public override void ReceiveFromServer(ReadOnlySpan<byte> message)
-    {
-        if (Percepts.TryRead(message, out var percepts) != VerifyError.None)
-            return;
-        _minds ??= new MindHost(new Database(Host.Definition!));
-        Host.SendToServer(_minds.Answer(percepts!).ToArray());
     }
 }
