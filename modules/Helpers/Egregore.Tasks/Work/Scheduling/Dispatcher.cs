@@ -3,7 +3,8 @@ namespace Egregore.Work;
 /// <summary>Gets an open task its first result: from a helper, another helper, a cloud worker, or the server.</summary>
 /// <remarks>
 /// If a lease takes longer than 95 % of comparable ones, a second helper gets the task too. These are hedged requests
-/// (Dean and Barroso, <i>The Tail at Scale</i>, 2013). The server takes a task over at the last moment at which it can
+/// (Dean and Barroso, <i>The Tail at Scale</i>, 2013), and they have a budget. A lease that is so late that the task
+/// would fall to the server is hedged even without one. The server takes a task over at the last moment at which it can
 /// finish in time, or earlier if it is idle and no helper was found.
 /// </remarks>
 internal sealed class Dispatcher(
@@ -26,6 +27,9 @@ internal sealed class Dispatcher(
     private const double HedgeShare = 0.03;
     private const int HedgesSavedMax = 64;
     private const int HedgesPerTaskMax = 2;
+
+    // A lease is late after this multiple of its predicted time, and half of the time until the server must start.
+    private const int LateSlowness = 2;
 
     // The share of leases that come with a ringer.
     private const double RingerShare = 0.005;
@@ -95,12 +99,17 @@ internal sealed class Dispatcher(
     /// <returns>When to try again.</returns>
     private long Hedge(TaskEntry task, long nowUs)
     {
-        if (task.Leases is not [var lease] || task.Hedges == HedgesPerTaskMax)
+        if (task.Leases is not [.., var lease] || task.Hedges == HedgesPerTaskMax)
             return long.MaxValue;
-        var hedgeAtUs = lease.GrantedUs + (long)(lease.PredictedUs * task.Kernel.Slowness);
-        if (nowUs >= hedgeAtUs && _hedgesSaved >= 1 && pool.Choose(task, nowUs) is { } helper)
+        var slowAtUs = lease.GrantedUs + (long)(lease.PredictedUs * task.Kernel.Slowness);
+        var lateAtUs = Math.Max(
+            lease.GrantedUs + (long)(lease.PredictedUs * LateSlowness),
+            (lease.GrantedUs + LatestServerStartUs(task)) / 2
+        );
+        var hedgeAtUs = task.Leases.Count == 1 ? Math.Min(slowAtUs, lateAtUs) : lateAtUs;
+        if (nowUs >= (_hedgesSaved >= 1 ? hedgeAtUs : lateAtUs) && pool.Choose(task, nowUs) is { } helper)
         {
-            _hedgesSaved--;
+            _hedgesSaved = Math.Max(0, _hedgesSaved - 1);
             task.Hedges++;
             counters.Hedges++;
             Assign(task, helper, nowUs);
