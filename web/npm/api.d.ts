@@ -233,6 +233,8 @@ export interface Helping {
   readonly share: number;
   /** The tasks computed on this visit. */
   readonly tasks: number;
+  /** Those tasks by their kernel's name, such as `{ physics: 120, minds: 8 }`. A new name takes a second to appear. */
+  readonly work: Readonly<Record<string, number>>;
   /** The credits earned on this visit, by signed receipts. */
   readonly credits: number;
   /**

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { Activity, Throttle } from '../src/modules/helpers/background';
+import { TimeBudget } from '../src/modules/helpers/budget';
 import { readConditions } from '../src/modules/helpers/conditions';
 import { PlayerHelper } from '../src/modules/helpers/consent';
 import { LOAD_MAX, MACHINES, RateMeter, throttleOf } from '../src/modules/helpers/machines';
 import { restAfter } from '../src/modules/helpers/pool';
 
-const IDLE: Activity = { state: 'online', problem: '', hasWorked: false, tasks: 0, busyMs: 0, credits: 0 };
+const IDLE: Activity = { state: 'online', problem: '', hasWorked: false, tasks: 0, work: {}, busyMs: 0, credits: 0 };
 
 /** A page on a virtual clock, whose helper has tasks whenever it is allowed to run. */
 class Page {
@@ -93,6 +94,52 @@ describe('a player who helps', () => {
     expect(page.helper.pause).toBe('frames');
     page.play(160);
     expect(page.play(60, 60, 59)).toBeGreaterThan(59);
+  });
+
+  it.each([
+    [2, 0.99],
+    [3, 0.7],
+    [6, 0.8],
+  ])('is not blamed for the frames that blasts of %d s cost', (seconds, shareMin) => {
+    const page = new Page();
+    page.helper.agree();
+    let worked = 0;
+    for (let blast = 0; blast < 10; blast++) {
+      page.play(8);
+      worked += page.play(seconds, 40);
+    }
+    expect(worked / (10 * seconds)).toBeGreaterThan(shareMin);
+  });
+
+  it('stops within a second if work makes the game slow, and backs off', () => {
+    const page = new Page();
+    page.helper.agree();
+    expect(page.play(3, 60, 20)).toBeLessThan(1.1);
+    expect(page.play(300, 60, 20)).toBeLessThan(10);
+  });
+
+  it('sees what it computes now, and the totals of all its connections', () => {
+    const page = new Page();
+    page.helper.agree();
+    page.play(2);
+    page.report({ ...IDLE, hasWorked: true, work: { physics: 5, minds: 1 } });
+    expect(page.helper.text).toBe('Computing physics, NPC thoughts');
+    page.helper.decline();
+    page.play(3);
+    page.helper.agree();
+    for (const minds of [1, 2]) page.report({ ...IDLE, hasWorked: true, work: { minds } });
+    expect([page.helper.text, page.helper.work]).toEqual(['Computing NPC thoughts', { physics: 5, minds: 3 }]);
+  });
+
+  it('works in bursts, and keeps to its share on average', () => {
+    const budget = Object.assign(new TimeBudget(), { share: 0.25 });
+    let busyMs = 0;
+    for (let ms = 0; ms < 100_000; ms += 50) {
+      if (ms === 3_000) expect(busyMs).toBe(3_000);
+      if (budget.allows(busyMs, 3_600_000 + ms)) busyMs += 50;
+    }
+    expect(busyMs).toBeGreaterThan(25_000);
+    expect(busyMs).toBeLessThanOrEqual(27_550);
   });
 
   it('does not start in a game that is slow already, and learns a new frame rate of the game', () => {

@@ -7,6 +7,8 @@ import { spawn } from './spawn';
 export interface Throttle {
   /** The share of that worker's time, 0.1 to 1. */
   share: number;
+  /** Whether it rests after each task. Otherwise it works in bursts, and the share is its average. */
+  isSteady?: boolean;
   /** Results are held back as if the machine were no faster than this. */
   fuelPerMs: number;
   /** A pause also gives up the tasks that are running. */
@@ -21,6 +23,8 @@ export interface Activity {
   /** Whether it has computed since the last report. */
   hasWorked: boolean;
   tasks: number;
+  /** The tasks by their kernel's name. */
+  work: Record<string, number>;
   busyMs: number;
   credits: number;
 }
@@ -66,7 +70,7 @@ export class BackgroundHelper {
     };
     this.worker.onerror = ({ message }) => {
       const problem = `the helper's worker failed: ${message ?? 'its script did not load'}`;
-      onActivity({ state: 'refused', problem, hasWorked: false, tasks: 0, busyMs: 0, credits: 0 });
+      onActivity({ state: 'refused', problem, hasWorked: false, tasks: 0, work: {}, busyMs: 0, credits: 0 });
     };
     this.send({ name });
   }

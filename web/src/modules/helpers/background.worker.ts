@@ -3,6 +3,7 @@ import { Refused } from '../../edge/session';
 import type { FromBackground, LoginAnswer, Throttle, ToBackground } from './background';
 import type { HostedRun } from './hosted';
 import { Kernels } from './kernels';
+import { TimeBudget } from './budget';
 import { Lender } from './lender';
 import { Link, type SocketPort } from './link';
 import { RunnerPool } from './pool';
@@ -11,6 +12,8 @@ import { startRunner } from './runner';
 
 const TICK_MS = 50;
 const REPORT_MS = 500;
+/** The tasks that may wait during a burst. The server sends only as many as can be finished in time. */
+const QUEUED_MAX = 32;
 
 // The page decides when to pause, because only it sees the battery and its own frames.
 let isPaused = true;
@@ -26,6 +29,7 @@ const pageTasks = new Map<number, (run: HostedRun | null) => void>();
 const pool = new RunnerPool(startRunner);
 const link = new Link(() => new WebSocket(`${server}/work`.replace(/^http/, 'ws')) as unknown as SocketPort, logIn);
 const kernels = new Kernels((path, options) => sendRequest(server + path, options));
+const budget = new TimeBudget();
 const lender = new Lender(link, pool, kernels, verifyReceipt);
 
 self.onmessage = ({ data }: MessageEvent<ToBackground>) => {
@@ -57,16 +61,18 @@ function runInPage(input: Uint8Array, timeMs: number): Promise<HostedRun | null>
 function setThrottle(throttle: Throttle): void {
   isPaused = throttle.isPaused;
   pool.fuelPerMs = throttle.fuelPerMs;
+  budget.share = throttle.share;
   tick();
-  lender.set(1, throttle.share);
+  if (throttle.isSteady) lender.set(1, throttle.share);
+  else lender.set(1, 1, QUEUED_MAX);
   if (isPaused) lender.leave();
 }
 
 function tick(): void {
   const nowMs = performance.now();
   link.tick();
-  lender.tick(isPaused);
   const { ledger } = lender;
+  lender.tick(!budget.allows(ledger.busyMs, nowMs) || isPaused);
   hasWorked ||= pool.states().some((state) => state !== 'free') || ledger.busyMs > reportedBusyMs;
   if (nowMs - reportedAtMs < REPORT_MS) return;
   const ban = ledger.bannedMs(nowMs) > 0 ? ledger.standing?.reason || 'this helper is banned' : '';
@@ -76,6 +82,7 @@ function tick(): void {
       problem: link.text || ban,
       hasWorked,
       tasks: ledger.done,
+      work: ledger.work(),
       busyMs: ledger.busyMs,
       credits: Number(ledger.earned) / 1e6,
     },

@@ -1,6 +1,7 @@
 import type { Helping, HelpingPause, Module } from '../../../npm/api';
 import type { Activity, Throttle } from './background';
 import type { Conditions } from './conditions';
+import { formatKernel } from './format';
 import { FrameGuard } from './frames';
 import { hostKernel, type HostedKernel } from './hosted';
 
@@ -44,10 +45,13 @@ export class PlayerHelper implements Omit<Helping, 'showControl'> {
   pause: HelpingPause | null = null;
   share = SHARE_DEFAULT;
   tasks = 0;
+  work: Record<string, number> = {};
   credits = 0;
   text = '';
   private readonly environment: HelperEnvironment;
   private readonly listeners = new Set<() => void>();
+  /** When each kernel's count last rose. */
+  private readonly kernelsAtMs = new Map<string, number>();
   private hasAgreed: boolean | null = null;
   private helper: RunningHelper | null = null;
   private activity: Activity | null = null;
@@ -123,7 +127,7 @@ export class PlayerHelper implements Omit<Helping, 'showControl'> {
     }
     this.pause = pause ?? (this.activity?.problem ? 'server' : null);
     [this.status, this.text] = this.describe();
-    const state = [this.status, this.text, this.share, this.tasks, this.credits].join();
+    const state = [this.status, this.text, this.share, this.tasks, this.credits, Object.values(this.work)].join();
     if (state === this.published) return;
     this.published = state;
     for (const listener of [...this.listeners]) {
@@ -151,7 +155,7 @@ export class PlayerHelper implements Omit<Helping, 'showControl'> {
     const pause = isOnBattery ? 'battery' : isMetered ? 'metered' : environment.isHidden() ? 'hidden' : null;
     const hasLock = environment.holdLock(this.isAgreed && pause === null);
     if (!this.isAgreed) return null;
-    return pause ?? (!hasLock ? 'other-tab' : this.frames.allows(environment.now()) ? null : 'frames');
+    return pause ?? (!hasLock ? 'other-tab' : this.frames.allowsWork ? null : 'frames');
   }
 
   private describe(): [Helping['status'], string] {
@@ -161,9 +165,10 @@ export class PlayerHelper implements Omit<Helping, 'showControl'> {
     if (this.pause === 'frames' && !this.frames.hasBaseline) return ['paused', 'Starting…'];
     if (this.pause) return ['paused', PAUSE_TEXT[this.pause]];
     if (this.activity?.state !== 'online') return ['connecting', 'Connecting…'];
-    return this.environment.now() - this.workedAtMs < COMPUTING_MS
-      ? ['computing', 'Helping']
-      : ['ready', 'Ready to help'];
+    const sinceMs = this.environment.now() - COMPUTING_MS;
+    if (this.workedAtMs <= sinceMs) return ['ready', 'Ready to help'];
+    const kinds = [...this.kernelsAtMs].filter(([, atMs]) => atMs > sinceMs).map(([kernel]) => formatKernel(kernel));
+    return ['computing', kinds.length > 0 ? `Computing ${kinds.join(', ')}` : 'Helping'];
   }
 
   private answer(agreed: boolean): void {
@@ -179,6 +184,13 @@ export class PlayerHelper implements Omit<Helping, 'showControl'> {
   private onActivity(activity: Activity): void {
     this.tasks += Math.max(0, activity.tasks - (this.activity?.tasks ?? 0));
     this.credits += Math.max(0, activity.credits - (this.activity?.credits ?? 0));
+    this.work = { ...this.work };
+    for (const [kernel, tasks] of Object.entries(activity.work)) {
+      const added = tasks - (this.activity?.work[kernel] ?? 0);
+      if (added <= 0) continue;
+      this.work[kernel] = (this.work[kernel] ?? 0) + added;
+      this.kernelsAtMs.set(kernel, this.environment.now());
+    }
     this.activity = activity;
     if (activity.hasWorked) {
       this.workedAtMs = this.environment.now();

@@ -1,6 +1,9 @@
 import type { PlayerHelper } from './consent';
 import styles from './control.css?inline';
 import markup from './control.html?raw';
+import { formatCredits, formatKernel } from './format';
+
+const formatTasks = (tasks: number) => `${tasks} ${tasks === 1 ? 'task' : 'tasks'}`;
 
 /** Adds the ready-made control to a page; `Helping.showControl` in api.d.ts documents it. */
 export function showControl(helper: PlayerHelper, parent?: Element, isOpen = false): () => void {
@@ -21,7 +24,14 @@ export function showControl(helper: PlayerHelper, parent?: Element, isOpen = fal
   const show = () => {
     host.dataset['status'] = helper.status;
     part('status').textContent = helper.text;
-    part('count').textContent = helper.tasks === 0 ? '' : `${helper.tasks} ${helper.tasks === 1 ? 'task' : 'tasks'}`;
+    const credits = formatCredits(BigInt(Math.round(helper.credits * 1e6)));
+    part('count').textContent = helper.tasks === 0 ? '' : `${formatTasks(helper.tasks)} · ${credits} credits`;
+    part('work').replaceChildren(
+      ...Object.entries(helper.work).flatMap(([kernel, tasks]) => [
+        Object.assign(document.createElement('dt'), { textContent: formatKernel(kernel) }),
+        Object.assign(document.createElement('dd'), { textContent: formatTasks(tasks) }),
+      ]),
+    );
     part('agree').hidden = helper.isAgreed;
     part('decline').hidden = helper.status === 'declined';
     part('decline').textContent = helper.isAgreed ? 'Stop helping' : 'No, thanks';

@@ -1,3 +1,19 @@
+const KERNEL_WORDS = new Map([
+  ['minds', 'NPC thoughts'],
+  ['npc-decide', 'NPC decisions'],
+  ['grid-path', 'pathfinding'],
+  ['flow-field', 'crowd paths'],
+  ['fluid', 'fluids'],
+  ['ray-tile', 'photos'],
+  ['sight', 'lines of sight'],
+  ['voxel-light', 'lighting'],
+  ['voxel-mesh', 'meshes'],
+  ['voxel-terrain', 'terrain'],
+]);
+
+/** What a kernel computes, in a player's words. `physics` and a game's own kernels keep their names. */
+export const formatKernel = (name: string) => KERNEL_WORDS.get(name) ?? name;
+
 /** Formats millionths of a credit: `0.000412`, `1.25`, `310`. */
 export function formatCredits(millionths: bigint): string {
   const credits = Number(millionths) / 1e6;

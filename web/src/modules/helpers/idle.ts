@@ -71,7 +71,7 @@ export class IdleDetection {
     if (pauseOnBattery && this.battery?.charging === false) return 'The computer is on battery power.';
     if (pauseHidden && document.hidden) return 'This page is hidden.';
     if (pauseInUse && isInUse) return 'You are using the computer.';
-    if (pauseInUse && !document.hidden && frames.hasBaseline && !frames.allows(nowMs))
+    if (pauseInUse && !document.hidden && frames.hasBaseline && !frames.allowsWork)
       return 'The computer is busy: this page is dropping frames.';
     return '';
   }

@@ -39,6 +39,7 @@ export class Ledger {
   standingAtMs = 0;
   /** Newest first. */
   readonly tasks: TaskRecord[] = [];
+  private readonly doneByKernel = new Map<string, number>();
 
   begin(lease: bigint, kernel: string, atMs: number, bytesIn: number): TaskRecord {
     const record: TaskRecord = {
@@ -64,8 +65,10 @@ export class Ledger {
   ended(record: TaskRecord, state: 'sent' | 'failed' | 'cancelled', runMs: number): void {
     record.state = state;
     record.runMs = runMs;
-    if (state === 'sent') this.done++;
-    else if (state === 'failed') this.failed++;
+    if (state === 'sent') {
+      this.done++;
+      this.doneByKernel.set(record.kernel, (this.doneByKernel.get(record.kernel) ?? 0) + 1);
+    } else if (state === 'failed') this.failed++;
     this.busyMs += runMs;
     this.fuel += record.fuel;
   }
@@ -97,6 +100,16 @@ export class Ledger {
   /** The remaining time of a ban, or 0. */
   bannedMs(nowMs: number): number {
     return this.standing ? Math.max(0, this.standing.bannedMs - (nowMs - this.standingAtMs)) : 0;
+  }
+
+  /** The finished tasks by their kernel's name, which the server sends soon after the first receipt. */
+  work(): Record<string, number> {
+    const work: Record<string, number> = {};
+    for (const { kernel, name } of this.standing?.kernels ?? []) {
+      const done = this.doneByKernel.get(toHex(kernel));
+      if (done) work[name] = (work[name] ?? 0) + done;
+    }
+    return work;
   }
 
   kernelName(kernel: string): string {

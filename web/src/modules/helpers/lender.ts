@@ -19,7 +19,7 @@ const HELD_MAX = 64;
 const WARM_UPS_MAX = 8;
 /** A warm-up ends after this many runs or this time. By then, the engine's optimizing compiler has run. */
 const WARM_UP_RUNS_MAX = 60;
-const WARM_UP_MS = 2_000;
+const WARM_UP_MS = 1_000;
 /** The limits of one warm-up run. */
 const SAMPLE_LIMITS = { fuel: 2_000_000_000n, outputMax: 1 << 20 };
 const SAMPLE_RUN_MS_MAX = 10_000;
@@ -43,6 +43,8 @@ interface WarmUp {
   input: Uint8Array<ArrayBuffer>;
   runs: number;
   untilMs: number;
+  /** Of its fastest run, since the others include compiling or interruptions. */
+  fuelPerMs: number;
 }
 
 /** Whether the server's signature of a receipt is valid; null if it has none. */
@@ -73,6 +75,7 @@ export class Lender {
   private cores = 0;
   private isPaused = false;
   private lastId = 0;
+  private queueMax = 0;
   /** Offered slots that the server has not used yet. */
   private offeredSlots = 0;
   private heldSent = '';
@@ -108,10 +111,14 @@ export class Lender {
     return this.leases.size;
   }
 
-  /** @param share Of each worker's time, 0.1 to 1. */
-  set(cores: number, share: number): void {
+  /**
+   * @param share Of each worker's time, 0.1 to 1.
+   * @param queueMax By default, workers that never rest each have a task queued, so as not to wait for the network.
+   */
+  set(cores: number, share: number, queueMax = share === 1 ? cores : 0): void {
     if (cores < this.cores) this.withdrawSlots();
     this.cores = cores;
+    this.queueMax = queueMax;
     this.pool.share = share;
     this.pool.resize(cores);
     this.fill();
@@ -162,7 +169,7 @@ export class Lender {
     try {
       const module = await this.kernels.module(hash);
       const input = this.speeds.has(hash) ? null : await this.kernels.sample(hash);
-      return input && { hash, module, input, runs: 0, untilMs: 0 };
+      return input && { hash, module, input, runs: 0, untilMs: 0, fuelPerMs: 0 };
     } catch {
       // The kernel's first task reports the error.
       return null;
@@ -175,8 +182,9 @@ export class Lender {
     if (!warmUp) return;
     // The first run includes compiling, so it does not count.
     if (warmUp.runs === 0) warmUp.untilMs = this.now() + WARM_UP_MS;
+    warmUp.fuelPerMs = Math.max(warmUp.fuelPerMs, Number(fuel) / Math.max(0.001, runMs));
     if (fault === Fault.None && ++warmUp.runs < WARM_UP_RUNS_MAX && this.now() <= warmUp.untilMs) return;
-    this.speeds.set(warmUp.hash, fault === Fault.None ? Number(fuel) / Math.max(0.001, runMs) : 0);
+    this.speeds.set(warmUp.hash, fault === Fault.None ? warmUp.fuelPerMs : 0);
     this.warmUps?.shift();
   }
 
@@ -208,11 +216,6 @@ export class Lender {
     let free = this.pool.free + this.queueMax;
     for (const { record } of this.leases.values()) if (record.state !== 'running') free--;
     return Math.max(0, Math.min(free, this.link.welcome?.creditsMax || this.cores) - this.offeredSlots);
-  }
-
-  /** Workers that never rest each have a task queued, so that they do not wait for the network. */
-  private get queueMax(): number {
-    return this.pool.share === 1 ? this.cores : 0;
   }
 
   private runWaiting(): void {
@@ -329,7 +332,7 @@ export class Lender {
       if (record.lease !== lease) continue;
       this.leases.delete(id);
       this.pool.shortenDeadline(id, this.now() + CANCELLED_MS_MAX);
-      this.ledger.ended(record, 'cancelled', this.now() - record.atMs);
+      this.ledger.ended(record, 'cancelled', record.state === 'running' ? this.now() - record.atMs : 0);
     }
     this.fill();
   }

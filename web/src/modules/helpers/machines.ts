@@ -25,7 +25,7 @@ const WINDOW_MS = 2_000;
 /** A helper gets the time that its machine's other load leaves, and pauses if that is next to nothing. */
 export function throttleOf({ fuelPerMs }: Machine, otherLoad: number): Throttle {
   const left = Math.round(100 * (LOAD_MAX - otherLoad)) / 100;
-  return { share: Math.max(SHARE_MIN, left), fuelPerMs, isPaused: left < SHARE_MIN };
+  return { share: Math.max(SHARE_MIN, left), isSteady: true, fuelPerMs, isPaused: left < SHARE_MIN };
 }
 
 /** The growth of a total over the last two seconds. */
