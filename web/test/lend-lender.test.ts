@@ -221,7 +221,7 @@ describe('the lender', () => {
     await scene.say(Kind.WorkCancel, WorkCancel.write({ lease: 4n }));
     expect(scene.take()).toEqual([['park', 1]]);
     await scene.assign(5n);
-    scene.nowMs += 201;
+    scene.nowMs += 501;
     scene.tick();
     // Both the running task and the queued one have missed their deadlines.
     expect(scene.take()).toEqual([
@@ -244,6 +244,10 @@ describe('the lender', () => {
     await scene.assign(4n);
     expect(scene.take()).toEqual([['failure', 4n, Fault.Declined, 0]]);
     scene.nowMs += 201;
+    scene.tick();
+    // A late task's worker has 300 ms to finish before it is replaced.
+    expect(FakeRunner.all[0]!.ended).toBe(false);
+    scene.nowMs += 300;
     scene.tick();
     expect(scene.take()).toEqual([['failure', 3n, Fault.TooLate, 1]]);
     expect(FakeRunner.alive().length).toBe(1);

@@ -64,7 +64,8 @@ export class FrameGuard {
       this.pausedWindows = Math.max(0, this.pausedWindows - 1);
       this.usualFps = fps;
     } else if (this.hasWorked && isLoss(fps, this.usualFps)) {
-      this.isTesting = ++this.losses >= LOSSES_MAX;
+      // A rate that recovers during work needs no test.
+      if (!isLoss(this.lastFps, fps)) this.isTesting = ++this.losses >= LOSSES_MAX;
     } else {
       this.losses = 0;
       // Small losses during work must not add up to a lower standard.

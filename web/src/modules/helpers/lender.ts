@@ -23,8 +23,8 @@ const WARM_UP_MS = 1_000;
 /** The limits of one warm-up run. */
 const SAMPLE_LIMITS = { fuel: 2_000_000_000n, outputMax: 1 << 20 };
 const SAMPLE_RUN_MS_MAX = 10_000;
-/** How long a cancelled task may continue. Most end by then, which is cheaper than a new worker. */
-const CANCELLED_MS_MAX = 300;
+/** How long a cancelled or late task may continue. Most end by then, which is cheaper than a new worker. */
+const GRACE_MS = 300;
 const TEXT_MAX = 200;
 const EMPTY = new Uint8Array();
 
@@ -221,7 +221,7 @@ export class Lender {
   private runWaiting(): void {
     for (const lease of this.leases.values()) {
       if (!lease.task || this.now() > lease.deadlineMs) continue;
-      if (!this.pool.run(lease.task, lease.deadlineMs)) return;
+      if (!this.pool.run(lease.task, lease.deadlineMs + GRACE_MS)) return;
       lease.task = undefined;
       lease.record.state = 'running';
     }
@@ -331,7 +331,7 @@ export class Lender {
     for (const { id, record } of this.leases.values()) {
       if (record.lease !== lease) continue;
       this.leases.delete(id);
-      this.pool.shortenDeadline(id, this.now() + CANCELLED_MS_MAX);
+      this.pool.shortenDeadline(id, this.now() + GRACE_MS);
       this.ledger.ended(record, 'cancelled', record.state === 'running' ? this.now() - record.atMs : 0);
     }
     this.fill();
