@@ -33,7 +33,7 @@ public sealed class HelpingTests(BrowserFixture browser) : IClassFixture<Browser
         var blast = $"fetch('/api/demo/blast', {{ method: 'POST', ...{Authorized(server)} }})";
         await ada.UntilAsync($"(await {blast}, await {server.WorkScript}).helpers[0]?.accepted > 0");
         await ada.UntilAsync(
-            "document.querySelector('egregore-help').shadowRoot.textContent.match(/credits\\s*physics\\d+ task/) !== null"
+            "/credits\\s*physics\\d+ task/.test(document.querySelector('egregore-help').shadowRoot.textContent)"
         );
 
         await ada.EvaluateAsync<object?>("void (window.battery.charging = false)");

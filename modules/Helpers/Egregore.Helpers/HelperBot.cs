@@ -77,7 +77,12 @@ public sealed class HelperBot(string name)
         while (socket.Send(Wire.Kind.Ping, new Ping()));
     }
 
-    private async Task ReceiveAsync(LendSocket socket, KernelStore kernels, ChannelWriter<WorkAssign> tasks, CancellationToken stop)
+    private async Task ReceiveAsync(
+        LendSocket socket,
+        KernelStore kernels,
+        ChannelWriter<WorkAssign> tasks,
+        CancellationToken stop
+    )
     {
         while (true)
         {
@@ -102,18 +107,26 @@ public sealed class HelperBot(string name)
         }
     }
 
-    private async Task ComputeAsync(LendSocket socket, KernelStore kernels, ChannelReader<WorkAssign> tasks, CancellationToken stop)
+    private async Task ComputeAsync(
+        LendSocket socket,
+        KernelStore kernels,
+        ChannelReader<WorkAssign> tasks,
+        CancellationToken stop
+    )
     {
         var blocks = new BlobCache(countMax: 48, bytesMax: 64 << 20);
         await foreach (var task in tasks.ReadAllAsync(stop))
         {
             var kernel = KernelHash.Read(task.Kernel.Span);
             Sandbox.Load(kernel, (await kernels.GetAsync(kernel)).Span);
-            var shared = task.Shared.IsEmpty ? default : blocks.GetOrAdd(KernelHash.Read(task.Shared.Span), task.SharedBytes);
+            var shared = task.Shared.IsEmpty
+                ? default
+                : blocks.GetOrAdd(KernelHash.Read(task.Shared.Span), task.SharedBytes);
             var started = Stopwatch.GetTimestamp();
-            var run = shared.IsEmpty && !task.Shared.IsEmpty
-                ? new KernelRun(WorkFault.Missing, [], 0, null)
-                : Sandbox.Run(kernel, shared.Span, task.Input.Span, task.Fuel, (int)task.OutputMax, stop);
+            var run =
+                shared.IsEmpty && !task.Shared.IsEmpty
+                    ? new KernelRun(WorkFault.Missing, [], 0, null)
+                    : Sandbox.Run(kernel, shared.Span, task.Input.Span, task.Fuel, (int)task.OutputMax, stop);
             await Task.Delay(Stopwatch.GetElapsedTime(started) * Math.Max(0, Slowdown - 1), stop);
             _ = AnswerAsync(socket, task.Lease, run, Stopwatch.GetElapsedTime(started), stop);
         }

@@ -48,6 +48,29 @@ public sealed class FailoverTests
         Assert.Equal(FailoverLevel.Peer, Assert.Single(_rig.Settlements).Level);
     }
 
+    [Fact]
+    public void A_cloud_worker_that_holds_the_block_still_comes_after_the_peers()
+    {
+        var task = Rig.Task() with { Shared = Rig.Block([1, 2, 3]) };
+        var cloud = _rig.Join(1, tier: HelperTier.Cloud);
+        _rig.Submit(task);
+        var peer = _rig.Join(2);
+        _rig.Submit(task);
+        Assert.Equal([cloud, peer], _rig.Assigned.Select(sent => sent.Helper));
+    }
+
+    [Fact]
+    public void One_stall_with_many_leases_does_not_exclude_a_helper()
+    {
+        _rig.Join(1, slots: 20);
+        _rig.Train(latencyUs: 5_000);
+        for (var i = 0; i < 10; i++)
+            _rig.Submit();
+        _rig.Advance(200_000);
+        _rig.Submit(Rig.Task("next") with { DeadlineMs = 150 });
+        Assert.Equal((10L, "next"), (_rig.Work.Counters.Late, _rig.Assigned[^1].Input));
+    }
+
     private void Fail(Rig.Sent sent, string failure)
     {
         if (failure == "lost")

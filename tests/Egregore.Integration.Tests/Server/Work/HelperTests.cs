@@ -59,6 +59,29 @@ public sealed class HelperTests
     }
 
     [Fact]
+    public async Task A_silent_bots_task_goes_to_a_cloud_bot_and_a_lying_bot_is_caught()
+    {
+        await using var server = await StartAsync();
+        var kernel = await UploadAsync(server, Sandbox.Tests.Kernels.Writer(Sandbox.Tests.Kernels.EchoBody).Build());
+        using var stop = new CancellationTokenSource();
+        HelperBot[] bots = [new("peer") { Slowdown = 2, LatencyMs = 5 }, new("cloud") { ApiKey = Secret }];
+        var running = Task.WhenAll(bots.Select(bot => bot.RunAsync(server.Http.BaseAddress!, stop.Token)));
+        await server.WaitAsync(report => report.Work().Stats.Parked == 2);
+        Assert.Equal("peer", (await RunAsync(server, kernel, [1, 2], deadlineMs: 60_000)).Level);
+
+        bots[0].Kind = Egregore.Tasks.TestHelperKind.Lying;
+        await RunAsync(server, kernel, [3, 4], deadlineMs: 60_000);
+        await server.WaitAsync(report => report.Work().Stats.Wrong > 0);
+
+        bots[0].Kind = Egregore.Tasks.TestHelperKind.Silent;
+        Assert.Equal("cloud", (await RunAsync(server, kernel, [5, 6])).Level);
+
+        await stop.CancelAsync();
+        await running;
+        await server.WaitAsync(report => report.Work().Stats is { Helpers: 0, ByPeers: 2, ByCloud: 1 });
+    }
+
+    [Fact]
     public async Task A_helper_is_told_when_the_server_goes_down()
     {
         var server = await StartAsync();

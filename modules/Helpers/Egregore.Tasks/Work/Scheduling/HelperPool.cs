@@ -76,10 +76,14 @@ internal sealed class HelperPool(Random random, bool isPaid)
             : (peers, cloud);
         return isPaid ? Draw(first) ?? Holder() ?? Draw(second) : Holder() ?? Draw(first) ?? Draw(second);
 
+        HelperEntry? Holder() =>
+            task.Block is { } block ? Best(block.Holders.Where(IsInTurn), task, prefersProven, nowUs) : null;
+
+        // Holding the block does not change the order of failover.
+        bool IsInTurn(HelperEntry holder) => isPaid || first is [] || holder.Profile.Tier == first[0].Profile.Tier;
+
         List<HelperEntry>? Allowed(HelperTier tier) =>
             task.Work.Helpers?.Where(helper => helper.Profile.Tier == tier && helper.FreeSlots > 0).ToList();
-
-        HelperEntry? Holder() => task.Block is { } block ? Best(block.Holders, task, prefersProven, nowUs) : null;
 
         HelperEntry? Draw(List<HelperEntry> list) =>
             Best(Sample(list), task, prefersProven, nowUs) ?? Best(Sample(list), task, provenOnly: false, nowUs);

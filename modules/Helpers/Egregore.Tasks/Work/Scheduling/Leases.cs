@@ -114,14 +114,14 @@ internal sealed class Leases(TaskTable tasks, Reputations reputations, Random ra
         {
             MeasureTimeout(lease, nowUs);
             End(lease, WorkVerdict.Late, "the lease has expired");
-            lease.Helper.Owner.RecordTimeout(nowUs);
+            lease.Helper.Owner.RecordTimeout(lease.GrantedUs, nowUs);
             reputations.RecordLate(lease, nowUs);
             lease.Helper.Link?.Cancel(lease.Token);
         }
     }
 
     private static void MeasureTimeout(Lease lease, long nowUs) =>
-        lease.Helper.Owner.RecordOf(lease.Task.Kernel).Speed.MeasureTimeout(nowUs - lease.GrantedUs);
+        lease.Helper.Owner.RecordOf(lease.Task.Kernel).Speed.MeasureTimeout(lease.GrantedUs, nowUs);
 
     /// <summary>The verdict and the reason are for results that arrive under this lease later.</summary>
     private void End(Lease lease, WorkVerdict verdict, string reason)

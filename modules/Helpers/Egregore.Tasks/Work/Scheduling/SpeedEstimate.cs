@@ -15,6 +15,7 @@ public sealed class SpeedEstimate
     private const long RetryAfterUs = 5_000_000;
 
     private double _totalWeight;
+    private long _timedOutUs;
 
     /// <summary>Whether a lease has ended with a result or a timeout.</summary>
     public bool IsMeasured { get; private set; }
@@ -68,9 +69,13 @@ public sealed class SpeedEstimate
         helper.Load = helper.Load.Plus(helper.LoadOf(kernel, fuel - task.FuelExpected), nowUs);
     }
 
-    /// <summary>Notes that a result would have taken at least this long.</summary>
-    internal void MeasureTimeout(long elapsedUs)
+    /// <summary>Notes that a result would have taken at least until now. Overlapping timeouts count once.</summary>
+    internal void MeasureTimeout(long grantedUs, long nowUs)
     {
+        if (grantedUs < _timedOutUs)
+            return;
+        _timedOutUs = nowUs;
+        var elapsedUs = nowUs - grantedUs;
         LatencyUs = IsMeasured ? LatencyUs + (Math.Max(0, elapsedUs - LatencyUs) * Weight) : elapsedUs;
         IsMeasured = true;
     }

@@ -44,6 +44,7 @@ internal sealed class OwnerEntry(PeerId id)
     private const long BackoffMaxUs = 60_000_000;
 
     private int _timeouts;
+    private long _timedOutUs;
 
     public PeerId Id => id;
     public Dictionary<KernelHash, KernelRecord> Records { get; } = [];
@@ -84,8 +85,12 @@ internal sealed class OwnerEntry(PeerId id)
 
     public void ResetTimeouts() => _timeouts = 0;
 
-    public void RecordTimeout(long nowUs)
+    /// <summary>One stall makes all of a helper's leases expire, so overlapping timeouts count once.</summary>
+    public void RecordTimeout(long grantedUs, long nowUs)
     {
+        if (grantedUs < _timedOutUs)
+            return;
+        _timedOutUs = nowUs;
         if (++_timeouts >= TimeoutsMax && nowUs >= BackoffUntilUs)
             BackoffUntilUs = nowUs + Math.Min(BackoffMaxUs, BackoffMinUs << Math.Min(6, _timeouts - TimeoutsMax));
     }
