@@ -26,12 +26,12 @@ public sealed class AccusationTests
     }
 
     [Fact]
-    public void A_warning_needs_a_third_of_the_weight_within_ten_seconds()
+    public void A_warning_needs_more_than_half_of_the_weight_within_ten_seconds()
     {
-        for (var i = 0; i < 9; i++)
-            Assert.False(Vote(AllPlayers[i])!.IsSeconded);
-        Assert.True(Vote(AllPlayers[9])!.IsSeconded);
-        Assert.False(Vote(AllPlayers[10], Now + 10_000)!.IsSeconded);
+        for (var i = 0; i < 15; i++)
+            Assert.False(Vote(AllPlayers[i])!.HasMajority);
+        Assert.True(Vote(AllPlayers[15])!.HasMajority);
+        Assert.False(Vote(AllPlayers[16], Now + 10_000)!.HasMajority);
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class AccusationTests
     {
         PeerId[] sybils = [.. Enumerable.Range(5_000, 4_000).Select(Player)];
         Assert.All(sybils, sybil =>
-            Assert.False(_accusations.Add(sybil, Accused, Offence.Aim, AllPlayers.Concat(sybils), Now)!.IsSeconded)
+            Assert.False(_accusations.Add(sybil, Accused, Offence.Aim, AllPlayers.Concat(sybils), Now)!.HasMajority)
         );
     }
 

@@ -17,12 +17,17 @@ public sealed class VoteTests
     {
         var world = LineWorld.Start(LineWorld.Linked);
         var (ada, bob, eve) = (RawClient.Join(world), RawClient.Join(world), RawClient.Join(world));
-        var far = RawClient.Join(world);
+        var (mallory, far) = (RawClient.Join(world), RawClient.Join(world));
         far.Teleport(5_000 * Block);
         world.Advance(seconds: 7);
         far.Send(Kind.Vote, new Vote { Peer = ada.Id });
         world.Advance(seconds: 1);
         Assert.Empty(world.Reputation().Incidents);
+
+        mallory.Send(Kind.Vote, new Vote { Peer = ada.Id });
+        world.Advance(seconds: 1);
+        var suspects = world.Server!.World("").Suspects;
+        Assert.Equal([SuspectStage.Detected], Assert.Single(suspects.Recent(world.NowMs)).Stages);
 
         // Bob has not voted, and is warned as well.
         eve.Send(Kind.Vote, new Vote { Peer = ada.Id });
@@ -30,15 +35,34 @@ public sealed class VoteTests
         Assert.True(bob.WasWarnedOf(ada));
 
         var steps = Assert.Single(world.Reputation().Incidents).Steps;
-        Assert.Equal([IncidentType.Seen, IncidentType.Corrected], steps.Select(step => step.Type));
-        Assert.Contains("1 of 2 nearby players", steps[0].Text, StringComparison.Ordinal);
+        Assert.Equal([IncidentType.Seen, IncidentType.Seen, IncidentType.Corrected], steps.Select(step => step.Type));
+        Assert.Contains("2 of 3 nearby players", steps[1].Text, StringComparison.Ordinal);
         Assert.Null(world.Reputation().PenaltyOf(ada.Id, world.NowMs));
 
-        var suspects = world.Server!.World("").Suspects;
         var suspect = Assert.Single(suspects.Recent(world.NowMs));
         Assert.Equal([SuspectStage.Detected, SuspectStage.Outvoted], suspect.Stages);
-        Assert.Equal([$"{eve.Id}"], suspect.Accusers);
+        Assert.Equal([$"{mallory.Id}", $"{eve.Id}"], suspect.Accusers);
         Assert.Empty(suspects.Recent(world.NowMs + 300_000));
+    }
+
+    [Fact]
+    public void Two_new_players_do_not_outvote_a_player_without_the_veteran_beside_them()
+    {
+        var world = LineWorld.Start(LineWorld.Linked);
+        var (ada, veteran) = (RawClient.Join(world), RawClient.Join(world));
+        RawClient[] newcomers = [RawClient.Join(world), RawClient.Join(world)];
+        world.Praise(hours: 1, [veteran.Id]);
+        world.Advance(seconds: 7);
+
+        Assert.All(newcomers, voter => Assert.Equal(SuspectStage.Detected, StageAfterVote(voter)));
+        Assert.Equal(SuspectStage.Outvoted, StageAfterVote(veteran));
+
+        SuspectStage StageAfterVote(RawClient voter)
+        {
+            voter.Send(Kind.Vote, new Vote { Peer = ada.Id });
+            world.Advance(seconds: 1);
+            return Assert.Single(world.World(null).Suspects.Recent(world.NowMs)).Stages.Max();
+        }
     }
 
     [Theory]

@@ -56,8 +56,8 @@ public sealed class VoteRound
     /// <summary>The number of eligible voters.</summary>
     public int Count => _ballots.Count;
 
-    /// <summary>Whether at least a third of the weight voted yes.</summary>
-    public bool IsSeconded => _yes > 0 && 3 * _yes >= _all;
+    /// <summary>Whether more than half of the weight voted yes.</summary>
+    public bool HasMajority => 2 * _yes > _all;
 
     /// <summary>The outcome, which is decided as soon as the missing votes cannot change it.</summary>
     public RoundOutcome Outcome

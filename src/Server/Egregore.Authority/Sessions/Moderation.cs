@@ -68,7 +68,7 @@ internal sealed class Moderation(
         // A person's report is no detection, and its author stays anonymous.
         if (vote.Offence != (byte)Offence.Reported)
             suspects.Advance(accused, SuspectStage.Detected, $"{voter.Name} observed {offence}", nowMs, voter);
-        if (!round.IsSeconded)
+        if (!round.HasMajority)
             return;
         suspects.Advance(accused, SuspectStage.Outvoted, $"its neighbours agree on {offence}", nowMs);
         accused.SuspectedUntilMs = nowMs + SuspectedMs;

@@ -10,7 +10,7 @@ public enum SuspectStage : byte
     /// <summary>A neighbour's client has observed a broken rule.</summary>
     Detected = 0,
 
-    /// <summary>Enough neighbours agree, so all of them use the server's state for the player.</summary>
+    /// <summary>Neighbours with more than half of the voting weight agree.</summary>
     Outvoted,
 
     /// <summary>The server has its own evidence, and has disabled the player's peer-to-peer inputs.</summary>
