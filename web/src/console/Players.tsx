@@ -2,6 +2,7 @@ import { Fragment, useEffect, useState } from 'react';
 import { formatLabel, formatPeer } from '../ui/format';
 import { CallForm } from './Call';
 import { RowTable } from './Rows';
+import { TrustCard, TrustScore } from './Trust';
 import { act, LIVE_MS, useApi } from './api';
 import { Button, Card, DialogButton, PlayerLink, Problem, ReasonField, RoomLink, since, Table, timeOf } from './parts';
 import type { PlayerDetails, PlayerEntry } from './types';
@@ -56,6 +57,7 @@ export function PlayersPage() {
           columns={[
             ['Name', ({ player, name }) => <PlayerLink id={player} name={name} />],
             ['Status', (entry) => <Presence entry={entry} />],
+            ['Trust', ({ trust }) => <TrustScore trust={trust} />],
             ['First seen', ({ firstMs }) => timeOf(firstMs)],
             ['Id', ({ player }) => <code>{player}</code>],
           ]}
@@ -157,6 +159,7 @@ export function PlayerPage({ id }: { id: string }) {
       )}
       <div className="columns wide-left">
         <div>
+          <TrustCard player={data} />
           <Card title="Account rows">
             {Object.entries(rows).map(([table, own]) => (
               <section key={table} className="bounded" tabIndex={0}>

@@ -211,6 +211,7 @@ export interface PlayerEntry {
   seenMs: number;
   visits: RoomVisit[];
   online: string[];
+  trust: number;
 }
 
 export interface RoomVisit {
@@ -222,6 +223,8 @@ export interface PlayerDetails {
   entry: PlayerEntry;
   sanctions: SanctionInfo[];
   penalty: PenaltyInfo;
+  fairHours: number;
+  chargedHours: number;
   rows: Record<string, Record<string, unknown>[]>;
   timeMs: number;
 }

@@ -160,6 +160,13 @@ internal sealed partial class ReputationService : IReputationLog
             return _reputations.Snapshot(nowMs);
     }
 
+    /// <summary>See <see cref="ReputationTable.TrustOf"/>.</summary>
+    public TrustPosterior TrustOf(PeerId player, long nowMs)
+    {
+        lock (_lock)
+            return _reputations.TrustOf(player, nowMs);
+    }
+
     /// <summary>A player's current penalty, or null.</summary>
     public Penalty? FindPenalty(PeerId player, long nowMs)
     {
@@ -199,7 +206,7 @@ internal sealed partial class ReputationService : IReputationLog
 
     private Penalty Convict(Incident incident, Offence offence, string reason, long nowMs)
     {
-        var before = _reputations.WeightOf(incident.Peer, nowMs);
+        var before = _reputations.TrustOf(incident.Peer, nowMs).Mean;
         var last = _penalties.Find(incident.Peer, nowMs);
         _accusations.OnConvicted(incident.Peer);
         _reputations.Charge(incident.Peer, ConvictionHours, nowMs);
@@ -207,9 +214,9 @@ internal sealed partial class ReputationService : IReputationLog
         OnUrgentChange(incident.Peer);
         if (penalty == last)
             return penalty;
-        var (from, to) = (Percent(before / 1e6), Percent(_reputations.WeightOf(incident.Peer, nowMs) / 1e6));
-        var weight = from == to ? "" : $". The player's voting weight fell from {from} to {to}";
-        incident.Add(TypeOf(penalty), $"{TextOf(penalty.Step)}: {reason}{weight}", nowMs);
+        var (from, to) = (Percent(before), Percent(_reputations.TrustOf(incident.Peer, nowMs).Mean));
+        var change = from == to ? "" : $". Trust fell from {from} to {to}";
+        incident.Add(TypeOf(penalty), $"{TextOf(penalty.Step)}: {reason}{change}", nowMs);
         return penalty;
     }
 

@@ -56,14 +56,18 @@ internal sealed class ReputationTable
         };
     }
 
-    public int WeightOf(PeerId player, long nowMs)
+    /// <summary>A player's hours. Their mean, (1 + g) / (2 + g + w), is the trust that the console shows.</summary>
+    public TrustPosterior TrustOf(PeerId player, long nowMs)
     {
         if (!_entries.TryGetValue(player, out var entry))
-            return NewcomerWeight;
+            return default;
         entry.Trust.Age(nowMs * 1_000, HalfLifeUs);
+        return entry.Trust;
+    }
 
-        // The mean of the distribution is (1 + g) / (2 + g + w).
-        var lead = (2 * entry.Trust.Mean) - 1;
+    public int WeightOf(PeerId player, long nowMs)
+    {
+        var lead = (2 * TrustOf(player, nowMs).Mean) - 1;
         return lead < 0 ? 0 : Math.Max(NewcomerWeight, (int)(lead * lead * lead * WeightMax));
     }
 

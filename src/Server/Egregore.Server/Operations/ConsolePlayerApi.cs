@@ -12,12 +12,16 @@ namespace Egregore.Server.Operations;
 /// <param name="Entry">Its name and rooms. The times are 0 if the directory does not have it.</param>
 /// <param name="Sanctions">The operators' kicks, mutes and bans.</param>
 /// <param name="Penalty">The anti-cheat's current penalty.</param>
+/// <param name="FairHours">The hours of fair play that raise its trust.</param>
+/// <param name="ChargedHours">The hours that convictions have charged against them.</param>
 /// <param name="Rows">Its rows of all account-scoped tables, including private ones, by table.</param>
 /// <param name="TimeMs">The server's clock.</param>
 internal sealed record PlayerDetails(
     PlayerEntry Entry,
     IReadOnlyList<SanctionInfo> Sanctions,
     PenaltyInfo Penalty,
+    double FairHours,
+    double ChargedHours,
     IReadOnlyDictionary<string, JsonElement> Rows,
     long TimeMs
 );
@@ -73,16 +77,38 @@ internal static class ConsolePlayerApi
             ? id
             : throw Bad("A player's id has 32 hexadecimal digits. Search for the player's name to find it.");
 
-    private static async Task<PlayerEntry[]> FindAsync(PlayerDirectory players, NodeRequests nodes, string find = "") =>
+    private static async Task<PlayerEntry[]> FindAsync(
+        PlayerDirectory players,
+        NodeRequests nodes,
+        ReputationService reputation,
+        TimeProvider time,
+        string find = ""
+    ) =>
         find.Length > SearchLengthMax || find.Any(char.IsControl)
             ? throw Bad($"Search for the start of a name or an id, in at most {SearchLengthMax} characters.")
-            : await LocateAsync(await players.FindAsync(find), nodes);
+            : await CompleteAsync(await players.FindAsync(find), nodes, reputation, time);
 
-    private static async Task<PlayerEntry[]> LocateAsync(List<PlayerEntry> entries, NodeRequests nodes)
+    /// <summary>Adds what the directory does not store.</summary>
+    private static async Task<PlayerEntry[]> CompleteAsync(
+        List<PlayerEntry> entries,
+        NodeRequests nodes,
+        ReputationService reputation,
+        TimeProvider time
+    )
     {
         var request = new NodeRequest(NodeOperation.Locate) { Players = [.. entries.Select(entry => entry.Player)] };
         var rooms = (await nodes.GatherAsync<PlayerLocation>(request)).ToLookup(one => one.Player, one => one.Room);
-        return [.. entries.Select(entry => entry with { Online = [.. rooms[entry.Player]] })];
+        var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        return
+        [
+            .. entries.Select(entry =>
+                entry with
+                {
+                    Online = [.. rooms[entry.Player]],
+                    Trust = reputation.TrustOf(IdOf(entry.Player), nowMs).Mean,
+                }
+            ),
+        ];
     }
 
     private static async Task<PlayerDetails> DescribeAsync(
@@ -100,10 +126,13 @@ internal static class ConsolePlayerApi
         var entry = await players.FindAsync(id) ?? new PlayerEntry(id.ToString(), "", 0, 0, []);
         var rows = await worlds.ExportAccountAsync(id, includePrivate: true);
         var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        var hours = reputation.TrustOf(id, nowMs).Evidence;
         return new PlayerDetails(
-            (await LocateAsync([entry], nodes))[0],
+            (await CompleteAsync([entry], nodes, reputation, time))[0],
             await sanctions.ListAsync(id),
             reputation.Describe(id, nowMs),
+            hours.Right,
+            hours.Wrong,
             rows.Where(table => inspector.TableNames.Contains(table.Key))
                 .ToDictionary(table => table.Key, table => inspector.ToJson(table.Key, table.Value)),
             nowMs

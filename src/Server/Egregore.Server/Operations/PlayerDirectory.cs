@@ -23,6 +23,9 @@ internal sealed record PlayerEntry(
 {
     /// <summary>The rooms in which it has a session now.</summary>
     public IReadOnlyList<string> Online { get; init; } = [];
+
+    /// <summary>The anti-cheat's trust in it, from 0 to 1. A new player has 0.5.</summary>
+    public double Trust { get; init; }
 }
 
 /// <summary>A room, and when a player was last seen in it.</summary>
