@@ -113,7 +113,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
         modules = [.. modules.DistinctBy(module => module.Name)];
         Command[] commands =
         [
-            SpeedHack.CreateCommand(),
+            CheatingBots.CreateCommand(),
             new SimulateCommand(),
             new BenchCommand(),
             new WasmCommand(),

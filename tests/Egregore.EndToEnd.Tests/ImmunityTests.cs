@@ -4,7 +4,7 @@ using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>The immune system in real browsers, against a clock that runs twice as fast.</summary>
+/// <summary>The immune system in real browsers, against a speed hack and a liar.</summary>
 [Trait("Suite", "Full")]
 [Collection(nameof(Alone))] // Pages that lag are drawn from the server's snapshots.
 public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
@@ -70,8 +70,27 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
             text => Assert.StartsWith("voting disabled", text, StringComparison.Ordinal),
             text => Assert.StartsWith("removed", text, StringComparison.Ordinal)
         );
-        Assert.EndsWith("to 0 %", penalties[0], StringComparison.Ordinal);
+        Assert.Matches(@"Trust fell from 5\d % to 5 %$", penalties[0]);
         await ada.UntilAsync("!window.egregore.others().some(o => o.name === 'Bot 1')");
+    }
+
+    [Fact]
+    public async Task Bots_prove_an_equivocation_and_the_console_shows_the_lost_trust()
+    {
+        using var server = await ServerProcess.StartAsync();
+        using var http = server.NewOperator();
+        string[] flags = ["--count", "4", "--side", "8", "--cheat", "equivocate", "--walk-only"];
+        using (CommandProcess.Bots(server.Address, flags))
+            await UntilAsync(http, "Proved");
+
+        await using var host = await browser.VisitAsync(server.Address + "/console#/players" + server.KeyFragment);
+        await host
+            .Page.Locator("#players tr:has(.bad)")
+            .GetByRole(AriaRole.Link, new() { Name = "Bot 1" })
+            .ClickAsync();
+        await Assertions.Expect(host.Page.Locator("#trust-changes")).ToContainTextAsync("for cheating");
+        await Assertions.Expect(host.Page.Locator("#trust")).ToContainTextAsync("Trust fell from");
+        await host.ScreenshotAsync("immunity-trust");
     }
 
     [Fact]

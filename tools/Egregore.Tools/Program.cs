@@ -3,7 +3,7 @@ using Egregore.Tools;
 
 return await EgregoreCli.RunAsync(
     args,
-    SpeedHack.CreateCommand(),
+    CheatingBots.CreateCommand(),
     new SimulateCommand(),
     new BenchCommand(),
     new BenchHelpersCommand(),

@@ -7,6 +7,11 @@ using Egregore.World.Journal;
 
 namespace Egregore.Cli.Bots;
 
+/// <summary>How a cheating bot differs from an ordinary client.</summary>
+/// <param name="MotionClock">Maps the host's time to that of its motion.</param>
+/// <param name="WrapHost">Wraps its sockets, given the size of an input in bytes.</param>
+internal sealed record BotModification(Func<long, long> MotionClock, Func<NativeHost, int, IClientCoreHost> WrapHost);
+
 /// <summary>One bot of a <see cref="BotSwarm"/>: an ordinary client core that the game's bot class controls.</summary>
 internal sealed class BotPlayer : IAsyncDisposable
 {
@@ -22,7 +27,7 @@ internal sealed class BotPlayer : IAsyncDisposable
     /// <param name="world">The game's definition; all bots may share it.</param>
     /// <param name="newBot">Creates the bot's controller from its cache and its id.</param>
     /// <param name="sendsCalls">Whether it calls reducers.</param>
-    /// <param name="motionClock">Maps the host's time to that of its motion; null: they are the same.</param>
+    /// <param name="modification">Null for an honest bot.</param>
     /// <param name="name">Its name.</param>
     /// <param name="seed">The random seed for its mesh node.</param>
     /// <param name="key">Its key, which it disposes of.</param>
@@ -32,7 +37,7 @@ internal sealed class BotPlayer : IAsyncDisposable
         WorldDefinition world,
         Func<Database, PeerId, IClientBot> newBot,
         bool sendsCalls,
-        Func<long, long>? motionClock,
+        BotModification? modification,
         string name,
         ulong seed,
         EcdsaP256 key,
@@ -40,7 +45,7 @@ internal sealed class BotPlayer : IAsyncDisposable
         long nowMs
     )
     {
-        (_sendsCalls, _motionClock, _key, Host) = (sendsCalls, motionClock, key, host);
+        (_sendsCalls, _motionClock, _key, Host) = (sendsCalls, modification?.MotionClock, key, host);
         _motion = (IMotion)world.Motion!;
         _input = new byte[_motion.InputSizeBytes];
         ClientCore = new ClientCore(
@@ -49,7 +54,7 @@ internal sealed class BotPlayer : IAsyncDisposable
             world,
             new ClientCoreOptions { Schemas = SchemaDigest.Of(world) },
             seed,
-            host,
+            modification?.WrapHost(host, _input.Length) ?? host,
             nowMs
         );
         host.ClientCore = ClientCore;

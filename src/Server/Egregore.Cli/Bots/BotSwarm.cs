@@ -14,7 +14,7 @@ namespace Egregore.Cli.Bots;
 /// <param name="Direct">Whether the bots open direct links.</param>
 /// <param name="Rooms">The number of rooms that the bots fill, round-robin; 0 for the main world.</param>
 /// <param name="Kind">The name of the class that plays them; null: the default.</param>
-/// <param name="MotionClock">Maps the host's time to that of the first bot's motion; null: they are the same.</param>
+/// <param name="Modification">How the first bot cheats; null if it does not.</param>
 internal sealed record SwarmOptions(
     int Count,
     bool WalkOnly,
@@ -23,7 +23,7 @@ internal sealed record SwarmOptions(
     bool Direct,
     int Rooms,
     string? Kind,
-    Func<long, long>? MotionClock
+    BotModification? Modification
 )
 {
     /// <summary>The room that all bots join, if <see cref="Rooms"/> is 0; empty for the main world.</summary>
@@ -149,7 +149,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
             definition,
             (rows, self) => kind.Create(rows, self, name, home, seed),
             !_options.WalkOnly,
-            number == 0 ? _options.MotionClock : null,
+            number == 0 ? _options.Modification : null,
             name,
             seed,
             key,

@@ -65,8 +65,8 @@ internal sealed class BotsCommand : Command
         SetAction(RunAsync);
     }
 
-    /// <summary>Creates the first bot's clock; see <see cref="SwarmOptions.MotionClock"/>.</summary>
-    public Func<ParseResult, Func<long, long>?>? MotionClock { get; init; }
+    /// <summary>Makes the first bot a modified client.</summary>
+    public Func<ParseResult, BotModification?>? Modify { get; init; }
 
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancel)
     {
@@ -101,7 +101,7 @@ internal sealed class BotsCommand : Command
                     !result.GetValue(_relayed),
                     result.GetValue(_rooms),
                     result.GetValue(_kind),
-                    MotionClock?.Invoke(result)
+                    Modify?.Invoke(result)
                 )
             );
             await swarm.RunAsync(metrics => Report(metrics, json), limit.Token);
