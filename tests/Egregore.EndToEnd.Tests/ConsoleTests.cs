@@ -68,6 +68,7 @@ public sealed class ConsoleTests(BrowserFixture browser) : IClassFixture<Browser
         await page.GetByLabel("Name or id").FillAsync("ad");
         await Link(page, "Ada").ClickAsync();
         await page.GetByLabel("Reducer").SelectOptionAsync("grant");
+        await Expect(page.Locator("#call")).Not.ToContainTextAsync(new Regex("Bite|Drop variables"));
         await page.GetByLabel("Ware").SelectOptionAsync("Sword");
         await Button(page, "Run").ClickAsync();
         await Expect(page.Locator("#call")).ToContainTextAsync("Grant has run.");

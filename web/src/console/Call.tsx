@@ -14,7 +14,7 @@ const mayBeEmpty = ({ type, isOptional }: ReducerParameter) => isOptional || typ
 
 /**
  * Runs a reducer as the server, with a form made from its parameters. Without a room, it is the form of one player's
- * page: it offers the reducers that name a player, fills that one in, and asks for the room.
+ * page: it offers the game's internal reducers that name a player, fills that one in, and asks for the room.
  */
 export function CallForm({ room, players }: { room?: string; players: Choice[] }) {
   const all = useApi<ReducerInfo[]>('console/reducers').data;
@@ -23,11 +23,13 @@ export function CallForm({ room, players }: { room?: string; players: Choice[] }
   const unanswered = useRef({ call: '', key: '' });
   const last = useRef('');
   const mayCall = useRole('caller');
-  const offered = all?.filter(({ parameters }) => room || parameters.some(namesPlayer));
+  const offered = all?.filter(
+    (one) => room || (one.isInternal && !one.isFromModule && one.parameters.some(namesPlayer)),
+  );
   const reducer = offered?.find(({ name }) => name === chosen);
   if (!mayCall) return <p className="small">This needs an API key with the role caller.</p>;
   if (offered?.length === 0)
-    return <p className="small">The game has no reducer{room ? '' : ' with a parameter of the type PeerId'}.</p>;
+    return <p className="small">The game has no {room ? 'reducer' : 'internal reducer with a PeerId parameter'}.</p>;
 
   async function call({ name, parameters }: ReducerInfo, form: Record<string, string>): Promise<string> {
     const target = room ?? form['$room']!.trim();

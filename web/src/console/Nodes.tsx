@@ -25,6 +25,21 @@ export function Versions({ loads }: { loads: NodeLoad[] | undefined }) {
   );
 }
 
+/** A notice of the servers that wait for their rooms to end, as they do during a deploy. */
+export function Draining({ loads = [] }: { loads: NodeLoad[] | undefined }) {
+  const draining = loads.filter(({ state }) => state === 'draining');
+  if (draining.length === 0) return null;
+  const count = (number: number, noun: string) => `${formatCount(number)} ${noun}${number === 1 ? '' : 's'}`;
+  const rooms = draining.reduce((sum, node) => sum + node.rooms, 0);
+  const players = draining.reduce((sum, node) => sum + node.load.players, 0);
+  return (
+    <p id="draining" role="status" className="card">
+      <strong>Draining {count(draining.length, 'server')}</strong>, with {count(rooms, 'room')} and{' '}
+      {count(players, 'player')} left. A draining server starts no rooms, and exits after its last one.
+    </p>
+  );
+}
+
 function Drain({ url }: { url: string }) {
   return (
     <DialogButton label="Drain" title={`Drain ${url}`} action={() => act('POST', 'nodes/drain', { nodes: [url] })}>

@@ -2,11 +2,11 @@ import { useContext, useState } from 'react';
 import { formatCount, formatMs } from '../ui/format';
 import { Chart } from './Chart';
 import { Mesh } from './Mesh';
-import { Nodes, Versions } from './Nodes';
+import { Draining, Nodes, Versions } from './Nodes';
 import { Announce, RoomTable } from './Rooms';
 import { LIVE_MS, Operator, roomPath, SLOW_MS, useApi } from './api';
 import { Card, percent, perSecond, Problem, RoomLink, Silent, Tile } from './parts';
-import type { DailyPlayers, HistoryPoint, HistoryReport, Overview, RoomDetails, RoomList } from './types';
+import type { DailyPlayers, HistoryPoint, HistoryReport, Overview, RoomDetails, RoomList, WorldLoad } from './types';
 
 const DAY_MS = 86_400_000;
 const DAYS_SHOWN = 30;
@@ -36,6 +36,7 @@ export function OverviewPage() {
       </div>
       <Problem error={error} />
       <Silent nodes={now?.silent} />
+      <Draining loads={now?.nodes} />
       {relayed > 50 && (
         <p role="alert" className="problem">
           The server relays {relayed} % of the traffic between players, because they have no direct links. Make sure
@@ -63,11 +64,7 @@ export function OverviewPage() {
           value={total && perSecond(total.bytesOutPerSecond)}
           note={total && `${perSecond(total.bytesInPerSecond)} received`}
         />
-        <Tile
-          title="Direct links"
-          value={total?.links ? percent((100 * total.directLinks) / total.links) : null}
-          note={total && `of ${formatCount(total.links / 2)} between players`}
-        />
+        <DirectLinks load={total} />
         <Tile
           title="Cost of a player-hour"
           value={bill?.dollarsPerPlayerHour === undefined ? null : dollars(bill.dollarsPerPlayerHour)}
@@ -138,6 +135,19 @@ export function OverviewPage() {
       </div>
       {isCluster ? <Nodes loads={now?.nodes ?? []} /> : <Versions loads={now?.nodes} />}
     </>
+  );
+}
+
+/** Both ends report a link, at different times. It counts from the first report. */
+function DirectLinks({ load }: { load: WorldLoad | undefined }) {
+  const all = Math.ceil((load?.links ?? 0) / 2);
+  const direct = Math.ceil((load?.directLinks ?? 0) / 2);
+  return (
+    <Tile
+      title="Direct links"
+      value={load && formatCount(direct)}
+      note={load && (all ? `of ${formatCount(all)} between players` : 'no players are linked')}
+    />
   );
 }
 

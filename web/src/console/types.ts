@@ -245,6 +245,7 @@ export interface PenaltyInfo {
 export interface ReducerInfo {
   name: string;
   isInternal: boolean;
+  isFromModule: boolean;
   parameters: ReducerParameter[];
 }
 

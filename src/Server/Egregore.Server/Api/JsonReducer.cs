@@ -7,8 +7,14 @@ namespace Egregore.Server.Api;
 /// <summary>A reducer that an operator can call.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="IsInternal">Whether players cannot call it.</param>
+/// <param name="IsFromModule">Whether a module declares it, and not the game.</param>
 /// <param name="Parameters">Its parameters.</param>
-internal sealed record ReducerInfo(string Name, bool IsInternal, IReadOnlyList<ReducerParameter> Parameters);
+internal sealed record ReducerInfo(
+    string Name,
+    bool IsInternal,
+    bool IsFromModule,
+    IReadOnlyList<ReducerParameter> Parameters
+);
 
 /// <summary>A parameter of a reducer.</summary>
 /// <param name="Name">Its name.</param>
@@ -52,6 +58,7 @@ internal sealed class JsonReducer(ReducerDefinition definition, MethodInfo facto
         new(
             Name,
             definition.IsInternal,
+            !typeof(Game).IsAssignableFrom(factory.DeclaringType!.DeclaringType),
             [
                 .. from one in _parameters
                 let type = Nullable.GetUnderlyingType(one.ParameterType) ?? one.ParameterType

@@ -50,8 +50,8 @@ export function render(element: HTMLElement, work: WorkReport, world: PanelWorld
     'work-checks',
     [
       `${formatCount(stats.hedges)} backup runs`,
-      `${formatCount(stats.audits)} audits`,
-      `${formatShare(stats.redundant)} computed twice`,
+      `${formatCount(stats.audits)} audits, by helpers or the server`,
+      `${formatShare(stats.redundant)} of helpers' runs were repeats`,
       `${formatCount(stats.failed)} failed`,
     ].join(' · '),
   );
