@@ -192,6 +192,18 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
         await ada.UntilAsync("(world.discs.get(0)?.power ?? 'None') !== 'None'");
         await ada.ScreenshotAsync("football-phone");
 
+        // Held sideways, no control covers the pitch.
+        await ada.Page.Mouse.UpAsync();
+        await ada.Page.SetViewportSizeAsync(667, 375);
+        await ada.UntilAsync(
+            """
+            [...document.querySelectorAll('#stick, #kick, #power, #voice, nav')].every((control) => {
+              const [box, pitch] = [control, document.querySelector('canvas')].map((e) => e.getBoundingClientRect());
+              return box.right <= pitch.left || box.left >= pitch.right;
+            })
+            """
+        );
+
         Assert.Empty(await ada.EvaluateAsync<string[]>("errors"));
         Assert.Empty(ada.Errors);
     }

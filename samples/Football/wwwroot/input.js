@@ -19,7 +19,7 @@ export function listen(stickView, kickButton, usePower, toPitch) {
 
   // A finger drags from wherever it lands, and the stick on the screen moves there.
   addEventListener('pointerdown', ({ target, pointerId, x, y }) => {
-    if (stick || !target.closest('canvas, #stick, #tag')) return;
+    if (stick || !target.matches('body, canvas, #stick, #stick i, #tag')) return;
     const rest = stickView.getBoundingClientRect();
     stickView.style.translate = `${x - rest.x - rest.width / 2}px ${y - rest.y - rest.height / 2}px`;
     target.setPointerCapture(pointerId);
