@@ -1,3 +1,4 @@
+import { drawFir, drawMeadow, drawPaving, drawRock, VILLAGE } from './scenery.js';
 import { drawFighter, drawPurse, drawSmith, drawTree, oval } from './sprites.js';
 
 /** The first row of each land, and its colours: the ground, the road and the rocks. */
@@ -8,6 +9,10 @@ const LANDS = [
   [180, '#77796a', '#a09684', '#45463f'],
   [228, '#231d26', '#54464f', '#231d26'],
 ];
+
+/** The last row of the village square, and the first row in which nothing grows. */
+const SQUARE_END = 27;
+const BARREN = LANDS[3][0];
 
 /** The longer half of the screen shows fewer tiles than the rules' sight range, so nothing pops up in view. */
 const HALF_VIEW = 17;
@@ -63,6 +68,7 @@ export class Scene {
 
     // Things further south are drawn later, in front of the others.
     const things = this.#drawGround(width / scale / 2, height / scale / 2);
+    for (const [at, paint] of VILLAGE) things.push([at, () => paint(pen)]);
     if (target) oval(pen, target.x, target.y, 0.95, 0.5, '#ff4a3a88');
     for (const tree of world.trees) things.push([tree.at, () => drawTree(pen, tree.isRipe)]);
     for (const purse of world.purses) things.push([purse.at, () => drawPurse(pen, now)]);
@@ -84,27 +90,44 @@ export class Scene {
 
   /** Returns the tiles that stand up from the ground, for sorting. */
   #drawGround(halfWidth, halfHeight) {
-    const [pen, { me, lines }, things] = [this.#pen, this.#world, []];
-    for (let y = Math.floor(me.y - halfHeight); y < me.y + halfHeight + 1; y++) {
-      for (let x = Math.floor(me.x - halfWidth); x < me.x + halfWidth; x++) {
+    const pen = this.#pen;
+    const cells = [...this.#cellsInView(halfWidth, halfHeight)];
+    for (const { x, y, ground } of cells) {
+      pen.fillStyle = ground;
+      pen.fillRect(x, y, 1.03, 1.03);
+    }
+    // Ovals overlap the neighbouring tiles, which hides the grid.
+    for (const { x, y, noise } of cells) {
+      if (noise < 0.07) oval(pen, x, y, 1.9, 0.8 + 6 * noise, noise < 0.035 ? '#f4ff9a12' : '#0a3a200e');
+    }
+    for (const { x, y, noise, isRoad, road } of cells) {
+      if (isRoad) oval(pen, x + 0.5, y + 0.5, 0.8 + 0.2 * noise, 0.9, road);
+    }
+
+    const things = [];
+    for (const { x, y, tile, noise, isRoad, rock } of cells) {
+      const stand = (paint) => things.push([{ x: x + 0.5, y: y + 0.5 }, paint]);
+      if (tile === '#') stand(() => (y < BARREN ? drawFir(pen, rock, noise) : drawRock(pen, rock)));
+      else if (tile === 'D') stand(() => (oval(pen, 0, 0, 1.5, 1.2, '#8a7f78'), oval(pen, 0, 0, 1.1, 0.9, '#120d16')));
+      else if (tile === 'S') stand(() => (drawSmith(pen), label(pen, 'Smith', 0, 0.6, '#f3cf63')));
+      else if (!isRoad) drawMeadow(pen, x, y, noise, y < BARREN);
+      else if (y <= SQUARE_END) drawPaving(pen, x, y, noise);
+      else if (noise < 0.3) oval(pen, x + 3 * noise, y + 0.4, 0.1, 0.06, '#0002');
+    }
+    return things;
+  }
+
+  /** Includes a margin, from which treetops and ovals reach into the view. */
+  *#cellsInView(halfWidth, halfHeight) {
+    const { me, lines } = this.#world;
+    for (let y = Math.floor(me.y - halfHeight) - 1; y < me.y + halfHeight + 2; y++) {
+      for (let x = Math.floor(me.x - halfWidth) - 1; x < me.x + halfWidth + 2; x++) {
         const tile = lines.get(y)?.tiles[x] ?? '#';
         const noise = Math.abs(Math.sin(x * 12.9898 + y * 78.233) * 43758.5453) % 1;
         const [, ground, road, rock] = landAt(y < 225 ? y + 6 * noise - 3 : y);
-        const at = { x: x + 0.5, y: y + 0.5 };
-        pen.fillStyle = '.@SDR'.includes(tile) ? road : ground;
-        pen.fillRect(x, y, 1.03, 1.03);
-        if (tile === '#') {
-          things.push([at, () => (oval(pen, 0, -0.1, 0.75, 0.7, rock), oval(pen, -0.15, -0.35, 0.4, 0.3, '#fff1'))]);
-        } else if (tile === 'D') {
-          things.push([at, () => (oval(pen, 0, 0, 1.5, 1.2, '#8a7f78'), oval(pen, 0, 0, 1.1, 0.9, '#120d16'))]);
-        } else if (tile === 'S') {
-          things.push([at, () => (drawSmith(pen), label(pen, 'Smith', 0, -1.9, '#f3cf63'))]);
-        } else if (noise < 0.3) {
-          oval(pen, x + 3 * noise, y + 0.4, 0.1, 0.06, tile === ' ' && noise < 0.03 ? '#fff3c4' : '#0002');
-        }
+        yield { x, y, tile, noise, isRoad: '.@SDR'.includes(tile), ground, road, rock };
       }
     }
-    return things;
   }
 
   #drawPlayer(player, fighter, now) {

@@ -63,12 +63,16 @@ export function drawFighter(pen, fighter, pose) {
 }
 
 export function drawTree(pen, isRipe) {
-  oval(pen, 0, 0, 0.9, 0.3, '#0003');
+  oval(pen, 0.3, 0, 1.3, 0.42, '#0003');
   line(pen, 'M0 -.1v-1', 0.35, '#6b4526');
-  oval(pen, 0, -1.6, 1.1, 0.95, '#2f7a34');
-  oval(pen, -0.25, -1.85, 0.65, 0.5, '#489545');
+  for (const x of [-0.65, 0.65, 0]) {
+    const y = -2.05 + 0.8 * Math.abs(x);
+    oval(pen, x, y, 0.85, 0.78, '#27682f');
+    oval(pen, x - 0.1, y - 0.14, 0.68, 0.58, '#3a873b');
+    oval(pen, x - 0.25, y - 0.35, 0.34, 0.24, '#5aa64c');
+  }
   for (let i = 0; isRipe && i < 5; i++)
-    oval(pen, 0.65 * Math.cos(1.3 * i), -1.55 + 0.55 * Math.sin(1.3 * i), 0.14, 0.14, '#e8443a');
+    oval(pen, 0.9 * Math.cos(1.3 * i), -1.75 + 0.55 * Math.sin(1.3 * i), 0.14, 0.14, '#e8443a');
 }
 
 export function drawPurse(pen, now) {
@@ -89,7 +93,7 @@ export function oval(pen, x, y, halfWidth, halfHeight, colour) {
   pen.fill();
 }
 
-function line(pen, path, width, colour) {
+export function line(pen, path, width, colour) {
   Object.assign(pen, { lineWidth: width, strokeStyle: colour });
   pen.stroke(new Path2D(path));
 }
