@@ -70,7 +70,9 @@ function figureOf(fighter, now, seconds) {
     pose.angle += turnBetween(pose.angle, angleTo(pose, at)) * Math.min(1, 12 * seconds);
   }
   Object.assign(pose, { x: at.x, y: at.y });
-  return [{ ...fighter, ...pose, name: nameOf(fighter), isFlashing: now < pose.hitAtMs + 80 }];
+  // Only people are labelled, which keeps a brawl readable.
+  const label = fighter.team === 'Monsters' || at.name.endsWith('(bot)') ? '' : nameOf(fighter);
+  return [{ ...fighter, ...pose, label, isFlashing: now < pose.hitAtMs + 80 }];
 }
 
 /** A thumb is less precise than a mouse, so it snaps to an enemy within 15 degrees. */
@@ -206,7 +208,7 @@ function showStatus(me, round, input, now) {
       `Shoot the ${me.team === 'Blue' ? 'red' : 'blue'} team. First to ${goal} kills wins.`,
     ];
   }
-  $('footer').classList.toggle('briefing', now < briefingUntilMs + 5000);
+  $('footer').classList.toggle('briefing', now < briefingUntilMs + 5000 || me.health === 0 || !$('#scores').hidden);
   setText('#banner h2', title);
   setText('#banner p', text);
   $('#banner h2').className = round.winner ?? (isDead ? '' : me.team);

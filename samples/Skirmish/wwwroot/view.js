@@ -171,13 +171,9 @@ export class View {
     const tiles = this.#tiles;
     const each = (draw) => tiles.forEach((row, y) => [...row].forEach((tile, x) => draw(tile, x, y)));
     box(0, 0, tiles[0].length, tiles.length, '#161d31');
-    each((tile, x, y) => (x + y) % 2 && box(x, y, 1, 1, '#192138'));
     each((tile, x, y) => {
       const colour = COLOURS[{ b: 'Blue', r: 'Red', m: 'Monsters' }[tile]];
-      if (colour) {
-        disc(x + 0.5, y + 0.5, 0.46, `${colour}1c`);
-        ring(x + 0.5, y + 0.5, 0.46, 0.04, `${colour}55`);
-      }
+      if (colour) box(x, y, 1, 1, `${colour}0e`);
       if (tile === '#') box(x + 0.15, y + 0.3, 1, 1, '#00000048');
       if (tile !== '+') return;
       const before = this.#doors.get((y << 16) | x) ?? 0;
@@ -202,7 +198,7 @@ export class View {
 
   #drawPickup({ item, at: { x, y }, readyAtMs }) {
     const colour = COLOURS[item];
-    ring(x, y, 0.5, 0.04, `${colour}55`);
+    disc(x, y, 0.12, `${colour}44`);
     if (readyAtMs > this.#world.timeMs) return;
     const pulse = Math.sin(this.#world.timeMs / 250);
     disc(x, y, 0.62 + 0.06 * pulse, `${colour}2a`);
@@ -250,7 +246,7 @@ export class View {
     pen.restore();
   }
 
-  #drawFigure({ x, y, angle, team, name, health, isFlashing, shieldUntilMs, boostUntilMs }, isMe) {
+  #drawFigure({ x, y, angle, team, label, health, isFlashing, shieldUntilMs, boostUntilMs }, isMe) {
     const colour = isFlashing ? '#ffffff' : COLOURS[team];
     const time = this.#world.timeMs;
     if (boostUntilMs > time) this.sparks({ x, y }, COLOURS.Speed, 1, 0.3);
@@ -287,7 +283,7 @@ export class View {
         line(-0.4, 0.7, 0.4, 0.7, 0.15, DARK);
         line(-0.4, 0.7, -0.4 + (0.8 * health) / full, 0.7, 0.09, COLOURS[team]);
       }
-      if (team !== 'Monsters') this.#text(isMe ? 'YOU' : name, -0.75, 0.28, isMe ? 'white' : COLOURS[team]);
+      if (label) this.#text(isMe ? 'YOU' : label, -0.75, 0.28, isMe ? 'white' : COLOURS[team]);
     });
   }
 
