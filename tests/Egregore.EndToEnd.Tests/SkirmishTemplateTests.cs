@@ -17,6 +17,7 @@ public sealed class SkirmishTemplateTests(BrowserFixture browser) : IClassFixtur
         Assert.All(Directory.GetFiles(maker.Game, "*", SearchOption.AllDirectories), file =>
             Assert.DoesNotContain("Skirmish", file + File.ReadAllText(file), StringComparison.OrdinalIgnoreCase)
         );
+        Assert.DoesNotMatch(@"\.\./|<!--", await File.ReadAllTextAsync(Path.Combine(maker.Game, "README.md")));
         await maker.RunAsync("build", "MyGame", "-warnaserror");
         using var server = maker.Start("run", "--no-build", "--", "--url", maker.Address);
         await server.WaitForOutputAsync("Open it in two windows");
