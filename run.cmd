@@ -1,1 +1,1 @@
-@setlocal && cd /d "%~dp0" && node build\make.mjs all && node build\make.mjs egregore serve %*
+@setlocal && cd /d "%~dp0" && node build\make.mjs run %*

@@ -1,7 +1,18 @@
 // node build/make.mjs STEP [ARGUMENTS]: what the scripts in the root folder run, on Linux, macOS and Windows.
 import { tryFirstGame } from './first-game.mjs';
 import { newGame, pack, release } from './packages.mjs';
-import { buildArena, buildArenaTab, buildFor, buildSite, buildTab, buildWeb, installNpm, runTools } from './steps.mjs';
+import { serveTourAndArena } from './run.mjs';
+import {
+  buildArena,
+  buildArenaTab,
+  buildFor,
+  buildSite,
+  buildTab,
+  buildTour,
+  buildWeb,
+  installNpm,
+  runTools,
+} from './steps.mjs';
 import { fail } from './system.mjs';
 import { report, runXunit } from './tests.mjs';
 
@@ -12,6 +23,11 @@ const STEPS = {
   tools: buildFor,
   arena: buildArena,
   all: () => [buildWeb, buildTab, buildArena, buildArenaTab].forEach((step) => step()),
+  run: (...args) => {
+    STEPS.all();
+    buildTour();
+    return serveTourAndArena(...args);
+  },
   pack,
   release,
   site: buildSite,

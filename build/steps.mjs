@@ -6,8 +6,10 @@ import { dotnet, inClone, isStale, npm, read, remove, say, touch } from './syste
 export const RELEASE = ['-c', 'Release', '-nologo', '-v', 'quiet'];
 
 const ARENA = 'samples/VoxelArena';
-const ARENA_DLL = inClone(ARENA, 'bin/Release/net10.0/VoxelArena.dll');
-const TOOLS_DLL = inClone('tools/Egregore.Tools/bin/Release/net10.0/Egregore.Tools.dll');
+export const ARENA_DLL = inClone(ARENA, 'bin/Release/net10.0/VoxelArena.dll');
+const TOOLS = 'tools/Egregore.Tools/bin/Release/net10.0/Egregore.Tools.dll';
+export const TOOLS_DLL = inClone(TOOLS);
+export const TOUR_DLL = inClone('samples/Tour/host/bin/Release/net10.0/Tour.Host.dll');
 const CLIENT = 'web/dist/egregore.js';
 const TAB_SOURCES = ['Client', 'Netcode', 'Packages/Egregore/tab', 'Protocol', 'Sdk', 'Simulation'].map(
   (folder) => `src/${folder}`,
@@ -56,6 +58,14 @@ function buildTools() {
   dotnet(['build', 'tools/Egregore.Tools', ...RELEASE]);
   dotnet(['build', ARENA, ...RELEASE]);
   touch(TOOLS_DLL);
+}
+
+/** The tour's host. Build the tools first: they are rebuilt after any change to the engine or to a sample. */
+export function buildTour() {
+  if (!isStale(TOUR_DLL, [TOOLS])) return;
+  say('building the tour');
+  dotnet(['build', 'samples/Tour/host', ...RELEASE]);
+  touch(TOUR_DLL);
 }
 
 /** The documentation site, in artifacts/docs. It is always built anew, and a dead link fails it. */
