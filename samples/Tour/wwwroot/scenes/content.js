@@ -118,7 +118,7 @@ async function rate(draft, item, stars) {
   setText('#learned', total < RATINGS_MIN ? `Rate ${RATINGS_MIN - total} more, and the mix changes` : 'Learning…');
   if (total < RATINGS_MIN) return;
   await countThemes();
-  setText('#learned', `The mix of ${BATCH * BATCHES_COUNTED} new drafts, after your ${total} ratings`);
+  setText('#learned', `The mix of new drafts after your ${total} ratings. Choose “Follow my taste” to see some.`);
 }
 
 /** Shows what the generator makes when it may choose the theme. */

@@ -5,8 +5,8 @@ import { COLOURS, Picture } from '../picture.js';
 import { $, bar, onPress, setBar, setText, sleep, until } from '../ui.js';
 
 export const title = 'Players’ machines compute the physics';
-export const intro = `Each frame of each pile is a task, drawn in the colour of the machine that computed it. Unplug the
-  machines one by one, or make one lie: the blocks keep falling.`;
+export const intro = `Each frame of each pile is a task, drawn in the colour of the machine that computed it. Set off
+  the blasts, then unplug the machines one by one, or make one lie: the blocks keep falling.`;
 export const guide = 'concepts/work.md';
 
 /** The first four are those of PhysicsScene.cs. The server knows a helping tab as `player`. */
@@ -19,7 +19,7 @@ const MACHINES = [
 ];
 const TAB = MACHINES.length - 1;
 const LEVELS = [
-  '1. The first player asked',
+  '1. A player’s machine',
   '2. Another player, if that one fails',
   '3. The cloud, if no player can',
   '4. The server, if nobody can',
@@ -110,7 +110,7 @@ function showWork({ stats, helpers }) {
     showMachine(i, helper);
     if (!helper) return;
     machineOf.set(helper.peer, machine);
-    setText(`#machine-${i} .earned`, `· ${helper.accepted} tasks · ${helper.credits.toFixed(2)} credits`);
+    setText(`#machine-${i} .earned`, `· ${helper.accepted} tasks and checks · ${helper.credits.toFixed(2)} credits`);
   });
 }
 
@@ -125,7 +125,8 @@ function showMachine(i, helper) {
 }
 
 function describeTab() {
-  return blasts && help.status === 'ready' && help.tasks === 0 ? 'Warming up…' : describeHelp(help);
+  const isWarmingUp = blasts && help.tasks === 0 && ['ready', 'computing'].includes(help.status);
+  return isWarmingUp ? 'Warming up: compiling the physics engine…' : describeHelp(help);
 }
 
 function describe({ kind, isReady, problem }, helper) {
