@@ -26,7 +26,7 @@ public sealed class AccusationTests
     }
 
     [Fact]
-    public void A_warning_needs_more_than_half_of_the_weight_within_ten_seconds()
+    public void Outvoting_needs_more_than_half_of_the_weight_within_ten_seconds()
     {
         for (var i = 0; i < 15; i++)
             Assert.False(Vote(AllPlayers[i])!.HasMajority);

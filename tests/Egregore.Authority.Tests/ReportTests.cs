@@ -45,7 +45,7 @@ public sealed class ReportTests
     }
 
     [Fact]
-    public void Reports_warn_nobody_until_most_of_the_weight_agrees()
+    public void Reports_warn_nobody_until_a_third_of_the_weight_agrees()
     {
         var world = LineWorld.Start(LineWorld.Linked);
         var dora = RawClient.Join(world);
@@ -53,10 +53,10 @@ public sealed class ReportTests
         world.Praise(hours: 12, others.Select(one => one.Id));
         world.Advance(seconds: 7);
 
-        foreach (var reporter in others[..4])
-            Report(reporter, dora);
+        Report(others[0], dora);
+        Report(others[1], dora);
         Assert.Empty(Warned());
-        Report(others[4], dora);
+        Report(others[2], dora);
         Assert.Equal(others, Warned());
         Assert.Null(world.Reputation().PenaltyOf(dora.Id, world.NowMs));
 

@@ -68,11 +68,16 @@ internal sealed class Moderation(
         // A person's report is no detection, and its author stays anonymous.
         if (vote.Offence != (byte)Offence.Reported)
             suspects.Advance(accused, SuspectStage.Detected, $"{voter.Name} observed {offence}", nowMs, voter);
-        if (!round.HasMajority)
+        if (round.HasMajority)
+        {
+            suspects.Advance(accused, SuspectStage.Outvoted, $"its neighbours agree on {offence}", nowMs);
+            reputation.Corrected(accused.Peer, nowMs);
+        }
+
+        // A third is enough for a warning, since only neighbours that have seen a fault themselves heed it.
+        if (round.YesWeight == 0 || 3 * round.YesWeight < round.Weight)
             return;
-        suspects.Advance(accused, SuspectStage.Outvoted, $"its neighbours agree on {offence}", nowMs);
         accused.SuspectedUntilMs = nowMs + SuspectedMs;
-        reputation.Corrected(accused.Peer, nowMs);
         Enforce(accused, nowMs);
     }
 
