@@ -85,17 +85,18 @@ public sealed class HelpingTests(BrowserFixture browser) : IClassFixture<Browser
         await console.Page.ClickAsync("#demo-start");
         await console.UntilAsync($"{server.WorkScript}.then(work => work.stats.parked === 4)");
         await console.Page.ClickAsync("#demo-blast");
-        await console.UntilAsync($"{rows}.every(row => row.tasks > 0)");
+        // On a busy machine, a blast can end before a state is reached.
+        const string keepBlasting = "document.querySelector('#demo-blast').click()";
+        await console.UntilAsync($"{keepBlasting}, {rows}.every(row => row.tasks > 0)");
         await console.UntilAsync(
-            "new Set([...document.querySelectorAll('#demo-rubble figure')]"
+            $"{keepBlasting}, new Set([...document.querySelectorAll('#demo-rubble figure')]"
                 + ".map(pile => getComputedStyle(pile).color)).size > 2"
         );
 
         await console.Page.GetByLabel("Other load of the High-end PC").FillAsync("90");
         await console.UntilAsync($"{rows}[0].load === '0.90'");
         var before = await console.EvaluateAsync<JsonElement>($"{rows}.map(row => +row.tasks)");
-        // On a busy machine, the first blast is over by now.
-        await console.UntilAsync($"document.querySelector('#demo-blast').click(), {rows}[1].tasks > {before[1]}");
+        await console.UntilAsync($"{keepBlasting}, {rows}[1].tasks > {before[1]}");
         await console.ScreenshotAsync("load-balancing", "#demo");
         Assert.Equal(before[0].GetInt32(), await console.EvaluateAsync<int>($"+{rows}[0].tasks"));
 
