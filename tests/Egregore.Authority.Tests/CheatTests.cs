@@ -27,7 +27,7 @@ public sealed class CheatTests
     [Fact]
     public void A_speed_hacker_is_detected_isolated_and_removed_while_honest_players_continue()
     {
-        RunUntil(() => _ada.ClientCore.FindNeighbour(_mallory.Id)!.Exchange == ExchangeState.Closed);
+        RunUntil(() => _ada.ClientCore.FindNeighbour(_mallory.Id)!.Exchange == ExchangeState.Distrusted);
         Assert.Equal(NeighbourPath.Server, _ada.ClientCore.FindNeighbour(_mallory.Id)!.Path);
         RunUntil(() => _mallory.Refusal is not null && IsGone());
 

@@ -11,7 +11,7 @@ public sealed class CostPinTests
     private const int Seconds = 10;
 
     [Fact]
-    public void Of_CoinRush() => AssertCosts<CoinRush, TopDownInput>(Walk, new(1_574, 852, 2_763, 7_731, 37_000));
+    public void Of_CoinRush() => AssertCosts<CoinRush, TopDownInput>(Walk, new(1_574, 1_040, 1_779, 2_339, 20_000));
 
     [Fact]
     public void Of_Football() =>
@@ -27,7 +27,7 @@ public sealed class CostPinTests
     public void Of_Orchard() =>
         AssertCosts<Orchard, ClickToMoveInput>(
             (x, y) => ClickToMoveInput.To(Position.At(30 + (10 * x), 30 + (10 * y))),
-            new(2_132, 1_120, 3_038, 8_251, 523_000)
+            new(2_132, 1_408, 1_918, 2_458, 523_000)
         );
 
     private static TopDownInput Walk(int x, int y) => new((sbyte)(127 * x), (sbyte)(127 * y));

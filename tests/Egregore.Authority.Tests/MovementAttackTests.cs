@@ -66,7 +66,6 @@ public sealed class MovementAttackTests
                 random.Next(1, 256),
                 (uint)random.Next()
             );
-            eve.Send(Kind.LinkedPlayers, new LinkedPlayers { Handles = [(ushort)Number(), (ushort)Number()] });
             eve.SendCall(round, "mark-near", new SetMark().ToArray(), Tick());
             Assert.InRange(Math.Abs(eve.Position.RawX), 0, (eve.Tick - eve.Welcome.StateTick) * Step);
         }
@@ -98,7 +97,7 @@ public sealed class MovementAttackTests
         var old = new RawClient(world);
         old.Send(Kind.Hello, new Hello { Ticket = old.Ticket(), Protocol = 2 });
         var refusal = old.ReceiveUntilClosed();
-        Assert.Equal((RefusalCode.VersionMismatch, "this is line/1 with protocol 7"), (refusal.Code, refusal.Text));
+        Assert.Equal((RefusalCode.VersionMismatch, "this is line/1 with protocol 8"), (refusal.Code, refusal.Text));
         Assert.Equal(0, world.Sessions().Count);
     }
 
@@ -134,7 +133,7 @@ public sealed class MovementAttackTests
     }
 
     [Fact]
-    public void A_missing_input_repeats_the_last_one_for_a_quarter_of_a_second()
+    public void A_missing_input_repeats_the_last_one_for_a_second()
     {
         var world = LineWorld.Start();
         var eve = RawClient.Join(world);
@@ -142,7 +141,7 @@ public sealed class MovementAttackTests
         eve.SendInputs(eve.Tick + 1, Right);
         world.Advance(seconds: 3);
 
-        Assert.Equal(6 * Step, eve.Position.RawX);
+        Assert.Equal(21 * Step, eve.Position.RawX);
         Assert.Contains(eve.Drain(), message => message.Kind == Kind.Motion);
     }
 
@@ -251,7 +250,7 @@ public sealed class MovementAttackTests
         eve.SendInputs(eve.Tick, Right, ticks: 130);
         world.Advance(seconds: 3);
 
-        Assert.InRange(eve.Position.RawX, 0, 6 * Step);
+        Assert.InRange(eve.Position.RawX, 0, 21 * Step);
     }
 
     [Fact]
@@ -455,7 +454,6 @@ public sealed class MovementAttackTests
 
         session.IsMoving = true;
         world.World(null).Motion!.Hide(session);
-        eve.Send(Kind.LinkedPlayers, new LinkedPlayers { Handles = [1] });
         eve.Walk(Right);
 
         Assert.Equal(0, eve.Position.RawX);
@@ -481,8 +479,8 @@ public sealed class MovementAttackTests
 
         world.Advance(seconds: 0.45);
         Assert.Equal((0, 0), (eve.Position.RawX, world.Rows<Mark>().Count));
-        world.Advance(seconds: 1);
-        Assert.Equal((6 * Step, 1), (eve.Position.RawX, world.Rows<Mark>().Count));
+        world.Advance(seconds: 2);
+        Assert.Equal((21 * Step, 1), (eve.Position.RawX, world.Rows<Mark>().Count));
     }
 
     [Fact]

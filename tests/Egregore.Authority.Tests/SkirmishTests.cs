@@ -534,6 +534,8 @@ public abstract class SkirmishTests(bool isReplicated)
             Assert.True(_ada.Rows<Crate>()[0].Body.At.X > crate.X);
             Assert.Equal(crate, _world.Rows<Crate>()[0].Body.At);
 
+            // This closes the newest tick, so that the throw is in the next one.
+            _ada.Stop();
             Press(_ada, GrenadeButton, Left, seconds: 0);
             RunTick();
             var thrown = Assert.Single(_ada.Rows<Grenade>()).Body.At.X;

@@ -643,10 +643,10 @@ export interface NetworkLink extends Quality {
   readonly name: string;
   /**
    * `direct`: the player is drawn from the inputs on this link. In all other states, its moves come from the server:
-   * the link is `slower` than that route, `paused` or `closed` after late or forged inputs, `idle` without inputs, or
+   * the link is `slower` than that route, `distrusted` after inputs that did not run, `idle` without inputs, or
    * `relayed` by the server.
    */
-  readonly state: 'direct' | 'slower' | 'paused' | 'closed' | 'idle' | 'relayed';
+  readonly state: 'direct' | 'slower' | 'distrusted' | 'idle' | 'relayed';
   readonly bytesInPerSecond: number;
   readonly bytesOutPerSecond: number;
 }

@@ -243,11 +243,19 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     /// </summary>
     /// <exception cref="ArgumentException">The size differs from that of the game's input.</exception>
     public void Move<TInput>(TInput input)
-        where TInput : unmanaged => _loop.Move(input);
+        where TInput : unmanaged
+    {
+        _loop.Move(input, (long)NowMs);
+        _host.Flush();
+    }
 
     /// <summary>Sets the player's input from its serialized bytes, until the next call.</summary>
     /// <exception cref="ArgumentException">The size differs from that of the game's input.</exception>
-    public void Move(ReadOnlySpan<byte> input) => _loop.Move(input, "this one");
+    public void Move(ReadOnlySpan<byte> input)
+    {
+        _loop.Move(input, "this one", (long)NowMs);
+        _host.Flush();
+    }
 
     /// <summary>The cached rows of a table, including the changes of this client's predicted reducer calls.</summary>
     public Table<TRow, TKey> Table<TRow, TKey>()

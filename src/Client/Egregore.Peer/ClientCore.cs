@@ -5,7 +5,6 @@ using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
 using Egregore.World.Interest;
-using Egregore.World.Rollback;
 
 namespace Egregore.Peer;
 
@@ -226,7 +225,7 @@ public sealed class ClientCore
         Datagrams.Update();
         Interest.Update();
         Modules.Tick();
-        Exchanges?.Update(isLoading: Rollback?.Replica is { State: ReplicaState.Loading, Tick: > 0 });
+        Exchanges?.Update();
         if (nowMs / 1_000 == _second)
             return;
         _second = nowMs / 1_000;
@@ -311,8 +310,7 @@ public sealed class ClientCore
     /// <exception cref="ArgumentException">The game has no such reducer with such arguments.</exception>
     public uint Call(ReducerCall call, long nowMs)
     {
-        // A call runs at the start of the next tick, and so sees the state that the player has now.
-        var request = Cache.Act(call, nowMs + ServerOffsetMs, (uint)(Player.Tick + 1), _view.DrawnPlayers(call, nowMs));
+        var request = Cache.Act(call, nowMs + ServerOffsetMs, (uint)Player.TakeCallTick(), _view.DrawnPlayers(call, nowMs));
         Pacer.SendPaced();
         return request?.Request ?? 0;
     }
@@ -538,9 +536,8 @@ public sealed class ClientCore
     /// <summary>Periodic reports go with the ping, so the server handles them together.</summary>
     private void SendReports()
     {
-        Network?.ReportLinksIfDue(peer => Exchanges?.Find(peer) is { Points: > 0 });
+        Network?.ReportLinksIfDue(peer => Exchanges?.Find(peer) is { IsDistrusted: true });
         Modules.RenewTrust();
-        if (Pacer.ResendDropped())
-            Exchanges?.RepeatLinkedPlayers();
+        Pacer.ResendDropped();
     }
 }

@@ -38,15 +38,15 @@ public sealed class PlayerLoop
     /// <summary>Why the server has refused or removed the player for good; null if it has not.</summary>
     public string? Refusal => _core.ConnectionState == ConnectionState.Refused ? _core.ServerRefusal?.Text ?? "" : null;
 
-    /// <summary>Holds an input until the next call. A press lasts for at least one tick.</summary>
+    /// <summary>Holds an input until the next call. A press lasts for at least one tick. Flush after it.</summary>
     /// <exception cref="ArgumentException">The size differs from that of the game's input.</exception>
-    public void Move<TInput>(TInput input)
+    public void Move<TInput>(TInput input, long nowMs)
         where TInput : unmanaged =>
-        Move(MemoryMarshal.AsBytes(new ReadOnlySpan<TInput>(in input)), typeof(TInput).Name);
+        Move(MemoryMarshal.AsBytes(new ReadOnlySpan<TInput>(in input)), typeof(TInput).Name, nowMs);
 
     /// <summary>The same for an input's bytes. The name is for the error message.</summary>
     /// <exception cref="ArgumentException">The size differs from that of the game's input.</exception>
-    public void Move(ReadOnlySpan<byte> input, string name)
+    public void Move(ReadOnlySpan<byte> input, string name, long nowMs)
     {
         if (input.Length != _input.Length)
         {
@@ -57,7 +57,7 @@ public sealed class PlayerLoop
         }
 
         input.CopyTo(_input);
-        _core.Player.Sample(input);
+        _core.Player.Sample(nowMs, input);
     }
 
     /// <summary>Runs one frame. The host delivers received messages before it, and flushes after it.</summary>

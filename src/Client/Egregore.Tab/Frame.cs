@@ -65,6 +65,9 @@ internal static partial class Frame
     internal static byte[] Step(double nowMs, int queues, byte[] input) => Tab.Step(nowMs, queues, input);
 
     [JSExport]
+    internal static void Sample(double nowMs, byte[] input) => Tab.Sample(nowMs, input);
+
+    [JSExport]
     internal static void Receive(double nowMs, int queues) => Tab.Receive(nowMs, queues);
 
     /// <summary>Calls a reducer. Returns the request's number, or 0 if too many calls wait.</summary>

@@ -122,6 +122,14 @@ internal sealed class GameTab
         return _records.Take();
     }
 
+    /// <summary>Handles a change of input between two frames.</summary>
+    public void Sample(double nowMs, ReadOnlySpan<byte> input)
+    {
+        NowMs = (long)nowMs;
+        Core.Player.Sample(NowMs, input);
+        Host.Flush();
+    }
+
     /// <summary>Handles messages between two frames. The next frame returns their records.</summary>
     public void Receive(double nowMs, int queues)
     {

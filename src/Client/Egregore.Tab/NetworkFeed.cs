@@ -67,10 +67,9 @@ internal sealed class NetworkFeed(ClientCore core, string[] tables)
             var state = core.FindNeighbour(link.Peer) switch
             {
                 _ when link.Kind == LinkKind.Relay => "relayed",
+                { Exchange: ExchangeState.Behind } => "slower",
+                { Exchange: ExchangeState.Distrusted } => "distrusted",
                 { Path: NeighbourPath.Direct } => "direct",
-                { Exchange: ExchangeState.Streaming } => "slower",
-                { Exchange: ExchangeState.Paused } => "paused",
-                { Exchange: ExchangeState.Closed } => "closed",
                 _ => "idle",
             };
             json += $"{(json.Length > 0 ? "," : "")}{{\"id\":\"{link.Peer}\",\"state\":\"{state}\"}}";

@@ -31,7 +31,7 @@ internal sealed class StateTrace
         for (var i = 0; i < neighbours.Count; i++)
         {
             var neighbour = neighbours[i];
-            var tick = (uint)neighbour.Track.NewestTick;
+            var tick = (uint)(neighbour.Track.DirectTick ?? neighbour.Track.NewestTick);
             if (neighbour.Track.IsEmpty || (_newest.TryGetValue(neighbour.Peer, out var known) && known == tick))
                 continue;
             _newest[neighbour.Peer] = tick;

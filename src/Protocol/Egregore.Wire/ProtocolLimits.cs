@@ -49,8 +49,11 @@ public static class ProtocolLimits
     /// <summary>Longest reason of a report, in bytes of UTF-8.</summary>
     public const int ReasonBytesMax = 200;
 
-    /// <summary>The maximum number of players in one <see cref="LinkedPlayers"/> message.</summary>
-    public const int LinkedPlayersMax = 32;
+    /// <summary>A client that holds a key or moves tells the server this often that its input is unchanged.</summary>
+    public const int InputHeartbeatMs = 200;
+
+    /// <summary>The server releases an input after this much silence: more than three lost heartbeats.</summary>
+    public const int InputHoldMs = 1_000;
 
     /// <summary>The maximum number of motion ticks in one input message.</summary>
     public const int InputTicksMax = 255;
@@ -64,9 +67,6 @@ public static class ProtocolLimits
     /// <summary>No honest client sends an input this many milliseconds before the server runs its tick.</summary>
     public const int LeadMsMax = 1_000;
 
-    /// <summary>The longest interval between two snapshots of a linked player who moves, in milliseconds.</summary>
-    public const int AuditMsMax = 800;
-
     /// <summary>
     /// The maximum number of players for which a reducer call reports the time at which they were drawn.
     /// </summary>
@@ -75,7 +75,7 @@ public static class ProtocolLimits
     /// <summary>
     /// The version in <see cref="Hello.Protocol"/>.
     /// </summary>
-    public const ushort Version = 7;
+    public const ushort Version = 8;
 
     /// <summary>How many matches a client tries, if running ones reject its player.</summary>
     public const int MatchAttemptsMax = 8;

@@ -140,7 +140,11 @@ public sealed partial class TestPlayer
     /// </summary>
     /// <exception cref="ArgumentException">The game's motion takes a different input type.</exception>
     public void Move<TInput>(TInput input)
-        where TInput : unmanaged => _loop.Move(input);
+        where TInput : unmanaged
+    {
+        _loop.Move(input, Client.NowMs);
+        Client.Flush();
+    }
 
     /// <summary>
     /// The player's own motion state, such as a <see cref="TopDownState"/>, as its client predicts it.
@@ -155,7 +159,11 @@ public sealed partial class TestPlayer
             );
 
     /// <summary>Releases all input.</summary>
-    public void Stop() => _loop.Move(new byte[_motion.InputSizeBytes], "none");
+    public void Stop()
+    {
+        _loop.Move(new byte[_motion.InputSizeBytes], "none", Client.NowMs);
+        Client.Flush();
+    }
 
     /// <summary>
     /// The rows of a table that the player has, with its own predictions, in the order of their keys.

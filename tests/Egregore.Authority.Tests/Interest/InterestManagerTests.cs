@@ -253,20 +253,6 @@ public sealed class InterestManagerTests
     }
 
     [Fact]
-    public void A_linked_body_is_sent_in_audits_only()
-    {
-        var crowd = new Crowd(new InterestOptions(), 2, radiusBlocks: 5);
-        crowd.Run(ticks: 2);
-        crowd.Broadcaster.SetLinked(crowd.Handles[0], crowd.Handles.AsSpan(1));
-
-        var bytes = crowd.Run(ticks: 10);
-
-        Assert.Equal(0, bytes[crowd.Handles[0]]);
-        Assert.NotEqual(0, bytes[crowd.Handles[1]]);
-        Assert.NotEqual(0, crowd.Broadcaster.Compose(crowd.Handles[0], 0, new byte[64], isAudit: true));
-    }
-
-    [Fact]
     public void The_steady_state_does_not_allocate()
     {
         var crowd = new Crowd(new InterestOptions(), 60, radiusBlocks: 30);

@@ -37,7 +37,7 @@ public sealed class DatagramTests
 
     [Theory]
     [InlineData(true, 0, 3)]
-    [InlineData(false, 15, 1_000)]
+    [InlineData(false, 10, 1_000)]
     public void Packet_loss_makes_few_input_changes_late(bool hasDatagrams, int correctionsMin, int correctionsMax)
     {
         var ada = _world.Join("Ada", network: Clean with { Datagrams = hasDatagrams });
@@ -52,7 +52,7 @@ public sealed class DatagramTests
     }
 
     [Fact]
-    public void An_input_is_repeated_every_16_ms_until_it_is_acknowledged()
+    public void A_change_is_repeated_until_it_is_acknowledged()
     {
         var ada = _world.Join("Ada");
         ada.FrameMs = 1_000.0 / 120;
@@ -65,7 +65,7 @@ public sealed class DatagramTests
         };
 
         Walk(ada, seconds: 2);
-        Assert.InRange(sent, 110, 125);
+        Assert.InRange(sent, 24, 40);
 
         ada.Stop();
         _world.Advance(seconds: 1);

@@ -35,13 +35,8 @@ public sealed class ExchangeTests
     private Peer.Neighbour Seen => _ada.ClientCore.FindNeighbour(_mallory.Id)!;
 
     [Fact]
-    public void A_direct_link_shows_a_move_before_the_server_could_and_spares_most_snapshots()
+    public void A_direct_link_shows_a_move_before_the_server_could()
     {
-        var snapshots = 0;
-        _ada.Client.Arriving = (_, message) => snapshots += Received.Of(message).HasRecords ? 1 : 0;
-        Play(seconds: 20);
-        Assert.InRange(snapshots, 20, 60);
-
         var (before, startMs) = (_ada.PositionOf(_mallory)!.Value.Y, _world.NowMs);
         _mallory.Move(new TopDownInput(0, 127));
         while (_ada.PositionOf(_mallory)!.Value.Y == before)
@@ -49,7 +44,7 @@ public sealed class ExchangeTests
 
         // At most a tick passes until the input is sampled.
         Assert.InRange(_world.NowMs - startMs, DirectMs, DirectMs + 51);
-        Assert.Equal(0, Seen.Faults);
+        Assert.Equal(0, Seen.Contradictions);
     }
 
     [Theory]
@@ -71,70 +66,55 @@ public sealed class ExchangeTests
             _world.Advance(seconds: 15);
         }
 
-        Assert.Equal((NeighbourPath.Direct, 0), (Seen.Path, Seen.Faults));
+        Assert.Equal((NeighbourPath.Direct, 0), (Seen.Path, Seen.Contradictions));
     }
 
-    [Fact]
-    public void A_player_who_withholds_inputs_gets_none_and_is_drawn_from_server_snapshots()
+    [Theory]
+    [InlineData(220)]
+    [InlineData(60_000)]
+    public void A_player_who_delays_or_withholds_inputs_is_seen_as_soon_as_without_a_link(int delayMs)
     {
-        Intercept(Kind.Inputs, (_, _) => { });
-        Play(seconds: 0.5);
+        var bob = _world.Join("Bob", network: new() { LatencyMs = ServerMs, DirectLinks = false });
+        bob.FrameMs = _ada.FrameMs;
+        Play(seconds: 2);
+        Intercept(Kind.Inputs, (message, send) => _world.Clock.After(delayMs, () => send(Write(message))));
 
-        Assert.Equal((ExchangeState.Paused, NeighbourPath.Server, null), (Seen.Exchange, Seen.Path, Seen.CheatedAtMs));
-        Assert.Equal(0, CountInputsForMallory(seconds: 1));
+        _mallory.Move(new TopDownInput(0, 127));
+        while (bob.PositionOf(_mallory)!.Value.Y == 50)
+            _world.Advance(seconds: 0.001);
+
+        Assert.NotEqual(50, _ada.PositionOf(_mallory)!.Value.Y);
         AssertDrawnTruly();
     }
 
-    [Fact]
-    public void An_input_change_that_a_stream_withholds_is_fetched_from_the_server_before_it_is_a_fault()
+    [Theory]
+    [InlineData(220)]
+    [InlineData(600_000)]
+    public void Lateness_and_silence_close_nothing(int delayMs)
     {
-        Intercept(Kind.Inputs, (_, _) => { });
-        var before = _ada.PositionOf(_mallory)!.Value.Y;
-        var notices = Record(_ada, Kind.LinkedPlayers);
+        Intercept(Kind.Inputs, (message, send) => _world.Clock.After(delayMs, () => send(Write(message))));
+        Play(seconds: 60);
+        Assert.Equal((ExchangeState.Behind, 0), (Seen.Exchange, Seen.Contradictions));
+        Assert.NotEqual(0, CountInputsForMallory(seconds: 1));
 
-        _mallory.Move(new TopDownInput(0, 127));
-        _world.Advance(seconds: 0.3);
-
-        Assert.Equal(0, Seen.Faults);
-        Assert.Empty(Assert.Single(notices).As<LinkedPlayers>().Handles);
-        Assert.NotEqual(before, _ada.PositionOf(_mallory)!.Value.Y);
-    }
-
-    [Fact]
-    public void A_link_that_fails_once_is_used_again_and_one_that_keeps_failing_is_closed_without_a_vote()
-    {
-        Intercept(Kind.Inputs, (_, _) => { });
-        Play(seconds: 0.5);
         _mallory.Client.Filter = null;
-        Play(seconds: 10);
-        Assert.Equal(NeighbourPath.Direct, Seen.Path);
+        Play(seconds: 4);
 
-        Intercept(Kind.Inputs, (_, _) => { });
-        for (var second = 0; second < 90; second++, Play(seconds: 1))
-            Claim([]);
-
-        Assert.Equal((ExchangeState.Closed, 0), (Seen.Exchange, _ada.ClientCore.Stats.Votes));
+        Assert.Equal((ExchangeState.Ahead, 0), (Seen.Exchange, _ada.ClientCore.Stats.Votes));
     }
 
     [Fact]
-    public void A_promise_to_rest_holds_for_a_second_at_most()
+    public void A_stream_that_leaves_out_a_turn_and_then_denies_it_is_ignored()
     {
-        var hasPromised = false;
+        _mallory.Stop();
+        _world.Advance(seconds: 2);
         Intercept(Kind.Inputs, (message, send) =>
-        {
-            if (!hasPromised)
-                send(Envelopes.Write(Kind.Inputs, message.Sequence, [255, 255, 255, 127, .. message.Payload[4..]]));
-            hasPromised = true;
-        });
-        var notices = Record(_ada, Kind.LinkedPlayers);
+            send(Envelopes.Write(Kind.Inputs, message.Sequence + 1, [0, 0, 0, 0, 1, 0, 0, 0, 0]))
+        );
 
-        // The audits agree with the stream.
-        _world.Advance(seconds: 1.3);
-        Assert.Empty(Assert.Single(notices).As<LinkedPlayers>().Handles);
-        _mallory.Move(new TopDownInput(0, 127));
-        _world.Advance(seconds: 0.5);
+        AssertDrawnTruly();
 
-        Assert.Equal(ExchangeState.Paused, Seen.Exchange);
+        Assert.Equal(ExchangeState.Distrusted, Seen.Exchange);
     }
 
     [Fact]
@@ -153,38 +133,12 @@ public sealed class ExchangeTests
 
         Assert.InRange(_world.NowMs - startMs, DirectMs, DirectMs + 51);
         Play(seconds: 3);
-        Assert.Equal((NeighbourPath.Direct, 0), (Seen.Path, Seen.Faults));
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_move_that_a_quiet_player_withholds_is_shown_by_the_server_and_is_a_fault(bool claimsToRest)
-    {
-        _mallory.Stop();
-        _world.Advance(seconds: 20);
-        var before = _ada.PositionOf(_mallory);
-        Intercept(Kind.Inputs, (message, send) =>
-        {
-            // Only its newest tick, so that the audited one lies in the gap.
-            if (claimsToRest && _ada.PositionOf(_mallory) != before)
-                send(Envelopes.Write(Kind.Inputs, message.Sequence, [20, 0, 0, 0, 1, 0, 0, 0, 0]));
-        });
-
-        _mallory.Move(new TopDownInput(0, 127));
-        _world.Advance(seconds: 0.25);
-        Assert.NotEqual(before, _ada.PositionOf(_mallory));
-        _world.Advance(seconds: 0.3);
-
-        Assert.Equal(claimsToRest ? ExchangeState.Closed : ExchangeState.Paused, Seen.Exchange);
+        Assert.Equal((NeighbourPath.Direct, 0), (Seen.Path, Seen.Contradictions));
     }
 
     [Fact]
-    public void A_quiet_player_answers_a_newcomer_and_a_viewer_that_has_paused()
+    public void A_newcomer_links_with_a_player_who_rests()
     {
-        Intercept(Kind.Inputs, (_, _) => { });
-        Play(seconds: 0.5);
-        _mallory.Client.Filter = null;
         _mallory.Stop();
         _world.Advance(seconds: 20);
         var bob = Join("Bob");
@@ -192,46 +146,22 @@ public sealed class ExchangeTests
 
         Assert.Equal(NeighbourPath.Direct, Seen.Path);
         var seen = bob.ClientCore.FindNeighbour(_mallory.Id)!;
-        Assert.Equal((NeighbourPath.Direct, 0), (seen.Path, seen.Faults));
+        Assert.Equal((NeighbourPath.Direct, 0), (seen.Path, seen.Contradictions));
     }
 
     [Fact]
-    public void A_stream_that_is_always_a_little_late_is_a_fault()
+    public void Peers_get_a_change_twice_and_then_a_heartbeat_each_second()
     {
-        Intercept(Kind.Inputs, (message, send) => _world.Clock.After(220, () => send(Write(message))));
-        Play(seconds: 3);
+        var sent = Record(_mallory, Kind.Inputs, toPeers: true);
 
-        Assert.NotEqual(0, Seen.Faults);
+        _mallory.Move(new TopDownInput(0, 127));
+        _world.Advance(seconds: 3.5);
+
+        Assert.Equal([0, 0, 20, 40, 60], sent.Select(one => (int)(one.Sequence - sent[0].Sequence)));
     }
 
     [Fact]
-    public void A_link_that_is_slower_than_the_server_is_not_used_for_drawing()
-    {
-        _world.Path = (_, _) => new TestNetwork { LatencyMs = 200 };
-        var eve = Join("Eve");
-
-        for (var frame = 0; frame < 100; frame++, _world.Advance(seconds: 0.05))
-            Assert.NotEqual(NeighbourPath.Direct, _ada.ClientCore.FindNeighbour(eve.Id)?.Path);
-        Assert.True(_ada.ClientCore.IsDirect(eve.Id));
-    }
-
-    [Fact]
-    public void A_link_that_was_slow_at_first_is_used_later_even_if_both_players_rest()
-    {
-        _world.Path = (_, _) => new TestNetwork { LatencyMs = 200 };
-        var (eve, bob) = (Join("Eve"), Join("Bob"));
-        _world.Advance(seconds: 10);
-        var seen = bob.ClientCore.FindNeighbour(eve.Id)!;
-        Assert.Equal((ExchangeState.Streaming, NeighbourPath.Server), (seen.Exchange, seen.Path));
-
-        _world.Path = (_, _) => new TestNetwork { LatencyMs = DirectMs };
-        _world.Advance(seconds: 10);
-
-        Assert.Equal(NeighbourPath.Direct, seen.Path);
-    }
-
-    [Fact]
-    public void A_decoy_is_found_by_an_audit_and_its_signature_convicts()
+    public void A_decoy_is_found_by_a_snapshot_and_its_signature_convicts()
     {
         // Her client walks and signs honestly. The server is told that she creeps.
         _mallory.Client.Drops = message => Received.Of(message).Kind == Kind.Motion;
@@ -271,7 +201,7 @@ public sealed class ExchangeTests
 
         Play(seconds: 4);
 
-        Assert.InRange(Assert.Single(forwarded), 100, 400);
+        Assert.InRange(forwarded.Max(), 100, 400);
 
         static byte[] Write(Kind kind, byte[] payload) => Envelopes.Write(kind, 0, payload);
     }
@@ -290,7 +220,7 @@ public sealed class ExchangeTests
         _mallory.Move(Right);
         _world.Advance(seconds: 2.6);
 
-        Assert.NotEqual(0, Seen.Faults);
+        Assert.NotEqual(0, Seen.Contradictions);
         Assert.Equal(_world.OnServer(_mallory), _ada.PositionOf(_mallory));
     }
 
@@ -315,7 +245,7 @@ public sealed class ExchangeTests
             _world.Advance(seconds: 0.3);
         }
 
-        Assert.NotEqual(0, Seen.Faults);
+        Assert.NotEqual(0, Seen.Contradictions);
     }
 
     [Fact]
@@ -331,41 +261,15 @@ public sealed class ExchangeTests
             _world.Advance(seconds: 0.5);
         }
 
+        Play(seconds: 2);
         Assert.InRange(_mallory.Corrections, 3, 10);
-        Assert.Equal(0, Seen.Faults);
-    }
-
-    [Fact]
-    public void Old_ticks_under_a_promise_do_not_make_a_viewer_draw_later_than_from_the_server()
-    {
-        _mallory.Stop();
-        _world.Advance(seconds: 2);
-        Intercept(Kind.Inputs, (_, _) => { });
-        for (var i = 0; i < 100; i++, _world.Advance(seconds: 0.05))
-        {
-            var tick = (uint)(_mallory.ClientCore.Player.Tick - Math.Min(i / 2, 18));
-            _ada.ClientCore.ReceiveLink(
-                _mallory.Id,
-                Envelopes.Write(Kind.Inputs, tick, [20, 0, 0, 0, 1, 0, 0, 0, 0]),
-                _ada.Client.NowMs
-            );
-            _ada.Draws(_mallory);
-        }
-
-        var before = _ada.Draws(_mallory);
-        _mallory.Client.Filter = null;
-        _mallory.Move(Right);
-        for (var frame = 0; frame < 20; frame++, _world.Advance(seconds: 0.01))
-            _ada.Draws(_mallory);
-
-        Assert.Equal(NeighbourPath.Direct, Seen.Path);
-        Assert.NotEqual(before, _ada.Draws(_mallory));
+        Assert.Equal((NeighbourPath.Direct, null), (Seen.Path, Seen.CheatedAtMs));
     }
 
     [Fact]
     public void A_brief_forgery_contradicts_the_signature()
     {
-        // No audit can catch it.
+        // No snapshot can catch it.
         _ada.Client.Drops = message => Received.Of(message).Kind == Kind.Snapshot;
         var forgeries = 1;
         Intercept(Kind.Inputs, (message, send) => send(forgeries-- > 0 ? WithInputs(message, x: 5) : Write(message)));
@@ -384,7 +288,7 @@ public sealed class ExchangeTests
         });
         Play(seconds: 5);
 
-        Assert.Equal(0, Seen.Faults);
+        Assert.Equal(0, Seen.Contradictions);
     }
 
     [Fact]
@@ -399,23 +303,23 @@ public sealed class ExchangeTests
     }
 
     [Fact]
-    public void Votes_close_only_the_exchanges_that_have_had_a_fault()
+    public void Votes_affect_only_the_viewers_that_have_seen_a_contradiction()
     {
         var bob = Join("Bob");
         Play(seconds: 7);
-        _mallory.Client.Filter = (to, message, send) =>
-        {
-            if (to != _ada.Id)
-                send(message);
-        };
-        Play(seconds: 0.5);
-        _mallory.Client.Filter = null;
+        _mallory.Stop();
+        _world.Advance(seconds: 3);
+        var decoy = Envelopes.Write(Kind.Inputs, (uint)_mallory.ClientCore.Player.Tick, [0, 0, 0, 0, 1, 127, 0, 0, 0]);
+        _ada.ClientCore.ReceiveLink(_mallory.Id, decoy, _ada.Client.NowMs);
+        Intercept(Kind.SignedInputs, (_, _) => { });
+        _world.Advance(seconds: 4);
+        Assert.Equal((NeighbourPath.Direct, 1), (Seen.Path, Seen.Contradictions));
 
         bob.ClientCore.Report(_mallory.Id, "lags");
         _ada.ClientCore.Report(_mallory.Id, "lags");
         Play(seconds: 5);
 
-        Assert.Equal(ExchangeState.Closed, Seen.Exchange);
+        Assert.Equal(ExchangeState.Distrusted, Seen.Exchange);
         Assert.Equal(NeighbourPath.Direct, bob.ClientCore.FindNeighbour(_mallory.Id)!.Path);
     }
 
@@ -427,7 +331,7 @@ public sealed class ExchangeTests
 
         Assert.Equal((NeighbourPath.Server, 0), (Seen.Path, CountInputsForMallory(seconds: 2)));
         Claim([]);
-        Assert.Equal((ExchangeState.Offering, 0), (Seen.Exchange, Seen.Faults));
+        Assert.Equal((ExchangeState.None, 0), (Seen.Exchange, Seen.Contradictions));
     }
 
     [Fact]
@@ -442,7 +346,7 @@ public sealed class ExchangeTests
         _mallory.Move(new TopDownInput(0, 127));
         _world.Advance(seconds: 0.1);
 
-        Assert.Equal(0, Seen.Faults);
+        Assert.Equal(0, Seen.Contradictions);
     }
 
     [Fact]
@@ -488,19 +392,7 @@ public sealed class ExchangeTests
         _world.Path = (_, _) => null;
         Play(seconds: 1);
 
-        Assert.Equal((NeighbourPath.Server, 0), (Seen.Path, Seen.Faults));
-    }
-
-    [Fact]
-    public void Close_to_the_server_a_link_may_be_one_frame_slower()
-    {
-        _world.Path = (_, _) => new TestNetwork { LatencyMs = 25 };
-        var eve = _world.Join("Eve", network: new() { LatencyMs = 1 });
-        var bob = _world.Join("Bob", network: new() { LatencyMs = 1 });
-        eve.FrameMs = bob.FrameMs = 10;
-        Play(seconds: 8);
-
-        Assert.Equal(NeighbourPath.Direct, bob.ClientCore.FindNeighbour(eve.Id)!.Path);
+        Assert.Equal((NeighbourPath.Server, 0), (Seen.Path, Seen.Contradictions));
     }
 
     [Fact]
@@ -517,7 +409,7 @@ public sealed class ExchangeTests
         _mallory.Client.Filter = null;
         Play(seconds: 3);
 
-        Assert.Equal((NeighbourPath.Direct, 0), (Seen.Path, Seen.Faults));
+        Assert.Equal((NeighbourPath.Direct, 0), (Seen.Path, Seen.Contradictions));
     }
 
     [Fact]
@@ -526,22 +418,19 @@ public sealed class ExchangeTests
         _mallory.IsOffline = true;
         _world.StopServer(kill: true);
         Play(seconds: 1);
-        var notices = Record(_ada, Kind.LinkedPlayers);
         _world.StartServer();
         _world.AdvanceUntil(() => _ada.IsConnected);
 
         Play(seconds: 4);
         Assert.Equal(NeighbourPath.Direct, Seen.Path);
-        // Her old handle may be another player's now.
-        Assert.Empty(notices);
         Play(seconds: 2);
         Assert.NotEqual(NeighbourPath.Direct, _ada.ClientCore.FindNeighbour(_mallory.Id)?.Path);
     }
 
     [Fact]
-    public void A_new_connection_gets_its_own_signatures_and_the_list_of_linked_players()
+    public void A_new_connection_gets_its_own_signatures()
     {
-        var (signed, notices) = (Record(_mallory, Kind.SignedInputs), Record(_ada, Kind.LinkedPlayers));
+        var signed = Record(_mallory, Kind.SignedInputs);
         _world.AdvanceUntil(() => signed.Count > 0);
         Play(seconds: 0.5);
         _ada.Client.Connection!.Break();
@@ -551,30 +440,10 @@ public sealed class ExchangeTests
         var (old, next) = (signed[1].As<SignedInputs>(), signed[2].As<SignedInputs>());
         Assert.Equal(signed[0].As<SignedInputs>().WelcomeTick, old.WelcomeTick);
         Assert.NotEqual(old.WelcomeTick, next.WelcomeTick);
-        Assert.Single(notices[^1].As<LinkedPlayers>().Handles);
     }
 
     [Fact]
-    public void Players_whose_stalls_have_closed_their_exchange_see_each_other_while_the_server_is_down()
-    {
-        for (var stalls = 0; stalls < 30 && Seen.Exchange != ExchangeState.Closed; stalls++)
-        {
-            _mallory.FrameMs = 500;
-            Play(seconds: 0.5);
-            _mallory.FrameMs = 10;
-            Play(seconds: 2);
-        }
-
-        Assert.Equal(ExchangeState.Closed, Seen.Exchange);
-        _world.StopServer(kill: true);
-        Play(seconds: 3);
-
-        Assert.Equal(NeighbourPath.Direct, Seen.Path);
-        Assert.Equal(NeighbourPath.Direct, _mallory.ClientCore.FindNeighbour(_ada.Id)!.Path);
-    }
-
-    [Fact]
-    public void A_closed_exchange_carries_nothing_even_while_the_server_is_down()
+    public void A_speed_hacker_is_ignored_even_while_the_server_is_down()
     {
         Claim([], aheadTicks: 100);
         var offers = Record(_ada, Kind.Motion);
@@ -611,23 +480,7 @@ public sealed class ExchangeTests
         var inputs = Envelopes.Write(Kind.Inputs, (uint)eve.ClientCore.Player.Tick, [0, 0, 0, 0, 1, 1]);
         ada.ClientCore.ReceiveLink(eve.Id, inputs, ada.Client.NowMs);
 
-        Assert.Equal(ExchangeState.Offering, ada.ClientCore.FindNeighbour(eve.Id)!.Exchange);
-    }
-
-    [Fact]
-    public void An_input_change_that_waits_for_a_stalled_viewer_is_not_late()
-    {
-        _ada.FrameMs = 600;
-        _world.Advance(seconds: 0.02);
-        var untilMs = _world.NowMs + 550;
-        Intercept(Kind.Inputs, (message, send) =>
-            _world.Clock.After(Math.Max(0, untilMs - _world.NowMs), () => send(Write(message)))
-        );
-        _mallory.Move(new TopDownInput(0, 127));
-        _ada.FrameMs = 10;
-        _world.Advance(seconds: 1);
-
-        Assert.Equal(0, Seen.Faults);
+        Assert.Equal(ExchangeState.None, ada.ClientCore.FindNeighbour(eve.Id)!.Exchange);
     }
 
     [Fact]
@@ -662,29 +515,12 @@ public sealed class ExchangeTests
     }
 
     [Fact]
-    public void A_linked_player_who_mispredicts_is_sent_with_each_correction()
-    {
-        _mallory.Client.Filter = (to, message, send) =>
-            send(
-                Received.Of(message) is { Kind: Kind.Inputs } sent && to.IsNone
-                    ? Envelopes.Write(Kind.Inputs, sent.Sequence, [2, .. sent.Payload[1..]])
-                    : message
-            );
-        var snapshots = 0;
-        _ada.Client.Arriving = (_, message) => snapshots += Received.Of(message).HasRecords ? 1 : 0;
-
-        Play(seconds: 5);
-
-        Assert.InRange(snapshots, 40, 100);
-    }
-
-    [Fact]
     public void A_burst_of_loss_leaves_no_gap_in_a_stream()
     {
         _mallory.Stop();
         _world.Advance(seconds: 2);
         _ada.Client.Drops = message => Received.Of(message).Kind == Kind.Snapshot;
-        var lost = 3;
+        var lost = 2;
         Intercept(Kind.Inputs, (message, send) =>
         {
             if (lost-- <= 0)
@@ -692,7 +528,7 @@ public sealed class ExchangeTests
         });
 
         _mallory.Move(Right);
-        _world.Advance(seconds: 0.4);
+        _world.Advance(seconds: 0.2);
         _mallory.Stop();
         _world.Advance(seconds: 0.2);
 
@@ -716,7 +552,7 @@ public sealed class ExchangeTests
         return player;
     }
 
-    /// <summary>Mallory offers Ada the exchange, with a state or without.</summary>
+    /// <summary>Mallory tells Ada where she is, as during an outage.</summary>
     private void Claim(byte[] state, uint aheadTicks = 0)
     {
         var claim = Envelopes.Write(Kind.Motion, (uint)_mallory.ClientCore.Player.Tick + aheadTicks, state);

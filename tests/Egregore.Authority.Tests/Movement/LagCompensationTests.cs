@@ -150,7 +150,7 @@ public sealed class LagCompensationTests
         var (world, eve, _) = StartRaw(new Area("mirror", Position.At(4, 0), Position.At(9, 100)));
         world.Call(Yard.Calls.Send(eve.Id, 1, 50, fails: false));
         Call(eve, 1, Yard.Calls.Shoot(eve.Id), new SeenPlayer(eve.Handle, 250));
-        eve.Send(Kind.Inputs, [0, 0, 0, 0, 15, 127, 0, 0, 0], sequence: (uint)eve.Tick + 15);
+        eve.Send(Kind.Inputs, [0, 0, 0, 0, 15, 127, 0, 0, 0, 1, 0, 0, 0, 0], sequence: (uint)eve.Tick + 16);
         world.Advance(seconds: 2);
 
         var notes = world.Rows<Yard.Note>();

@@ -88,7 +88,7 @@ public sealed class RulesMovePlayersTests
 
         world.Advance(seconds: 2);
         var seen = ada.ClientCore.FindNeighbour(bob.Id)!;
-        Assert.Equal((NeighbourPath.Direct, 0), (seen.Path, seen.Faults));
+        Assert.Equal((NeighbourPath.Direct, 0), (seen.Path, seen.Contradictions));
     }
 
     [Theory, InlineData(false), InlineData(true)]

@@ -192,7 +192,7 @@ public sealed partial class TickTests
     }
 
     [Fact]
-    public void In_a_fight_a_linked_runner_is_audited_every_300_ms()
+    public void In_a_fight_a_linked_runner_is_refreshed_every_400_ms()
     {
         var world = Yard.Start(() =>
             new()
@@ -204,16 +204,16 @@ public sealed partial class TickTests
         var (ada, mallory) = (world.Join("Ada"), world.Join("Mallory"));
         mallory.Move(new TopDownInput(20, 0));
         world.Advance(seconds: 5);
-        List<long> audits = [];
+        List<long> refreshes = [];
         ada.Client.Arriving = (_, message) =>
         {
             if (Received.Of(message).HasRecords)
-                audits.Add(world.NowMs);
+                refreshes.Add(world.NowMs);
         };
 
         world.Advance(seconds: 5);
 
-        Assert.InRange(audits.Zip(audits.Skip(1), (one, next) => next - one).Max(), 100, 350);
+        Assert.InRange(refreshes.Zip(refreshes.Skip(1), (one, next) => next - one).Max(), 400, 450);
     }
 
     internal readonly record struct HopState(int X, short Jumps, short WasDown);

@@ -26,7 +26,7 @@ public sealed class BystanderTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Large_messages_for_nobody_do_not_double_the_upload_of_the_others(bool isGossip)
+    public void Large_messages_for_nobody_cost_the_others_at_most_24_kB_a_second(bool isGossip)
     {
         var world = new TestWorld<Football>();
         var honest = Enumerable.Range(0, 7).Select(_ => world.Join("Ada", "pitch")).ToList();
@@ -39,7 +39,7 @@ public sealed class BystanderTests
             isGossip ? mesh.Publish(GossipTopic.Module, message) : mesh.Route(new(9, 9), Kind.ContentShare, message)
         );
 
-        Assert.InRange(attacked, 1, 2 * calm);
+        Assert.InRange(attacked, 1, calm + (honest.Count * 5 * 24_000));
 
         long UploadDuring(Func<bool> attack)
         {

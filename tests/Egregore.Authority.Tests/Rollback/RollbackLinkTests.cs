@@ -3,7 +3,7 @@ using Egregore.Testing;
 
 namespace Egregore.Authority.Tests.Rollback;
 
-/// <summary>What the exchange's stricter rules for rollback rooms cost an honest player.</summary>
+/// <summary>Honest players keep their links in a rollback room.</summary>
 public sealed class RollbackLinkTests
 {
     [Theory]
@@ -23,7 +23,7 @@ public sealed class RollbackLinkTests
         RollbackTests.Play(world, seconds: 4, calls: false);
 
         Assert.All(players.SelectMany(player => player.ClientCore.Neighbours), other =>
-            Assert.Equal((0, NeighbourPath.Direct), (other.Faults, other.Path))
+            Assert.Equal((null, NeighbourPath.Direct), (other.CheatedAtMs, other.Path))
         );
     }
 
@@ -38,7 +38,7 @@ public sealed class RollbackLinkTests
         RollbackTests.Play(world, seconds: 16, calls: false);
 
         var seen = ada.ClientCore.FindNeighbour(bob.Id)!;
-        Assert.Equal((0, NeighbourPath.Direct), (seen.Faults, seen.Path));
+        Assert.Equal((0, NeighbourPath.Direct), (seen.Contradictions, seen.Path));
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class RollbackLinkTests
         }
 
         world.AdvanceUntil(IsLinked, secondsMax: 60);
-        Assert.Equal(4, bob.ClientCore.FindNeighbour(ada.Id)!.Faults);
+        Assert.Equal(0, bob.ClientCore.FindNeighbour(ada.Id)!.Contradictions);
 
         bool IsLinked() =>
             bob.ClientCore.FindNeighbour(ada.Id)?.Path == NeighbourPath.Direct

@@ -264,7 +264,7 @@ public sealed class RollbackTests
 
         Assert.Equal(bob.Events<Rink.Turn>(), bob.CancelledEvents<Rink.Turn>());
         Assert.Empty(bob.Events<Rink.Bell>());
-        Assert.InRange(bob.ClientCore.FindNeighbour(ada.Id)!.Faults, 1, int.MaxValue);
+        Assert.InRange(bob.ClientCore.FindNeighbour(ada.Id)!.Contradictions, 1, int.MaxValue);
     }
 
     [Fact]
@@ -407,25 +407,23 @@ public sealed class RollbackTests
     }
 
     [Fact]
-    public void The_server_corrects_a_forged_stream_at_once_and_the_link_closes()
+    public void The_server_corrects_a_forged_stream_at_once_and_the_viewer_ignores_it()
     {
         var (world, mallory, bob) = StartPair();
         // Mallory tells Bob that she is running, and tells the server that she is standing still.
-        mallory.Client.Filter = (to, message, send) =>
-        {
-            EnvelopeCodec.TryRead(message, out var view);
-            if (view.Header.Kind == Kind.Inputs && !to.IsNone)
-                message = Envelopes.Write(Kind.Inputs, view.Header.Sequence, [0, 0, 0, 0, 1, 127, 0, 0, 0]);
-            send(message);
-        };
         var errors = new List<float>();
         for (var frame = 0; frame < 120; frame++, world.Advance(seconds: 1.0 / 60))
+        {
+            var tick = (uint)mallory.ClientCore.Player.Tick;
+            var forged = Envelopes.Write(Kind.Inputs, tick, [0, 0, 0, 0, 1, 127, 0, 0, 0]);
+            mallory.Client.SendLink(bob.Id, Peer.LinkChannel.Motion, forged);
             errors.Add(bob.Rows<Rink.Puck>()[0].X);
+        }
 
         // The puck moves 0.1 in each forged tick. Waiting for a regular confirmation would let it reach 1.5.
         Assert.InRange(errors.Max(), 0.1, 0.9);
         Assert.Equal(0, errors[^1]);
-        Assert.NotEqual(Peer.ExchangeState.Streaming, bob.ClientCore.FindNeighbour(mallory.Id)!.Exchange);
+        Assert.Equal(Peer.ExchangeState.Distrusted, bob.ClientCore.FindNeighbour(mallory.Id)!.Exchange);
     }
 
     [Fact]
@@ -438,8 +436,8 @@ public sealed class RollbackTests
             if (view.Header.Kind == Kind.RollbackInputs)
             {
                 var forged = view.Payload.ToArray();
-                (forged[4], forged[9]) = ((byte)world.Random.Next(256), (byte)ReplicaState.Desynchronized);
-                for (var i = 10; i < InputDigest.SizeOf(forged); i++)
+                forged[5] = (byte)ReplicaState.Desynchronized;
+                for (var i = 6; i < InputDigest.SizeOf(forged); i++)
                     forged[i] = (byte)world.Random.Next(256);
                 message = Envelopes.Write(Kind.RollbackInputs, view.Header.Sequence, forged);
             }

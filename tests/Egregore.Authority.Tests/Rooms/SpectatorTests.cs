@@ -96,7 +96,6 @@ public sealed class SpectatorTests : ParlourTest
     [Theory]
     [InlineData(Kind.Inputs)]
     [InlineData(Kind.Vote)]
-    [InlineData(Kind.LinkedPlayers)]
     [InlineData(Kind.Introductions)]
     [InlineData(Kind.Module)]
     [InlineData(Kind.Signal)]

@@ -38,14 +38,15 @@ public sealed class TestNetworkTests
     }
 
     [Fact]
-    public void A_direct_link_carries_a_packet_in_each_tick_of_a_move()
+    public void A_direct_link_carries_two_packets_for_each_change()
     {
         var ada = _world.Join("Ada");
         _world.Join("Bob");
         ada.Move(new TopDownInput(1, 0));
         _world.Advance(seconds: 5);
         var sent = ada.Traffic.ToPeersBytes;
-        _world.Advance(seconds: 10);
+        for (var turn = 0; turn < 100; turn++, _world.Advance(seconds: 0.2))
+            ada.Move(new TopDownInput(turn % 2 == 0 ? (sbyte)-127 : (sbyte)127, 0));
         // 93 bytes of UDP/IP, DTLS and SCTP, an envelope, and the mesh's own messages.
         Assert.InRange((ada.Traffic.ToPeersBytes - sent) / 200, 93 + 7, 180);
     }

@@ -28,7 +28,7 @@ public sealed class MeshTests
         _phone.Move(new TopDownInput(10, 0));
         _world.Advance(10);
         var seen = _bob.ClientCore.FindNeighbour(_phone.Id)!;
-        Assert.Equal((NeighbourPath.Direct, 0), (seen.Path, seen.Faults));
+        Assert.Equal((NeighbourPath.Direct, 0), (seen.Path, seen.Contradictions));
 
         List<(PeerId, string)> chats = [];
         SharedOf(_bob).BroadcastReceived += (from, text) => chats.Add((from, text));

@@ -25,7 +25,7 @@ public sealed class ClientCoreTests
         });
 
         var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
-        Assert.Equal((NeighbourPath.Direct, 0), (seen.Path, seen.Faults));
+        Assert.Equal((NeighbourPath.Direct, 0), (seen.Path, seen.Contradictions));
         Assert.InRange(
             ada.ClientCore.Rules.Position(seen.Track.Newest).DistanceTo(ada.ClientCore.Player.Position),
             0,

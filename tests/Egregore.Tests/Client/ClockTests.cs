@@ -65,7 +65,7 @@ public sealed class ClockTests
     }
 
     [Fact]
-    public void After_a_long_frame_only_the_newest_ticks_get_the_input()
+    public void After_a_long_frame_only_the_newest_tick_gets_the_input()
     {
         var world = new TestWorld<Field>();
         var (ada, _) = Meet(world);
@@ -73,7 +73,7 @@ public sealed class ClockTests
 
         ada.ClientCore.Player.Advance(ada.Client.NowMs + 1_500, [127, 0, 0, 0]);
 
-        Assert.Equal(6 * Field.StepLength, ada.Position.RawX - start.RawX);
+        Assert.Equal(Field.StepLength, ada.Position.RawX - start.RawX);
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class ClockTests
         {
             EnvelopeCodec.TryRead(message, out var envelope);
             if (to.IsNone && envelope.Header.Kind == Kind.Inputs)
-                ticks += World.InputRuns.CountTicks(envelope.Payload, 4);
+                ticks = Math.Max(ticks, World.InputRuns.CountTicks(envelope.Payload, 4));
         };
 
         ada.ClientCore.Player.Advance(ada.Client.NowMs + 60_000, [127, 0, 0, 0]);
@@ -119,6 +119,7 @@ public sealed class ClockTests
         Assert.True(bob.Draws(ada)?.IsWithinRaw(512, ada.Position), $"{bob.Draws(ada)}, not {ada.Position}");
         world.AssertAgreement(ada, bob);
         Assert.Equal(corrections, ada.Corrections);
-        Assert.Equal((true, 0), (ada.IsConnected, bob.ClientCore.Stats.Accusations));
+        // Bob may submit the inputs that missed their ticks, but they prove nothing.
+        Assert.Equal((true, AvatarMarks.None), (ada.IsConnected, bob.ClientCore.FindNeighbour(ada.Id)!.Marks & AvatarMarks.ServerOnly));
     }
 }

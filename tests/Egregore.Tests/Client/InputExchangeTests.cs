@@ -6,7 +6,7 @@ using Egregore.World;
 
 namespace Egregore.Peer.Tests;
 
-/// <summary>Ada checks a stream, audits and signatures that the test makes up tick by tick.</summary>
+/// <summary>Ada checks a stream, snapshots and signatures that the test makes up tick by tick.</summary>
 public sealed class InputExchangeTests
 {
     private const byte Rest = 0;
@@ -19,17 +19,15 @@ public sealed class InputExchangeTests
     private readonly CryptoQueue _crypto;
     private readonly Neighbour _eve;
     private readonly InputExchange _exchange;
+    private readonly List<Offence> _votes = [];
 
     public InputExchangeTests()
     {
         (_ada, _key) = (_world.Join("Ada").ClientCore, _world.Random.NextKey());
         _world.Advance(seconds: 3);
         _crypto = _ada.NewCryptoQueue();
-        (_eve, _exchange) = (
-            new Neighbour(_ada.Context, _key.Peer),
-            new(_ada.Context, _ada.Server, _crypto, _key.Peer)
-        );
-        _exchange.Start();
+        _eve = new Neighbour(_ada.Context, _key.Peer) { ServerTick = Tick };
+        _exchange = Open();
     }
 
     /// <summary>The newest tick of a stream that is on time.</summary>
@@ -38,145 +36,111 @@ public sealed class InputExchangeTests
     [Theory]
     [InlineData(2, Left, 0)]
     [InlineData(2, Right, 0)]
-    [InlineData(10, Right, 3)]
-    [InlineData(30, Rest, 3)]
-    [InlineData(30, Right, 6)]
-    public void An_audit_that_differs_counts_less_if_a_delay_explains_it(int ticksSinceTurn, byte audited, int points)
+    [InlineData(20, Right, 0)]
+    [InlineData(30, Rest, 0)]
+    [InlineData(30, Right, 1)]
+    public void A_contradiction_causes_a_vote_only_if_no_delay_explains_it(int ticksSinceTurn, byte ran, int votes)
     {
         Stream(Right, ticks: 30);
-        Audit(Right);
+        Snapshot(Right);
         Stream(Left, ticksSinceTurn);
 
-        Audit(audited);
+        Snapshot(ran);
 
-        Assert.Equal(points, _exchange.Points);
+        Assert.Equal((ran != Left, votes), (_exchange.IsDistrusted, _votes.Count));
         Sign(Tick, ticks: 1, Left);
-        Assert.Equal(audited != Left, _exchange.TakeEvidence() is not null);
+        Assert.Equal(ran != Left, _exchange.TakeEvidence() is not null);
     }
 
     [Theory]
-    [InlineData(0, 0)]
-    [InlineData(2, 3)]
-    public void An_audit_from_the_start_of_a_stream_proves_no_lie(int ticks, int points)
+    [InlineData(0)]
+    [InlineData(2)]
+    public void A_snapshot_from_the_start_of_a_stream_proves_no_lie(int ticks)
     {
         Stream(Left, ticks);
-        Audit(Right);
+        Snapshot(Right);
         Stream(Left, ticks: 20);
 
-        Assert.Equal(points, _exchange.Points);
-    }
-
-    [Theory]
-    [InlineData(1, 0)]
-    [InlineData(12, 1)]
-    [InlineData(400, 0)]
-    public void Three_late_inputs_are_a_fault_unless_they_are_far_apart_or_one_mishap(int ticksApart, int points)
-    {
-        Stream(Rest, ticks: 20);
-        for (var round = 0; round < 3; round++)
-        {
-            Stream(Right, ticks: 1);
-            Audit(Rest);
-            Sign(Tick, ticks: 1, Right);
-            Stream(Rest, ticks: 1);
-            Audit(Rest);
-            Sign(Tick, ticks: 1, Rest);
-            Stream(Rest, ticksApart);
-        }
-
-        Assert.Equal(points, _exchange.Points);
+        Assert.Empty(_votes);
     }
 
     [Fact]
-    public void An_audit_waits_for_the_stream_and_is_not_replaced_meanwhile()
+    public void A_snapshot_waits_for_the_stream_and_is_not_replaced_meanwhile()
     {
         Stream(Rest, ticks: 30);
 
-        Audit(Right, aheadTicks: 2);
-        Audit(Rest, aheadTicks: 3);
+        Snapshot(Right, aheadTicks: 2);
+        Snapshot(Rest, aheadTicks: 3);
         Stream(Rest, ticks: 3);
 
-        Assert.Equal(6, _exchange.Points);
-    }
-
-    [Fact]
-    public void An_audit_does_not_wait_for_the_end_of_a_promise_to_rest()
-    {
-        Stream(Rest, ticks: 30, promisedTicks: 20);
-
-        Audit(Right, aheadTicks: 1);
-        _world.Advance(seconds: 0.5);
-        _exchange.Update(_eve);
-
-        Assert.Equal(6, _exchange.Points);
+        Assert.Equal(1, _exchange.Contradictions);
     }
 
     [Theory]
-    [InlineData(true, true, 1)]
-    [InlineData(false, true, 0)]
-    [InlineData(true, false, 0)]
-    public void A_wrong_position_counts_only_if_the_stream_has_led_there(bool isPredictable, bool isDrawn, int points)
+    [InlineData(true, Right, true)]
+    [InlineData(false, Right, false)]
+    [InlineData(true, Rest, false)]
+    public void A_wrong_position_counts_only_if_the_stream_has_led_there(bool isPredictable, byte shown, bool counts)
     {
         _eve.Track.SetBase(Tick, _ada.Player.Now, isTeleport: false);
-        _eve.Track.Inputs = isDrawn ? _exchange.Stream : null;
-        for (var round = 0; round < 3; round++)
-        {
-            Stream(Rest, ticks: 15);
-            _exchange.OnServerState(_eve, Tick, isPredictable);
-        }
+        _eve.Track.Inputs = _exchange.Stream;
+        Stream(shown, ticks: 15);
+        Stream(Rest, ticks: 1);
 
-        Assert.Equal(points, _exchange.Points);
+        _exchange.OnServerState(_eve, Tick, isPredictable);
+
+        Assert.Equal(counts, _exchange.IsDistrusted);
     }
 
     [Fact]
-    public void A_decoy_is_confirmed_neither_by_further_input_changes_nor_by_an_older_audit()
+    public void A_decoy_is_confirmed_neither_by_further_input_changes_nor_by_an_older_snapshot()
     {
         Stream(Rest, ticks: 20);
         Stream(Right, ticks: 1);
-        Audit(Rest, aheadTicks: -1);
+        Snapshot(Rest, aheadTicks: -1);
         Stream(Rest, ticks: 25);
         Stream(Right, ticks: 25);
 
-        Assert.Equal(3, _exchange.Points);
+        Assert.Equal(1, _exchange.Contradictions);
     }
 
     [Fact]
-    public void The_audit_of_a_true_stop_does_not_confirm_the_decoy_after_it()
+    public void The_snapshot_of_a_true_stop_does_not_confirm_the_decoy_after_it()
     {
         Stream(Right, ticks: 20);
-        Audit(Right);
+        Snapshot(Right);
 
         Stream(Rest, ticks: 1);
         Stream(Left, ticks: 5);
         Stream(Rest, ticks: 1);
-        Audit(Rest, aheadTicks: -6);
+        Snapshot(Rest, aheadTicks: -6);
         Stream(Rest, ticks: 50);
 
-        Assert.Equal(3, _exchange.Points);
+        Assert.Equal(1, _exchange.Contradictions);
     }
 
     [Fact]
-    public void A_tap_that_the_server_has_shown_first_needs_no_further_audit()
+    public void A_tap_that_the_server_has_shown_first_needs_no_further_snapshot()
     {
         Stream(Rest, ticks: 20);
 
-        Audit(Rest, aheadTicks: 3);
+        Snapshot(Rest, aheadTicks: 3);
         Stream(Right, ticks: 1);
         Stream(Rest, ticks: 60);
 
-        Assert.Equal(0, _exchange.Points);
+        Assert.Equal(0, _exchange.Contradictions);
     }
 
     [Theory]
-    [InlineData(true, 6)]
+    [InlineData(true, 1)]
     [InlineData(false, 0)]
-    public void Only_the_peers_own_signature_can_contradict_its_stream(bool isOwn, int points)
+    public void Only_the_peers_own_signature_can_contradict_its_stream(bool isOwn, int contradictions)
     {
         Stream(Rest, ticks: 20);
 
         Sign(Tick, ticks: 5, Right, isOwn ? _key : _world.Random.NextKey());
 
-        Assert.Equal(points, _exchange.Points);
+        Assert.Equal(contradictions, _exchange.Contradictions);
     }
 
     [Fact]
@@ -184,7 +148,7 @@ public sealed class InputExchangeTests
     {
         Sign(lastTick: 1, ticks: 255, Right);
 
-        Assert.Equal(0, _exchange.Points);
+        Assert.Equal(0, _exchange.Contradictions);
     }
 
     [Theory]
@@ -196,15 +160,15 @@ public sealed class InputExchangeTests
         var (forged, exchanges) = (Signed(Tick, ticks: 1, Right, _key), new InputExchange[peers]);
         for (var i = 0; i < peers; i++)
         {
-            (exchanges[i] = new(_ada.Context, _ada.Server, _crypto, _key.Peer)).Start();
-            exchanges[i].Receive(new InputReader([0, 0, 0, 0, 1, Rest, 0, 0, 0], 4, Tick), _eve, hasServerCopy: true);
+            exchanges[i] = Open();
+            exchanges[i].Receive(new InputReader([0, 0, 0, 0, 1, Rest, 0, 0, 0], 4, Tick));
             for (var copy = 0; copy < 100 / peers; copy++)
                 exchanges[i].ReceiveSignature(forged);
         }
 
         Assert.Equal(peers == 1, _crypto.CanVerify);
         _world.Advance(seconds: 0.1);
-        Assert.Equal(Math.Min(peers, CryptoQueue.PendingMax), exchanges.Count(one => one.Points == 6));
+        Assert.Equal(Math.Min(peers, CryptoQueue.PendingMax), exchanges.Count(one => one.IsDistrusted));
     }
 
     [Fact]
@@ -214,38 +178,39 @@ public sealed class InputExchangeTests
         var (arrivalMs, tick) = (_exchange.ArrivalMs, Tick);
 
         _world.Advance(seconds: 0.2);
-        _exchange.Receive(new InputReader([0, 0, 0, 0, 1, Rest, 0, 0, 0], 4, tick), _eve, hasServerCopy: true);
+        _exchange.Receive(new InputReader([0, 0, 0, 0, 1, Rest, 0, 0, 0], 4, tick));
 
         Assert.Equal(arrivalMs, _exchange.ArrivalMs);
     }
 
-    [Fact]
-    public void Nothing_shortens_a_pause_and_a_minute_of_streaming_forgives_a_point()
+    [Theory]
+    [InlineData(0, new[] { 1, 2, 4, 8, 16, 32, 63, 64 })]
+    [InlineData(20, new[] { 1, 1, 1 })]
+    public void Distrust_doubles_outlasts_the_link_and_heals(int secondsApart, int[] expectedSeconds)
     {
-        Stream(Rest, ticks: 30);
-        _world.Advance(seconds: 1);
-        _exchange.Update(_eve);
+        foreach (var expected in expectedSeconds)
+        {
+            Stream(Right, ticks: 1);
+            Snapshot(Rest);
+            var startMs = _world.NowMs;
+            _exchange.SetOpen(false);
+            _exchange.SetOpen(true);
+            while (_exchange.IsDistrusted)
+                Stream(Rest, ticks: 1);
 
-        _exchange.Stop();
-        _exchange.ForgiveStall();
-        Stream(Rest, ticks: 70);
-        Assert.Equal((ExchangeState.Paused, 2), (_exchange.State, _exchange.Points));
-
-        Stream(Rest, ticks: 20);
-        _exchange.Start();
-        Stream(Rest, ticks: 1_190);
-        Assert.Equal(2, _exchange.Points);
-        Stream(Rest, ticks: 20);
-        Assert.Equal((ExchangeState.Streaming, 1), (_exchange.State, _exchange.Points));
+            Assert.Equal(expected, (_world.NowMs - startMs) / 1_000.0, tolerance: 0.1 * expected);
+            _world.Advance(secondsApart);
+        }
     }
 
     [Fact]
-    public void A_peer_that_keeps_racing_ahead_has_six_points_and_gets_one_vote()
+    public void A_peer_that_keeps_racing_ahead_is_distrusted_and_gets_one_vote()
     {
         for (var i = 0; i < 10; i++)
             Assert.False(_exchange.CheckPace(Tick + 100));
 
-        Assert.Equal((6, 1), (_exchange.Points, _ada.Stats.Votes));
+        Assert.True(_exchange.IsDistrusted);
+        Assert.Equal([Offence.Pace], _votes);
     }
 
     [Fact]
@@ -257,7 +222,7 @@ public sealed class InputExchangeTests
             _ada.Exchanges!.Receive(peer, Kind.Motion, (uint)Tick + (peer == peers[0] ? 100u : 0), []);
 
         Assert.Equal(256, peers.Count(peer => _ada.Exchanges!.Find(peer) is not null));
-        Assert.Equal(ExchangeState.Closed, _ada.Exchanges!.Find(peers[0])!.State);
+        Assert.True(_ada.Exchanges!.Find(peers[0])!.IsDistrusted);
     }
 
     [Fact]
@@ -277,7 +242,7 @@ public sealed class InputExchangeTests
     public void A_signature_without_valid_inputs_is_not_forwarded()
     {
         Stream(Rest, ticks: 30);
-        Audit(Right);
+        Snapshot(Right);
 
         Sign(Tick, ticks: 0, Rest);
 
@@ -285,67 +250,38 @@ public sealed class InputExchangeTests
     }
 
     [Fact]
-    public void An_audit_does_not_reopen_an_exchange_that_votes_have_closed()
-    {
-        _world.Advance(seconds: 1);
-        _exchange.Update(_eve);
-        Stream(Rest, ticks: 90);
-        _exchange.Start();
-        _eve.Track.SetBase(Tick, _ada.Player.Now, isTeleport: false);
-        _eve.Track.Inputs = _exchange.Stream;
-
-        // The third wrong position would be a fault.
-        for (var round = 1; round <= 3; round++)
-        {
-            Stream(Rest, ticks: 15);
-            if (round == 3)
-                _exchange.OnSuspected();
-            _exchange.OnServerState(_eve, Tick, isPredictable: true);
-        }
-
-        Assert.Equal(ExchangeState.Closed, _exchange.State);
-    }
-
-    [Fact]
-    public void Inputs_of_an_outage_need_no_audit()
+    public void Inputs_of_an_outage_need_no_snapshot()
     {
         Stream(Right, ticks: 60, isShown: false);
         Stream(Right, ticks: 10);
 
-        Assert.Equal(0, _exchange.Points);
+        Assert.Equal(0, _exchange.Contradictions);
     }
 
-    [Fact]
-    public void The_list_of_linked_players_is_repeated_when_the_server_has_dropped_a_message()
+    private InputExchange Open()
     {
-        var lists = 0;
-        _world.Players[0].Client.Filter = (_, message, _) =>
-            lists += Puppet.KindOf(message) == Kind.LinkedPlayers ? 1 : 0;
-
-        _ada.Exchanges!.RepeatLinkedPlayers();
-        _world.Advance(seconds: 0.5);
-
-        Assert.Equal(1, lists);
+        var exchange = new InputExchange(_ada.Context, _ada.Server, _crypto, _key.Peer) { Detected = _votes.Add };
+        exchange.SetOpen(true);
+        return exchange;
     }
 
     /// <summary>Sends one input in each tick.</summary>
-    private void Stream(byte x, int ticks, byte promisedTicks = 0, bool isShown = true)
+    private void Stream(byte x, int ticks, bool isShown = true)
     {
+        _eve.IsInSight = isShown;
         for (var i = 0; i < ticks; i++)
         {
             _world.Advance(seconds: 0.05);
-            if (_exchange.Stream is not null)
-                _exchange.Receive(new InputReader([promisedTicks, 0, 0, 0, 1, x, 0, 0, 0], 4, Tick), _eve, isShown);
-            _exchange.Update(isShown ? _eve : null);
+            _exchange.Receive(new InputReader([0, 0, 0, 0, 1, x, 0, 0, 0], 4, Tick));
+            _exchange.CheckUnconfirmed(_eve);
         }
     }
 
-    private void Audit(byte x, int aheadTicks = 0)
+    private void Snapshot(byte x, int aheadTicks = 0)
     {
         _eve.ServerState[^_ada.Rules.InputSizeBytes] = x;
         _exchange.OnServerState(_eve, Tick + aheadTicks, isPredictable: false);
         _eve.ServerTick = Tick + aheadTicks;
-        _exchange.Update(_eve);
     }
 
     private void Sign(long lastTick, byte ticks, byte x, EcdsaP256? key = null)

@@ -20,14 +20,6 @@ public sealed class InputSenderTests
     }
 
     [Fact]
-    public void Each_tick_is_sent_at_once()
-    {
-        _arena.Run(2_000, _walker.Step);
-        var ticks = _ada.InputsSent.Select(sent => (int)sent.Tick).Distinct().ToArray();
-        Assert.Equal(Enumerable.Range((int)_ada.ClientCore.Player.Tick - 39, 40), ticks[^40..]);
-    }
-
-    [Fact]
     public void A_player_at_rest_sends_no_inputs()
     {
         _arena.Run(1_000, _walker.Idle);

@@ -1,7 +1,5 @@
 using Egregore.Peer.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
-using Egregore.World;
 using Egregore.World.Interest;
 
 namespace Egregore.Peer.Tests;
@@ -54,28 +52,6 @@ public sealed class LeadTests
             leads.Add(ada.ClientCore.Player.Lead.OffsetMs);
 
         Assert.InRange(leads.Average(), 40, 80);
-    }
-
-    [Fact]
-    public void A_client_with_a_long_lead_does_not_show_its_peers_the_future()
-    {
-        _world.Path = (_, _) => new TestNetwork { LatencyMs = 0 };
-        var (ada, mallory) = (Join(new() { LatencyMs = 40, JitterMs = 75 }), Join(new()));
-        Wander(ada, seconds: 10);
-        List<double> heldMs = [];
-        mallory.Client.Arriving = (from, message) =>
-        {
-            EnvelopeCodec.TryRead(message, out var envelope);
-            if (from != ada.Id || envelope.Header.Kind != Kind.Inputs)
-                return;
-            var tick = MotionClock.Expand(envelope.Header.Sequence, ada.ClientCore.Player.Tick);
-            heldMs.Add(_world.NowMs + ada.ClientCore.Player.Lead.OffsetMs - ada.ClientCore.Clock.TimeOf(tick));
-        };
-
-        Wander(ada, seconds: 10);
-
-        // If inputs were not held back, the average would be half a frame.
-        Assert.InRange(heldMs.Average(), 15, 90);
     }
 
     [Theory]

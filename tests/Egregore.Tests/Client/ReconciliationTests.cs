@@ -146,6 +146,8 @@ public sealed class ReconciliationTests
     private void Walk(TopDownInput input, int ticks)
     {
         var last = _ada.ClientCore.Player.Tick + ticks;
+        // Otherwise the input could still change the newest tick.
+        _ada.ClientCore.Player.TakeCallTick();
         _ada.Move(input);
         _world.AdvanceUntil(() => _ada.ClientCore.Player.Tick >= last);
     }

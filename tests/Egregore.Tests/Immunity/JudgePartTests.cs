@@ -53,7 +53,7 @@ public sealed class JudgePartTests
     }
 
     [Theory]
-    [InlineData(Offence.Delay)]
+    [InlineData(Offence.Flood)]
     [InlineData(Offence.Equivocation)]
     public void An_offence_that_peers_cannot_judge_without_a_server_removes_nobody(Offence offence) =>
         Assert.Empty(Convict(offence).Removed);

@@ -63,6 +63,8 @@ export interface Core {
   leave(mayReturn: boolean): void;
   /** Runs the timers, and the motion ticks that are due. */
   step(nowMs: number, input: Uint8Array): Frame;
+  /** Records the input between two steps, so that a press is neither lost nor waits for the next one. */
+  sample(input: Uint8Array): void;
   /** Returns the request's number, or 0 if too many calls wait. */
   call(reducer: string, args: Uint8Array): number;
   lookAt(position: Point): void;

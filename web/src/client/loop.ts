@@ -33,8 +33,13 @@ export function runInPage(program: Program): () => void {
   addEventListener('online', wake);
   document.addEventListener('visibilitychange', () => document.hidden || wake());
   (navigator as { connection?: EventTarget }).connection?.addEventListener('typechange', wake);
+  const sample = () => runs() && program.sample();
   for (const type of ['keydown', 'keyup', 'pointerdown', 'pointerup'])
-    addEventListener(type, () => runs() && program.sample());
+    addEventListener(type, () => {
+      sample();
+      // The page's own listener may come after this one.
+      setTimeout(sample);
+    });
   // Ticks that piled up while the page was frozen run as one.
   const stopTicker = clockTicker(
     () => clockNow() - steppedAtMs > (document.hidden ? TICK_MS / 2 : STALLED_MS) && step(),

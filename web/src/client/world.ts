@@ -16,7 +16,6 @@ import type { Core, CoreHost, Frame, Identity, LinkMetrics } from './core';
 import { Cores } from './cores';
 import { camelCase, type GameDescription } from './description';
 import { GameEvent, type OnEvent } from './events';
-import { InputLatch } from './latch';
 import { Leaderboard, type LeaderboardOptions } from './leaderboard';
 import type { Program } from './loop';
 import { Module } from './module';
@@ -159,7 +158,6 @@ export class World {
   readonly #events: readonly GameEvent[];
   readonly #calls = new Map<number, { resolve: (value: Uint8Array) => void; reject: (reason: Error) => void }>();
   readonly #writeInput: (input: Record<string, unknown>) => Uint8Array;
-  readonly #latch: InputLatch;
   readonly #stopLoop: () => void;
   readonly #listeners: Listeners = {
     change: new Set(),
@@ -217,7 +215,6 @@ export class World {
     this.#writeInput = inputWriter(game.motion);
     const nothing = this.#writeInput({});
     this.#input = () => nothing;
-    this.#latch = new InputLatch(game.motion);
     this.#sharedState = new SharedState(this, (id, value) =>
       this.#tell('broadcast', { id, name: this.nameOf(id), value }),
     );
@@ -233,7 +230,7 @@ export class World {
     connection.step(clockNow());
     this.#stopLoop = options.run({
       step: () => this.#step(),
-      sample: () => this.#latch.sample(this.#input()),
+      sample: () => this.#core.sample(this.#input()),
       wake: () => connection.wake(this.#rttMs),
       draw: () => {
         this.#cores.onDraw();
@@ -366,7 +363,7 @@ export class World {
     }
     const input = this.#writeInput(wish);
     this.#input = () => input;
-    this.#latch.sample(input);
+    this.#core.sample(input);
   }
 
   /** The name of a current or former player; the start of the id if the server no longer stores the name. */
@@ -571,8 +568,7 @@ export class World {
     let frame: Frame;
     try {
       this.#connection.step(clockNow());
-      this.#latch.sample(this.#input());
-      frame = this.#cores.step(clockNow(), this.#latch.next());
+      frame = this.#cores.step(clockNow(), this.#input());
       this.#failedSteps = 0;
     } catch (error) {
       logError(error);

@@ -37,7 +37,7 @@ export interface BreakdownHost {
 
 /** The engine's messages. Those of other kinds belong to the session. */
 const NAMES: Record<string, Kind[]> = {
-  'Player positions': [Kind.Snapshot, Kind.OwnState, Kind.Neighbours, Kind.LinkedPlayers, Kind.Camera],
+  'Player positions': [Kind.Snapshot, Kind.OwnState, Kind.Neighbours, Kind.Camera],
   Corrections: [Kind.Motion],
   Inputs: [Kind.Inputs, Kind.RollbackInputs],
   Confirmations: [Kind.Confirmation],

@@ -14,9 +14,8 @@ const TRANSPORTS = { datagrams: 'UDP + WebSocket', websocket: 'WebSocket', none:
 const NETCODES = { replicated: 'replicated', rollback: 'rollback', thin: 'thin client' };
 const LINK_STATES: Record<NetworkLink['state'], string> = {
   direct: 'direct',
-  slower: 'unused: the server is faster',
-  paused: 'paused: its inputs were late',
-  closed: 'closed: late or forged inputs',
+  slower: 'direct, but the server was faster',
+  distrusted: 'ignored for now: the server ran other inputs',
   idle: 'open, without inputs',
   relayed: 'relayed by the server',
 };

@@ -51,6 +51,7 @@ export class RuntimeCore implements Core {
   #isReceiving = false;
   #receivedAtMs = 0;
   #receivingMs = 0;
+  #input: Uint8Array | undefined;
   #replay: Replay | undefined;
   #fetching: Promise<unknown> = Promise.resolve();
 
@@ -180,6 +181,7 @@ export class RuntimeCore implements Core {
   step(nowMs: number, input: Uint8Array): Frame {
     const before = performance.now();
     const records = this.tab.step(nowMs, this.#waiting(), input);
+    this.#input = input;
     this.stepMs = performance.now() - before + this.#receivingMs;
     this.#receivingMs = 0;
     const frame = this.#reader.read(records);
@@ -187,6 +189,12 @@ export class RuntimeCore implements Core {
     // A spectator's camera goes where the page puts it.
     if (this.#glides) this.#glide.apply(frame.players.slice(this.#identity.isSpectator ? 1 : 0), frame.timeMs);
     return frame;
+  }
+
+  sample(input: Uint8Array): void {
+    if (this.#isStopped || input.every((byte, at) => byte === this.#input?.[at])) return;
+    this.#input = input;
+    this.tab.sample(this.#host.now(), input);
   }
 
   onDraw = () => this.#glide.onDraw();

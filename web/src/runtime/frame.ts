@@ -21,6 +21,8 @@ export interface TabExports {
   /** See takeover.ts. */
   takeOver(session: Uint8Array, known: Uint8Array, nowMs: number): void;
   step(nowMs: number, queues: number, input: Uint8Array): Uint8Array;
+  /** Records a change of input between two steps, and sends it if its tick is still open. */
+  sample(nowMs: number, input: Uint8Array): void;
   /** Reads and answers incoming messages between two steps. */
   receive(nowMs: number, queues: number): void;
   /** Calls a reducer. Returns the request's number, or 0 if too many calls wait. */

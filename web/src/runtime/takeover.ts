@@ -27,7 +27,7 @@ export function canTakeOver({ welcome, clock, cache, calls, hasDropped }: ThinCo
   return welcome !== null && clock.rttMs !== null && cache.isComplete && !hasDropped && !isRepeating;
 }
 
-/** The arguments of `ClientCore.TakeOver`. Call it right after a step, when all inputs have been sent. */
+/** The arguments of `ClientCore.TakeOver`. Call it right after a step, when all changes have been sent. */
 export function writeTakeover(thin: ThinCore, identity: Identity): [session: Uint8Array, known: Uint8Array] {
   const { clock, inputs } = thin;
   const [own, calls] = [thin.visible.own!, [...thin.calls.pending.values()]];

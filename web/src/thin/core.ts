@@ -11,7 +11,7 @@ import { VisiblePlayers } from './visible';
 import { Inputs } from './inputs';
 
 // Matches `ProtocolLimits` in C#.
-const PROTOCOL = 7;
+const PROTOCOL = 8;
 const CHAT_BYTES_MAX = 1_024;
 const REASON_BYTES_MAX = 200;
 const MODULE_BYTES_MAX = 60_000;
@@ -116,6 +116,10 @@ export class ThinCore implements Core {
     };
   }
 
+  sample(input: Uint8Array): void {
+    this.inputs.latch.sample(input);
+  }
+
   call(reducer: string, args: Uint8Array): number {
     const request = this.calls.add(reducer, args, (this.inputs.tick + 1) >>> 0);
     this.#flush();
@@ -163,7 +167,7 @@ export class ThinCore implements Core {
     this.cache.onWelcome();
     this.calls.onWelcome(welcome, welcome.session === this.#session);
     this.visible.onWelcome(Number(welcome.time));
-    this.inputs.sentTick = Number(welcome.stateTick);
+    this.inputs.restart(Number(welcome.stateTick));
     this.#session = welcome.session;
     this.#sentCamera = this.iceServers = undefined;
   }

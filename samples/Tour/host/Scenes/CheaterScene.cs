@@ -8,7 +8,7 @@ namespace Tour.Host;
 /// <summary>Five honest players in a ring, and on request a cheater in their midst.</summary>
 internal sealed class CheaterScene(Relay relay, string room) : IScene
 {
-    /// <summary>Clients keep using a direct link only while it is faster than the server.</summary>
+    /// <summary>A distant server, so that players see each other over their direct links.</summary>
     private const int RoundTripMs = 200;
 
     private const int FrameMs = 20;
@@ -80,7 +80,7 @@ internal sealed class CheaterScene(Relay relay, string room) : IScene
     {
         _honest.ForEach(bot => bot.Step());
         _cheater?.Step();
-        var witnesses = _honest.Count(bot => CheaterSeenBy(bot)?.Exchange == ExchangeState.Streaming);
+        var witnesses = _honest.Count(bot => CheaterSeenBy(bot)?.Exchange is ExchangeState.Ahead or ExchangeState.Behind);
         if (witnesses >= WitnessesMin && ++_witnessedFrames == FairFrames)
             _cheater!.StartCheating();
     }
@@ -102,7 +102,7 @@ internal sealed class CheaterScene(Relay relay, string room) : IScene
             bot.Name,
             At = Point(bot.Core.Player.HasBegun ? bot.Core.Player.Position : null),
             Links = bot
-                .Core.Neighbours.Where(other => other.Exchange is ExchangeState.Streaming or ExchangeState.Paused)
+                .Core.Neighbours.Where(other => other is { Exchange: not ExchangeState.None, CheatedAtMs: null })
                 .Select(other => $"{other.Peer}"),
             HasCorrected = CheaterSeenBy(bot) is { CheatedAtMs: not null, Path: NeighbourPath.Server },
         };

@@ -31,8 +31,6 @@ const LANE = { left: 4, right: 10, y: 4.5 };
 const STICK_MAX = 127;
 const SAMPLES = { min: 3, max: 9 };
 const BAR_MS_MAX = 500;
-/** Clients give up a link that stalls too often, as on a busy machine. The scene then starts afresh. */
-const LINKING_MS_MAX = 15_000;
 
 export const worlds = { ada: null, bob: null };
 export const samples = { direct: [], server: [] };
@@ -40,7 +38,6 @@ export const samples = { direct: [], server: [] };
 const clients = {};
 let isBobHidden = false;
 let needsRoom = true;
-let linkedAtMs = 0;
 
 const wantedWay = () => ($('#link').checked ? 'direct' : 'server');
 const adaOn = (world) => world?.players.find(({ name }) => name === 'Ada');
@@ -66,12 +63,12 @@ function measureAgain(...ways) {
 async function follow() {
   for (;;) {
     show();
-    if (needsRoom || performance.now() - linkedAtMs > LINKING_MS_MAX) await enterNewRoom();
+    if (needsRoom) await enterNewRoom();
     await sleep(100);
   }
 }
 
-/** Each setting gets a new room, because the clients would take a sudden change of the delay for a fault. */
+/** Each setting gets a new room, so that the clients need not adapt to a sudden change of the delay. */
 async function enterNewRoom() {
   needsRoom = false;
   for (const world of Object.values(worlds)) world?.leave();
@@ -86,7 +83,6 @@ async function enterNewRoom() {
     clients.ada.join({ name: 'Ada', room }),
     clients.bob.join({ name: 'Bob', room, hideAddress }),
   ]);
-  linkedAtMs = performance.now();
   walkAndMeasure(worlds);
 }
 
@@ -109,7 +105,6 @@ function walkAndMeasure({ ada, bob }) {
 
 function show() {
   const way = needsRoom ? null : adaOn(worlds.bob)?.way;
-  if (way === wantedWay()) linkedAtMs = performance.now();
   showRoutes({ server: !!way, direct: way === 'direct' });
   setText('#status', describe(way));
   for (const [id, times] of Object.entries(samples)) {
@@ -123,7 +118,7 @@ function describe(way) {
   if (wantedWay() === 'server') return way === 'server' ? 'Every move goes through the server.' : 'Reconnecting…';
   if (way === 'direct' && samples.direct.length < SAMPLES.min) return 'Linked. Measuring…';
   if (way === 'direct') return 'Linked. Switch the link off to compare.';
-  return way && worlds.bob.figures().direct > 0 ? 'Linking… Moves take the link once it runs steadily.' : 'Linking…';
+  return 'Linking…';
 }
 
 function draw(picture, screen) {

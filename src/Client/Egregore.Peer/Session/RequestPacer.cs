@@ -53,14 +53,12 @@ internal sealed class RequestPacer(ClientContext context, ServerSession server)
     /// <summary>The server has dropped a message unread, which may have been a call.</summary>
     public void OnDropped() => _hasDropped = true;
 
-    /// <summary>Resends all unanswered requests if the server has dropped one. Returns whether it did.</summary>
-    public bool ResendDropped()
+    /// <summary>Resends all unanswered requests if the server has dropped one.</summary>
+    public void ResendDropped()
     {
-        if (!_hasDropped)
-            return false;
+        if (_hasDropped)
+            context.Cache.SendAgain();
         _hasDropped = false;
-        context.Cache.SendAgain();
-        return true;
     }
 
     private static int LimitOf(uint limit) => limit is 0 or > int.MaxValue ? int.MaxValue : (int)limit;

@@ -8,16 +8,14 @@ namespace Egregore.Peer;
 /// <para>
 /// A sample is the server's clock when a message arrived, minus this host's when it left: the one-way delay, plus the
 /// difference of the clocks. So nothing assumes that both directions take equally long. The lead is the slowest recent
-/// sample, plus one frame, plus a small margin. A sample far above the newest ones is a retransmission, and is ignored:
-/// covering it would delay every input to save a few.
+/// sample, plus a small margin. A sample far above the newest ones is a retransmission, and is ignored: covering it
+/// would delay every input to save a few. Prediction runs one frame further ahead, so that a frame precedes each
+/// deadline.
 /// </para>
 /// <para>The clock follows by running at 0.98 to 1.1 times its normal speed, as in Unity's Netcode for Entities.</para>
 /// </remarks>
 internal sealed class Lead
 {
-    /// <summary>The margin that a good connection needs, in milliseconds.</summary>
-    public const int MarginMsMin = 10;
-
     private const int SafetyMs = 6;
     private const int JitterMsMax = 80;
     private const int NewestSamples = 4;
@@ -33,7 +31,7 @@ internal sealed class Lead
     // The sample from the welcome message is imprecise, so the first pings replace it at once.
     private const int SettleMs = 2_000;
 
-    private readonly long[] _samples = new long[12];
+    private readonly long[] _samples = new long[24];
     private int _count;
     private long _frames;
     private long _fastestMs;
@@ -43,11 +41,14 @@ internal sealed class Lead
     /// <summary>The offset of this clock from the host's clock, in milliseconds.</summary>
     public double OffsetMs { get; private set; }
 
-    /// <summary>The usual time between two frames. An input waits up to that long before it is sampled.</summary>
+    /// <summary>The usual time between two frames.</summary>
     public double FrameMs { get; private set; } = 17;
 
     /// <summary>How much earlier than necessary an input is sent on the fastest route, in milliseconds.</summary>
     public double MarginMs => OffsetMs - FrameMs - _fastestMs;
+
+    /// <summary>The host's time by which the input for a time of the server has to be sent.</summary>
+    public double DeadlineMs(long serverMs) => serverMs - OffsetMs + FrameMs;
 
     public void AddSample(long arrivedMinusSentMs)
     {
@@ -56,8 +57,11 @@ internal sealed class Lead
         for (var i = Math.Max(0, _count - NewestSamples); i < _count; i++)
             _fastestMs = Math.Min(_fastestMs, _samples[i % _samples.Length]);
         _slowestMs = _fastestMs;
-        foreach (var sample in _samples.AsSpan(0, Math.Min(_count, _samples.Length)))
+        var recent = _samples.AsSpan(0, Math.Min(_count, _samples.Length));
+        foreach (var sample in recent)
             _slowestMs = sample <= _fastestMs + JitterMsMax ? Math.Max(_slowestMs, sample) : _slowestMs;
+        // The fewer the samples, the more likely the next one is slower than all of them.
+        _slowestMs += 2 * (_slowestMs - _fastestMs) / recent.Length;
     }
 
     /// <summary>

@@ -254,7 +254,6 @@ internal sealed partial class ReputationService : IReputationLog
             Offence.Flood => "too many reducer calls",
             Offence.Equivocation => "different inputs sent to peers and to the server",
             Offence.Withholding => "a signature that does not match the inputs sent",
-            Offence.Delay => "delayed or withheld inputs",
             Offence.Clairvoyance => "use of hidden information",
             Offence.Reported => "behaviour reported by other players",
             _ => "aim beyond human ability",

@@ -21,11 +21,8 @@ public enum Offence : byte
     /// <summary>Signing inputs that differ from those sent to peers.</summary>
     Withholding,
 
-    /// <summary>Sending inputs to peers late, or not at all. A bad link looks the same.</summary>
-    Delay,
-
     /// <summary>Acting on information that the server never sent to the player.</summary>
-    Clairvoyance,
+    Clairvoyance = 6,
 
     /// <summary>Aim beyond human ability: always a suspicion, never a proof.</summary>
     Aim,

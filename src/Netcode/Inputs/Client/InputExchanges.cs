@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Egregore.Immunity;
 using Egregore.Mesh;
 using Egregore.Wire;
@@ -21,45 +20,33 @@ internal sealed class InputExchanges(
     ClientModules modules
 )
 {
-    private const int OfferIntervalMs = 500;
-    private const int SignedSeconds = 2;
+    private const int HeartbeatMs = 1_000;
+    private const int OutageStateMs = 500;
+    private const int SignedMs = 2_000;
 
-    // Each message repeats the inputs of this period, so a shorter burst of loss leaves no gap.
-    private const int RepeatedMs = InputExchange.OverdueMs + 50;
+    // A change is repeated once, in the next frame. If both copies are lost, the server's is about to arrive.
+    private const int RepeatMs = 14;
 
-    // A player who has stood still for this long stops renewing its promise of an unchanged input.
-    private const int QuietMs = 3_000;
+    // A message covers at least this period, so a shorter burst of loss leaves no gap.
+    private const int CoveredMs = 300;
 
     // After a welcome, the neighbours have this long to reconnect and come into sight again.
     private const int ReturnMs = 5_000;
 
-    // A longer time between two frames is a stall of this client.
-    private const int StallMs = 200;
-
-    // Beyond this many, the exchange with the fewest points is forgotten.
+    // Beyond this many, the oldest exchange is forgotten that is neither open nor distrusted.
     private const int ExchangesMax = 256;
 
-    // An exchange without points is forgotten when its link is gone, and its last offer is this old.
-    private const int ForgetMs = 60_000;
-
     private readonly List<InputExchange> _all = [];
-    private readonly List<ushort> _used = [];
-    private readonly List<ushort> _reported = [];
     private readonly byte[] _payload = new byte[InputRuns.SizeMax(context.Motion.InputSizeBytes)];
     private (uint WorldId, long Tick, long AtMs) _welcome;
-    private long _loadingMs;
-    private bool _mustReport;
-    private long _updatedMs;
-    private long _offeredMs;
-    private long _sentTick;
-    private long _promisedTick;
+    private (long First, long Last) _sent;
+    private long? _repeatAtMs;
+    private long _stateSentMs;
+    private long _startTick;
     private long _signedTick;
 
-    /// <summary>
-    /// Whether this client has just reconnected to a rollback room. After a restart its neighbours do too, and their
-    /// first inputs miss their ticks.
-    /// </summary>
-    public bool IsReturning => context.NowMs - _loadingMs < ReturnMs;
+    /// <summary>Set when a peer's input or the state of an exchange changes.</summary>
+    public bool HasNews { get; set; }
 
     public InputExchange? Find(PeerId peer)
     {
@@ -77,51 +64,33 @@ internal sealed class InputExchanges(
         // A signature names the connection on which the server got the same inputs.
         Sign();
         _welcome = (welcome.WorldId, welcome.StateTick, context.NowMs);
-        _reported.Clear();
     }
 
-    /// <summary>The server may have dropped the last list of linked players.</summary>
-    public void RepeatLinkedPlayers() => _mustReport = true;
-
-    /// <summary>Sends the inputs up to a tick to every peer that is streaming. Call it once per frame.</summary>
-    public void Send(long tick)
+    /// <summary>Sends all linked neighbours a change of the player's input, its repeat, or a heartbeat.</summary>
+    public void Send()
     {
-        if (context.NowMs - _offeredMs >= OfferIntervalMs)
-            Offer();
-        var rateHz = context.Motion.TickRateHz;
-        // The player's clock has been set back.
-        if (prediction.Tick < _sentTick)
-            _sentTick = _signedTick = _promisedTick = tick;
-        if (tick <= _sentTick)
-            return;
-
-        _sentTick = tick;
-        var first = tick - context.Clock.TickAt(RepeatedMs);
-        // Silence never means "unchanged". An idle player declares that its input holds, for up to a second.
-        var isResting = prediction.ActiveTick < first;
-        if (!isResting || _promisedTick - tick < rateHz * 2 / 3)
+        var (clock, last) = (context.Clock, prediction.FinalTick);
+        // The player has just begun, or its clock has been set back.
+        if (_sent.Last == 0 || last < _sent.Last)
+            _startTick = _signedTick = _sent.First = _sent.Last = last;
+        var hasChanged = prediction.ChangedTick > _sent.Last;
+        if (hasChanged || last - _sent.Last >= clock.TickAt(HeartbeatMs))
         {
-            var promised = isResting ? rateHz : 0;
-            _promisedTick = tick + promised;
-            var payload = prediction.WriteInputs(first, tick, (uint)promised, _payload);
-            var isQuiet =
-                isResting
-                && server.IsLive
-                && !context.IsRollback
-                && tick - prediction.MovedTick > context.Clock.TickAt(QuietMs);
-            foreach (var exchange in _all)
-            {
-                if (exchange.State != ExchangeState.Streaming)
-                    continue;
-                if (isQuiet && context.NowMs - exchange.OfferedMs > QuietMs)
-                    continue;
-                exchange.IsOwedSignature |= !isResting;
-                network.Mesh.Send(exchange.Peer, Kind.Inputs, (uint)tick, payload, Reliability.Unreliable);
-            }
+            var after = Math.Min(_sent.Last, last - clock.TickAt(CoveredMs));
+            _sent = (Math.Max(after, Math.Max(_startTick, last - ProtocolLimits.InputTicksMax)) + 1, last);
+            _repeatAtMs = hasChanged ? context.NowMs + RepeatMs : null;
+            SendInputs();
+        }
+        else if (context.NowMs >= _repeatAtMs)
+        {
+            _repeatAtMs = null;
+            SendInputs();
         }
 
-        if (tick - _signedTick >= SignedSeconds * rateHz)
+        if (_signedTick < _sent.Last && prediction.Tick - _signedTick >= clock.TickAt(SignedMs))
             Sign();
+        if (!server.IsLive && context.NowMs - _stateSentMs >= OutageStateMs)
+            SendState();
     }
 
     /// <summary>
@@ -131,7 +100,6 @@ internal sealed class InputExchanges(
     {
         if (!prediction.HasBegun)
             return;
-        ForgiveOwnStall();
         var exchange = Find(from) ?? Add(from);
         var tick = MotionClock.Expand(sequence, prediction.Tick);
         if (kind == Kind.SignedInputs)
@@ -140,93 +108,76 @@ internal sealed class InputExchanges(
             return;
         }
 
-        if (!exchange.CheckPace(tick) || exchange.State > ExchangeState.Streaming)
+        if (!exchange.CheckPace(tick))
             return;
-        var neighbour = server.IsLive ? neighbours.Find(from) : neighbours.FindOrAdd(from);
-        if (neighbour is null || !MayExchange(neighbour))
+        var neighbour = server.IsLive || exchange.IsDistrusted ? neighbours.Find(from) : neighbours.FindOrAdd(from);
+        if (neighbour is null || !MayExchange(neighbour) || (exchange.IsDistrusted && !neighbour.IsInSight))
             return;
         neighbour.HeardAtMs = context.NowMs;
-        if (kind == Kind.Motion)
-            exchange.OfferedMs = context.NowMs;
         // Without the server, a player's own report is the only source. It affects only what is drawn.
         if (kind == Kind.Motion && !neighbour.IsInSight && payload.Length == context.Motion.StateSizeBytes)
             neighbour.Track.SetBase(tick, payload, isTeleport: false);
-        if (exchange.State == ExchangeState.Offering && context.Motion is not Still)
+        if (context.Motion is Still)
+            return;
+        exchange.SetOpen(true);
+        var inputs = new InputReader(kind == Kind.Inputs ? payload : [], context.Motion.InputSizeBytes, tick);
+        if (exchange.Receive(inputs) is { } changedTick && !exchange.IsDistrusted)
         {
-            exchange.Start();
-            _promisedTick = 0;
+            neighbour.Track.Resimulate(changedTick);
+            HasNews = true;
         }
 
-        if (kind == Kind.Inputs && exchange.Stream is not null)
-        {
-            exchange.Receive(
-                new InputReader(payload, context.Motion.InputSizeBytes, tick),
-                neighbour,
-                neighbour.IsInSight
-            );
-        }
         Apply(exchange, neighbour);
     }
 
-    /// <summary>
-    /// Runs the checks, escalates what they have found, and tells the server which players' snapshots it may skip.
-    /// </summary>
-    /// <param name="isLoading">
-    /// Whether a rollback client waits for a keyframe, and so has no server state to compare with.
-    /// </param>
-    public void Update(bool isLoading)
+    /// <summary>Follows links that open and close, and submits evidence. Call it once per frame.</summary>
+    public void Update()
     {
-        ForgiveOwnStall();
-        _updatedMs = context.NowMs;
-        _used.Clear();
-        _loadingMs = isLoading ? context.NowMs : _loadingMs;
-        foreach (var exchange in _all)
+        foreach (var link in network.Mesh.Links)
         {
-            var neighbour = neighbours.Find(exchange.Peer);
-            // A rollback room keeps all its links, so closing one counts as silence and does not avoid an audit.
-            if (neighbour is null || !(!context.IsRollback ? MayExchange(neighbour) : IsAdmitted(neighbour)))
-                exchange.Stop();
-            exchange.Update(
-                shown: !isLoading && neighbour is { IsInSight: true } ? neighbour : null,
-                hasHungUp: context.IsRollback && !network.IsDirect(exchange.Peer)
-            );
-            if (neighbour is null)
-                continue;
-            Apply(exchange, neighbour);
-            if (!neighbour.IsInSight)
-                continue;
-            if (exchange.IsSpared && _used.Count < ProtocolLimits.LinkedPlayersMax)
-                _used.Add(neighbour.Handle);
-            Escalate(exchange);
+            if (link.IsDirect && Find(link.Peer) is null)
+                Add(link.Peer);
         }
 
-        if (
-            !server.IsLive
-            // A rollback client reports this with each input.
-            || context.IsRollback
-            || (!_mustReport && CollectionsMarshal.AsSpan(_used).SequenceEqual(CollectionsMarshal.AsSpan(_reported)))
-        )
+        for (var i = _all.Count - 1; i >= 0; i--)
         {
-            return;
+            var (exchange, neighbour) = (_all[i], neighbours.Find(_all[i].Peer));
+            exchange.SetOpen(neighbour is not null && context.Motion is not Still && MayExchange(neighbour));
+            if (exchange.IsForgettable && !network.IsDirect(exchange.Peer))
+                _all.RemoveAt(i);
+            if (neighbour is null)
+                continue;
+            if (!context.IsRollback)
+                exchange.CheckUnconfirmed(neighbour);
+            Apply(exchange, neighbour);
+            if (neighbour.IsInSight)
+                Escalate(exchange);
         }
-        _mustReport = false;
-        _reported.Clear();
-        _reported.AddRange(_used);
-        server.Send(Kind.LinkedPlayers, new LinkedPlayers { Handles = [.. _used] }.ToArray());
     }
 
     private void Apply(InputExchange exchange, Neighbour neighbour)
     {
-        neighbour.Exchange = exchange.State;
-        neighbour.Track.Inputs = exchange.IsUsed ? exchange.Stream : null;
-        if (exchange.IsUsed && !neighbour.Track.IsEmpty)
+        HasNews |= neighbour.Exchange != exchange.State;
+        (neighbour.Exchange, neighbour.Contradictions) = (exchange.State, exchange.Contradictions);
+        neighbour.Track.Inputs = exchange.Stream;
+        if (exchange.Stream is not null && !neighbour.Track.IsEmpty)
             context.Cache.States.Set(neighbour.Peer, neighbour.Track.Newest);
+    }
+
+    private void OnDetected(PeerId peer, Offence offence)
+    {
+        context.Stats.Votes++;
+        neighbours.Find(peer)?.CheatedAtMs = context.NowMs;
+        var vote = new Vote { Peer = peer, Offence = (byte)offence }.ToArray();
+        Find(peer)?.Vote = vote;
+        if (!server.IsLive)
+            modules.OnViolation(vote);
     }
 
     private void Escalate(InputExchange exchange)
     {
-        if (exchange.Vote is { } offence)
-            Report(Kind.Vote, new Vote { Peer = exchange.Peer, Offence = (byte)offence }.ToArray());
+        if (exchange.Vote is { } vote)
+            Report(Kind.Vote, vote);
         exchange.Vote = null;
         if (exchange.TakeEvidence() is not { } evidence)
             return;
@@ -252,39 +203,37 @@ internal sealed class InputExchanges(
             ? !neighbour.Marks.HasFlag(AvatarMarks.ServerOnly)
             : !server.IsLive || context.NowMs - _welcome.AtMs < ReturnMs;
 
-    /// <summary>While the server is away, an offer goes to every link, and says where the player is.</summary>
-    private void Offer()
+    private void SendInputs()
     {
-        _offeredMs = context.NowMs;
-        _all.RemoveAll(exchange =>
-            exchange is { State: ExchangeState.Offering, Points: 0 }
-            && context.NowMs - exchange.OfferedMs > ForgetMs
-            && !network.IsDirect(exchange.Peer)
-        );
-        var isLive = server.IsLive;
+        scoped ReadOnlySpan<byte> payload = [];
+        foreach (var exchange in _all)
+        {
+            if (exchange.State == ExchangeState.None)
+                continue;
+            if (payload.IsEmpty)
+                payload = prediction.WriteInputs(_sent.First, _sent.Last, 0, _payload);
+            exchange.IsOwedSignature = true;
+            network.Mesh.Send(exchange.Peer, Kind.Inputs, (uint)_sent.Last, payload, Reliability.Unreliable);
+        }
+    }
+
+    /// <summary>While the server is away, every link is told where the player is.</summary>
+    private void SendState()
+    {
+        _stateSentMs = context.NowMs;
         foreach (var link in network.Mesh.Links)
         {
-            var exchange = Find(link.Peer);
-            var state = exchange?.State ?? ExchangeState.Offering;
-            // A resting peer sends only after an offer, and its stream needs messages to prove that it is fast.
-            var isOffered = isLive
-                ? (state == ExchangeState.Offering || exchange is { IsUsed: false, Stream.IsResting: true })
-                    && context.Motion is not Still
-                    && neighbours.Find(link.Peer) is { } neighbour
-                    && MayExchange(neighbour)
-                : state <= ExchangeState.Streaming;
-            var payload = isLive ? [] : prediction.Now;
-            if (isOffered)
-                network.Mesh.Send(link.Peer, Kind.Motion, (uint)prediction.Tick, payload, Reliability.Unreliable);
+            if (Find(link.Peer) is not { IsDistrusted: true })
+                network.Mesh.Send(link.Peer, Kind.Motion, (uint)prediction.Tick, prediction.Now, Reliability.Unreliable);
         }
     }
 
     /// <summary>Signs the inputs that were sent since the last signature, for the peers that got them.</summary>
     private void Sign()
     {
-        var first = Math.Max(_signedTick, _sentTick - ProtocolLimits.InputTicksMax) + 1;
+        var first = Math.Max(_signedTick, _sent.Last - ProtocolLimits.InputTicksMax) + 1;
         var peers = _all.FindAll(static exchange => exchange.IsOwedSignature);
-        _signedTick = _sentTick;
+        _signedTick = _sent.Last;
         if (peers.Count == 0 || !crypto.CanSign)
             return;
         peers.ForEach(static exchange => exchange.IsOwedSignature = false);
@@ -292,8 +241,8 @@ internal sealed class InputExchanges(
         {
             WorldId = _welcome.WorldId,
             WelcomeTick = _welcome.Tick,
-            LastTick = _sentTick,
-            Inputs = prediction.WriteInputs(first, _sentTick, 0, _payload).ToArray(),
+            LastTick = _sent.Last,
+            Inputs = prediction.WriteInputs(first, _sent.Last, 0, _payload).ToArray(),
             PublicKey = context.PublicKey,
         };
         crypto.Sign(InputProof.SigningBytes(inputs), signature =>
@@ -304,24 +253,11 @@ internal sealed class InputExchanges(
         });
     }
 
-    private void ForgiveOwnStall()
-    {
-        if (context.NowMs - _updatedMs > StallMs)
-            _all.ForEach(static exchange => exchange.ForgiveStall());
-    }
-
     private InputExchange Add(PeerId peer)
     {
         if (_all.Count == ExchangesMax)
-            _all.Remove(_all.MinBy(static exchange => (exchange.State == ExchangeState.Streaming, exchange.Points))!);
-        _all.Add(new InputExchange(context, server, crypto, peer) { Faulted = OnFault });
+            _all.Remove(_all.MinBy(static exchange => (exchange.State != ExchangeState.None, exchange.IsDistrusted))!);
+        _all.Add(new InputExchange(context, server, crypto, peer) { Detected = offence => OnDetected(peer, offence) });
         return _all[^1];
-
-        void OnFault(Offence offence, bool hasVoted)
-        {
-            neighbours.Find(peer)?.OnFault(offence, context.NowMs);
-            if (hasVoted && !server.IsLive)
-                modules.OnViolation(new Vote { Peer = peer, Offence = (byte)offence }.ToArray());
-        }
     }
 }

@@ -5,12 +5,11 @@ using Egregore.World.Interest;
 namespace Egregore.Peer;
 
 /// <summary>
-/// Sends the player's inputs to the server, in the frame in which they are sampled. Ticks in which the player holds
-/// nothing down and does not move are left out, since the server computes them the same way.
+/// Sends the server the changes of the player's input, and a heartbeat. The server holds the input in between.
 /// </summary>
 /// <remarks>
-/// Each datagram has all inputs that the server has not acknowledged, and one is sent in every frame, whatever the tick
-/// rate. So a lost packet delays an input by one frame. The WebSocket sends each input once.
+/// Each datagram has all inputs that the server has not acknowledged. A repeat would mostly miss the tick of a change,
+/// so a change is sent twice at once, and then ever less often. The WebSocket sends each input once.
 /// </remarks>
 internal sealed class InputSender(
     ClientContext context,
@@ -26,43 +25,56 @@ internal sealed class InputSender(
     // The channel counts as dead when this many acknowledgements in a row are missing.
     private const int MissedAcksMax = 3;
 
+    private const int RepeatBackoff = 4;
+
+    // Longer than the interval of heartbeats, so that only the last one before a rest is repeated.
+    private const int RepeatMsMax = ProtocolLimits.InputHeartbeatMs + 100;
+
     private readonly byte[] _payload = new byte[InputRuns.SizeMax(context.Motion.InputSizeBytes)];
     private readonly (long Tick, long AtMs)[] _sampled = new (long, long)[TimedSeconds * context.Motion.TickRateHz];
 
-    // The server has, or does not need, the ticks up to _doneTick. It needs none after _neededTick.
+    // The server has, or does not need, the ticks up to _doneTick.
     private long _doneTick;
-    private long _neededTick;
 
     // The newest tick that the server has acknowledged, and the newest that was sent over the WebSocket.
     private long _ackedTick;
     private long _socketTick;
 
-    // The last datagram, and the first one since an acknowledgement.
-    private (long Tick, long AtMs) _sent;
+    // The newest final tick that was sent, with the checksum of the state after it.
+    private (long Tick, uint Checksum) _final;
+    private long _sentMs;
+    private long _changedMs;
+    private int _repeatMs;
+
+    // The first datagram since an acknowledgement.
     private (long Tick, long AtMs)? _awaited;
 
-    /// <summary>The server needs the inputs after this tick.</summary>
-    public void Restart(long tick) =>
-        (_doneTick, _ackedTick, _socketTick, _neededTick, _awaited) = (tick, tick, tick, prediction.Tick, null);
+    private Kind MessageKind => rollback is null ? Kind.Inputs : Kind.RollbackInputs;
 
-    /// <summary>Call it for each new tick of the player.</summary>
-    /// <param name="isIdle">Whether the server gets the same result without its input.</param>
+    /// <summary>The server needs the inputs after this tick.</summary>
+    public void Restart(long tick)
+    {
+        _doneTick = _ackedTick = _socketTick = _final.Tick = tick;
+        prediction.ActiveTick = prediction.ChangedTick = prediction.FinalTick = prediction.Tick;
+        _awaited = null;
+    }
+
+    /// <summary>Call it when the player's newest tick has got its input.</summary>
     /// <param name="sampledMs">When it was sampled, or should have been if the frame was long.</param>
-    public void OnTick(bool isIdle, long sampledMs)
+    public void OnTick(long sampledMs)
     {
         var tick = prediction.Tick;
         _sampled[tick % _sampled.Length] = server.IsLive ? (tick, sampledMs) : default;
-        if (!isIdle)
-            _neededTick = tick;
-        else if (_doneTick >= _neededTick)
-            _doneTick = tick;
+        // The server computes idle ticks the same way without their inputs.
+        if (_doneTick >= Math.Max(prediction.ActiveTick, prediction.FinalTick))
+            _doneTick = Math.Max(_doneTick, tick - 1);
     }
 
     /// <summary>Handles the server's report of which inputs it has, and how early one of them arrived.</summary>
     public void OnReport(long snapshotTick, SnapshotHeader header)
     {
         (_ackedTick, var timed) = (snapshotTick + header.InputTicks, snapshotTick + header.TimedTicks);
-        _doneTick = _ackedTick >= _neededTick ? prediction.Tick : Math.Max(_doneTick, _ackedTick);
+        _doneTick = Math.Max(_doneTick, _ackedTick);
         if (_doneTick >= _awaited?.Tick)
             _awaited = null;
         if (
@@ -76,44 +88,77 @@ internal sealed class InputSender(
         }
     }
 
-    /// <summary>Sends the pending inputs, with the checksum of the predicted state.</summary>
+    /// <summary>Sends what is due: new inputs, a repeat, or a rollback client's digest.</summary>
     public void Flush()
     {
-        if (!server.IsLive || context.Options.IsSpectator || context.Motion is Still || _doneTick >= prediction.Tick)
+        if (!server.IsLive || context.Options.IsSpectator || context.Motion is Still)
             return;
         var ackMs = rollback is null ? ProtocolLimits.InputAckMs : ProtocolLimits.ConfirmationMs;
         var silenceMsMax = server.RttMs + (MissedAcksMax * ackMs) + (2_000 / server.SendRateHz);
         if (datagrams.IsOpen && context.NowMs - _awaited?.AtMs > silenceMsMax)
             datagrams.Close();
-        if (datagrams.IsOpen && TrySendDatagram())
-            return;
-        for (_awaited = null; _doneTick < prediction.Tick; )
+
+        var quietMs = context.NowMs - _sentMs;
+        var isDigestDue = rollback is { HasNews: true } && quietMs >= 2 * datagrams.RepeatMs;
+        var isRepeatDue =
+            prediction.ChangedTick > _doneTick ? isDigestDue || quietMs >= _repeatMs : quietMs >= RepeatMsMax;
+        if (prediction.FinalTick > _final.Tick)
         {
-            var first = _doneTick + 1;
-            _socketTick = _doneTick = Math.Min(first + ProtocolLimits.InputTicksMax - 1, prediction.Tick);
+            SendNew();
+        }
+        else if (_doneTick < _final.Tick && (isRepeatDue || !datagrams.IsOpen))
+        {
+            _repeatMs = Math.Min(RepeatBackoff * _repeatMs, RepeatMsMax);
+            SendPending();
+        }
+        // The server times new ticks, and would take a repeated heartbeat for a slow one.
+        else if (isDigestDue && !TrySendDatagram(_ackedTick, _ackedTick))
+        {
+            server.Send(MessageKind, (uint)_ackedTick, Write(_ackedTick, _ackedTick));
+        }
+    }
+
+    private void SendNew()
+    {
+        var hasChanged = prediction.ChangedTick > _final.Tick;
+        _final = (prediction.FinalTick, InputRuns.Checksum(prediction.Now));
+        SendPending();
+        if (!hasChanged)
+            return;
+        // In a run of changes, each message repeats the one before, and the lead learns to allow for that.
+        var isAlone = context.NowMs - _changedMs >= RepeatBackoff * datagrams.RepeatMs;
+        if (isAlone && _doneTick < _final.Tick)
+            SendPending();
+        (_changedMs, _repeatMs) = (context.NowMs, (isAlone ? 2 : 1) * datagrams.RepeatMs);
+    }
+
+    private void SendPending()
+    {
+        // The server would ignore inputs on the socket that a datagram has overtaken, so it has those too.
+        var first = (_ackedTick < _socketTick ? _ackedTick : _doneTick) + 1;
+        if (_doneTick < _final.Tick && TrySendDatagram(first, _final.Tick))
+        {
+            _awaited ??= (_final.Tick, context.NowMs);
+            return;
+        }
+
+        for (_awaited = null; _doneTick < _final.Tick; )
+        {
+            first = _doneTick + 1;
+            _socketTick = _doneTick = Math.Min(first + ProtocolLimits.InputTicksMax - 1, _final.Tick);
             server.Send(MessageKind, (uint)_doneTick, Write(first, _doneTick));
         }
     }
 
-    private Kind MessageKind => rollback is null ? Kind.Inputs : Kind.RollbackInputs;
+    private bool TrySendDatagram(long first, long last) =>
+        datagrams.IsOpen
+        && last - first < ProtocolLimits.InputTicksMax
+        && datagrams.TrySend(MessageKind, (uint)last, Write(first, last));
 
     private ReadOnlySpan<byte> Write(long first, long last)
     {
-        var inputs = prediction.WriteInputs(first, last, InputRuns.Checksum(prediction.Now), _payload);
+        _sentMs = context.NowMs;
+        var inputs = prediction.WriteInputs(first, last, _final.Checksum, _payload);
         return rollback is not null ? rollback.WithDigest(inputs) : inputs;
-    }
-
-    /// <summary>Returns false if the inputs do not fit into one datagram.</summary>
-    private bool TrySendDatagram()
-    {
-        var nowMs = context.NowMs;
-        if (prediction.Tick == _sent.Tick && nowMs - _sent.AtMs < datagrams.RepeatMs)
-            return true;
-        _awaited ??= (prediction.Tick, nowMs);
-        _sent = (prediction.Tick, nowMs);
-        // The server would ignore inputs on the socket that a datagram has overtaken, so it has those too.
-        var first = (_ackedTick < _socketTick ? _ackedTick : _doneTick) + 1;
-        return prediction.Tick - first < ProtocolLimits.InputTicksMax
-            && datagrams.TrySend(MessageKind, (uint)prediction.Tick, Write(first, prediction.Tick));
     }
 }

@@ -11,22 +11,15 @@ internal sealed class InputStream(IMotion motion)
     private readonly long[] _ticks = new long[HistorySeconds * motion.TickRateHz];
     private readonly byte[] _inputs = new byte[HistorySeconds * motion.TickRateHz * motion.InputSizeBytes];
 
-    // The input before the last long rest, which the history may have dropped.
-    private readonly byte[] _restInput = new byte[motion.InputSizeBytes];
-    private long _restTick = long.MaxValue;
-
     public long NewestTick { get; private set; }
 
-    /// <summary>The last tick for which the peer's input is known: either sent, or promised to be unchanged.</summary>
-    public long CoveredTick { get; private set; }
-
-    /// <summary>Whether the peer's newest message has promised that its input stays unchanged.</summary>
-    public bool IsResting => CoveredTick > NewestTick;
+    /// <summary>The newest tick whose input differs from the one before it.</summary>
+    public long ChangedTick { get; private set; }
 
     /// <summary>The input that the peer has sent for a tick; empty if it has not.</summary>
     public ReadOnlySpan<byte> At(long tick) => tick > 0 && _ticks[tick % _ticks.Length] == tick ? Slot(tick) : [];
 
-    /// <summary>The input for a tick, or else the last one before it, which still applies to an idle peer.</summary>
+    /// <summary>The input for a tick, or else the last one before it; empty if there is none.</summary>
     public ReadOnlySpan<byte> HeldAt(long tick)
     {
         for (var earlier = Math.Min(tick, NewestTick); earlier > NewestTick - _ticks.Length; earlier--)
@@ -35,7 +28,7 @@ internal sealed class InputStream(IMotion motion)
                 return input;
         }
 
-        return tick >= _restTick ? _restInput : [];
+        return [];
     }
 
     /// <summary>Adds the ticks of a message that are newer than all earlier ticks.</summary>
@@ -48,16 +41,13 @@ internal sealed class InputStream(IMotion motion)
             if (message.Tick <= NewestTick)
                 continue;
             if (!message.Input.SequenceEqual(Slot(NewestTick)))
-                changedTick ??= message.Tick;
-            if (NewestTick != 0 && message.Tick - NewestTick > _ticks.Length / 2)
             {
-                _restTick = NewestTick;
-                Slot(NewestTick).CopyTo(_restInput);
+                changedTick ??= message.Tick;
+                ChangedTick = message.Tick;
             }
 
             NewestTick = _ticks[message.Tick % _ticks.Length] = message.Tick;
             message.Input.CopyTo(Slot(NewestTick));
-            CoveredTick = NewestTick + Math.Min(message.Header, motion.TickRateHz);
         }
 
         return changedTick;

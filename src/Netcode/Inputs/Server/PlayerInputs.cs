@@ -13,10 +13,8 @@ namespace Egregore.Authority.Movement;
 /// </remarks>
 internal sealed class PlayerInputs : IInputSource
 {
-    /// <summary>
-    /// A missing input repeats the last one for this long, so that a lost packet does not stop a runner.
-    /// </summary>
-    private const int RepeatMs = 250;
+    // A disconnected player's input holds this long. A checksum may be this much overdue.
+    private const int GraceMs = 250;
 
     // The buffer holds the ticks that have not run yet, and the past ones that a neighbour's evidence can cover.
     private const int HistorySeconds = 8;
@@ -27,12 +25,17 @@ internal sealed class PlayerInputs : IInputSource
     private readonly Entry[] _entries;
     private readonly byte[] _inputs;
     private readonly int _inputBytes;
-    private readonly long _repeatTicks;
+    private readonly long _holdTicks;
+    private readonly long _graceTicks;
     private readonly long _uncheckedTicks;
 
     // The newest tick whose input the latch has, and the tick in which it got that.
     private long _latchedTick;
     private long _latchedInTick;
+
+    // The last tick whose checksum came in time, and whether the state has changed since.
+    private long _verifiedTick;
+    private bool _isUnverified;
 
     public PlayerInputs(Session session, IMotion motion, Simulation simulation, long welcomeTick)
     {
@@ -40,10 +43,10 @@ internal sealed class PlayerInputs : IInputSource
         _latch = new InputLatch(motion);
         _entries = new Entry[HistorySeconds * motion.TickRateHz];
         _inputs = new byte[_entries.Length * _inputBytes];
-        _repeatTicks = new MotionClock(motion.TickRateHz).TickAt(RepeatMs);
-        _uncheckedTicks = motion.FollowsOrders
-            ? new MotionClock(motion.TickRateHz).TickAt(ProtocolLimits.OrderCheckMs + RepeatMs)
-            : -1;
+        var clock = new MotionClock(motion.TickRateHz);
+        (_holdTicks, _graceTicks) = (clock.TickAt(ProtocolLimits.InputHoldMs), clock.TickAt(GraceMs));
+        var heartbeatMs = motion.FollowsOrders ? ProtocolLimits.OrderCheckMs : ProtocolLimits.InputHeartbeatMs;
+        _uncheckedTicks = clock.TickAt(heartbeatMs + GraceMs);
         WelcomeTick = NewestTick = _latchedTick = welcomeTick;
     }
 
@@ -90,13 +93,16 @@ internal sealed class PlayerInputs : IInputSource
     /// <summary>Whether any inputs are waiting for their tick.</summary>
     public bool IsWaiting => _latchedTick < NewestTick;
 
+    /// <summary>Whether an input differs from that of <see cref="NewestTick"/>.</summary>
+    public bool IsChange(ReadOnlySpan<byte> input) => !input.SequenceEqual(InputAt(NewestTick));
+
     /// <param name="tick">Later than <see cref="NewestTick"/>.</param>
     /// <param name="input">The input.</param>
     /// <param name="checksum">
-    /// The checksum of the state that the client predicts after the tick; 0 if it sent none.
+    /// For the last tick of a message, the checksum of the state that the client predicts; 0 if it sent none.
     /// </param>
     /// <param name="runTick">The first tick in which it counts.</param>
-    public void Add(long tick, ReadOnlySpan<byte> input, uint checksum, long runTick)
+    public void Add(long tick, ReadOnlySpan<byte> input, uint? checksum, long runTick)
     {
         _entries[SlotOf(tick)] = new Entry(tick, runTick, checksum);
         input.CopyTo(InputAt(tick));
@@ -118,7 +124,7 @@ internal sealed class PlayerInputs : IInputSource
             (_latchedTick, _latchedInTick) = (next, tick);
         }
 
-        if (tick - _latchedInTick > _repeatTicks)
+        if (tick - _latchedInTick > (_session.Connection is null ? _graceTicks : _holdTicks))
         {
             _simulation.Release(state, input);
             _latch.Sample(input);
@@ -129,12 +135,20 @@ internal sealed class PlayerInputs : IInputSource
     }
 
     /// <summary>Compares the result of a tick with the client's prediction.</summary>
-    public void Verify(long tick, ReadOnlySpan<byte> state, bool hasChanged) =>
-        NeedsCorrection |=
-            _entries[SlotOf(tick)] is var entry && entry.RunTick == tick
-                ? entry.Checksum != 0 && entry.Checksum != InputRuns.Checksum(state)
-                // A client leaves out only the ticks in which it predicts no change, or carries out an order.
-                : hasChanged && tick - _latchedInTick > _uncheckedTicks;
+    public void Verify(long tick, ReadOnlySpan<byte> state, bool hasChanged)
+    {
+        _isUnverified |= hasChanged;
+        if (_entries[SlotOf(tick)] is var entry && entry.RunTick == tick && entry.Checksum is { } checksum)
+        {
+            NeedsCorrection |= checksum != 0 && checksum != InputRuns.Checksum(state);
+            (_verifiedTick, _isUnverified) = (tick, false);
+        }
+        // A client that predicts a change sends heartbeats.
+        else if (_isUnverified && tick - _verifiedTick > _uncheckedTicks)
+        {
+            (NeedsCorrection, _isUnverified) = (true, false);
+        }
+    }
 
     /// <summary>Whether the client has sent a different input for one of these ticks.</summary>
     public bool Contradicts(InputReader signed)
@@ -161,7 +175,7 @@ internal sealed class PlayerInputs : IInputSource
 
     private Span<byte> InputAt(long tick) => _inputs.AsSpan(SlotOf(tick) * _inputBytes, _inputBytes);
 
-    private readonly record struct Entry(long Tick, long RunTick, uint Checksum);
+    private readonly record struct Entry(long Tick, long RunTick, uint? Checksum);
 }
 
 /// <summary>

@@ -7,7 +7,7 @@ namespace Egregore.World;
 /// <summary>
 /// The payload of <see cref="Kind.Inputs"/>: the inputs of consecutive ticks, run-length encoded. Its layout is
 /// <c>u32 header | (u8 ticks | input)+</c>. To the server, the header is the checksum of the state that the client
-/// predicts after the last tick. To a peer, it is the number of further ticks for which the last input holds.
+/// predicts after the last tick. To a peer, it is 0.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class InputRuns

@@ -41,7 +41,7 @@ internal sealed class Interest(
         _impliedTick = tick;
         foreach (var neighbour in neighbours.All)
         {
-            if (!neighbour.IsInSight || neighbour.Track.IsEmpty || neighbour.Track.Inputs is not null)
+            if (!neighbour.IsInSight || neighbour.Track.IsEmpty)
                 continue;
             neighbour.Track.ImpliedTick = tick;
             context.Cache.States.Set(neighbour.Peer, neighbour.Track.Newest);

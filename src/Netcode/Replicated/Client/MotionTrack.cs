@@ -60,7 +60,10 @@ public sealed class MotionTrack
     internal long ImpliedTick { get; set; }
 
     /// <summary>The newest tick of which a state or an input has arrived.</summary>
-    public long HeardTick => Math.Max(_baseTick, Inputs?.NewestTick ?? 0);
+    public long HeardTick => Math.Max(_baseTick, DirectTick ?? 0);
+
+    /// <summary>The newest tick whose input has come over a direct link; null if none is used.</summary>
+    public long? DirectTick => Inputs?.NewestTick;
 
     private long LastStepTick => HeardTick + (ExtrapolatedSeconds * _motion.TickRateHz);
 

@@ -1,4 +1,3 @@
-using Egregore.Immunity;
 using Egregore.Wire;
 
 namespace Egregore.Peer;
@@ -6,7 +5,7 @@ namespace Egregore.Peer;
 /// <summary>Where a neighbour's drawn position comes from.</summary>
 public enum NeighbourPath : byte
 {
-    /// <summary>Its inputs, over a direct link.</summary>
+    /// <summary>Its inputs over a direct link, whenever they arrive before the server's copy.</summary>
     Direct = 0,
 
     /// <summary>The server's snapshots.</summary>
@@ -42,14 +41,14 @@ public sealed class Neighbour
     /// <summary>Where its drawn position comes from.</summary>
     public NeighbourPath Path => Track.Inputs is null ? NeighbourPath.Server : NeighbourPath.Direct;
 
-    /// <summary>Whether this client exchanges inputs with it.</summary>
+    /// <summary>What this client gains from its direct inputs.</summary>
     public ExchangeState Exchange { get; internal set; }
 
-    /// <summary>How often its direct stream was late, forged or too fast.</summary>
-    public long Faults { get; private set; }
+    /// <summary>How often its direct stream has contradicted the server, or run too fast.</summary>
+    public long Contradictions { get; internal set; }
 
     /// <summary>When its stream was last forged or too fast, on the host's clock; null if it never was.</summary>
-    public long? CheatedAtMs { get; private set; }
+    public long? CheatedAtMs { get; internal set; }
 
     /// <summary>
     /// Whether the neighbour is in this client's relevant set. The server then reports every move, so the last known
@@ -67,7 +66,4 @@ public sealed class Neighbour
     internal long ServerTick { get; set; }
 
     internal AvatarMarks Marks { get; set; }
-
-    internal void OnFault(Offence offence, long nowMs) =>
-        (Faults, CheatedAtMs) = (Faults + 1, offence == Offence.Delay ? CheatedAtMs : nowMs);
 }

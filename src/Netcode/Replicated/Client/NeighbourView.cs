@@ -45,7 +45,7 @@ internal sealed class NeighbourView(
             Math.Max(0, server.RttMs / 2)
             + (Math.Ceiling((double)context.Motion.TickRateHz / server.SendRateHz) * tickMs);
         // The peer chooses when its inputs arrive, so that can only shorten the delay.
-        if (neighbour.Path == NeighbourPath.Direct)
+        if (neighbour.Exchange == ExchangeState.Ahead)
             knownMs = Math.Min(knownMs, exchanges!.Find(neighbour.Peer)!.ArrivalMs + tickMs);
         knownMs += JitterMs;
         var leadMs = own.Lead.OffsetMs - server.OffsetMs;

@@ -10,9 +10,6 @@ namespace Egregore.Peer;
 /// <remarks>Use it on the thread of its <see cref="ClientCore"/>.</remarks>
 public sealed class OwnMotion
 {
-    // After a long frame, older ticks get no input: the server has run them without one.
-    private const int CatchUpMsMax = 300;
-
     // After the program has slept, older ticks are not predicted at all.
     private const int PredictedMsMax = 2_000;
 
@@ -35,8 +32,8 @@ public sealed class OwnMotion
     private AvatarMarks? _teleports;
     private long _owedUntilTick;
 
-    // The last tick whose input the server needs, or gets for its checksum.
-    private long _checkedTick;
+    // Until this time of the host, a change of input still reaches the server before the newest tick.
+    private double _deadlineMs;
     private double _advancedMs;
     private ShownPosition _error;
     private Position? _camera;
@@ -76,11 +73,30 @@ public sealed class OwnMotion
 
     internal long ActiveTick => _prediction.ActiveTick;
 
+    private bool HasInputChanged => !InputAt(Tick).SequenceEqual(InputAt(Tick - 1));
+
     internal Span<byte> InputAt(long tick) => _prediction.InputAt(tick);
 
-    /// <summary>Records what the player holds down between two frames, so that a short press is not lost.</summary>
+    /// <summary>
+    /// Records what the player holds down between two frames, so that a short press is not lost. A change is sent at
+    /// once if it is still in time for the newest tick, which is then predicted again.
+    /// </summary>
+    /// <param name="nowMs">The host's clock.</param>
     /// <param name="input">Has <see cref="World.IMotionRules.InputSizeBytes"/> bytes.</param>
-    public void Sample(ReadOnlySpan<byte> input) => _latch.Sample(input[.._motion.InputSizeBytes]);
+    public void Sample(long nowMs, ReadOnlySpan<byte> input)
+    {
+        _latch.Sample(input[.._motion.InputSizeBytes]);
+        if (nowMs >= _deadlineMs || _prediction.FinalTick >= Tick)
+            return;
+        _latch.Next(InputAt(Tick));
+        if (!HasInputChanged)
+            return;
+        _context.NowMs = nowMs;
+        _prediction.ActiveTick = _prediction.ChangedTick = _prediction.FinalTick = Tick;
+        Step(Tick, isRepeat: true);
+        _inputs.OnTick(nowMs);
+        Send();
+    }
 
     /// <summary>Predicts the ticks that are due, and sends their inputs.</summary>
     /// <param name="nowMs">The host's clock, with fractions where it has them.</param>
@@ -109,38 +125,10 @@ public sealed class OwnMotion
             _server.DoubtClock();
         }
 
-        Sample(input);
-        Span<byte> released = stackalloc byte[_motion.InputSizeBytes];
+        _latch.Sample(input[.._motion.InputSizeBytes]);
         while (Tick < due)
-        {
-            var next = InputAt(++_prediction.Tick);
-            _context.Simulation.Release(_prediction.Now, released);
-            if (due - Tick < _clock.TickAt(CatchUpMsMax))
-                _latch.Next(next);
-            else
-                released.CopyTo(next);
-            Step(Tick);
-            // In a rollback room, each message also acknowledges the server's ticks.
-            var isReleased = _rollback is null && next.SequenceEqual(released);
-            var isIdle = isReleased && _prediction.Now.AsSpan().SequenceEqual(_prediction.Before);
-            if (!isIdle)
-                _prediction.MovedTick = Tick;
-            if (!isIdle && !(isReleased && _motion.FollowsOrders && _prediction.Before.AsSpan().EndsWith(next)))
-                _checkedTick = _prediction.ActiveTick = Tick;
-            else if (!isIdle && Tick - _checkedTick < _clock.TickAt(ProtocolLimits.OrderCheckMs))
-                isIdle = true;
-            else if (!isIdle)
-                _checkedTick = Tick;
-            // The ticks before a welcome are overdue through no fault of the frame rate.
-            var overdueMs = Tick <= _owedUntilTick ? 0 : nowMs + Lead.OffsetMs - Lead.FrameMs - _clock.TimeOf(Tick);
-            _inputs.OnTick(isIdle && Tick > _owedUntilTick, _context.NowMs - (long)Math.Max(0, overdueMs));
-        }
-
-        _context.Cache.States.Set(_context.Self, _prediction.Now);
-        _inputs.Flush();
-        // Prevents lookahead: peers get an input no sooner than the server would on a good connection.
-        var heldMs = Math.Max(0, Lead.MarginMs - Lead.MarginMsMin);
-        _exchanges?.Send(_clock.TickAt((long)(nowMs + Lead.OffsetMs - heldMs)));
+            PredictNext(nowMs, isNewest: Tick + 1 == due);
+        Send();
         _rollback?.Advance(nowMs, passedMs);
     }
 
@@ -168,6 +156,13 @@ public sealed class OwnMotion
         return _shown;
     }
 
+    /// <summary>The tick for a call: the next one. The call sees <see cref="Now"/>, which can no longer change.</summary>
+    internal long TakeCallTick()
+    {
+        _deadlineMs = 0;
+        return Tick + 1;
+    }
+
     /// <summary>Continues from the state of a welcome. Returns whether the prediction has changed.</summary>
     internal bool OnWelcome(Welcome welcome)
     {
@@ -185,6 +180,7 @@ public sealed class OwnMotion
     {
         var isTeleport = marks is not null && (marks & AvatarMarks.Teleports) != _teleports;
         _teleports = marks & AvatarMarks.Teleports;
+        _deadlineMs = 0;
         var shown = ShownAt(_advancedMs);
         Span<byte> predicted = stackalloc byte[_prediction.Now.Length];
         _prediction.Now.CopyTo(predicted);
@@ -229,6 +225,43 @@ public sealed class OwnMotion
         _inputs.Restart(Tick);
     }
 
+    private void PredictNext(double nowMs, bool isNewest)
+    {
+        var input = InputAt(++_prediction.Tick);
+        _deadlineMs = _context.NowMs + Lead.DeadlineMs(_clock.TimeOf(Tick)) - nowMs;
+        // After a long frame, the server has run the older ticks with the last input.
+        if (_deadlineMs < _context.NowMs && !isNewest)
+            InputAt(Tick - 1).CopyTo(input);
+        else
+            _latch.Next(input);
+        Span<byte> released = stackalloc byte[input.Length];
+        _context.Simulation.Release(_prediction.Now, released);
+        Step(Tick);
+
+        // In a rollback room, each heartbeat also acknowledges the server's ticks.
+        var isReleased = _rollback is null && input.SequenceEqual(released);
+        var isOwed = Tick <= _owedUntilTick;
+        if (isOwed || HasInputChanged)
+            _prediction.ChangedTick = Tick;
+        if (_prediction.ChangedTick == Tick || !isReleased || !Now.SequenceEqual(_prediction.Before))
+            _prediction.ActiveTick = Tick;
+        // The ticks before a welcome are overdue through no fault of the frame rate.
+        _inputs.OnTick(isOwed ? _context.NowMs : Math.Min(_context.NowMs, (long)Math.Ceiling(_deadlineMs)));
+
+        var finalTick = _prediction.FinalTick;
+        var heartbeatMs = isReleased && _motion.FollowsOrders ? ProtocolLimits.OrderCheckMs : ProtocolLimits.InputHeartbeatMs;
+        var isHeartbeat = _prediction.ActiveTick > finalTick && Tick - finalTick >= _clock.TickAt(heartbeatMs);
+        if (isNewest && (isHeartbeat || _prediction.ChangedTick > finalTick))
+            _prediction.FinalTick = Tick;
+    }
+
+    private void Send()
+    {
+        _context.Cache.States.Set(_context.Self, _prediction.Now);
+        _inputs.Flush();
+        _exchanges?.Send();
+    }
+
     private void SendCamera(double nowMs)
     {
         if (
@@ -254,11 +287,11 @@ public sealed class OwnMotion
     private double FractionAt(double nowMs) =>
         Math.Clamp((nowMs + Lead.OffsetMs - _clock.TimeOf(Tick)) * _motion.TickRateHz / 1_000, 0, 1);
 
-    private void Step(long tick)
+    private void Step(long tick, bool isRepeat = false)
     {
         if (_rollback is { Replica.Tick: > 0 })
             return;
-        var next = _prediction.NextState();
+        var next = isRepeat ? _prediction.Now : _prediction.NextState();
         _context.Simulation.Move(_context.Self, tick, _prediction.Before, InputAt(tick), next);
         Stepped?.Invoke(tick);
     }
@@ -266,7 +299,7 @@ public sealed class OwnMotion
     /// <summary>Makes a tick the newest one, without steps and without sending the skipped ticks.</summary>
     private void Skip(long last)
     {
-        for (var tick = Math.Max(HasBegun ? Tick : last, last - _prediction.InputTicks) + 1; tick <= last; tick++)
+        for (var tick = Math.Max(HasBegun ? Tick : last - 1, last - _prediction.InputTicks) + 1; tick <= last; tick++)
             _context.Simulation.Release(_prediction.Now, InputAt(tick));
         _prediction.Tick = last;
         _inputs.Restart(last);

@@ -22,11 +22,14 @@ internal sealed class Prediction(IMotion motion)
     /// <summary>The tick of <see cref="Now"/>.</summary>
     public long Tick { get; set; }
 
-    /// <summary>The newest tick in which the player held something down, or moved without following an order.</summary>
+    /// <summary>The newest tick in which the player held something down or moved.</summary>
     public long ActiveTick { get; set; }
 
-    /// <summary>The newest tick in which the player held something down or moved.</summary>
-    public long MovedTick { get; set; }
+    /// <summary>The newest tick whose input differs from the one before, or that the server waits for.</summary>
+    public long ChangedTick { get; set; }
+
+    /// <summary>The inputs up to this tick are sent. It advances with each change and each heartbeat.</summary>
+    public long FinalTick { get; set; }
 
     public byte[] Now { get; private set; } = new byte[motion.StateSizeBytes];
 

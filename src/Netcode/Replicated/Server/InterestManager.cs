@@ -15,7 +15,7 @@ namespace Egregore.Authority.Interest;
 /// </para>
 /// <para>
 /// Viewers extrapolate (dead reckoning): with the body's last input, or along a straight line if they lack the game's
-/// rules. So a moving body is due only when that would go wrong, and in the audits that come about twice a second.
+/// rules. So a moving body is due only when that would go wrong, and in a refresh about twice a second.
 /// </para>
 /// </summary>
 /// <remarks>
@@ -212,16 +212,6 @@ internal sealed class InterestManager
         return true;
     }
 
-    /// <summary>
-    /// Sets which of a viewer's relevant bodies are sent only in audits. The handles may have any value.
-    /// </summary>
-    public void SetLinked(ushort viewer, ReadOnlySpan<ushort> others)
-    {
-        var interest = ViewerOf(viewer);
-        for (var i = 0; i < interest.Count; i++)
-            interest.List[i].IsLinked = others.Contains(interest.List[i].Handle);
-    }
-
     /// <summary>Whether a body is in a viewer's relevant set, and not an earlier one with its handle.</summary>
     internal bool IsRelevantTo(ushort viewer, ushort handle) =>
         IndexOf(ViewerOf(viewer), handle) is >= 0 and var index
@@ -307,7 +297,7 @@ internal sealed class InterestManager
     /// <param name="viewer">The viewer's handle.</param>
     /// <param name="overheadBytes">A snapshot's size without its records. It is charged if there are any.</param>
     /// <param name="destination">Receives whole records; what does not fit waits for the next tick.</param>
-    /// <param name="isAudit">Whether it includes linked bodies, and those that move as predicted.</param>
+    /// <param name="isRefresh">Whether it includes the bodies that move as predicted.</param>
     /// <param name="acked">The snapshots that the viewer has acknowledged; null if this one cannot be lost.</param>
     /// <param name="ackTicks">A snapshot that is unacknowledged after this many ticks counts as lost.</param>
     /// <returns>Bytes written; 0 if nothing is due.</returns>
@@ -315,7 +305,7 @@ internal sealed class InterestManager
         ushort viewer,
         int overheadBytes,
         Span<byte> destination,
-        bool isAudit = false,
+        bool isRefresh = false,
         SnapshotSet? acked = null,
         int ackTicks = 0
     )
@@ -327,7 +317,7 @@ internal sealed class InterestManager
         interest.Reserve = Math.Min(interest.Reserve + (allowed / 4), (long)allowed * _rateHz / 8);
         var tokens = Math.Max(interest.Tokens, interest.Reserve);
         var room = (int)Math.Min((tokens / _rateHz) - overheadBytes, destination.Length);
-        var due = CountDue(interest, isAudit, acked.GetValueOrDefault(), ackTicks);
+        var due = CountDue(interest, isRefresh, acked.GetValueOrDefault(), ackTicks);
         var sizeMax = _bodies[viewer]!.RecordBytesMax;
         if (due == 0 || room < sizeMax)
             return 0;
@@ -402,9 +392,9 @@ internal sealed class InterestManager
     private bool HasPosition(ushort handle) => _bodies[handle] is { ChangedAt: not 0 };
 
     /// <summary>Lists the due bodies, unless all of them can wait to share a later packet.</summary>
-    private int CountDue(InterestViewer interest, bool isAudit, SnapshotSet acked, int ackTicks)
+    private int CountDue(InterestViewer interest, bool isRefresh, SnapshotSet acked, int ackTicks)
     {
-        var (due, needsPacket) = (0, isAudit);
+        var (due, needsPacket) = (0, isRefresh);
         for (var i = 0; i < interest.Count; i++)
         {
             ref var other = ref interest.List[i];
@@ -414,16 +404,15 @@ internal sealed class InterestManager
             var isLost = other.AckedAt < sentAt && (acked.Newest > sentAt || Number - sentAt > ackTicks);
             // A loss does not make a body urgent, since the viewer could claim any.
             var isUrgent = sentAt < body.UrgentAt;
-            var isPaced = !isUrgent && !other.IsLinked;
-            other.Credit = Math.Min(other.Credit + (isPaced ? other.Weight : InterestViewer.Due), CreditMax);
-            other.IsStale |= isAudit && body.ChangedAt > sentAt;
+            other.Credit = Math.Min(other.Credit + (isUrgent ? InterestViewer.Due : other.Weight), CreditMax);
+            other.IsStale |= isRefresh && body.ChangedAt > sentAt;
             var isSurprise =
                 isLost || body.SteeredAt > sentAt || (body.TurnedAt > sentAt && (interest.IsThin || AreStepsUncertain));
-            var waits = !isUrgent && (other.IsLinked ? !isAudit : !isSurprise && !other.IsStale);
+            var waits = !isUrgent && !isSurprise && !other.IsStale;
             if ((body.ChangedAt <= sentAt && !isLost) || waits || other.Generation != _generations[other.Handle])
                 other.Credit = Math.Min(other.Credit, InterestViewer.Due);
             else if (other.Credit >= InterestViewer.Due)
-                Add(i, other, isSurprise, isPaced);
+                Add(i, other, isSurprise, mayWait: !isUrgent);
         }
 
         return needsPacket ? due : 0;

@@ -32,10 +32,7 @@ internal sealed class InterestViewer
         public ushort Handle;
         public ushort Generation;
 
-        /// <summary>Whether the viewer draws it from its direct inputs, and is sent it in audits only.</summary>
-        public bool IsLinked;
-
-        /// <summary>Whether an audit has found it changed, so that it is sent even if it moves as predicted.</summary>
+        /// <summary>Whether a refresh has found it changed, so that it is sent even if it moves as predicted.</summary>
         public bool IsStale;
         public int Weight;
         public int Credit;

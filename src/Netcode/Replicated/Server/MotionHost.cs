@@ -13,10 +13,7 @@ namespace Egregore.Authority.Movement;
 /// Movement in one world. It connects the <see cref="TickRunner"/> with interest management: each session is told which
 /// players are near, and gets snapshots of them.
 /// </summary>
-/// <remarks>
-/// A viewer that draws a player from its direct inputs gets that player only in audits: snapshots at random intervals,
-/// against which it checks the inputs. Belongs to the world's loop.
-/// </remarks>
+/// <remarks>It sends as if there were no direct links. Belongs to the world's loop.</remarks>
 internal sealed partial class MotionHost
 {
     // The interval between updates of a relevant set.
@@ -25,8 +22,8 @@ internal sealed partial class MotionHost
     // The minimum interval between early updates of a relevant set, which follow a join or a leave.
     private const int StaleRelevanceIntervalMs = 200;
 
-    // In a game with lag compensation, a forged input makes shots miss for as long as it is undetected.
-    private const int FightAuditMsMax = 300;
+    // A player who moves as its viewers predict is still sent this often.
+    private const int RefreshMs = 400;
 
     // A change has reached every viewer after this long.
     private const int BusyMs = 1_100;
@@ -304,18 +301,6 @@ internal sealed partial class MotionHost
         );
     }
 
-    /// <summary>Replaces the players that a viewer draws from their direct inputs, from a validated message.</summary>
-    public void SetLinked(Session viewer, ReadOnlySpan<byte> payload)
-    {
-        LinkedPlayersView.TryRead(payload, out var linked);
-        Span<ushort> handles = stackalloc ushort[linked.Handles.Count];
-        for (var i = 0; i < handles.Length; i++)
-            handles[i] = linked.Handles[i];
-        if (viewer.Handle != 0)
-            _motion.SetLinked(viewer.Handle, handles);
-        StayBusy();
-    }
-
     /// <summary>Tells a player's viewers what the immune system has found.</summary>
     public void SetReputation(Session session, AvatarMarks reputation)
     {
@@ -394,10 +379,10 @@ internal sealed partial class MotionHost
 
     private void Broadcast(Session session, Connection connection, long nowMs)
     {
-        var isAudit = nowMs >= session.AuditAtMs;
+        var isRefresh = nowMs >= session.RefreshAtMs;
         if (session.IsThin && _motion.BodyOf(session.Handle) is var own && !session.IsSpectator)
         {
-            if (Math.Max(own.SteeredAt, own.TurnedAt) == _motion.Number || (isAudit && session.IsOwedState))
+            if (Math.Max(own.SteeredAt, own.TurnedAt) == _motion.Number || (isRefresh && session.IsOwedState))
                 SendOwnState(session);
         }
 
@@ -411,18 +396,15 @@ internal sealed partial class MotionHost
         // A fight has many rows and events, and needs recent states all the more. A joining page waits for them.
         if (_rules.RewindMs == 0 && !(session.IsJoining && session.IsThin))
             _motion.Charge(viewer, (int)Math.Clamp(queued - charged, 0, int.MaxValue));
-        if (isAudit)
-        {
-            session.AuditAtMs =
-                nowMs + _world.Random.Next(_rules.RewindMs > 0 ? FightAuditMsMax : ProtocolLimits.AuditMsMax);
-        }
+        if (isRefresh)
+            session.RefreshAtMs = nowMs + RefreshMs;
 
         var acked = connection.Datagrams?.BeginSnapshot(session.RttMs, nowMs);
         var ackTicks = acked is null
             ? 0
             : 1 + ((session.RttMs + ProtocolLimits.SnapshotAckMs) * _world.SendRateHz / 1_000);
         var records = _frame.AsSpan(SnapshotHeader.SizeBytes);
-        var written = _motion.Compose(viewer, SnapshotOverheadBytes, records, isAudit, acked, ackTicks);
+        var written = _motion.Compose(viewer, SnapshotOverheadBytes, records, isRefresh, acked, ackTicks);
         var header = new SnapshotHeader(_motion.Number);
         if (!Ticks.Acknowledge(session, ref header, isDue: written > 0, nowMs))
             return;
@@ -574,7 +556,7 @@ internal sealed partial class MotionHost
         var hasBotStopped = false;
         if (session.Bot is { } bot && !_rules.FollowsOrders)
             (hasBotStopped, bot.IsWalking) = IsReleased(session.LastState) ? (bot.IsWalking, false) : (false, true);
-        // In a fight, a player must not be able to hide a step out of cover between two audits.
+        // In a fight, distant viewers must see a step out of cover at once too.
         var hasSteered = changes.HasFlag(AvatarChanges.Steered) && _rules.RewindMs > 0 && session.Bot is null;
         if (session.Handle != 0 && (changes == AvatarChanges.None || isEdited || hasBotStopped || hasSteered))
             _motion.SendAtOnce(session.Handle);

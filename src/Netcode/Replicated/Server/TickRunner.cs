@@ -156,17 +156,21 @@ internal sealed class TickRunner
         }
 
         inputs.IsOwedAck = session is { Connection.Datagrams.IsOpen: true, IsThin: false };
+        if (last <= inputs.NewestTick)
+            return;
         var isOwed = inputs.CatchUp is not null;
         for (var runs = new InputReader(payload, _motion.InputSizeBytes, last); runs.MoveNext(); )
         {
             var (tick, earlyMs) = (runs.Tick, _clock.TimeOf(runs.Tick) - arrivedMs);
             if (tick <= inputs.NewestTick || (inputs.CatchUp is not null && TryCatchUp(session, tick, runs.Input)))
                 continue;
-            inputs.Add(tick, runs.Input, tick == last ? runs.Header : 0, isOwed ? tick : Math.Max(tick, nextTick));
-            if (isOwed)
+            var isChange = inputs.IsChange(runs.Input);
+            inputs.Add(tick, runs.Input, tick == last ? runs.Header : null, isOwed ? tick : Math.Max(tick, nextTick));
+            // The ticks in between have run with the held input, as the client predicted.
+            if (isOwed || !(isChange || tick == last))
                 continue;
             ServerMeter.InputEarlyMs.Record(earlyMs);
-            inputs.NeedsCorrection |= tick < nextTick;
+            inputs.NeedsCorrection |= isChange && tick < nextTick;
             if (!(inputs.Closest?.EarlyMs <= earlyMs))
                 inputs.Closest = (tick, earlyMs);
         }

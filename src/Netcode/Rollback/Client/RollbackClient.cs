@@ -31,11 +31,12 @@ public sealed class RollbackClient
     private readonly NeighbourTable _neighbours;
     private readonly InputExchanges? _exchanges;
     private readonly GameEvents _events;
-    private readonly Func<PeerId, bool> _isOnTime;
+    private readonly Func<PeerId, bool> _isAhead;
     private readonly byte[] _payload;
     private double _depthMs;
     private long _rolledBackMs;
     private bool _hasConfirmedInFrame;
+    private ReplicaState _reportedState;
 
     internal RollbackClient(
         ClientContext context,
@@ -49,7 +50,7 @@ public sealed class RollbackClient
         (_context, _server, _prediction) = (context, server, prediction);
         (_neighbours, _exchanges, _events) = (neighbours, exchanges, events);
         _payload = new byte[InputDigest.SizeMax + InputRuns.SizeMax(_context.Motion.InputSizeBytes)];
-        _isOnTime = player => player == _context.Self || _exchanges?.Find(player) is { IsSpared: true };
+        _isAhead = player => _exchanges?.Find(player) is { State: ExchangeState.Ahead };
         OwnTrack = new MotionTrack(_context.Motion, _context.Simulation, _context.Self);
         Replica = _context.Cache.BeginRollback();
         Replica.Stepped = OnStepped;
@@ -68,6 +69,9 @@ public sealed class RollbackClient
     public long RepeatedTicks { get; private set; }
 
     internal MotionTrack OwnTrack { get; }
+
+    /// <summary>Whether the server needs a new digest.</summary>
+    internal bool HasNews => _exchanges is { HasNews: true } || Replica.State != _reportedState;
 
     private double TickMs => 1_000.0 / _context.Motion.TickRateHz;
 
@@ -100,7 +104,9 @@ public sealed class RollbackClient
     internal ReadOnlySpan<byte> WithDigest(ReadOnlySpan<byte> inputs)
     {
         AddInputs();
-        var length = Replica.WriteDigest(_payload, _prediction.Tick, _isOnTime);
+        _exchanges?.HasNews = false;
+        _reportedState = Replica.State;
+        var length = Replica.WriteDigest(_payload, _isAhead);
         inputs.CopyTo(_payload.AsSpan(length));
         return _payload.AsSpan(0, length + inputs.Length);
     }
@@ -127,7 +133,8 @@ public sealed class RollbackClient
         foreach (var neighbour in _neighbours.All)
         {
             neighbour.ServerTick = tick;
-            _exchanges?.Find(neighbour.Peer)?.OnConfirmed(neighbour, Replica, from, _exchanges.IsReturning);
+            if (neighbour.IsInSight)
+                _exchanges?.Find(neighbour.Peer)?.OnConfirmed(neighbour, Replica, from);
         }
 
         // Confirmations pile up during a long frame, and a rollback for each would make the next frame longer still. So
@@ -148,7 +155,7 @@ public sealed class RollbackClient
         var depthMs = _depthMs;
         for (var i = 0; i < _neighbours.All.Count; i++)
         {
-            if (_exchanges?.Find(_neighbours.All[i].Peer) is { IsUsed: true } link)
+            if (_exchanges?.Find(_neighbours.All[i].Peer) is { Stream.NewestTick: > 0 } link)
                 depthMs = Math.Min(depthMs, link.ArrivalMs + (_server.RttMs / 2.0) + TickMs);
         }
 
@@ -160,11 +167,9 @@ public sealed class RollbackClient
         AddInputs();
         if (Replica.StaleTicks is > 0 and var ticks)
         {
-            // An honest peer's input never arrives after the server's copy, so a peer cannot impose more delay than
-            // that.
-            var depthMs = Math.Min((ticks * TickMs) + InputDelayMs, _server.RttMs + (2 * TickMs));
-            _depthMs += (depthMs - _depthMs) / AveragedRollbacks;
-            (Rollbacks, RepeatedTicks, _rolledBackMs) = (Rollbacks + 1, RepeatedTicks + ticks, _context.NowMs);
+            // A press between two frames repeats the newest tick, which says nothing about the network.
+            if (ticks > 1 || _prediction.ChangedTick != Replica.Tick)
+                CountRollback(ticks);
             Replica.Advance(Replica.Tick);
             _context.Cache.RaiseChanges(-_context.Clock.TimeOf(Replica.Tick));
         }
@@ -181,9 +186,19 @@ public sealed class RollbackClient
         Replica.RaiseEvents(_events);
     }
 
+    private void CountRollback(int ticks)
+    {
+        // A peer must not impose more delay than the server's copies would.
+        var depthMs = Math.Min((ticks * TickMs) + InputDelayMs, _server.RttMs + (2 * TickMs));
+        _depthMs += (depthMs - _depthMs) / AveragedRollbacks;
+        (Rollbacks, RepeatedTicks, _rolledBackMs) = (Rollbacks + 1, RepeatedTicks + ticks, _context.NowMs);
+    }
+
     private void AddInputs()
     {
-        while (Replica.NextInputTick(_context.Self) is { } tick && tick <= _prediction.Tick)
+        // The input of the newest tick can still change.
+        var ownTick = Math.Max(_prediction.FinalTick, _prediction.Tick - 1);
+        while (Replica.NextInputTick(_context.Self) is { } tick && tick <= ownTick)
             Replica.AddInput(_context.Self, _prediction.InputAt(tick));
         for (var i = 0; i < _neighbours.All.Count; i++)
         {

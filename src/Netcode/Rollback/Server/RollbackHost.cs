@@ -13,9 +13,8 @@ namespace Egregore.Authority.Movement;
 /// <remarks>
 /// <para>
 /// A confirmation has every tick that its client has not acknowledged, so any one of them repairs all losses. Four are
-/// sent per second. One is sent immediately if the client cannot know something yet: a changed input that no direct
-/// link brings in time, a call or a patch, or that the inputs in its <see cref="InputDigest"/> are not those that
-/// counted.
+/// sent per second. One is sent immediately if the client cannot know something yet: a call, a patch, a change of
+/// input that its <see cref="InputDigest"/> has not reported in time, or that a reported one did not run.
 /// </para>
 /// <para>Belongs to the world's loop. See docs/concepts/rollback.md.</para>
 /// </remarks>
@@ -26,6 +25,9 @@ internal sealed class RollbackHost
 
     // An unacknowledged confirmation with new information is repeated this long after its round trip.
     private const int ResendMs = 50;
+
+    // A client reports a change in its next frame or two.
+    private const int ReportMs = 30;
 
     // A keyframe can be large, so a client cannot ask for one more often.
     private const int KeyframeIntervalMs = 1_000;
@@ -38,6 +40,7 @@ internal sealed class RollbackHost
 
     private readonly WorldAuthority _world;
     private readonly TickRunner _ticks;
+    private readonly MotionClock _clock;
     private readonly MatchJournal _journal;
     private readonly PartWriter _message = new();
     private readonly List<PeerId> _awaited = [];
@@ -47,6 +50,7 @@ internal sealed class RollbackHost
     public RollbackHost(WorldAuthority world, TickRunner ticks, Action<long> runCalls)
     {
         (_world, _ticks) = (world, ticks);
+        _clock = new MotionClock(world.Definition.Motion!.TickRateHz);
         world.Transactor.Simulation.Recorder = Recorder = new TickRecorder(world.Transactor, runCalls)
         {
             TickUsedSecret = secret => world.Log.TickUsedSecret(secret, world.NowMs),
@@ -108,10 +112,6 @@ internal sealed class RollbackHost
             (viewer.AckedTick, viewer.WantsKeyframe) = (confirmedTick, digest.State != ReplicaState.Synchronized);
             viewer.HasLoaded |= !viewer.WantsKeyframe;
             payload[..size].CopyTo(viewer.Digest);
-            // A client that runs far ahead always has a digest that cannot be checked yet, so the oldest one waits.
-            if (!viewer.HasUnchecked)
-                payload[..size].CopyTo(viewer.Unchecked);
-            viewer.HasUnchecked = true;
         }
 
         return payload[size..];
@@ -146,13 +146,13 @@ internal sealed class RollbackHost
         var isCovered = Recorder.Covers(safeTick);
         var needsKeyframe = !isCovered || (viewer.WantsKeyframe && nowMs - viewer.KeyframeMs >= KeyframeIntervalMs);
         var isResendDue = nowMs - viewer.SentMs >= session.RttMs + ResendMs;
-        var needsCorrection = HasWrongInputs(viewer) && (viewer.AckedTick >= viewer.CorrectedTick || isResendDue);
+        var knownTick = isResendDue ? safeTick : viewer.SentTick;
         var isDue =
             needsKeyframe
-            || needsCorrection
             || viewer.NeedsSocket
-            || ServerOnlyTick(viewer) > (isResendDue ? safeTick : viewer.SentTick)
-            || nowMs - viewer.SentMs >= ProtocolLimits.ConfirmationMs;
+            || nowMs - viewer.SentMs >= ProtocolLimits.ConfirmationMs
+            || Recorder.EntryTick > knownTick
+            || LacksInputs(viewer, knownTick, overdueTick: _clock.TickAt(nowMs - session.RttMs - ReportMs));
         var header = new SnapshotHeader((uint)Recorder.Tick);
         // With the ticks up to a keyframe, a client can tell what it mispredicted.
         if (isCovered && _ticks.Acknowledge(session, ref header, isDue, nowMs))
@@ -167,7 +167,6 @@ internal sealed class RollbackHost
             }
 
             (viewer.SentTick, viewer.SentMs, viewer.NeedsSocket) = (Recorder.Tick, nowMs, false);
-            viewer.CorrectedTick = needsCorrection ? Recorder.Tick : viewer.CorrectedTick;
         }
 
         if (!needsKeyframe)
@@ -203,39 +202,46 @@ internal sealed class RollbackHost
         session.WantedReplaySeconds = null;
     }
 
-    /// <summary>The newest tick with something that the viewer learns only from the server.</summary>
-    private long ServerOnlyTick(RollbackViewer viewer)
+    /// <summary>Whether the server has to cover for one of a viewer's links, or for a missing one.</summary>
+    /// <param name="viewer">The viewer.</param>
+    /// <param name="knownTick">It has been sent the ticks up to this one.</param>
+    /// <param name="overdueTick">A link that is ahead has had its changes up to this tick reported.</param>
+    private bool LacksInputs(RollbackViewer viewer, long knownTick, long overdueTick)
     {
-        var tick = Recorder.EntryTick;
-        for (var slot = 0; slot < Recorder.Inputs.SlotCount; slot++)
+        var (inputs, from) = (Recorder.Inputs, viewer.AckedTick);
+        var heard = InputDigest.ChangesOf(viewer.Digest);
+        Span<bool> isAhead = stackalloc bool[byte.MaxValue + 1];
+        foreach (var change in heard)
+            isAhead[change.Slot] |= change.Ticks == 0;
+
+        // A reported change that did not run was late, or a feint.
+        foreach (var change in heard)
         {
-            var isOnTime = false;
-            foreach (var received in InputDigest.SlotsOf(viewer.Digest))
-                isOnTime |= received.Slot == slot && received.IsOnTime != 0;
-            if (!isOnTime)
-                tick = Math.Max(tick, Recorder.Inputs[slot].ChangedTick);
+            var tick = from + change.Ticks;
+            if (tick == from || tick > Recorder.Tick || change.Slot >= inputs.SlotCount || change == inputs.Describe(change.Slot, from, tick))
+                continue;
+            if (tick > knownTick)
+                return true;
+            isAhead[change.Slot] = false;
         }
 
-        return tick;
-    }
-
-    /// <summary>Checks the waiting digest, once the server has run all of its ticks.</summary>
-    private bool HasWrongInputs(RollbackViewer viewer)
-    {
-        if (!viewer.HasUnchecked)
-            return false;
-        var digest = MemoryMarshal.Read<InputDigest>(viewer.Unchecked);
-        var (from, hash) = (MotionClock.Expand(digest.ConfirmedTick, Recorder.Tick), 0u);
-        foreach (var (slot, ticks, _) in InputDigest.SlotsOf(viewer.Unchecked))
+        for (var slot = 0; slot < inputs.SlotCount; slot++)
         {
-            if (from + ticks > Recorder.Tick)
-                return false;
-            if (slot < Recorder.Inputs.SlotCount)
-                hash = Recorder.Inputs.Hash(hash, slot, from, ticks);
+            var history = inputs[slot];
+            if (history.ChangedTick <= knownTick)
+                continue;
+            var oldest = isAhead[slot] ? Math.Max(from, Recorder.Tick - InputHistory.TicksMax) : knownTick;
+            for (var tick = oldest + 1; tick <= history.ChangedTick; tick++)
+            {
+                if (!history.ChangesAt(tick) || heard.Contains(inputs.Describe(slot, from, tick)))
+                    continue;
+                isAhead[slot] &= tick > overdueTick;
+                if (!isAhead[slot] && tick > knownTick)
+                    return true;
+            }
         }
 
-        viewer.HasUnchecked = false;
-        return hash != digest.Hash;
+        return false;
     }
 
     private bool TrySendDatagram(Connection connection, SnapshotHeader header, long from)
@@ -272,9 +278,6 @@ internal sealed class RollbackViewer(long keyframeTick = 0, long keyframeMs = 0)
 
     public long SentMs { get; set; } = keyframeMs;
 
-    /// <summary>The newest tick that was sent because of a wrong digest.</summary>
-    public long CorrectedTick { get; set; }
-
     public bool NeedsSocket { get; set; }
 
     /// <summary>Whether the client has reported that it runs from the keyframe.</summary>
@@ -284,9 +287,4 @@ internal sealed class RollbackViewer(long keyframeTick = 0, long keyframeMs = 0)
 
     /// <summary>The newest <see cref="InputDigest"/>.</summary>
     public byte[] Digest { get; } = new byte[InputDigest.SizeMax];
-
-    /// <summary>The digest to check next, if <see cref="HasUnchecked"/>.</summary>
-    public byte[] Unchecked { get; } = new byte[InputDigest.SizeMax];
-
-    public bool HasUnchecked { get; set; }
 }

@@ -4,47 +4,50 @@ using System.Runtime.InteropServices;
 namespace Egregore.World.Rollback;
 
 /// <summary>
-/// A summary of the inputs that a rollback client knows, sent at the start of each input message. A
-/// <see cref="HeardInputs"/>
-/// follows for each slot whose inputs it has beyond the confirmed tick, and then its own <see cref="InputRuns"/>.
+/// What a rollback client knows, sent at the start of each input message. A <see cref="HeardChange"/> follows for each
+/// change of input that it has beyond the confirmed tick, and then its own <see cref="InputRuns"/>.
 /// </summary>
 /// <param name="ConfirmedTick">The low bits of the newest tick that the server has confirmed to it.</param>
-/// <param name="Hash">The hash of the listed slots' inputs, in order.</param>
-/// <param name="Slots">The number of listed slots.</param>
+/// <param name="Count">The number of listed changes.</param>
 /// <param name="State">Whether it can use confirmations.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
-public readonly record struct InputDigest(uint ConfirmedTick, uint Hash, byte Slots, ReplicaState State)
+public readonly record struct InputDigest(uint ConfirmedTick, byte Count, ReplicaState State)
 {
     /// <summary>The maximum number of slots in one digest: all players of a room.</summary>
     public const int SlotsMax = 16;
 
-    /// <summary>The size of the longest digest with its slots, in bytes.</summary>
-    public const int SizeMax = HeadBytes + (SlotsMax * SlotBytes);
+    /// <summary>The size of the longest digest with its changes, in bytes.</summary>
+    public const int SizeMax = HeadBytes + (SlotsMax * ChangesPerSlotMax * ChangeBytes);
 
-    internal const int HeadBytes = 10;
-    internal const int SlotBytes = 3;
+    /// <summary>The server forwards a player's further changes.</summary>
+    internal const int ChangesPerSlotMax = 12;
+    internal const int HeadBytes = 6;
+    internal const int ChangeBytes = 4;
 
     /// <summary>The size of the digest at the start of an untrusted payload; 0 if it is malformed.</summary>
     public static int SizeOf(ReadOnlySpan<byte> payload) =>
         MemoryMarshal.TryRead(payload, out InputDigest digest)
-        && digest.Slots <= SlotsMax
-        && HeadBytes + (digest.Slots * SlotBytes) is var size
-        && size <= payload.Length
+        && HeadBytes + (digest.Count * ChangeBytes) is var size
+        && size <= Math.Min(payload.Length, SizeMax)
             ? size
             : 0;
 
-    /// <summary>The slots of a digest whose size has been checked.</summary>
-    internal static ReadOnlySpan<HeardInputs> SlotsOf(ReadOnlySpan<byte> payload) =>
-        MemoryMarshal.Cast<byte, HeardInputs>(payload[HeadBytes..SizeOf(payload)]);
+    /// <summary>The changes of a digest whose size has been checked.</summary>
+    internal static ReadOnlySpan<HeardChange> ChangesOf(ReadOnlySpan<byte> payload) =>
+        MemoryMarshal.Cast<byte, HeardChange>(payload[HeadBytes..SizeOf(payload)]);
 }
 
-/// <summary>One slot of an <see cref="InputDigest"/>.</summary>
-/// <param name="Slot">The slot.</param>
-/// <param name="Ticks">For how many ticks after the confirmed one the client has its inputs.</param>
-/// <param name="IsOnTime">1 if they come in time without the server.</param>
+/// <summary>One entry of an <see cref="InputDigest"/>.</summary>
+/// <param name="Slot">The player's slot.</param>
+/// <param name="Ticks">The tick of the change, counted from the confirmed one.</param>
+/// <param name="Hash">The hash of the new input.</param>
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
-internal readonly record struct HeardInputs(byte Slot, byte Ticks, byte IsOnTime);
+internal readonly record struct HeardChange(byte Slot, byte Ticks, ushort Hash)
+{
+    /// <summary>The entry that says that a slot's link is ahead of the server.</summary>
+    public static HeardChange Ahead(int slot) => new((byte)slot, 0, 0);
+}
 
 /// <summary>How a client's copy of a rollback room relates to the server's.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -45,13 +45,9 @@ public sealed class InputHistory(int inputBytes)
         }
     }
 
-    /// <summary>Continues a checksum over one slot's inputs in the ticks after <paramref name="from"/>.</summary>
-    internal uint Hash(uint hash, int slot, long from, int ticks)
-    {
-        for (var tick = from + 1; tick <= from + ticks; tick++)
-            hash = JournalFormat.CrcMore(hash, this[slot][tick]);
-        return hash;
-    }
+    /// <summary>A slot's input in a tick, as a digest with the confirmed tick <paramref name="from"/> lists it.</summary>
+    internal HeardChange Describe(int slot, long from, long tick) =>
+        new((byte)slot, (byte)(tick - from), (ushort)JournalFormat.CrcMore(0, this[slot][tick]));
 
     internal sealed class Slot(int inputBytes) : IInputSource
     {

@@ -274,24 +274,27 @@ public sealed class Replica : ISimulationHost
 
     /// <summary>Writes an <see cref="InputDigest"/>, and returns its size.</summary>
     /// <param name="to">Has room for <see cref="InputDigest.SizeMax"/> bytes.</param>
-    /// <param name="newestTick">Later inputs are left out, since the server could not check them yet.</param>
-    /// <param name="isOnTime">Whether a player's inputs come in time without the server.</param>
-    public int WriteDigest(Span<byte> to, long newestTick, Func<PeerId, bool> isOnTime)
+    /// <param name="isAhead">Whether a player's link is ahead of the server.</param>
+    public int WriteDigest(Span<byte> to, Func<PeerId, bool> isAhead)
     {
-        var received = MemoryMarshal.Cast<byte, HeardInputs>(to[InputDigest.HeadBytes..InputDigest.SizeMax]);
-        var (count, hash) = (0, 0u);
+        var changes = MemoryMarshal.Cast<byte, HeardChange>(to[InputDigest.HeadBytes..InputDigest.SizeMax]);
+        var count = 0;
         foreach (var avatar in _simulation.Avatars.All)
         {
-            var (slot, isSpared) = (avatar.Slot!.Value, isOnTime(avatar.Id));
-            var ticks = (int)Math.Max(0, Math.Min(_inputs[slot].KnownTick, newestTick) - ConfirmedTick);
-            if ((ticks == 0 && !isSpared) || count == received.Length)
-                continue;
-            received[count++] = new HeardInputs((byte)slot, (byte)ticks, isSpared ? (byte)1 : (byte)0);
-            hash = _inputs.Hash(hash, slot, ConfirmedTick, ticks);
+            var (slot, end) = (avatar.Slot!.Value, Math.Min(count + InputDigest.ChangesPerSlotMax, changes.Length));
+            var inputs = _inputs[slot];
+            for (var tick = ConfirmedTick + 1; tick <= inputs.KnownTick && count < end; tick++)
+            {
+                if (inputs.ChangesAt(tick))
+                    changes[count++] = _inputs.Describe(slot, ConfirmedTick, tick);
+            }
+
+            if (count < end && isAhead(avatar.Id))
+                changes[count++] = HeardChange.Ahead(slot);
         }
 
-        MemoryMarshal.Write(to, new InputDigest((uint)ConfirmedTick, hash, (byte)count, State));
-        return InputDigest.HeadBytes + (count * InputDigest.SlotBytes);
+        MemoryMarshal.Write(to, new InputDigest((uint)ConfirmedTick, (byte)count, State));
+        return InputDigest.HeadBytes + (count * InputDigest.ChangeBytes);
     }
 
     bool ISimulationHost.MayRunScheduled(long untilMs) => false;
@@ -315,6 +318,8 @@ public sealed class Replica : ISimulationHost
 
     private void ConfirmInputs(InputHistory.Slot slot, long from, long to, ReadOnlySpan<byte> changes)
     {
+        Span<byte> expected = stackalloc byte[_inputs.InputBytes];
+        slot[to].CopyTo(expected);
         for (var tick = from + 1; tick <= to; tick++)
         {
             var isChanged = !changes.IsEmpty && from + changes[0] == tick;
@@ -324,7 +329,8 @@ public sealed class Replica : ISimulationHost
                 changes = changes[(1 + _inputs.InputBytes)..];
         }
 
-        slot.KnownTick = Math.Max(slot.KnownTick, to);
+        // Later inputs may only repeat the wrong one, where a stream has a gap. They are added again.
+        slot.KnownTick = expected.SequenceEqual(slot[to]) ? Math.Max(slot.KnownTick, to) : to;
     }
 
     private void Undo(long tick)

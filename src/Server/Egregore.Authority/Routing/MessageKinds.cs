@@ -177,14 +177,6 @@ internal static class MessageKinds
                 && vote.ReasonUtf8.Length <= ProtocolLimits.ReasonBytesMax,
             Budget = Budget.Reports,
             OnLoop = (world, session, payload, nowMs) => world.Moderation?.ReceiveVote(session, payload, nowMs),
-        },
-        new(Kind.LinkedPlayers, "list of linked players")
-        {
-            IsValid = (_, payload) =>
-                LinkedPlayersView.TryRead(payload, out var linked) == VerifyError.None
-                && linked.Handles.Count <= ProtocolLimits.LinkedPlayersMax,
-            OnLoop = (world, session, payload, _) => world.Motion?.SetLinked(session, payload),
-            Urgency = Urgency.NextTick,
         }
     );
 

@@ -44,7 +44,7 @@ internal sealed class Moderation(
     {
         if (
             Vote.TryRead(payload, out var vote) != VerifyError.None
-            || vote!.Offence > (byte)Offence.Reported
+            || !Enum.IsDefined((Offence)vote!.Offence)
             || sessions.Find(vote.Peer) is not { } accused
             || !movement.Sees(voter, accused)
         )
@@ -74,7 +74,7 @@ internal sealed class Moderation(
             reputation.Corrected(accused.Peer, nowMs);
         }
 
-        // A third is enough for a warning, since only neighbours that have seen a fault themselves heed it.
+        // A third is enough for a warning, since only neighbours that have seen a contradiction heed it.
         if (round.YesWeight == 0 || 3 * round.YesWeight < round.Weight)
             return;
         accused.SuspectedUntilMs = nowMs + SuspectedMs;

@@ -115,8 +115,8 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>When its neighbours' vote against it expires.</summary>
     public long SuspectedUntilMs { get; set; }
 
-    /// <summary>When its snapshot next includes the players that it is linked to.</summary>
-    public long AuditAtMs { get; set; }
+    /// <summary>When its snapshot next includes the players who move as predicted.</summary>
+    public long RefreshAtMs { get; set; }
 
     /// <summary>How much of the match it has asked to watch; null if no request waits.</summary>
     public uint? WantedReplaySeconds { get; set; }

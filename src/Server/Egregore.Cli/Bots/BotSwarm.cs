@@ -50,7 +50,7 @@ internal sealed record SwarmMetrics(
         $"{Live} of {Bots} bots live, {Neighbours:0.0} neighbours and {Links:0.0} direct links each, "
         + $"{BytesInPerSecond / Math.Max(1, Live):0} B/s down and {BytesOutPerSecond / Math.Max(1, Live):0} B/s up "
         + $"each, "
-        + $"{RttMs:0.0} ms to the server, {Rejected} states rejected, {Corrections} corrections";
+        + $"{RttMs:0.0} ms to the server, {Rejected} streams contradicted, {Corrections} corrections";
 }
 
 /// <summary>
@@ -229,7 +229,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
             messages += botMessages;
             corrections += bot.ClientCore.Stats.Corrections;
             foreach (var neighbour in bot.ClientCore.Neighbours)
-                rejected += neighbour.Faults;
+                rejected += neighbour.Contradictions;
             if (!bot.ClientCore.IsLive)
                 continue;
             live++;

@@ -100,7 +100,6 @@ internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Mod
             needsLinks: true
         ),
         Forging("deaf", digest => digest),
-        Forging("wrong-hash", digest => digest with { Hash = 1 }),
         Forging("desynchronized", digest => digest with { State = ReplicaState.Desynchronized }),
         Forging("no-acks", digest => digest with { ConfirmedTick = 0 }),
         InRollback("old-acks", player =>

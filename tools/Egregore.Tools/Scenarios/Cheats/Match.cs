@@ -88,7 +88,7 @@ internal sealed class Match
             HonestSanctioned = _sanctioned.Count,
             HonestDesynchronized = _desynchronized.Count,
             HonestHours = 2 * _world.Clock.NowUs / 3.6e9,
-            Faults = _seats.Sum(seat => seat.Player.Core.Neighbours.Sum(neighbour => neighbour.Faults)),
+            Faults = _seats.Sum(seat => seat.Player.Core.Neighbours.Sum(neighbour => neighbour.Contradictions)),
         };
     }
 

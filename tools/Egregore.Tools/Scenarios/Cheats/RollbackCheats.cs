@@ -12,7 +12,7 @@ internal sealed class ForgedDigest(Contestant player, Func<InputDigest, InputDig
     {
         if (envelope.Header.Kind != Kind.RollbackInputs)
             return true;
-        var digest = forge(MemoryMarshal.Read<InputDigest>(envelope.Payload) with { Slots = 0, Hash = 0 });
+        var digest = forge(MemoryMarshal.Read<InputDigest>(envelope.Payload) with { Count = 0 });
         var inputs = envelope.Payload[InputDigest.SizeOf(envelope.Payload)..];
         player.Send(to, Kind.RollbackInputs, envelope.Header.Sequence, [.. MemoryMarshal.AsBytes([digest]), .. inputs]);
         return false;

@@ -1,40 +1,14 @@
-using System.Runtime.CompilerServices;
-using Egregore.Mesh;
-using Egregore.Peer;
 using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Scenarios.Cheats;
 
-/// <summary>
-/// Collects as much data about its neighbours as it can. It ignores its own pauses, keeps offering the exchange, and
-/// never tells the server to skip a snapshot or a confirmation.
-/// </summary>
+/// <summary>Has the server forward every change at once.</summary>
 internal sealed class Listener(Contestant player) : Modification
 {
-    private const int OfferIntervalMs = 100;
-
     private readonly ForgedDigest _digest = new(player, digest => digest);
-    private long _offeredMs;
 
-    public override void AfterFrame()
-    {
-        var core = player.Core;
-        if (_offeredMs == 0)
-            player.Send(default, Kind.LinkedPlayers, 0, new LinkedPlayers().ToArray());
-        ExchangesOf(core.Exchanges!).RemoveAll(exchange => exchange.State > ExchangeState.Streaming);
-        if (player.World.NowMs - _offeredMs < OfferIntervalMs)
-            return;
-        _offeredMs = player.World.NowMs;
-        foreach (var neighbour in core.Neighbours.Where(neighbour => core.IsDirect(neighbour.Peer)))
-            core.Mesh.Send(neighbour.Peer, Kind.Motion, (uint)core.Player.Tick, [], Reliability.Unreliable);
-    }
-
-    public override bool MaySend(in EnvelopeView envelope, PeerId to) =>
-        envelope.Header.Kind != Kind.LinkedPlayers && _digest.MaySend(envelope, to);
-
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_all")]
-    private static extern ref List<InputExchange> ExchangesOf(InputExchanges exchanges);
+    public override bool MaySend(in EnvelopeView envelope, PeerId to) => _digest.MaySend(envelope, to);
 }
 
 /// <summary>The start of each period in which the contest is decisive for a player.</summary>
