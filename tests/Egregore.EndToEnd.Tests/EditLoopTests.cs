@@ -129,6 +129,9 @@ public sealed class EditLoopTests(BrowserFixture browser) : IClassFixture<Browse
             $"{Worlds}.filter((world) => world?.players.length === 3 && world.room === 'one').length === 3"
         );
 
+        await all.Page.GetByLabel("Lines").SelectOptionAsync("overseas");
+        await all.UntilAsync($"{Worlds}.every((world) => world.latencyMs > 100)");
+        await all.Page.GetByLabel("Lines").SelectOptionAsync("");
         await all.Page.GetByLabel("Delay").Nth(1).FillAsync("600");
         await all.Page.GetByLabel("Bots").FillAsync("2");
         await all.Page.GetByLabel("Bots").BlurAsync();

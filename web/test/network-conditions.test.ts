@@ -44,6 +44,23 @@ describe('a simulated network', () => {
     expect(arrived).toEqual(['first', 'second']);
   });
 
+  it('puts only the server overseas, and holds all messages during a spike', () => {
+    const random: number[] = [];
+    const link = new SimulatedLink(readConditions('?line=overseas'), () => random.shift() ?? 0.5);
+    const arrivalsAfter = (sentMs: number) => {
+      const delaysMs: number[] = [];
+      let nowMs = sentMs;
+      for (const isDirect of [true, false])
+        link.send('out', null, () => delaysMs.push(nowMs - sentMs), nowMs, isDirect);
+      while (delaysMs.length < 2) link.release(++nowMs);
+      return delaysMs;
+    };
+    expect(arrivalsAfter(0)).toEqual([15, 69]);
+    random.push(0, 1);
+    link.congest(1000);
+    expect(arrivalsAfter(1000)).toEqual([215, 269]);
+  });
+
   it('drops a lost datagram, and retransmits a lost reliable message before the later ones', () => {
     const random = [0, 0.9, 0, 0.9].flatMap((loss) => [loss, 0]);
     const link = new SimulatedLink({ delay: 0, jitter: 0, loss: 50 }, () => random.shift()!);

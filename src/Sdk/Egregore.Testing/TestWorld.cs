@@ -41,6 +41,7 @@ public partial class TestWorld
     private readonly List<TestPlayer> _players = [];
     private readonly Dictionary<(PeerId Peer, string Room), VirtualClient> _clients = [];
     private readonly Dictionary<(PeerId From, PeerId To), TestNetwork> _paths = [];
+    private readonly DeterministicRandom _lineSeeds;
     private byte[]? _reputations;
     private string[] _interrupted = [];
     private int _addresses;
@@ -64,6 +65,7 @@ public partial class TestWorld
                 : from.Network.With(to.Network);
         Services = new TestServices(this);
         Random = new SeededRandom(seed);
+        _lineSeeds = new DeterministicRandom(seed);
         ServerKey = Random.NextKey();
         StartServer();
     }
@@ -292,7 +294,7 @@ public partial class TestWorld
     )
     {
         var client = NewClient(key, room);
-        (client.Network, client.ClockAheadMs) = (network ?? Options.Network, clockAheadMs);
+        (client.Network, client.ClockAheadMs) = (network ?? NextNetwork(), clockAheadMs);
         var player = new TestPlayer(this, client, game ?? NewGame(), name, room, entry);
         _players.Add(player);
         return player;
@@ -328,6 +330,9 @@ public partial class TestWorld
 
     internal WorldAuthority World(string? room) =>
         (Server ?? throw new InvalidOperationException("The server is down.")).World(room ?? "");
+
+    private TestNetwork NextNetwork() =>
+        Options.Lines is { } kind ? new VirtualLine(kind, _lineSeeds.NextUInt64()).ToServer : Options.Network;
 
     private bool Run(double seconds, Func<bool>? until)
     {

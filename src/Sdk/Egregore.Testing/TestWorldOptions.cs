@@ -12,6 +12,12 @@ public sealed record TestWorldOptions
     public TestNetwork Network { get; init; } = new();
 
     /// <summary>
+    /// Replaces <see cref="Network"/> with a realistic line for each player, which the seed and the order of joining
+    /// choose. Default null.
+    /// </summary>
+    public TestLines? Lines { get; init; }
+
+    /// <summary>
     /// In a rollback game, whether clients undo and repeat every tick that they predict. If the two runs differ,
     /// advancing time throws an exception that names the field. A difference from the server's result always throws.
     /// Default false.
@@ -75,15 +81,22 @@ public sealed record TestNetwork
     /// </summary>
     public bool Datagrams { get; init; } = true;
 
-    internal TestNetwork With(TestNetwork other) =>
-        this == other
-            ? this
-            : new()
-            {
-                LatencyMs = (LatencyMs + other.LatencyMs) / 2,
-                JitterMs = Math.Max(JitterMs, other.JitterMs),
-                Loss = Math.Max(Loss, other.Loss),
-            };
+    /// <summary>The last mile whose queue adds to the latency; null without <see cref="TestLines"/>.</summary>
+    internal VirtualLine? Line { get; init; }
+
+    /// <summary>On a direct path, the other player's last mile.</summary>
+    internal VirtualLine? OtherLine { get; init; }
+
+    /// <summary>The direct path to another player; null if there is none.</summary>
+    internal TestNetwork? With(TestNetwork other) =>
+        Line is not null && other.Line is not null ? Line.To(other.Line)
+        : this == other ? this
+        : new()
+        {
+            LatencyMs = (LatencyMs + other.LatencyMs) / 2,
+            JitterMs = Math.Max(JitterMs, other.JitterMs),
+            Loss = Math.Max(Loss, other.Loss),
+        };
 
     private static double InRange(double value, double max, string name) =>
         value >= 0 && value <= max

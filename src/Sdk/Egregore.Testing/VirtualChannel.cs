@@ -8,6 +8,7 @@ internal sealed class VirtualChannel(VirtualClock clock, SeededRandom random)
 
     private long _lastUs;
     private long _busyUntilUs;
+    private long _drainedUs;
 
     /// <summary>Delivers in order and without loss. Returns the number of transmissions.</summary>
     public int SendReliable(TestNetwork network, Action arrive, long downBytes = 0)
@@ -34,7 +35,17 @@ internal sealed class VirtualChannel(VirtualClock clock, SeededRandom random)
         var kilobits = downBytes == 0 ? 0 : network.DownKilobitsPerSecond;
         _busyUntilUs = kilobits == 0 ? 0 : Math.Max(_busyUntilUs, clock.NowUs) + (long)(downBytes * 8_000 / kilobits);
         var queuedMs = Math.Max(0, _busyUntilUs - clock.NowUs) / 1_000.0;
-        return queuedMs + network.LatencyMs + (network.JitterMs * random.NextDouble());
+        return queuedMs + LastMilesMs(network) + network.LatencyMs + (network.JitterMs * random.NextDouble());
+    }
+
+    /// <summary>The wait in the queues of <see cref="TestLines"/>, in which no packet overtakes another.</summary>
+    private double LastMilesMs(TestNetwork network)
+    {
+        if (network.Line is not { } line)
+            return 0;
+        var queueMs = line.QueueMs(clock.NowUs) + (network.OtherLine?.QueueMs(clock.NowUs) ?? 0);
+        _drainedUs = Math.Max(_drainedUs + 1, clock.NowUs + (long)(queueMs * 1_000));
+        return (_drainedUs - clock.NowUs) / 1_000.0;
     }
 
     private bool IsLost(TestNetwork network) => network.Loss > 0 && random.NextDouble() < network.Loss;

@@ -17,8 +17,9 @@ export async function prepareNetwork(search: string, { isDevelopment }: GameDesc
   const [query, frame] = [new URLSearchParams(search), globalThis.frameElement as HTMLElement | null];
   const has = (name: string) => query.has(name) || !!frame?.hasAttribute(`data-${name}`);
   isRequested = has('network');
-  if (!['delay', 'jitter', 'loss'].some(has)) return;
-  if (!isDevelopment) return console.warn('delay, jitter and loss need a server with DOTNET_ENVIRONMENT=Development.');
+  if (!['line', 'delay', 'jitter', 'loss'].some(has)) return;
+  if (!isDevelopment)
+    return console.warn('line, delay, jitter and loss need a server with DOTNET_ENVIRONMENT=Development.');
   const { followConditions, simulate } = await importBundle('network');
   followConditions(search, frame);
   setTransmit(simulate());

@@ -49,7 +49,7 @@ async function boot(game: GameDescription): Promise<Runtime> {
     folder,
     loader,
     // The simulation of a slow network may begin later.
-    carry: (direction, stream, deliver) => transmit(direction, stream, deliver),
+    carry: (...message) => transmit(...message),
     imports,
     hidesAddress: () => !!dotnet.hidesAddress,
     onProgress: (share) => dotnet.onProgress?.(share),

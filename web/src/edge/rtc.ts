@@ -174,7 +174,7 @@ export class RtcLinks {
       return SendResult.BufferFull;
     }
     const stream = channel === RtcEvent.Motion ? null : target;
-    transmit('out', stream, () => target.readyState === 'open' && target.send(message));
+    transmit('out', stream, () => target.readyState === 'open' && target.send(message), link.peer !== SERVER);
     this.tap?.('out', message, link.peer === SERVER ? null : link.peer);
     return SendResult.Sent;
   }
@@ -270,7 +270,8 @@ export class RtcLinks {
         // A lost motion state is normal, but a gap in the reliable channel ends the link.
         if (!isQueued && type === RtcEvent.Reliable) this.end(link, LinkState.Failed);
       };
-      channel.onmessage = ({ data }) => transmit('in', channel === motion ? null : channel, () => receive(data));
+      channel.onmessage = ({ data }) =>
+        transmit('in', channel === motion ? null : channel, () => receive(data), link.peer !== SERVER);
     }
     return pc;
   }

@@ -1,5 +1,5 @@
 import { button, h } from '../ui/dom';
-import { conditions, simulate, type Conditions } from './conditions';
+import { conditions, simulate, type Amount } from './conditions';
 import { drawGraph } from './graph';
 import { GhostMap } from './map';
 import type { Monitor } from './monitor';
@@ -10,7 +10,7 @@ import type { NetworkSource } from './sources';
 /** Numbers change at every third sample, so that they can be read. */
 const SAMPLES_PER_TEXT = 3;
 
-const SLIDERS: [name: keyof Conditions, label: string, unit: string, max: number, step: number][] = [
+const SLIDERS: [name: Amount, label: string, unit: string, max: number, step: number][] = [
   ['delay', 'Delay', 'ms', 500, 10],
   ['jitter', 'Jitter', 'ms', 200, 5],
   ['loss', 'Loss', '%', 20, 1],
@@ -126,7 +126,7 @@ export class Overlay {
       panel.addEventListener(type, (event) => event.stopPropagation(), { passive: true });
   }
 
-  #slider(name: keyof Conditions, label: string, unit: string, max: number, step: number): HTMLElement {
+  #slider(name: Amount, label: string, unit: string, max: number, step: number): HTMLElement {
     const [input, output] = [h('input', { type: 'range', max: `${max}`, step: `${step}` }), h('output')];
     output.ariaHidden = 'true';
     const update = () => {

@@ -32,6 +32,9 @@ dev.onState = (state, show) => {
 addEventListener('submit', (event) => event.preventDefault());
 remember(form.players, 'players', showPlayers);
 remember(form.room, 'room', () => (main.replaceChildren(), showPlayers()));
+remember(form.line, 'line', () => {
+  for (const frame of main.querySelectorAll('iframe')) frame.dataset.line = form.line.value;
+});
 showPlayers();
 // Bots go where the first player is.
 form.bots.onchange = () => {
@@ -63,6 +66,7 @@ function createPlayer(number) {
   const [frame, name] = [section.querySelector('iframe'), `Player ${number}`];
   section.querySelector('b').textContent = frame.title = name;
   // The engine's simulated network follows these attributes.
+  frame.dataset.line = form.line.value;
   for (const input of section.querySelectorAll('input')) {
     const apply = () => (frame.dataset[input.name] = input.value);
     remember(input, `${input.name}${number}`, apply);
