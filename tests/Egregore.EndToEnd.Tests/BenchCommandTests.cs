@@ -51,7 +51,7 @@ public sealed class BenchCommandTests
     [Fact]
     public async Task The_area_net_measures_both_transports()
     {
-        var lines = await RunInNamespacesAsync("net");
+        var lines = await RunQuicklyAsync("net");
 
         Assert.Equal(["net.input_p99_ms", "net.late", "net.packet_us"], lines.Keys);
         // No input is faster than the link.
@@ -65,7 +65,7 @@ public sealed class BenchCommandTests
     [Trait("Suite", "Soak")]
     public async Task The_area_world_measures_both_kinds_of_client()
     {
-        var lines = await RunInNamespacesAsync("world", "--part", "rts");
+        var lines = await RunQuicklyAsync("world", "--part", "rts");
 
         Assert.Equal(["world.rts_bytes", "world.rts_thin_bytes"], lines.Keys);
         Assert.All(lines.Values, line => Assert.InRange(line.Value!.Value, 1_000, 40_000));
@@ -78,26 +78,42 @@ public sealed class BenchCommandTests
     [InlineData("rts")]
     public async Task The_area_play_prices_bytes_and_CPU_time(string game)
     {
-        var lines = await RunInNamespacesAsync("play", "--part", game);
+        var lines = await RunQuicklyAsync("play", "--part", game);
 
         var (egress, cpu, bill) = (lines[$"play.{game}_egress"], lines[$"play.{game}_cpu"], lines[$"play.{game}_bill"]);
         Assert.All(lines.Values, line => Assert.True(line is { Value: > 0, PeerValue: > 0 }, line.ToString()));
         // One byte per second is 3.6 MB in 1,000 hours.
         Assert.Equal((egress.Value!.Value * 0.0036 * 0.09) + cpu.Value!.Value, bill.Value!.Value, tolerance: 0.01);
-        Assert.Contains($"play.{game}_bill_unlinked", lines.Keys);
     }
 
-    [Theory]
+    [Fact]
     [Trait("Suite", "Soak")]
-    [InlineData("outcome", "play.outcome_ms")]
-    [InlineData("chromium", "play.chromium_outcome_ms")]
-    public async Task The_area_play_times_a_kick(string part, string name)
+    public async Task The_area_play_counts_the_rooms_of_a_core()
     {
-        var lines = await RunInNamespacesAsync("play", "--part", part);
+        var rooms = (await RunQuicklyAsync("play", "--part", "rooms"))["play.football_rooms"];
+
+        Assert.True(rooms.Value > 0, rooms.ToString());
+    }
+
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public async Task The_area_play_times_a_kick()
+    {
+        var outcome = (await RunQuicklyAsync("play", "--part", "chromium"))["play.chromium_outcome_ms"];
 
         // No kick is faster than the direct link, or than the route through the server.
-        Assert.InRange(lines[name].Value!.Value, 20, double.MaxValue);
-        Assert.InRange(lines[name].PeerValue!.Value, 60, double.MaxValue);
+        Assert.InRange(outcome.Value!.Value, 20, double.MaxValue);
+        Assert.InRange(outcome.PeerValue!.Value, 60, double.MaxValue);
+    }
+
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public async Task The_area_lines_plays_three_games()
+    {
+        var lines = await RunQuicklyAsync("lines");
+
+        string[] names = ["lines.egress", "lines.skirmish_egress", "lines.scramble_egress", "lines.outcome_overseas"];
+        Assert.All(names, name => Assert.True(lines[name].Ratio > 1, lines[name].ToString()));
     }
 
     [Fact]
@@ -126,8 +142,8 @@ public sealed class BenchCommandTests
         Assert.Equal((4, 2), (line["peerValue"].GetDouble(), line["ratio"].GetDouble()));
     }
 
-    /// <summary>The lines of a quick run, by name. It needs root.</summary>
-    private static async Task<Dictionary<string, Measure>> RunInNamespacesAsync(params string[] area)
+    /// <summary>The lines of a quick run, by name. Network namespaces need root.</summary>
+    private static async Task<Dictionary<string, Measure>> RunQuicklyAsync(params string[] area)
     {
         string[] arguments = ["bench", .. area, "--json", "--quick", "--repeats", "1"];
         (var exit, var output) = await RunAsync(arguments, Environment.GetEnvironmentVariable("PATH"), seconds: 300);

@@ -37,7 +37,8 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
         // Whole areas take a quarter of an hour in all, so the others stop after their first measure.
         ["bench cluster"] = new("--repeats 1 --quick"),
         ["bench"] = new("--repeats 1", Says: """(?m)^(\w+\.\w+ +\d|\{"name":.*"value":\d)"""),
-        // Its first measure takes minutes, so it only starts.
+        // Their first measures take minutes, so they only start.
+        ["bench lines"] = new(Says: "each figure is the median"),
         ["bench play"] = new(Says: "each figure is the median"),
         ["bots"] = new("--count 2 --seconds 2", Bare: "URL"),
         ["browser"] = new(),

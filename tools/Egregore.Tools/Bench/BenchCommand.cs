@@ -26,13 +26,14 @@ internal sealed class BenchCommand : Command
     };
     private readonly Option<bool> _quick = new("--quick")
     {
-        Description = "cluster, net, play, world: a short run that only shows that the benchmark works",
+        Description = "cluster, lines, net, play, world: a short run that only shows that the benchmark works",
     };
     private readonly Option<string?> _part = new("--part")
     {
         Description =
-            "Measure only one part. play: football, skirmish, scramble, rts, outcome, chromium or resimulate; cluster: "
-            + "accounts, commits or worlds; world: rpg, thin, rts, mesh or crowd",
+            "Measure only one part. play: football, skirmish, scramble, rts, rooms, chromium or resimulate; cluster: "
+            + "accounts, commits or worlds; world: rpg, thin, rts, mesh or crowd; "
+            + "lines: football, outcome, skirmish or scramble",
     };
     private readonly Option<string?> _ratings = new("--ratings")
     {

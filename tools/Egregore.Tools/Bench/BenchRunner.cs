@@ -44,6 +44,7 @@ public sealed class BenchRunner
             new ImmunityArea(),
             new KernelsArea(),
             new LedgerArea(),
+            new Lines.LinesArea(),
             new MeshArea(),
             new NetArea(),
             new NpcsArea(),

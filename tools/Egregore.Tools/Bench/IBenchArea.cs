@@ -30,7 +30,7 @@ public sealed record BenchContext(string PeersDirectory, Action<string> Log)
     /// <summary>The number of repetitions of each measure. The median is reported.</summary>
     public int Repeats { get; init; } = 3;
 
-    /// <summary>Whether <c>cluster</c>, <c>net</c> and <c>play</c> only run a short smoke test.</summary>
+    /// <summary>Whether the long areas only run a short smoke test.</summary>
     public bool IsQuick { get; init; }
 
     /// <summary>The name of the one part of an area to run; null: all.</summary>

@@ -1,4 +1,4 @@
-// The browser version of Play/Kicks.cs: two Football pages in Chromium. For each line of input, one page presses the
+// The players of Play/Kicks.cs: two Football pages in Chromium. For each line of input, one page presses the
 // space bar, and the script prints how long each page took to draw the ball moving:
 //   {"KickerMs", "KickerFrames", "RivalMs", "IsLinked"}
 //

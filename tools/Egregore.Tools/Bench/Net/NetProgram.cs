@@ -25,7 +25,6 @@ public static class NetProgram
             ["transport", var data] => TransportServer.RunAsync(data),
             ["match", var setup, var data] => Setup.Parse(setup).ServeAsync(data),
             ["bots", var setup] => Bot.PlayAsync(Setup.Parse(setup)),
-            ["kicks", var setup] => Kicks.PlayAsync(Setup.Parse(setup)),
             ["world", var setup, var data] => Worlds.WorldSetup.Parse(setup).ServeAsync(data),
             ["adventurers", var setup] => Worlds.WorldSetup.Parse(setup).PlayAsync(),
             ["accounts", var database, var data] => Nodes.AccountLoads.ServeAsync(database, data),

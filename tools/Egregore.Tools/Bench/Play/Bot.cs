@@ -1,45 +1,57 @@
 using System.Collections.Concurrent;
 using Egregore.Bench.Net;
 using Egregore.Client;
+using Egregore.Peer;
+using Egregore.World;
 
 namespace Egregore.Bench.Play;
 
-/// <summary>A player at a keyboard. It runs 60 frames a second, and decides about four times a second.</summary>
-internal abstract class Bot(GameClient client, int seed)
+/// <summary>A player who moves its hands 60 times a second, and decides about four times a second.</summary>
+internal abstract class Bot(IBotClient client, int seed)
 {
     private const int ReactionMsMin = 150;
     private const int ReactionMsMax = 350;
 
+    // A thumb covers this share of its way in a frame. It trembles, and the sensor adds noise, by this share of a tilt.
+    private const double ThumbShare = 0.25;
+    private const double StickNoise = 0.02;
+
     private long _decidesAtMs;
+    private (double X, double Y) _wish;
+    private (double X, double Y) _thumb;
 
     /// <summary>What all bots of this process have done, by name.</summary>
     public static ConcurrentDictionary<string, long> Counts { get; } = new();
 
-    protected GameClient Client => client;
+    /// <summary>Whether it steers with an analog stick, and not with a keyboard.</summary>
+    public bool HasStick { get; init; }
+
+    protected IBotClient Client => client;
+
+    protected ClientCore Core => client.Core;
+
+    protected Database Db => Core.Cache.Db;
 
     protected Random Random { get; } = new(seed);
 
-    protected static long NowMs => Libc.NowUs / 1_000;
+    protected long NowMs { get; private set; }
 
     /// <summary>The players' process. It answers with a <see cref="BotReport"/>.</summary>
     public static async Task PlayAsync(Setup setup)
     {
         Console.WriteLine("waiting");
         Console.ReadLine();
-        var (bots, isConnected) = (new Bot?[setup.Players], new bool[setup.Players]);
+        var count = setup.Rooms * setup.Players;
+        var (bots, isConnected) = (new Action?[count], new bool[count]);
         // Bots that have joined must keep running while the others join.
-        var frames = Frames.RunAsync(bots.Length, Frame, CancellationToken.None);
-        for (var i = 0; i < bots.Length; i++)
+        var frames = Frames.RunAsync(count, index => bots[index]?.Invoke(), CancellationToken.None);
+        foreach (var index in Enumerable.Range(0, count))
         {
-            var client = await setup.JoinAsync(i).ConfigureAwait(false);
+            var client = await setup.JoinAsync(index).ConfigureAwait(false);
             client.ClientCore.Rollback?.Replica.Differed = _ => Count("wrong checksums");
-            bots[i] = setup.Part switch
-            {
-                PlayPart.Football => new FootballBot(client, i),
-                PlayPart.Skirmish => new SkirmishBot(client, i),
-                PlayPart.Scramble => new ScrambleBot(client, i),
-                _ => new RtsBot(client, i),
-            };
+            bots[index] =
+                setup.CreateBot(new NativeBotClient(client), index).FrameOn(client)
+                + (() => isConnected[index] = setup.IsConnected(client));
         }
 
         while (isConnected.Contains(false) && !frames.IsCompleted)
@@ -47,26 +59,30 @@ internal abstract class Bot(GameClient client, int seed)
         NetProgram.Answer("playing", () =>
             frames.Exception is { } failure ? throw failure : new BotReport(isConnected.Count(one => one), new(Counts))
         );
-
-        void Frame(int index)
-        {
-            if (bots[index] is not { } bot)
-                return;
-            bot.Frame();
-            isConnected[index] = setup.IsConnected(bot.Client, index);
-        }
     }
 
-    public void Frame()
+    /// <summary>The frame of this bot and its client, in real time.</summary>
+    public Action FrameOn(GameClient native) =>
+        () =>
+        {
+            Frame(Libc.NowUs / 1_000);
+            native.Update();
+        };
+
+    public void Frame(long nowMs)
     {
+        NowMs = nowMs;
         if (NowMs >= _decidesAtMs)
         {
             _decidesAtMs = NowMs + Random.Next(ReactionMsMin, ReactionMsMax);
             Decide();
         }
 
-        OnFrame();
-        client.Update();
+        _thumb = (double.Lerp(_thumb.X, _wish.X, ThumbShare), double.Lerp(_thumb.Y, _wish.Y, ThumbShare));
+        var (x, y) = HasStick ? (Sense(_thumb.X), Sense(_thumb.Y)) : _wish;
+        OnFrame(x, y);
+
+        double Sense(double tilt) => Math.Clamp(tilt + (StickNoise * ((2 * Random.NextDouble()) - 1)), -1, 1);
     }
 
     public static void Count(string name, long amount = 1) =>
@@ -86,11 +102,19 @@ internal abstract class Bot(GameClient client, int seed)
                 TaskScheduler.Default
             );
 
-    protected void Call(string name, ReducerCall call) => Call(client, name, call);
+    protected void Call(string name, ReducerCall call) => client.Call(name, call);
+
+    /// <summary>Heads for an offset from here, until the next call.</summary>
+    protected void Steer(double x, double y)
+    {
+        var length = Math.Max(1, double.Hypot(x, y));
+        _wish = HasStick ? (x / length, y / length) : (Toward(x), Toward(y));
+    }
 
     protected abstract void Decide();
 
-    protected virtual void OnFrame() { }
+    /// <summary>Gets what the keys or the stick report, from -1 to 1.</summary>
+    protected virtual void OnFrame(double x, double y) { }
 }
 
 /// <summary>How many bots have all their links now, and what all of them have done so far.</summary>

@@ -1,5 +1,3 @@
-using Egregore.Client;
-
 namespace Egregore.Bench.Play;
 
 /// <summary>
@@ -16,15 +14,19 @@ internal sealed class FootballBot : Bot
     private const int ReplayAfterMs = 800;
     private const int ReplaySeconds = 4;
 
-    private Football.Pad _pad;
+    private bool _kicks;
     private long _replaysAtMs = long.MaxValue;
 
-    public FootballBot(GameClient client, int seed)
+    public FootballBot(IBotClient client, int seed)
         : base(client, seed)
     {
-        client.On<Football.Goal>(_ => _replaysAtMs = NowMs + ReplayAfterMs);
-        client.ClientCore.ReplayReceived += file => Count("replay bytes", file.Length);
+        Core.Events.Received += (_, value, _) =>
+            _replaysAtMs = value is Football.Goal ? NowMs + ReplayAfterMs : _replaysAtMs;
+        Core.ReplayReceived += file => Count("replay bytes", file.Length);
     }
+
+    protected override void OnFrame(double x, double y) =>
+        Client.Move(new Football.Pad(Toward(x), Toward(y), _kicks ? (byte)1 : (byte)0));
 
     protected override void Decide()
     {
@@ -32,14 +34,14 @@ internal sealed class FootballBot : Bot
         {
             _replaysAtMs = long.MaxValue;
             Count("goals seen");
-            Client.ClientCore.RequestReplay(ReplaySeconds);
+            Core.RequestReplay(ReplaySeconds);
         }
 
-        var discs = Client.Table<Football.Disc, int>();
-        var seat = Client.Table<Football.Member, PeerId>().Find(Client.Self)?.Seat ?? -1;
+        var discs = Db.Table<Football.Disc, int>();
+        var seat = Db.Table<Football.Member, PeerId>().Find(Core.Self)?.Seat ?? -1;
         if (discs.Find(seat) is not { } own || discs.Find(BallId) is not { } ball)
             return;
-        var power = Client.Table<Football.PowerUp, PeerId>().Find(Client.Self)?.Power;
+        var power = Db.Table<Football.PowerUp, PeerId>().Find(Core.Self)?.Power;
         if (power > Football.Power.None && Random.Next(40) == 0)
             Call("power-ups", Football.Calls.UsePower());
 
@@ -54,13 +56,8 @@ internal sealed class FootballBot : Bot
             : isAimed ? 0
             : 2;
         var (x, y) = (ball.At.X - (behind * cos), ball.At.Y - (behind * sin) + (chases ? 0 : (2 * seat) - 7));
-        var pad = new Football.Pad(
-            Toward(x - own.At.X + Error()),
-            Toward(y - own.At.Y + Error()),
-            isAimed && ToBall(own) < 4 ? (byte)1 : (byte)0
-        );
-        Count("key changes", pad == _pad ? 0 : 1);
-        Client.Move(_pad = pad);
+        Steer(x - own.At.X + Error(), y - own.At.Y + Error());
+        _kicks = isAimed && ToBall(own) < 4;
 
         // A person misjudges the direction, and corrects it with the next key.
         double Error() => (Random.NextDouble() - 0.5) * 2 * double.Hypot(x - own.At.X, y - own.At.Y);

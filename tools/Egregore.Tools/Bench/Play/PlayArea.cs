@@ -9,10 +9,7 @@ namespace Egregore.Bench.Play;
 public sealed class PlayArea : IBenchArea
 {
     private const string Peer = "a central server";
-    private const int FewSnapshotsHz = 20;
-
-    // The route through the server takes 60 ms.
-    private const int SlowDirectMs = 80;
+    private const int Rooms = 4;
 
     /// <inheritdoc/>
     public string Name => "play";
@@ -22,7 +19,7 @@ public sealed class PlayArea : IBenchArea
         new(
             "the hosting cost and latency of four games, against a central server",
             "Linux, root, ip, Node, Chromium, built pages",
-            Seconds: 720
+            Seconds: 540
         );
 
     /// <inheritdoc/>
@@ -36,7 +33,8 @@ public sealed class PlayArea : IBenchArea
         {
             var measures = part switch
             {
-                PlayPart.Outcome or PlayPart.Chromium => LatencyAsync(context, new Setup(part), cancellation),
+                PlayPart.Rooms => RoomsAsync(context, cancellation),
+                PlayPart.Chromium => LatencyAsync(context, new Setup(part), cancellation),
                 PlayPart.Resimulate => Resimulation.RunAsync(context, cancellation),
                 _ => CostAsync(context, new Setup(part), cancellation),
             };
@@ -70,27 +68,21 @@ public sealed class PlayArea : IBenchArea
             peer.CpuDollars,
             "the CPU's part of the bill"
         );
-        yield return Compare("bill", ours, Peer, peer);
-        var unlinked = await MeasureAsync(setup with { Unlinked = 1 }).ConfigureAwait(false);
-        yield return Compare("bill_unlinked", unlinked, Peer, peer);
-
-        // The strategy game has only 10 ticks a second.
-        if (setup.Part == PlayPart.Rts)
-            yield break;
-        var slower = await MeasureAsync(setup with { SnapshotHz = FewSnapshotsHz }).ConfigureAwait(false);
-        yield return Compare("bill_20hz", ours, $"{Peer} with {FewSnapshotsHz} snapshots per second", slower);
+        var note = $"{ours.Note}. The peer, {peer.Note}";
+        yield return Measure.LessIsBetter($"{name}_bill", Bill.Unit, ours.Dollars, Peer, peer.Dollars, note);
 
         Task<Bill> MeasureAsync(Setup one) => Bill.MeasureAsync(context, one, cancellation);
+    }
 
-        Measure Compare(string label, Bill one, string peerName, Bill other) =>
-            Measure.LessIsBetter(
-                $"{name}_{label}",
-                Bill.Unit,
-                one.Dollars,
-                peerName,
-                other.Dollars,
-                $"{one.Note}. The peer, {other.Note}"
-            );
+    private static async IAsyncEnumerable<Measure> RoomsAsync(
+        BenchContext context,
+        [EnumeratorCancellation] CancellationToken cancellation
+    )
+    {
+        var setup = new Setup(PlayPart.Football) { IsRated = true, Rooms = Rooms };
+        var bill = await Bill.MeasureAsync(context, setup, cancellation).ConfigureAwait(false);
+        var note = $"extrapolated from {Rooms} rooms without links; {bill.Note}";
+        yield return Measure.Alone("play.football_rooms", "rooms/core", 1_000 / (bill.CpuMs * setup.Players), note);
     }
 
     private static async IAsyncEnumerable<Measure> LatencyAsync(
@@ -99,36 +91,26 @@ public sealed class PlayArea : IBenchArea
         [EnumeratorCancellation] CancellationToken cancellation
     )
     {
-        var hasPages = setup.Part == PlayPart.Chromium;
-        if (hasPages)
-        {
-            TabArea.RequirePages(context, "Football");
-            await NodePeers.InstallAsync(context, cancellation).ConfigureAwait(false);
-        }
-
+        TabArea.RequirePages(context, "Football");
+        await NodePeers.InstallAsync(context, cancellation).ConfigureAwait(false);
         var ours = await MeasureAsync(setup).ConfigureAwait(false);
         var peer = await MeasureAsync(setup with { SnapshotHz = Setup.EveryTick }).ConfigureAwait(false);
-        yield return Compare("outcome_ms", "ms", ours, setup.DirectMs, kick => kick.RivalMs);
-        yield return Compare("kicker_ms", "ms", ours, setup.DirectMs, kick => kick.KickerMs);
-        yield return Compare("kicker_frames", "frames", ours, setup.DirectMs, kick => kick.KickerFrames);
-        if (hasPages)
-            yield break;
-        var slow = await MeasureAsync(setup with { DirectMs = SlowDirectMs }).ConfigureAwait(false);
-        yield return Compare("outcome_slow_link_ms", "ms", slow, SlowDirectMs, kick => kick.RivalMs);
-        yield return Compare("kicker_slow_link_ms", "ms", slow, SlowDirectMs, kick => kick.KickerMs);
+        yield return Compare("outcome_ms", "ms", kick => kick.RivalMs);
+        yield return Compare("kicker_ms", "ms", kick => kick.KickerMs);
+        yield return Compare("kicker_frames", "frames", kick => kick.KickerFrames);
 
         Task<Kick[]> MeasureAsync(Setup one) => Kicks.MeasureAsync(context, one, cancellation);
 
-        Measure Compare(string label, string unit, Kick[] kicks, int directMs, Func<Kick, double> value) =>
+        Measure Compare(string label, string unit, Func<Kick, double> value) =>
             Measure.LessIsBetter(
-                hasPages ? $"play.chromium_{label}" : $"play.{label}",
+                $"play.chromium_{label}",
                 unit,
-                Figure.Of(kicks.Select(value)),
+                Figure.Of(ours.Select(value)),
                 Peer,
                 Figure.Of(peer.Select(value)),
-                $"the median of {kicks.Length} kicks, {kicks.Count(kick => kick.IsLinked)} of them with a direct link; "
-                    + $"means {kicks.Average(value):0.0} and {peer.Average(value):0.0}; "
-                    + $"{directMs} ms between the players and {LossyLink.DelayMs} ms to the server, one way"
+                $"the median of {ours.Length} kicks, {ours.Count(kick => kick.IsLinked)} of them with a direct link; "
+                    + $"means {ours.Average(value):0.0} and {peer.Average(value):0.0}; "
+                    + $"{Setup.DirectMs} ms between the players and {LossyLink.DelayMs} ms to the server, one way"
             );
     }
 }

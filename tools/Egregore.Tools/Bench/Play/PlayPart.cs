@@ -15,8 +15,8 @@ public enum PlayPart
     /// <summary>The cost of the strategy game.</summary>
     Rts,
 
-    /// <summary>The latency of a kick, between native clients.</summary>
-    Outcome,
+    /// <summary>How many rated rooms of Football a core holds.</summary>
+    Rooms,
 
     /// <summary>The latency of a kick, between pages.</summary>
     Chromium,

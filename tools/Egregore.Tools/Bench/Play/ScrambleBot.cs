@@ -1,38 +1,44 @@
 using System.Runtime.InteropServices;
-using Egregore.Client;
 using Egregore.Physics;
 
 namespace Egregore.Bench.Play;
 
-/// <summary>Runs as Scramble's bots do, with a keyboard's eight directions, and looks ten times a second.</summary>
-internal sealed class ScrambleBot(GameClient client, int seed) : Bot(client, seed)
+/// <summary>Runs as Scramble's bots do, and looks ten times a second.</summary>
+internal sealed class ScrambleBot(IBotClient client, int seed) : Bot(client, seed)
 {
     private const int LookMs = 100;
 
-    private CharacterInput _keys;
+    private CharacterInput _wish;
     private long _looksAtMs;
 
     protected override void Decide()
     {
-        if (Client.Table<Scramble.Race, int>().Find(0) is { Phase: Scramble.Phase.Lobby })
+        if (Db.Table<Scramble.Race, int>().Find(0) is { Phase: Scramble.Phase.Lobby })
             Call("starts", Scramble.Calls.Start());
     }
 
-    protected override void OnFrame()
+    protected override void OnFrame(double x, double y)
     {
-        if (NowMs < _looksAtMs || Client.Table<Scramble.Racer, PeerId>().Find(Client.Self) is not { } racer)
+        // As on the page, a stick gives full speed in one of 16 directions.
+        var (sin, cos) = Math.SinCos(Math.Round(Math.Atan2(y, x) / Math.Tau * 16) / 16 * Math.Tau);
+        var speed = double.Hypot(x, y) < 0.3 ? 0 : 127;
+        Client.Move(_wish with { X = (sbyte)(speed * cos), Y = (sbyte)(speed * sin) });
+        Look();
+    }
+
+    private void Look()
+    {
+        if (NowMs < _looksAtMs || Db.Table<Scramble.Racer, PeerId>().Find(Core.Self) is not { } racer)
             return;
         _looksAtMs = NowMs + LookMs;
-        var keys = default(CharacterInput);
-        if (Client.Table<Scramble.Race, int>().Find(0) is { Phase: Scramble.Phase.Running } race && racer.Place == 0)
+        _wish = default;
+        if (Db.Table<Scramble.Race, int>().Find(0) is { Phase: Scramble.Phase.Running } race && racer.Place == 0)
         {
-            var own = MemoryMarshal.Read<CharacterState>(Client.ClientCore.Player.Now);
-            var obstacles = Client.Table<Scramble.Obstacle, int>().Rows;
-            var wish = Scramble.Think(race.Round, racer.Seat, own, obstacles, Random.Next(100));
-            keys = wish with { X = (sbyte)(127 * Toward(wish.X / 127.0)), Y = (sbyte)(127 * Toward(wish.Y / 127.0)) };
+            var own = MemoryMarshal.Read<CharacterState>(Core.Player.Now);
+            var obstacles = Db.Table<Scramble.Obstacle, int>().Rows;
+            _wish = Scramble.Think(race.Round, racer.Seat, own, obstacles, Random.Next(100));
         }
 
-        Count("key changes", keys == _keys ? 0 : 1);
-        Client.Move(_keys = keys);
+        Steer(_wish.X / 127.0, _wish.Y / 127.0);
     }
 }

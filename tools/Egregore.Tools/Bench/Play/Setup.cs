@@ -1,5 +1,6 @@
 extern alias kick;
 using System.Text.Json;
+using Egregore.Authority;
 using Egregore.Bench.Net;
 using Egregore.Bench.Strategy;
 using Egregore.Client;
@@ -8,12 +9,15 @@ using Microsoft.Extensions.Configuration;
 
 namespace Egregore.Bench.Play;
 
-/// <summary>A match to measure. Its server and its players are two processes, with a <see cref="LossyLink"/>.</summary>
+/// <summary>A match to measure. On real sockets, its server and its players are two processes.</summary>
 /// <param name="Part">Selects the game.</param>
 internal sealed record Setup(PlayPart Part)
 {
     /// <summary>No game ticks faster, and the server sends at most once a tick.</summary>
     public const int EveryTick = 60;
+
+    /// <summary>The delay between two players on a <see cref="LossyLink"/>, one way.</summary>
+    public const int DirectMs = 20;
 
     // Production compiles a method again after 1,000 calls. After 30, the warm-up is enough to reach the same code.
     private const string EarlyTiering = "DOTNET_TC_CallCountThreshold=0x1E";
@@ -21,14 +25,17 @@ internal sealed record Setup(PlayPart Part)
     // The compiler's thread would exit when it is idle, and take the record of its CPU time with it.
     private const string LastingCompiler = "DOTNET_TC_BackgroundWorkerTimeoutMs=0xFFFFFFF";
 
-    /// <summary>The snapshots per second of a central server; null for rollback with direct links.</summary>
+    /// <summary>The snapshots per second of a central server; null for rollback.</summary>
     public int? SnapshotHz { get; init; }
 
-    /// <summary>How many of the players cannot link.</summary>
-    public int Unlinked { get; init; }
+    /// <summary>
+    /// Whether it has no direct links, as a rated room. No sample rates matches of eight, so the server's option stands in.
+    /// </summary>
+    public bool IsRated { get; init; }
 
-    /// <summary>The delay between two players, one way.</summary>
-    public int DirectMs { get; init; } = 20;
+    public bool HasSticks { get; init; }
+
+    public int Rooms { get; init; } = 1;
 
     internal int Players => Part is PlayPart.Football or PlayPart.Skirmish or PlayPart.Scramble ? 8 : 2;
 
@@ -100,14 +107,10 @@ internal sealed record Setup(PlayPart Part)
                     BenchContext.FindPeers(AppContext.BaseDirectory)
                 )
                 : "";
-        var options = OptionsOf(game, LossyLink.Url, data, pages);
-        if (SnapshotHz is { } rateHz)
+        var options = Apply(OptionsOf(game, LossyLink.Url, data, pages)) with
         {
-            // As with `serve --full-rate`, each snapshot has every player in sight.
-            var interest = options.Interest with { Focus = options.Interest.RelevantMax, BytesPerSecond = 65_536 };
-            options = options with { DirectLinks = false, TickRateHz = rateHz, Interest = interest };
-        }
-
+            ConnectionsPerAddressMax = 2 * Rooms * game.PlayersMax,
+        };
         await using var server = await EgregoreServer.StartAsync(game, options).ConfigureAwait(false);
         NetProgram.Answer("listening", CpuSeconds);
     }
@@ -115,14 +118,35 @@ internal sealed record Setup(PlayPart Part)
     /// <summary>This process's CPU time, without that of tiered compilation.</summary>
     public static double CpuSeconds() => Environment.CpuUsage.TotalTime.TotalSeconds - CompilerSeconds();
 
-    /// <summary>A player who cannot link still exchanges datagrams with the server.</summary>
+    public TOptions Apply<TOptions>(TOptions options)
+        where TOptions : AuthorityOptions
+    {
+        if (SnapshotHz is not { } rateHz)
+            return options with { DirectLinks = !IsRated };
+        // As with `serve --full-rate`, each snapshot has every player in sight.
+        var interest = options.Interest with { Focus = options.Interest.RelevantMax, BytesPerSecond = 65_536 };
+        return options with { DirectLinks = false, TickRateHz = rateHz, Interest = interest };
+    }
+
     public Task<GameClient> JoinAsync(int index) =>
-        GameClient.JoinAsync(new Uri(LossyLink.Url), CreateGame(), new() { HideAddress = index < Unlinked });
+        GameClient.JoinAsync(
+            new Uri(LossyLink.Url),
+            CreateGame(),
+            new() { Room = Rooms > 1 ? $"room{index / Players}" : null }
+        );
 
     /// <summary>Whether a player has its datagram channel, and every direct link that it can have.</summary>
-    public bool IsConnected(GameClient client, int index) =>
-        client.ClientCore.UsesDatagrams
-        && client.DirectLinkCount == (IsCentral || index < Unlinked ? 0 : Players - Unlinked - 1);
+    public bool IsConnected(GameClient client) =>
+        client.ClientCore.UsesDatagrams && client.DirectLinkCount == (IsCentral || IsRated ? 0 : Players - 1);
+
+    public Bot CreateBot(IBotClient client, int seed) =>
+        Part switch
+        {
+            PlayPart.Football => new FootballBot(client, seed) { HasStick = HasSticks },
+            PlayPart.Skirmish => new SkirmishBot(client, seed) { HasStick = HasSticks },
+            PlayPart.Scramble => new ScrambleBot(client, seed) { HasStick = HasSticks },
+            _ => new RtsBot(client, seed),
+        };
 
     /// <summary>The CPU time of tiered compilation, which a server spends only in its first minutes.</summary>
     private static double CompilerSeconds() =>
@@ -144,7 +168,7 @@ internal sealed record Setup(PlayPart Part)
         }
     }
 
-    private Game CreateGame() =>
+    public Game CreateGame() =>
         Part switch
         {
             PlayPart.Football => new Football { IsReplicated = IsCentral },
@@ -152,6 +176,6 @@ internal sealed record Setup(PlayPart Part)
             PlayPart.Scramble => new Scramble { IsReplicated = IsCentral },
             PlayPart.Rts => new Rts { IsReplicated = IsCentral },
             PlayPart.Chromium when IsCentral => new kick::CentralFootball(),
-            _ => new kick::Football { IsReplicated = IsCentral },
+            _ => new kick::Football(),
         };
 }

@@ -1,5 +1,3 @@
-using Egregore.Client;
-
 namespace Egregore.Bench.Play;
 
 /// <summary>
@@ -7,7 +5,7 @@ namespace Egregore.Bench.Play;
 /// in range. As on the page, the aim leaves the client only with a shot. That is a press of a button, or on a central
 /// server a call with lag compensation.
 /// </summary>
-internal sealed class SkirmishBot : Bot
+internal sealed class SkirmishBot(IBotClient client, int seed) : Bot(client, seed)
 {
     // The stats of the standard rifle.
     private const int Range = 10;
@@ -19,26 +17,19 @@ internal sealed class SkirmishBot : Bot
     private bool _fires;
     private long _reloadedAtMs;
 
-    public SkirmishBot(GameClient client, int seed)
-        : base(client, seed)
-    {
-        client.On<Skirmish.Shot>(shot => CountOwn(shot, 1), cancelled: shot => CountOwn(shot, -1));
-
-        void CountOwn(Skirmish.Shot shot, int amount) =>
-            Count("shots", client.Table<Skirmish.Fighter, int>().Find(shot.Seat)?.Player == client.Self ? amount : 0);
-    }
-
     protected override void Decide()
     {
         var (me, fighters) = (
-            Client.Me,
-            Client.Table<Skirmish.Fighter, int>().Rows.Where(one => one.Health > 0).ToArray()
+            Core.Player.Position,
+            Db.Table<Skirmish.Fighter, int>().Rows.Where(one => one.Health > 0).ToArray()
         );
         _fires = false;
-        if (fighters.FirstOrDefault(one => one.Player == me.Id) is not { } own)
+        if (fighters.FirstOrDefault(one => one.Player == Core.Self) is not { } own)
             return;
-        var (x, y) = Client
-            .Players.Where(other => fighters.Any(one => one.Player == other.Id && one.Team != own.Team))
+        var (x, y) = Core
+            .Neighbours.Where(other => fighters.Any(one => one.Player == other.Peer && one.Team != own.Team))
+            .Where(enemy => !enemy.Track.IsEmpty)
+            .Select(enemy => Core.Rules.Position(enemy.Track.Newest))
             .Select(enemy => (X: enemy.X - me.X, Y: enemy.Y - me.Y))
             .DefaultIfEmpty((X: Range, Y: 0))
             .MinBy(offset => double.Hypot(offset.X, offset.Y));
@@ -46,22 +37,21 @@ internal sealed class SkirmishBot : Bot
         _fires =
             double.Hypot(x, y) < Range
             && Random.Next(3) > 0
-            && Client.Table<Skirmish.Round, int>().Find(0) is { Winner: null };
+            && Db.Table<Skirmish.Round, int>().Find(0) is { Winner: null };
         if (Random.Next(3) == 0)
             return;
         var (sin, cos) = Math.SinCos(_wantedAim + (Random.Next(-2, 3) * Math.PI / 4));
-        var keys = new TopDownInput((sbyte)(127 * Toward(cos)), (sbyte)(127 * Toward(sin)));
-        Count("key changes", keys == _keys ? 0 : 1);
-        Client.Move(_keys = keys);
+        Steer(cos, sin);
     }
 
-    protected override void OnFrame()
+    protected override void OnFrame(double x, double y)
     {
+        Client.Move(_keys = new TopDownInput((sbyte)(127 * x), (sbyte)(127 * y)));
         _aim += Math.IEEERemainder(_wantedAim - _aim, Math.Tau) / 5;
         if (!_fires || NowMs < _reloadedAtMs)
             return;
         _reloadedAtMs = NowMs + ReloadMs;
-        if (Client.ClientCore.Rollback is null)
+        if (Core.Rollback is null)
         {
             Call("calls", Skirmish.Calls.Shoot((ushort)(long)(_aim / Math.Tau * 65_536)));
             return;

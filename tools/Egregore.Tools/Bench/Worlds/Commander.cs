@@ -1,20 +1,19 @@
 using Egregore.Bench.Play;
 using Egregore.Bench.Strategy;
-using Egregore.Client;
 
 namespace Egregore.Bench.Worlds;
 
 /// <summary>Gives orders in the strategy game with fog of war, as <see cref="RtsBot"/> does without.</summary>
-internal sealed class Commander(GameClient client, int seed) : Bot(client, seed)
+internal sealed class Commander(IBotClient client, int seed) : Bot(client, seed)
 {
-    private long _countedMs = NowMs;
+    private long? _countedMs;
 
     protected override void Decide()
     {
-        var units = Client.Table<FoggedRts.Unit, int>().Rows;
-        Count("units in sight", units.Count * (NowMs - _countedMs) / 1_000);
+        var units = Db.Table<FoggedRts.Unit, int>().Rows;
+        Count("units in sight", units.Count * (NowMs - (_countedMs ?? NowMs)) / 1_000);
         _countedMs = NowMs;
-        var team = Client.Table<FoggedRts.Seat, PeerId>().Find(Client.Self)?.Team;
+        var team = Db.Table<FoggedRts.Seat, PeerId>().Find(Core.Self)?.Team;
         if (Random.Next(8) >= 3 || units.Where(unit => unit.Team == team).ToArray() is not { Length: > 0 } own)
             return;
         var centre = own[Random.Next(own.Length)];

@@ -163,7 +163,7 @@ internal sealed record WorldSetup(bool IsRts, int Players)
             var client = await GameClient
                 .JoinAsync(new Uri(LossyLink.Url), CreateGame(), cancellationToken: cancellation)
                 .ConfigureAwait(false);
-            players[i] = IsRts ? new Commander(client, i).Frame : FrameOf(client, i);
+            players[i] = IsRts ? new Commander(new NativeBotClient(client), i).FrameOn(client) : FrameOf(client, i);
         }
     }
 
