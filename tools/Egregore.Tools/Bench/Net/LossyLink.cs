@@ -35,10 +35,11 @@ internal sealed class LossyLink : IDisposable
     /// <param name="players">The process at <see cref="PlayersAddress"/>.</param>
     /// <param name="loss">The share of packets to drop.</param>
     /// <param name="directMs">The delay between two players, one way.</param>
-    public LossyLink(ChildProcess server, ChildProcess players, double loss = 0, int directMs = 0)
+    /// <param name="jitterMs">The largest random addition to a delay. Packets keep their order.</param>
+    public LossyLink(ChildProcess server, ChildProcess players, double loss = 0, int directMs = 0, int jitterMs = 0)
     {
         _ends = [OpenDevice(server), OpenDevice(players)];
-        _thread = new Thread(() => Run(loss, directMs)) { IsBackground = true, Name = "lossy link" };
+        _thread = new Thread(() => Run(loss, directMs, jitterMs)) { IsBackground = true, Name = "lossy link" };
         _thread.Start();
     }
 
@@ -102,12 +103,13 @@ internal sealed class LossyLink : IDisposable
             : throw new BenchException($"a tun device cannot be opened: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
-    private void Run(double loss, int directMs)
+    private void Run(double loss, int directMs, int jitterMs)
     {
         var random = new Random(Seed);
         var buffer = new byte[PacketBytesMax];
         var files = new Libc.PollFile[_ends.Length];
         var flying = new PriorityQueue<(SafeFileHandle To, byte[] Packet), long>();
+        var drainedUs = 0L;
         while (!_isStopped)
         {
             for (var i = 0; i < files.Length; i++)
@@ -124,8 +126,9 @@ internal sealed class LossyLink : IDisposable
                 var isDirect = buffer.AsSpan(12, 4).SequenceEqual(buffer.AsSpan(16, 4));
                 Interlocked.Add(ref _directBytes, isDirect ? length : 0);
                 var (to, delayMs) = isDirect ? (_ends[i], directMs) : (_ends[1 - i], DelayMs);
+                drainedUs = Math.Max(drainedUs + 1, Libc.NowUs + random.Next(jitterMs * 1_000));
                 if (random.NextDouble() >= loss)
-                    flying.Enqueue((to, buffer[..length]), Libc.NowUs + (delayMs * 1_000));
+                    flying.Enqueue((to, buffer[..length]), drainedUs + (delayMs * 1_000));
             }
 
             for (; flying.TryPeek(out var next, out dueUs) && dueUs <= Libc.NowUs; flying.Dequeue())
