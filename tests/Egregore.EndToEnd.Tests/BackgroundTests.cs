@@ -35,11 +35,8 @@ public sealed class BackgroundTests(BrowserFixture browser) : IClassFixture<Brow
         await bob.UntilAsync(Sees("Ada"));
         await bob.UntilAsync(Sees("Eve"));
 
-        // A resting player sends no inputs, so only the silence of a walking one closes its links early.
-        await ada.Page.EvaluateAsync("egregore.press(['forward'], 3000), new Promise((go) => setTimeout(go, 500))");
         await using (await ada.FreezeAsync())
         {
-            await bob.UntilAsync("window.egregore.others().some(o => o.name === 'Ada' && !o.direct)");
             // While waiting for the server to drop Ada, test a page that is only hidden.
             await AssertHiddenPageRunsAsync(eve, "Eve", bob, "Bob");
             await bob.UntilAsync("!window.egregore.others().some(o => o.name === 'Ada')");

@@ -103,8 +103,8 @@ public sealed class DatagramTests(BrowserFixture chromium, FirefoxFixture firefo
         await call(Join, $"{path.Port}");
         var (up, down, clock) = (path.Up, path.Down, System.Diagnostics.Stopwatch.StartNew());
         Assert.Equal("30 30", await call(Tap, "30"));
-        // An input in every frame, and little more than its acknowledgements in return.
-        Assert.InRange((path.Up - up) / clock.Elapsed.TotalSeconds, 20, 80);
+        // A few datagrams for each change, and little more than their acknowledgements in return.
+        Assert.InRange((path.Up - up) / clock.Elapsed.TotalSeconds, 8, 40);
         Assert.InRange((path.Down - down) / clock.Elapsed.TotalSeconds, 3, 8);
 
         path.IsDead = true;

@@ -443,6 +443,16 @@ public sealed class ExchangeTests
     }
 
     [Fact]
+    public void A_player_who_alone_loses_the_server_keeps_seeing_a_neighbour_at_rest()
+    {
+        _mallory.Stop();
+        _ada.IsOffline = true;
+        _world.Advance(seconds: 4);
+
+        Assert.InRange(_ada.Client.NowMs - Seen.HeardAtMs, 0, 600);
+    }
+
+    [Fact]
     public void A_speed_hacker_is_ignored_even_while_the_server_is_down()
     {
         Claim([], aheadTicks: 100);

@@ -47,6 +47,19 @@ public sealed class InputChangeTests
 
     [Theory]
     [MemberData(nameof(Netcodes))]
+    public void A_stall_of_the_client_releases_no_key(Netcode netcode)
+    {
+        var (world, ada) = Start(netcode, Right);
+        ada.FrameMs = 700;
+        world.Advance(seconds: 0.02);
+        ada.FrameMs = 16;
+
+        for (var step = 0; step < 200; step++, world.Advance(seconds: 0.01))
+            Assert.True(IsHeld(world, ada));
+    }
+
+    [Theory]
+    [MemberData(nameof(Netcodes))]
     public void No_tap_is_lost_with_a_third_of_the_packets(Netcode netcode)
     {
         var (world, ada) = Start(netcode);

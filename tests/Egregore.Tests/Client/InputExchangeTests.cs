@@ -36,14 +36,14 @@ public sealed class InputExchangeTests
     [Theory]
     [InlineData(2, Left, 0)]
     [InlineData(2, Right, 0)]
-    [InlineData(20, Right, 0)]
-    [InlineData(30, Rest, 0)]
-    [InlineData(30, Right, 1)]
+    [InlineData(70, Right, 0)]
+    [InlineData(90, Rest, 0)]
+    [InlineData(90, Right, 1)]
     public void A_contradiction_causes_a_vote_only_if_no_delay_explains_it(int ticksSinceTurn, byte ran, int votes)
     {
         Stream(Right, ticks: 30);
         Snapshot(Right);
-        Stream(Left, ticksSinceTurn);
+        Stream(Left, ticksSinceTurn, isShown: false);
 
         Snapshot(ran);
 

@@ -44,8 +44,6 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
     private const int UnconfirmedMsMax = 1_500;
     private const double DriftUnitsMax = 1;
 
-    // The oldest input that the server may still be running for an honest player.
-    private const int StaleMsMax = ProtocolLimits.InputHoldMs + 250;
     private const int VoteAgainMs = 5_000;
     private const int AveragedArrivals = 8;
 
@@ -262,11 +260,18 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
         context.Simulation.Release(_disputed, released);
         if (_matcher.HasInput(_disputed, released))
             return true;
+        var oldestTick = tick - (InputStream.HistorySeconds * context.Motion.TickRateHz);
+        // The server may be holding an input from a recent gap of the stream.
+        var heldTick = tick - context.Clock.TickAt(ProtocolLimits.InputHoldMs);
         foreach (var field in context.Motion.InputFields)
         {
             var isKnown = false;
-            for (var earlier = tick - context.Clock.TickAt(StaleMsMax); earlier <= tick && !isKnown; earlier++)
-                isKnown = stream.At(earlier).IsEmpty || _matcher.HasField(_disputed, stream.At(earlier), field);
+            for (var earlier = tick; earlier > oldestTick && !isKnown; earlier--)
+            {
+                var input = stream.At(earlier);
+                isKnown = input.IsEmpty ? earlier >= heldTick : _matcher.HasField(_disputed, input, field);
+            }
+
             if (!isKnown)
                 return false;
         }

@@ -120,6 +120,9 @@ internal sealed class InputExchanges(
         if (context.Motion is Still)
             return;
         exchange.SetOpen(true);
+        // A peer who alone has lost the server needs a sign of life from a player at rest.
+        if (kind == Kind.Motion && server.IsLive)
+            _repeatAtMs ??= context.NowMs + (OutageStateMs / 2);
         var inputs = new InputReader(kind == Kind.Inputs ? payload : [], context.Motion.InputSizeBytes, tick);
         if (exchange.Receive(inputs) is { } changedTick && !exchange.IsDistrusted)
         {

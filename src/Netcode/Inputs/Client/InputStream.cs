@@ -6,7 +6,7 @@ namespace Egregore.Peer;
 internal sealed class InputStream(IMotion motion)
 {
     // A signature covers two seconds, and takes a while to arrive.
-    private const int HistorySeconds = 4;
+    public const int HistorySeconds = 4;
 
     private readonly long[] _ticks = new long[HistorySeconds * motion.TickRateHz];
     private readonly byte[] _inputs = new byte[HistorySeconds * motion.TickRateHz * motion.InputSizeBytes];

@@ -296,11 +296,18 @@ public sealed class OwnMotion
         Stepped?.Invoke(tick);
     }
 
-    /// <summary>Makes a tick the newest one, without steps and without sending the skipped ticks.</summary>
+    /// <summary>Makes a tick the newest one, without steps. The skipped ticks get the inputs that the server gave them.</summary>
     private void Skip(long last)
     {
+        var heldTick = _prediction.FinalTick + _clock.TickAt(ProtocolLimits.InputHoldMs);
         for (var tick = Math.Max(HasBegun ? Tick : last - 1, last - _prediction.InputTicks) + 1; tick <= last; tick++)
-            _context.Simulation.Release(_prediction.Now, InputAt(tick));
+        {
+            if (tick <= heldTick)
+                InputAt(tick - 1).CopyTo(InputAt(tick));
+            else
+                _context.Simulation.Release(_prediction.Now, InputAt(tick));
+        }
+
         _prediction.Tick = last;
         _inputs.Restart(last);
     }

@@ -26,7 +26,7 @@ internal sealed class Moderation(
     // Very few people have a shorter reaction time.
     private const int ReactionMsMin = 150;
     private const int CreditMs = 60_000;
-    private const int FutureInputQuietMs = 300;
+    private const int FutureInputQuietMs = ProtocolLimits.InputHeartbeatMs + 300;
     private const int FutureInputForgivenMs = 10_000;
     private const int FutureInputsMax = 4;
 

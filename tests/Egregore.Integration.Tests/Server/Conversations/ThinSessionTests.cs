@@ -22,7 +22,7 @@ public sealed class ThinSessionTests
     }
 
     [Fact]
-    public void Only_the_first_upgrade_reaches_other_players_and_their_link_spares_snapshots_after_it()
+    public void Only_the_first_upgrade_reaches_other_players_and_they_link_after_it()
     {
         var (ada, bob, received) = (_run.Ada, _run.Bob, new List<Kind>());
         _run.World.Advance(0.3);
@@ -34,11 +34,9 @@ public sealed class ThinSessionTests
         _run.World.Advance(30);
         Assert.Single(received, Kind.Neighbours);
 
-        received.Clear();
         ada.Move(new TopDownInput(50, 0));
         _run.World.Advance(1);
         Assert.Equal(NeighbourPath.Direct, bob.ClientCore.FindNeighbour(ada.Id)!.Path);
-        Assert.InRange(received.Count(kind => kind == Kind.Snapshot), 1, 5);
     }
 
     [Fact]

@@ -114,7 +114,7 @@ internal static class InputDelay
         NetProgram.Answer("listening", arrivals.ToArray);
     }
 
-    /// <summary>The players' process. Each runs in circles, so that no two inputs in a row are the same.</summary>
+    /// <summary>The players' process. Each turns round in every tick, since only changes are sent.</summary>
     public static async Task PlayAsync(bool usesUdp)
     {
         Console.WriteLine("waiting");
@@ -133,12 +133,16 @@ internal static class InputDelay
         void Frame(int index)
         {
             var (core, nowMs) = (clients[index].ClientCore, NowMs);
-            var (sin, cos) = Math.SinCos(index + (nowMs / 500.0));
             var before = core.Player.Tick;
-            clients[index].Move(new TopDownInput((sbyte)(127 * cos), (sbyte)(127 * sin)));
+            clients[index].Move(new TopDownInput(before % 2 == 0 ? (sbyte)127 : (sbyte)-127, 0));
             clients[index].Update();
             for (var tick = before + 1; tick <= core.Player.Tick; tick++)
+            {
+                if (core.Player.InputAt(tick).SequenceEqual(core.Player.InputAt(tick - 1)))
+                    continue;
                 samples.Enqueue(new Sample(core.Self.Low, tick, nowMs, clock.TimeOf(tick) - nowMs, core.UsesDatagrams));
+            }
+
             if (!ready.Task.IsCompleted && clients.All(client => client.ClientCore.UsesDatagrams == usesUdp))
                 ready.SetResult();
         }
