@@ -17,8 +17,8 @@ public partial class Football : Game
     /// <summary>Where each of red's four players starts, and then the ball. Blue stands opposite.</summary>
     private static readonly Vec[] Homes = [new(5, 0), new(15, 0), new(10, -5), new(10, 5), new(0, 0)];
 
-    /// <summary>What a player holds down. The directions are -1, 0 or 1.</summary>
-    public readonly record struct Pad(sbyte X, sbyte Y, byte Kick);
+    /// <summary>What a player holds down.</summary>
+    public readonly record struct Pad(Stick Move, bool Kick);
 
     /// <summary>For five seconds, a player runs faster, kicks harder, or is larger.</summary>
     public enum Power : byte
@@ -159,7 +159,7 @@ public partial class Football : Game
 
     private static Disc Steer(ReducerContext ctx, Disc disc, Pad pad, ref Disc ball)
     {
-        var kicks = pad.Kick != 0 && disc.KickTicks == 0 && (ball.At - disc.At).Length() < RadiusOf(disc) + 0.85f;
+        var kicks = pad.Kick && disc.KickTicks == 0 && (ball.At - disc.At).Length() < RadiusOf(disc) + 0.85f;
         if (kicks)
         {
             // Without a little spin, two bots would kick the ball to and fro for ever.
@@ -167,7 +167,8 @@ public partial class Football : Game
             ball = ball with { Velocity = (ball.Velocity * 0.3f) + (aim * (disc.Power == Power.Cannon ? 0.7f : 0.4f)) };
             ctx.Emit(new Kick(disc.Id));
         }
-        var push = new Vec(Math.Sign(pad.X), Math.Sign(pad.Y)).Unit() * (disc.Power == Power.Sprint ? 0.013f : 0.008f);
+        var (x, y) = pad.Move.Direction;
+        var push = new Vec(x, y) * (disc.Power == Power.Sprint ? 0.013f : 0.008f);
         var velocity = (disc.Velocity + push) * 0.95f;
         var kickTicks = kicks ? 20 : Math.Max(0, disc.KickTicks - 1);
         var (power, powerTicks) = disc.PowerTicks > 1 ? (disc.Power, disc.PowerTicks - 1) : default;
@@ -182,9 +183,9 @@ public partial class Football : Game
         var isAimed = (ball.At - bot.At).Unit().Dot(toGoal) > 0.85f;
         var defends = bot.Id >= 2 && (ball.At - home).Length() > 9;
         var way = (defends ? home + new Vec(0, ball.At.Y / 4) : ball.At - (toGoal * (isAimed ? 0 : 1.8f))) - bot.At;
-        return new(Toward(way.X), Toward(way.Y), (byte)(isAimed || Math.Abs(ball.At.Y) > HalfHeight - 1 ? 1 : 0));
+        return new(Stick.Of(Toward(way.X), Toward(way.Y)), Kick: isAimed || Math.Abs(ball.At.Y) > HalfHeight - 1);
 
-        static sbyte Toward(float distance) => (sbyte)(Math.Abs(distance) < 0.3f ? 0 : Math.Sign(distance));
+        static int Toward(float distance) => Math.Abs(distance) < 0.3f ? 0 : Math.Sign(distance);
     }
 
     /// <summary>Moves a disc out of another one, and deflects it. The smaller disc yields more.</summary>

@@ -16,7 +16,7 @@ public sealed class CostPinTests
     [Fact]
     public void Of_Football() =>
         AssertCosts<Football, Football.Pad>(
-            (x, y) => new((sbyte)x, (sbyte)y, 0),
+            (x, y) => new(Stick.Of(x, y), Kick: false),
             new(2_273, 601, 8_045, 20_768, 207_000)
         );
 

@@ -65,7 +65,7 @@ public sealed partial class CustomMotionTests
     [Fact]
     public void A_refused_field_is_named_with_the_reason()
     {
-        Refuses<byte, Flag>("Flag.Drift is a Boolean", "use a byte");
+        Refuses<Flag, byte>("Flag.Drift is a Boolean", "use a byte");
         Refuses<Real, byte>("Real.Speed is a Single", "differ between machines");
         Refuses<Nested, byte>("Nested.At is a Position", "RawX and RawY");
         Refuses<float, byte>("state or input is a Single", "differ between machines");

@@ -59,7 +59,7 @@ public sealed class DeterminismTests(BrowserFixture browser) : IClassFixture<Bro
         name switch
         {
             "Drift" => Record(new TestWorld<Drift>(), (x, y) => new Drift.Pad(x, y)),
-            "Football" => Record(new TestWorld<Football>(), (x, y) => new Football.Pad(x, y, Kick: 1)),
+            "Football" => Record(new TestWorld<Football>(), (x, y) => new Football.Pad(new(x, y), Kick: true)),
             "Skirmish" => Record(new TestWorld<Skirmish>(), (x, y) =>
                 new TopDownInput(x, y, (byte)x, TopDownButtons.Primary)
             ),

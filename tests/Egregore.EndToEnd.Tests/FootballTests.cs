@@ -27,7 +27,8 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
         async () => {
           const timer = setInterval(() => {
             const [own, ball] = [world.discs.get(world.members.get(world.self).seat), world.discs.get(8)];
-            if (own) world.move({ x: Math.sign(ball.at.x - own.at.x), y: Math.sign(ball.at.y - own.at.y), kick: 1 });
+            const toward = (axis) => 127 * Math.sign(ball.at[axis] - own.at[axis]);
+            if (own) world.move({ moveX: toward('x'), moveY: toward('y'), kick: true });
           }, 200);
           await new Promise((resolve) => setTimeout(resolve, 3000));
           clearInterval(timer);

@@ -88,8 +88,6 @@ export interface ControlsOptions {
   look?: boolean;
   /** Default: Jump (1) on Space and `Pad0`, and Fire (2) on `Mouse0` and `Pad7`. */
   buttons?: readonly ControlButton[];
-  /** A stick gives full speed in one of this many directions, so that the input rarely changes; 16 by default. */
-  directions?: number;
 }
 
 /**

@@ -137,15 +137,14 @@ export class Controls {
   #mouseButtons = 0;
   /** By pointer id. A finger holds the stick, or else it looks around, and may also hold a button's `bit`. */
   #fingers = new Map();
-  #sector = NaN;
   #buttons = 0;
   #readMs = performance.now();
   #listening = new AbortController();
   #overlay = element('div', { className: 'egregore-touch', hidden: this.device !== 'touch' });
   #stick = element('div', { className: 'egregore-stick', hidden: true });
 
-  constructor(surface, { look = true, buttons = BUTTONS, directions = 16 } = {}) {
-    this.#options = { surface, look, buttons, directions };
+  constructor(surface, { look = true, buttons = BUTTONS } = {}) {
+    this.#options = { surface, look, buttons };
     // The client reads the input when an event has bubbled, so these listen while it is captured.
     const on = (target, type, listener) =>
       target.addEventListener(type, listener, { capture: true, signal: this.#listening.signal });
@@ -174,7 +173,7 @@ export class Controls {
   }
 
   read = () => {
-    const [{ look, buttons, directions }, nowMs] = [this.#options, performance.now()];
+    const [{ look, buttons }, nowMs] = [this.#options, performance.now()];
     const pad = [...(navigator.getGamepads?.() ?? [])].find((one) => one?.mapping === 'standard');
     const tilt = (i) => (pad && Math.hypot(pad.axes[i], pad.axes[i + 1]) > DEAD_ZONE ? pad.axes.slice(i) : [0, 0]);
     const [[padX, padY], [turnX, turnY], fingers] = [tilt(0), tilt(2), [...this.#fingers.values()]];
@@ -199,11 +198,8 @@ export class Controls {
     const [stickX, stickY] = fingers.find(({ stick }) => stick)?.stick ?? [0, 0];
     const x = RIGHT.some(isDown) - LEFT.some(isDown) + padX + stickX;
     const y = DOWN.some(isDown) - UP.some(isDown) + padY + stickY;
-    // A direction holds a little beyond its sector, so that a thumb on the border does not alternate between two.
-    const [width, speed] = [(2 * Math.PI) / directions, Math.hypot(x, y) > DEAD_ZONE ? 127 : 0];
-    if (!(Math.cos(Math.atan2(y, x) - this.#sector) > Math.cos(0.7 * width)))
-      this.#sector = Math.round(Math.atan2(y, x) / width) * width;
-    const [dx, dy] = [Math.cos, Math.sin].map((part) => Math.round(speed * part(this.#sector)) || 0);
+    const scale = Math.hypot(x, y) > DEAD_ZONE ? 127 / Math.max(1, Math.hypot(x, y)) : 0;
+    const [dx, dy] = [x, y].map((part) => Math.round(scale * part) || 0);
     const angles = look && { yaw: Math.round(this.yaw * RADIAN) & 0xffff, pitch: Math.round(this.pitch * RADIAN) };
     return { x: dx, y: dy, ...angles, buttons: this.#buttons };
   };

@@ -205,13 +205,10 @@ describe('Controls', () => {
     expect(controls.read()).toEqual({ x: 0, y: 0, yaw: 3129, pitch: 0, buttons: 0 });
   });
 
-  it('keeps one direction while a stick trembles on the border between two', () => {
-    start({ look: false, directions: 8 });
-    const inputs = [0.35, 0.42, 0.37, 0.44, 0.7].map((angle) => {
-      plug(null, { mapping: 'standard', axes: [Math.cos(angle), Math.sin(angle), 0, 0], buttons: [{ pressed: true }] });
-      return Object.values(controls.read()).join();
-    });
-    expect(inputs).toEqual([...Array(4).fill('127,0,1'), '90,90,1']);
+  it('passes on the tilt of a stick, which the client quantizes', () => {
+    start({ look: false });
+    plug(null, { mapping: 'standard', axes: [0.6, -0.2, 0, 0], buttons: [{ pressed: true }] });
+    expect(controls.read()).toEqual({ x: 76, y: -25, buttons: 1 });
     expect(controls.device).toBe('gamepad');
   });
 

@@ -1,3 +1,5 @@
+using Egregore.Modules;
+
 namespace Egregore.Physics;
 
 /// <summary>
@@ -23,16 +25,19 @@ public enum CharacterButtons : ushort
 }
 
 /// <summary>A <see cref="Character"/>'s input for one tick.</summary>
+/// <remarks>
+/// Clients quantize X and Y like a <see cref="Stick"/>, and the angles like an <see cref="Aim"/>, but to 0.3 degrees.
+/// </remarks>
 /// <param name="X">Sideways, -127 to 127; positive is right.</param>
 /// <param name="Y">-127 is forward, and 127 backward.</param>
 /// <param name="Yaw">The heading, 65,536 for a turn: 0 faces -z, and a quarter turn faces -x.</param>
 /// <param name="Pitch">Where it looks: -16,384 is straight down, and 16,384 straight up.</param>
 /// <param name="Buttons">The buttons that are held down.</param>
 public readonly record struct CharacterInput(
-    sbyte X,
+    [field: Analog(AnalogKind.Stick)] sbyte X,
     sbyte Y,
-    ushort Yaw = 0,
-    short Pitch = 0,
+    [field: Analog(AnalogKind.Look)] ushort Yaw = 0,
+    [field: Analog(AnalogKind.Look)] short Pitch = 0,
     CharacterButtons Buttons = CharacterButtons.None
 );
 

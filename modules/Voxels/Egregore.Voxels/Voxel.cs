@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Egregore.Modules;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Interest;
@@ -29,7 +30,7 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, ICollidingMot
     /// <inheritdoc/>
     public IReadOnlyList<MotionField> InputFields { get; } =
     [
-        new(nameof(VoxelInput.Yaw), "ushort", 0),
+        new(nameof(VoxelInput.Yaw), "ushort", 0) { Analog = AnalogKind.Look },
         new(nameof(VoxelInput.Pitch), "byte", 2),
         new(nameof(VoxelInput.Buttons), "ubyte", ButtonsOffset) { IsFlags = true },
     ];

@@ -12,7 +12,7 @@ public sealed class FootballTests(ITestOutputHelper output)
         var world = new TestWorld<Football>(options: new() { ChecksDeterminism = true });
         var (ada, bob) = FindRatedMatch(world);
         // Ada leaves the way to her goal free.
-        ada.Move(new Football.Pad(0, 1, 0));
+        ada.Move(new Football.Pad(Stick.Of(0, 1), Kick: false));
         world.AdvanceUntil(() => Chase(world, bob) && world.Rows<Football.Career>().Count == 2, secondsMax: 600);
         world.Advance(seconds: 1);
 
@@ -40,7 +40,7 @@ public sealed class FootballTests(ITestOutputHelper output)
     {
         var world = new TestWorld<Football>();
         var ada = world.Join("Ada");
-        ada.Move(new Football.Pad(0, 1, 0));
+        ada.Move(new Football.Pad(Stick.Of(0, 1), Kick: false));
         for (var goals = 1; goals <= 10; goals++)
             world.AdvanceUntil(() => ada.Events<Football.Goal>().Count == goals, secondsMax: 300);
     }
@@ -141,7 +141,7 @@ public sealed class FootballTests(ITestOutputHelper output)
         {
             var (sign, pressedMs) = (press % 2 == 0 ? 1 : -1, world.NowMs);
             var speed = sign * players[1].Sees<Football.Disc>(0)!.Velocity.Y;
-            players[0].Move(new Football.Pad(0, (sbyte)sign, 0));
+            players[0].Move(new Football.Pad(Stick.Of(0, sign), Kick: false));
             world.AdvanceUntil(() => sign * players[1].Sees<Football.Disc>(0)!.Velocity.Y > speed + 0.005f);
             totalMs += world.NowMs - pressedMs;
         }
@@ -155,7 +155,7 @@ public sealed class FootballTests(ITestOutputHelper output)
         if (player.Sees<Football.Disc>(seat) is not { } own || player.Sees<Football.Disc>(8) is not { } ball)
             return true;
         var way = ball.At - own.At + new Vec(seat % 2 == 0 ? -0.8f : 0.8f, 0);
-        player.Move(new Football.Pad(Toward(way.X), Toward(way.Y), (byte)(world.NowMs / 500 % 2)));
+        player.Move(new Football.Pad(Stick.Of(Toward(way.X), Toward(way.Y)), Kick: world.NowMs / 500 % 2 == 1));
         return true;
 
         static sbyte Toward(float distance) => (sbyte)(Math.Abs(distance) < 0.4f ? 0 : Math.Sign(distance));

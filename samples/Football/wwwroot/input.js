@@ -1,5 +1,6 @@
-// Keyboard, gamepad and touch. Directions have eight values, so an input changes only a few times a second.
+// Keyboard, gamepad and touch. The engine quantizes the stick, so the input changes only a few times a second.
 const STICK_PX = 30;
+const GAMEPAD_DRIFT = 0.25;
 const keys = new Set();
 let stick = null;
 let isKickPressed = false;
@@ -45,12 +46,11 @@ export function listen(stickView, kickButton, usePower, toPitch) {
     const isPowerPressed = gamepad?.buttons[1]?.pressed;
     if (isPowerPressed && !wasPowerPressed) usePower();
     wasPowerPressed = isPowerPressed;
+    const [padX, padY] = Math.hypot(gamepad?.axes[0], gamepad?.axes[1]) > GAMEPAD_DRIFT ? gamepad.axes : [0, 0];
     const [x, y] = toPitch(
-      held('KeyD', 'ArrowRight') - held('KeyA', 'ArrowLeft') + (stick?.x ?? 0) + (gamepad?.axes[0] ?? 0),
-      held('KeyS', 'ArrowDown') - held('KeyW', 'ArrowUp') + (stick?.y ?? 0) + (gamepad?.axes[1] ?? 0),
+      held('KeyD', 'ArrowRight') - held('KeyA', 'ArrowLeft') + (stick?.x ?? 0) + padX,
+      held('KeyS', 'ArrowDown') - held('KeyW', 'ArrowUp') + (stick?.y ?? 0) + padY,
     );
-    const length = Math.hypot(x, y);
-    const snap = (part) => (length > 0.3 && Math.abs(part) > 0.38 * length ? Math.sign(part) : 0);
-    return { x: snap(x), y: snap(y), kick: held('Space') || isKickPressed || gamepad?.buttons[0]?.pressed ? 1 : 0 };
+    return { moveX: 127 * x, moveY: 127 * y, kick: held('Space') || isKickPressed || gamepad?.buttons[0]?.pressed };
   };
 }

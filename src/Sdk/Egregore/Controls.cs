@@ -7,7 +7,9 @@ namespace Egregore;
 /// A motion that has only inputs, for games whose <c>OnTick</c> moves everything itself. Read them with
 /// <see cref="ReducerContext.Inputs{TInput}"/>. All players have the position 0, 0.
 /// </summary>
-/// <typeparam name="TInput">A player's input for one tick: integers and enums, without padding.</typeparam>
+/// <typeparam name="TInput">
+/// A player's input for one tick: <see cref="Stick"/>, <see cref="Aim"/>, bools, integers and enums, without padding.
+/// </typeparam>
 public sealed class Controls<[DynamicallyAccessedMembers(MotionLayout.Members)] TInput> : Motion<byte, TInput>
     where TInput : unmanaged
 {

@@ -1,3 +1,4 @@
+using Egregore.Modules;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Interest;
@@ -87,6 +88,12 @@ public sealed record MotionField(string Name, string Type, int Offset)
 {
     /// <summary>Whether it is an enum of flags, each of which is a button of its own.</summary>
     public bool IsFlags { get; init; }
+
+    /// <summary>How clients quantize it, in an input.</summary>
+    public AnalogKind Analog { get; init; }
+
+    /// <summary>Whether the game's struct has a <c>bool</c> for this ubyte.</summary>
+    internal bool IsBool { get; init; }
 
     internal bool IsSigned => Type[0] != 'u';
 

@@ -12,7 +12,9 @@ namespace Egregore;
 /// arguments, so that clients predict what the server computes. Override one of the two <c>Step</c> methods.
 /// </summary>
 /// <typeparam name="TState">A player's position and velocity: integers and enums, without padding.</typeparam>
-/// <typeparam name="TInput">A player's input for one tick: integers and enums, without padding.</typeparam>
+/// <typeparam name="TInput">
+/// A player's input for one tick: <see cref="Stick"/>, <see cref="Aim"/>, bools, integers and enums, without padding.
+/// </typeparam>
 public abstract class Motion<
     [DynamicallyAccessedMembers(MotionLayout.Members)] TState,
     [DynamicallyAccessedMembers(MotionLayout.Members)] TInput
@@ -26,6 +28,7 @@ public abstract class Motion<
     private static readonly int StateBytes = Unsafe.SizeOf<TState>();
 
     private readonly SmoothField[] _smoothFields;
+    private readonly MotionField[] _bools;
     private readonly StepThrottle _throttle = new();
     private int _fingerprint = -1;
 
@@ -35,13 +38,17 @@ public abstract class Motion<
     /// <exception cref="ArgumentException">
     /// The state or the input has padding, or a field of an unsupported type.
     /// </exception>
-    protected Motion() => _smoothFields = SmoothField.Of(typeof(TState), StateFields);
+    protected Motion()
+    {
+        _smoothFields = SmoothField.Of(typeof(TState), StateFields);
+        _bools = [.. InputFields.Where(field => field.IsBool)];
+    }
 
     /// <inheritdoc/>
     public IReadOnlyList<MotionField> StateFields { get; } = MotionLayout.FieldsOf<TState>();
 
     /// <inheritdoc/>
-    public IReadOnlyList<MotionField> InputFields { get; } = MotionLayout.FieldsOf<TInput>();
+    public IReadOnlyList<MotionField> InputFields { get; } = MotionLayout.FieldsOf<TInput>(isInput: true);
 
     /// <inheritdoc/>
     public int InputSizeBytes => Unsafe.SizeOf<TInput>();
@@ -150,8 +157,9 @@ public abstract class Motion<
     void IMotionRules.Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, in StepContext step, Span<byte> next)
     {
         using var scope = BeginScope(step);
-        MemoryMarshal.Write(next, Step(Read(state), MemoryMarshal.Read<TInput>(input), step));
-        input[..InputSizeBytes].CopyTo(next[StateBytes..]);
+        var held = ReadInput(input);
+        MemoryMarshal.Write(next, Step(Read(state), held, step));
+        MemoryMarshal.Write(next[StateBytes..], held);
     }
 
     /// <inheritdoc/>
@@ -229,6 +237,15 @@ public abstract class Motion<
 
     private static TState Read(ReadOnlySpan<byte> state) => MemoryMarshal.Read<TState>(state);
 
+    /// <summary>A client can send any byte for a bool, and runtimes agree only on what 0 and 1 mean.</summary>
+    private TInput ReadInput(ReadOnlySpan<byte> bytes)
+    {
+        var input = MemoryMarshal.Read<TInput>(bytes);
+        foreach (var field in _bools)
+            MemoryMarshal.AsBytes(new Span<TInput>(ref input))[field.Offset] = Math.Min(bytes[field.Offset], (byte)1);
+        return input;
+    }
+
     /// <summary>Only a world's meter has a clock, so only steps in a world are throttled, for each player.</summary>
     private StepScope BeginScope(in StepContext step = default) =>
         _meter is null ? default : (step.Meter ?? _meter).BeginShort(step.Throttle ?? _throttle);
@@ -256,7 +273,7 @@ public abstract class Motion<
         {
             for (var i = 0; tick % TrialHoldTicks == 0 && i < input.Length; i++)
                 input[i] = (byte)((hash *= 16777619) >> 24);
-            state = Step(state, MemoryMarshal.Read<TInput>(input), default);
+            state = Step(state, ReadInput(input), default);
             foreach (var one in MemoryMarshal.AsBytes(new ReadOnlySpan<TState>(in state)))
                 hash = (hash ^ one) * 16777619;
         }

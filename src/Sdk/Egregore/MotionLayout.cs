@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Egregore.Modules;
 
 namespace Egregore;
 
@@ -14,8 +15,8 @@ internal static class MotionLayout
         | DynamicallyAccessedMemberTypes.NonPublicFields
         | DynamicallyAccessedMemberTypes.PublicConstructors;
 
-    /// <exception cref="ArgumentException">The struct has padding, or a field that is not an integer.</exception>
-    public static MotionField[] FieldsOf<[DynamicallyAccessedMembers(Members)] T>()
+    /// <exception cref="ArgumentException">The struct has padding, or a field of an unsupported type.</exception>
+    public static MotionField[] FieldsOf<[DynamicallyAccessedMembers(Members)] T>(bool isInput = false)
         where T : unmanaged
     {
         var type = typeof(T);
@@ -23,16 +24,7 @@ internal static class MotionLayout
         if (type.IsPrimitive)
             return NameOf(type) is null ? throw Unsupported("A motion's state or input", type) : [];
         var fields = type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
-            .Select(field =>
-            {
-                // A record's or property's own field is named <X>k__BackingField.
-                var name = field.Name is ['<', .. var rest] ? rest[..rest.IndexOf('>')] : field.Name;
-                var typeName = NameOf(field.FieldType) ?? throw Unsupported($"{type.Name}.{name}", field.FieldType);
-                return new MotionField(name, typeName, OffsetOf<T>(field))
-                {
-                    IsFlags = field.FieldType.IsDefined(typeof(FlagsAttribute), inherit: false),
-                };
-            })
+            .SelectMany(field => Describe<T>(field, isInput))
             .OrderBy(field => field.Offset)
             .ToArray();
         return fields.Sum(field => field.SizeBytes) == Unsafe.SizeOf<T>()
@@ -41,6 +33,29 @@ internal static class MotionLayout
                 $"{type.Name} has gaps between or after its fields, and states are compared byte by byte: mark it "
                     + "[StructLayout(LayoutKind.Sequential, Pack = 1)]."
             );
+    }
+
+    /// <summary>Pages and exported libraries see only integers: the stick Move is MoveX and MoveY there.</summary>
+    private static MotionField[] Describe<T>(FieldInfo field, bool isInput)
+        where T : unmanaged
+    {
+        // A record's or property's own field is named <X>k__BackingField.
+        var name = field.Name is ['<', .. var rest] ? rest[..rest.IndexOf('>')] : field.Name;
+        var type = field.FieldType;
+        if (type == typeof(Stick) && OffsetOf<T>(field) is var at)
+            return [new(name + "X", "byte", at) { Analog = AnalogKind.Stick }, new(name + "Y", "byte", at + 1)];
+        if (type == typeof(Aim))
+            return [new(name, "ushort", OffsetOf<T>(field)) { Analog = AnalogKind.Aim }];
+        if (type == typeof(bool) && isInput)
+            return [new(name, "ubyte", OffsetOf<T>(field)) { IsBool = true }];
+        return
+        [
+            new(name, NameOf(type) ?? throw Unsupported($"{typeof(T).Name}.{name}", type), OffsetOf<T>(field))
+            {
+                IsFlags = type.IsDefined(typeof(FlagsAttribute), inherit: false),
+                Analog = field.GetCustomAttribute<AnalogAttribute>()?.Kind ?? AnalogKind.None,
+            },
+        ];
     }
 
     /// <summary>
@@ -63,7 +78,7 @@ internal static class MotionLayout
     {
         var reason = Type.GetTypeCode(type) switch
         {
-            TypeCode.Boolean => "A client can send any byte for a bool, so use a byte and compare it with 0.",
+            TypeCode.Boolean => "Only a field of an input can be a bool, so use a byte and compare it with 0.",
             TypeCode.Single or TypeCode.Double =>
                 "Floating-point results can differ between machines, so count in 1/256 unit, for example.",
             _ when type == typeof(Position) => "Fields cannot be nested, so store its RawX and RawY in two ints.",

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
+using Egregore.Modules;
 using Egregore.Wire;
 using Egregore.World;
 using static Egregore.MotionEffects;
@@ -288,4 +289,5 @@ public readonly record struct PlatformerState(
 );
 
 /// <summary>A player's input. X is -127 (left) to 127 (right); set Jump to 1 to jump.</summary>
-public readonly record struct PlatformerInput(sbyte X, byte Jump);
+/// <remarks>Clients quantize X like a <see cref="Stick"/>.</remarks>
+public readonly record struct PlatformerInput([field: Analog(AnalogKind.Axis)] sbyte X, byte Jump);

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Egregore.Modules;
 using Egregore.Wire;
 using Egregore.World;
 using static Egregore.MotionEffects;
@@ -209,16 +210,22 @@ public readonly record struct TopDownState(
 );
 
 /// <summary>A <see cref="TopDown"/> player's input. The motion reads X and Y, and <c>OnTick</c> the rest.</summary>
+/// <remarks>Clients quantize it like a <see cref="Stick"/> and an <see cref="Egregore.Aim"/>.</remarks>
 /// <param name="X">The direction of movement, -127 to 127; positive is right.</param>
 /// <param name="Y">The direction of movement, -127 to 127; positive is down.</param>
 /// <param name="Aim">256 for a turn, clockwise from the right. Changes cost traffic, so set it with a button.</param>
 /// <param name="Buttons">The buttons that are held down.</param>
 public readonly record struct TopDownInput(
-    sbyte X,
+    [field: Analog(AnalogKind.Stick)] sbyte X,
     sbyte Y,
-    byte Aim = 0,
+    [field: Analog(AnalogKind.Aim)] byte Aim = 0,
     TopDownButtons Buttons = TopDownButtons.None
-);
+)
+{
+    /// <summary>The input of a stick and an aim, as in <c>new TopDownInput(Stick.Of(x, y))</c>.</summary>
+    public TopDownInput(Stick move, Aim aim = default, TopDownButtons buttons = TopDownButtons.None)
+        : this(move.X, move.Y, (byte)((aim.Angle + 128) >> 8), buttons) { }
+}
 
 /// <summary>The buttons of a <see cref="TopDownInput"/>. The game defines what they do.</summary>
 [Flags]

@@ -46,7 +46,7 @@ public sealed class BystanderTests
             var before = honest.Sum(player => player.Traffic.ToPeersBytes);
             for (var i = 0; i < 75; i++, world.Advance(seconds: 1.0 / 15))
             {
-                honest.ForEach(player => player.Move(new Football.Pad((sbyte)((i / 5 % 3) - 1), 0, 0)));
+                honest.ForEach(player => player.Move(new Football.Pad(Stick.Of((i / 5 % 3) - 1, 0), Kick: false)));
                 Assert.True(attack());
             }
 

@@ -195,7 +195,7 @@ public sealed class RollbackTests
     public void A_crash_does_not_take_back_a_held_event_that_has_played()
     {
         var (world, ada, bob) = StartPair();
-        for (sbyte turn = 1; turn <= 5; turn++)
+        foreach (var turn in new sbyte[] { 42, -42, 85, -85, 127 })
         {
             bob.Move(new TopDownInput(0, turn));
             world.AdvanceUntil(() => ada.Events<Rink.Bell>().Contains(new Rink.Bell(turn)));
@@ -512,7 +512,7 @@ public sealed class RollbackTests
             world.SetNetwork(ada, bob, new TestNetwork { LatencyMs = 10 });
         var mallory = world.Join("Mallory", network: new TestNetwork { LatencyMs = 75, DirectLinks = false });
         for (var i = 0; i < 60; i++, world.Advance(seconds: 0.25))
-            bob.Move(new TopDownInput(0, (sbyte)(i % 2)));
+            bob.Move(new TopDownInput(0, (sbyte)(i % 2 * 9)));
         var (delayMs, confirmations) = (ada.ClientCore.Rollback!.InputDelayMs, 0);
         ada.Client.Arriving = (from, message) =>
         {
@@ -521,7 +521,7 @@ public sealed class RollbackTests
         };
 
         for (var tick = 0; tick < Ticks; tick++, world.Advance(seconds: 1.0 / 60))
-            mallory.Move(new TopDownInput((sbyte)((tick % 100) - 50), 0));
+            mallory.Move(new TopDownInput((sbyte)(tick % 2 == 0 ? 42 : -42), 0));
 
         Assert.InRange(ada.ClientCore.Rollback.InputDelayMs, 0, hasLinks ? 0 : delayMs + 5);
         Assert.InRange(confirmations, Ticks / 2, Ticks);

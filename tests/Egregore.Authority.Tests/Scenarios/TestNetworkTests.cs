@@ -42,7 +42,7 @@ public sealed class TestNetworkTests
     {
         var ada = _world.Join("Ada");
         _world.Join("Bob");
-        ada.Move(new TopDownInput(1, 0));
+        ada.Move(new TopDownInput(8, 0));
         _world.Advance(seconds: 5);
         var sent = ada.Traffic.ToPeersBytes;
         for (var turn = 0; turn < 100; turn++, _world.Advance(seconds: 0.2))

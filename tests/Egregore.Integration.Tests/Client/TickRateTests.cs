@@ -29,7 +29,7 @@ public sealed class TickRateTests
             time.Advance(250);
             foreach (var client in all)
             {
-                client.Move(new TopDownInput(round / 8 % 2 == 0 ? (sbyte)1 : (sbyte)-1, 0));
+                client.Move(new TopDownInput(round / 8 % 2 == 0 ? (sbyte)9 : (sbyte)-9, 0));
                 client.Update();
             }
 

@@ -25,6 +25,7 @@ public sealed class OwnMotion
     private readonly RollbackClient? _rollback;
     private readonly IMotion _motion;
     private readonly MotionClock _clock;
+    private readonly InputQuantizer _quantizer;
     private readonly InputLatch _latch;
     private readonly byte[] _shown;
 
@@ -51,6 +52,7 @@ public sealed class OwnMotion
         (_context, _server, _prediction) = (context, server, prediction);
         (_inputs, _exchanges, _rollback) = (inputs, exchanges, rollback);
         (_motion, _clock, _latch) = (context.Motion, context.Clock, new InputLatch(context.Motion));
+        _quantizer = new InputQuantizer(_motion);
         _shown = new byte[_motion.StateSizeBytes];
     }
 
@@ -85,7 +87,7 @@ public sealed class OwnMotion
     /// <param name="input">Has <see cref="World.IMotionRules.InputSizeBytes"/> bytes.</param>
     public void Sample(long nowMs, ReadOnlySpan<byte> input)
     {
-        _latch.Sample(input[.._motion.InputSizeBytes]);
+        _latch.Sample(_quantizer.Apply(input));
         if (nowMs >= _deadlineMs || _prediction.FinalTick >= Tick)
             return;
         _latch.Next(InputAt(Tick));
@@ -125,7 +127,7 @@ public sealed class OwnMotion
             _server.DoubtClock();
         }
 
-        _latch.Sample(input[.._motion.InputSizeBytes]);
+        _latch.Sample(_quantizer.Apply(input));
         while (Tick < due)
             PredictNext(nowMs, isNewest: Tick + 1 == due);
         Send();

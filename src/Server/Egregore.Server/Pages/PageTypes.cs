@@ -52,7 +52,12 @@ public static class PageTypes
             "Input",
             motion.InputFields.Count == 0
                 ? ["readonly [field: string]: never;"]
-                : [.. motion.InputFields.Select(field => $"{CamelCase(field.Name)}?: number;")]
+                :
+                [
+                    .. motion.InputFields.Select(field =>
+                        $"{CamelCase(field.Name)}?: {(field.IsBool ? "boolean" : "number")};"
+                    ),
+                ]
         );
         Interface(
             "RoomOptions",

@@ -54,7 +54,7 @@ internal sealed class FootballContest(DeterministicRandom random) : Contest
         }
     }
 
-    public override bool IsDecisive(Contestant player) => _brains[player.Seat].Pad.Kick != 0;
+    public override bool IsDecisive(Contestant player) => _brains[player.Seat].Pad.Kick;
 
     public override void OnTick(Database server, Contestant player)
     {
@@ -81,11 +81,7 @@ internal sealed class FootballContest(DeterministicRandom random) : Contest
         var toGoal = Vector2.Normalize(new Vector2(disc.Id % 2 == 0 ? GoalX : -GoalX, 0) - ball);
         var isBehind = Vector2.Dot(toBall, toGoal) > 0;
         var direction = toBall - (toGoal * (isBehind ? 0.5f : 1.8f));
-        return new Football.Pad(
-            Toward(direction.X),
-            Toward(direction.Y),
-            isBehind && toBall.Length() < 3 ? (byte)1 : default
-        );
+        return new Football.Pad(Stick.Of(Toward(direction.X), Toward(direction.Y)), isBehind && toBall.Length() < 3);
 
         static sbyte Toward(float distance) => (sbyte)(Math.Abs(distance) > 0.3f ? Math.Sign(distance) : 0);
     }
