@@ -4,30 +4,22 @@ using Egregore.Npcs;
 // OnTick steers the monsters. Every client computes their moves, so they cost no traffic.
 public sealed partial class Skirmish
 {
-    private const int MonsterSpeedPercent = 63;
+    private const float MonsterPace = 0.63f;
     private const int BiteRange = 1;
     private const int BiteReloadMs = 600;
 
     /// <summary>Charges at the nearest player or bot in sight, and bites it.</summary>
     private void Hunt(ReducerContext ctx, Target monster, List<Target> living)
     {
-        Target? prey = null;
-        float distance = NpcSight;
-        foreach (var one in living)
-        {
-            var away = one.At.DistanceTo(monster.At);
-            if (one.Team != Team.Monsters && away < distance && IsClear(ctx, monster.At, one.At))
-                (prey, distance) = (one, away);
-        }
-
-        if (prey is null)
+        if (FindEnemy(ctx, monster, living) is not { } prey)
         {
             Prowl(ctx, monster);
             return;
         }
 
         var toPrey = prey.At - monster.At;
-        ctx.Steer(monster.Player, distance > 0.8f ? toPrey.ToInput(MonsterSpeedPercent) : default);
+        var distance = toPrey.Length();
+        ctx.Steer(monster.Player, distance > 0.8f ? new TopDownInput(toPrey.ToStick(MonsterPace)) : default);
         if (distance >= BiteRange || Fighters.Find(monster.Seat) is not { } self || ctx.WorldTimeMs < self.ReloadedAtMs)
             return;
         Reload(ctx, self, BiteReloadMs);
@@ -40,7 +32,7 @@ public sealed partial class Skirmish
         var (input, random) = (ctx.Input<TopDownInput>(monster.Player)!.Value, ctx.PredictableRandom);
         var ahead = monster.At + new Vec(input.X, input.Y).Unit();
         if (input == default || random.Chance(1, 20) || !IsClear(ctx, monster.At, ahead))
-            ctx.Steer(monster.Player, Vec.OfAngle((ushort)random.Next(65_536)).ToInput(MonsterSpeedPercent));
+            ctx.Steer(monster.Player, new TopDownInput(Vec.OfAngle((ushort)random.Next(65_536)).ToStick(MonsterPace)));
     }
 
     /// <summary>An NPC without goals: it has a body and a name, but no mind.</summary>

@@ -58,7 +58,6 @@ public sealed partial class Skirmish : Game
         {
             IsOpen = static (in step, x, y) => step.Table<Door, int>().Find(TileId(x, y))?.OpenUntilMs > step.TimeMs,
             Layout = static (in step) => TilesOf(step.Table<Loadout, int>().Find(0)),
-            HasAutomaticDoors = true,
         };
     }
 
@@ -124,7 +123,7 @@ public sealed partial class Skirmish : Game
     public override int ReplaySeconds => 60;
 
     public override IReadOnlyList<Module> Modules =>
-        [new PhysicsModule(), new NpcsModule(new Bot(_level), new Monster()), Maps, Weapons];
+        [new PhysicsModule(), new NpcsModule(new Bot(), new Monster()), Maps, Weapons];
 
     protected override Netcode Netcode => IsReplicated ? Netcode.Replicated : Netcode.Rollback;
 
@@ -141,6 +140,9 @@ public sealed partial class Skirmish : Game
 
     protected override void OnJoin(ReducerContext ctx)
     {
+        // NPCs join too, and again after a restart.
+        if (ctx.IsNpc(ctx.Sender) && Members.Find(ctx.Sender) is { Seat: < FirstMonsterSeat } npc)
+            Brains.Put(new Brain(npc.Seat));
         if (Members.Contains(ctx.Sender))
             return;
         // The engine limits the seats in rooms, but not in the main world of a replicated game.
@@ -228,8 +230,8 @@ public sealed partial class Skirmish : Game
             Rockets.Delete(rocket.Id);
         foreach (var grenade in Grenades.Rows)
             Grenades.Delete(grenade.Id);
-        foreach (var monster in Fighters.Rows.Where(fighter => fighter.Team == Team.Monsters))
-            ctx.Steer(monster.Player, default(TopDownInput));
+        foreach (var fighter in Fighters.Rows)
+            ctx.Steer(fighter.Player, default(TopDownInput));
         ctx.OnServer(Calls.Reward(winner));
     }
 
@@ -272,8 +274,12 @@ public sealed partial class Skirmish : Game
         {
             if (one.Team != Team.Monsters)
                 Attack(ctx, one, living);
-            else if (ctx.WorldTimeMs % ThinkEveryMs < TickMs)
+            if (!IsThinking(ctx, one.Seat))
+                continue;
+            if (one.Team == Team.Monsters)
                 Hunt(ctx, one, living);
+            else if (Brains.Find(one.Seat) is { } brain)
+                ctx.Steer(one.Player, Think(ctx, one, brain, living));
         }
     }
 
@@ -305,6 +311,7 @@ public sealed partial class Skirmish : Game
     {
         Members.Delete(member.Player);
         Fighters.Delete(member.Seat);
+        Brains.Delete(member.Seat);
         ctx.Despawn(member.Player);
     }
 
@@ -319,11 +326,15 @@ public sealed partial class Skirmish : Game
     {
         Spawn(ctx, fighter, Wounds.Find(fighter.Seat));
         Wounds.Delete(fighter.Seat);
+        ctx.Steer(fighter.Player, default(TopDownInput));
     }
 
     private void Spawn(ReducerContext ctx, Fighter fighter, Wound? wound = null)
     {
         var isMonster = fighter.Team == Team.Monsters;
+        if (Brains.Contains(fighter.Seat))
+            Brains.Put(new Brain(fighter.Seat));
+        Routes.Delete(fighter.Seat);
         ctx.Teleport(fighter.Player, SpawnPoint(fighter.Seat));
         ctx.Change<TopDownState>(fighter.Player, state => state with { StunMs = 0, BoostPercent = 0 });
         Fighters.Put(

@@ -16,14 +16,11 @@ public readonly record struct Vec(float X, float Y)
 
     internal static Vec OfAngle(ushort angle) => new Vec(IntegerMath.Cos(angle), IntegerMath.Sin(angle)).Unit();
 
-    /// <summary>The direction as a <see cref="TopDownInput.Aim"/>.</summary>
-    internal byte ToAim() => (byte)DeterministicMath.ToInt(Math.Round(DeterministicMath.Atan2(Y, X) / Math.Tau * 256));
-
-    /// <summary>The input that moves in this direction, at a share of the full speed.</summary>
-    internal TopDownInput ToInput(int speedPercent = 100)
+    /// <summary>The stick that moves in this direction, at a share of the full speed.</summary>
+    internal Stick ToStick(float pace)
     {
-        var (x, y) = Unit() * (sbyte.MaxValue * speedPercent / 100);
-        return new((sbyte)DeterministicMath.ToInt(x), (sbyte)DeterministicMath.ToInt(y));
+        var (x, y) = Unit() * pace;
+        return Stick.Of(x, y);
     }
 
     internal Position ToPosition() => Position.At(X, Y);

@@ -353,6 +353,18 @@ public abstract class SkirmishTests(bool isReplicated)
     }
 
     [Fact]
+    public void A_bot_fights_on_after_a_crash()
+    {
+        _world = new TestWorld(() => NewGame("b....r"));
+        _ada = _world.Join("Ada");
+        _world.Advance(seconds: 1);
+
+        _world.Restart();
+
+        _world.AdvanceUntil(() => _ada.Events<Hit>().Any(hit => hit is { By: 1, IsKill: true }));
+    }
+
+    [Fact]
     public void A_monster_charges_and_bites()
     {
         Duel("b..m#r");
@@ -553,18 +565,38 @@ public abstract class SkirmishTests(bool isReplicated)
         }
 
         [Fact]
-        public void A_slow_client_does_not_roll_back_for_each_input_of_the_bots()
+        public void A_slow_client_does_not_roll_back_for_each_input_of_a_rival()
         {
             _world = new TestWorld<Skirmish>(options: new() { Network = new() { LatencyMs = 100 } });
             _ada = _world.Join("Ada");
+            _bob = _world.Join("Bob", network: new() { DirectLinks = false });
             _ada.FrameMs = 200;
             _world.Advance(seconds: 5);
             var before = _ada.ClientCore.Rollback!.Rollbacks;
 
-            _world.Advance(seconds: 10);
+            for (var tick = 0; tick < 300; tick++, _world.Advance(seconds: 1 / 30.0))
+                _bob.Move(new TopDownInput(Stick.Of(0, tick % 2 == 0 ? 1 : -1)));
 
             // The server sends about 280 confirmations in these 50 frames.
             Assert.InRange(_ada.ClientCore.Rollback.Rollbacks - before, 50, 100);
+        }
+
+        [Fact]
+        public void Six_bots_fight_and_collect_without_traffic_or_rollbacks()
+        {
+            const int Seconds = 40;
+            _world = new TestWorld<Skirmish>();
+            (_ada, _bob) = (_world.Join("Ada"), _world.Join("Bob"));
+            _world.Advance(seconds: 5);
+            var (bytes, rollbacks) = (_ada.Traffic.FromServerBytes, _ada.ClientCore.Rollback!.Rollbacks);
+
+            _world.Advance(Seconds);
+
+            // Bots with minds on the server cost 4,280 bytes and 26 rollbacks a second.
+            Assert.InRange((_ada.Traffic.FromServerBytes - bytes) / Seconds, 0, 600);
+            Assert.Equal(rollbacks, _ada.ClientCore.Rollback.Rollbacks);
+            Assert.InRange(_ada.Events<Hit>().Count(hit => hit is { By: < 100, IsKill: true }), 8, 30);
+            Assert.InRange(_ada.Events<Gain>().Count, 15, 60);
         }
 
         [Fact]

@@ -44,7 +44,7 @@ world.onFrame(() => {
   const [me, round] = [myself(), world.rounds.get(0)];
   const input = readInput(view.toScreen(world.me));
   const direction = view.unrotate(input.move);
-  const move = { x: Math.round(127 * direction.x), y: Math.round(127 * direction.y) };
+  const move = { x: 127 * direction.x, y: 127 * direction.y };
   world.move(move);
   if (!me || !round) return;
 
