@@ -117,7 +117,7 @@ export class ThinCore implements Core {
   }
 
   sample(input: Uint8Array): void {
-    this.inputs.latch.sample(input);
+    this.inputs.sample(input);
   }
 
   call(reducer: string, args: Uint8Array): number {

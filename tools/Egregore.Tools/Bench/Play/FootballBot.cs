@@ -26,7 +26,7 @@ internal sealed class FootballBot : Bot
     }
 
     protected override void OnFrame(double x, double y) =>
-        Client.Move(new Football.Pad(Toward(x), Toward(y), _kicks ? (byte)1 : (byte)0));
+        Client.Move(new Football.Pad(Stick.Of(x, y), _kicks));
 
     protected override void Decide()
     {
