@@ -78,6 +78,7 @@ namespace Egregore.Interop
         public byte Spectate;
         public byte RelayOnly;
         public byte HideAddress;
+        public byte LinkWithStrangers;
     }
 
     internal struct CPlayer

@@ -83,6 +83,8 @@ typedef struct egregore_options {
   bool spectate;       /* Joins as a spectator. */
   bool relay_only;     /* Opens no direct links. */
   bool hide_address;   /* Hides this machine's IP address from other players. */
+  /* The player has agreed to link with strangers, who then learn its IP address. */
+  bool link_with_strangers;
 } egregore_options;
 
 /* The game's header defines these. */

@@ -66,6 +66,7 @@ internal static class Lobby
             ModulesFolder = OptionalText(given.ModulesFolder),
             Spectate = given.Spectate != 0,
             Direct = given.RelayOnly == 0,
+            LinkWithStrangers = given.LinkWithStrangers != 0,
             HideAddress = given.HideAddress != 0,
             RoomOptions = roomOptions == 0 ? null : RoomOptions.Read(roomOptions, size, "room_options"),
         };

@@ -19,6 +19,8 @@ public sealed class NatTests(BrowserFixture browser) : IClassFixture<BrowserFixt
         await using var second = await LaunchAsync(network, home: 2);
         await using var ada = await Player.PlayAsync(await first.NewContextAsync(), $"{Address}/?name=Ada");
         await using var bob = await Player.PlayAsync(await second.NewContextAsync(), $"{Address}/?name=Bob");
+        foreach (var player in (Player[])[ada, bob])
+            await player.Page.EvaluateAsync("async () => (await import('/egregore.js')).linkWithStrangers(true)");
         await ada.UntilAsync(HasLinksThroughNats(1));
         await bob.UntilAsync(HasLinksThroughNats(1));
         await ada.UntilAsync($"(async () => (await {CoinRushPlayer.World}).figures().datagrams)()");

@@ -121,6 +121,12 @@ export function load(
 export function join(options?: JoinOptions): Promise<World>;
 
 /**
+ * Returns whether the player has agreed to link with strangers, who then learn its IP address; false at first. Pass the
+ * player's answer to set it, before or during a game. The browser remembers it, and `false` closes those links.
+ */
+export function linkWithStrangers(isAgreed?: boolean): boolean;
+
+/**
  * A page reloads itself when its world runs a new version of the game. After that, this returns the options with which
  * to join the same world under the same name, so that the page can skip its title screen. Otherwise it returns null.
  */

@@ -47,6 +47,15 @@ export async function join(options) {
   return (await clientOf(options?.server)).join(options);
 }
 
+export function linkWithStrangers(isAgreed) {
+  try {
+    if (isAgreed !== undefined) localStorage.setItem('egregore.strangers', (globalThis.egregoreStrangers = isAgreed));
+    return (globalThis.egregoreStrangers ??= localStorage.getItem('egregore.strangers') === 'true');
+  } catch {
+    return (globalThis.egregoreStrangers = isAgreed ?? globalThis.egregoreStrangers ?? false);
+  }
+}
+
 export function resumed() {
   try {
     return JSON.parse(sessionStorage.getItem('egregore.resumed'));

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 
 it.each([
   ['egregore.js', 24_200],
-  ['modules/ui.js', 3_800],
+  ['modules/ui.js', 4_000],
 ])('%s has at most %i bytes with Brotli', (file, bytesMax) => {
   expect(statSync(new URL(`../dist/${file}.br`, import.meta.url)).size).toBeLessThanOrEqual(bytesMax);
 });

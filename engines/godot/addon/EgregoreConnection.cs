@@ -63,6 +63,9 @@ public partial class EgregoreConnection : Node
     [Export]
     public string KeyFile { get; set; } = "";
 
+    /// <summary>Whether the player has agreed to link with strangers, who then learn its IP address.</summary>
+    public bool LinkWithStrangers { get; set; }
+
     /// <summary>Whether to join when the node is ready. Otherwise, call <see cref="Join"/>.</summary>
     [Export]
     public bool JoinOnReady { get; set; } = true;
@@ -76,6 +79,7 @@ public partial class EgregoreConnection : Node
             new GameClientOptions
             {
                 Name = PlayerName,
+                LinkWithStrangers = LinkWithStrangers,
                 Room = Room == "" ? null : Room,
                 KeyFile = KeyFile == "" ? null : ProjectSettings.GlobalizePath(KeyFile),
             }

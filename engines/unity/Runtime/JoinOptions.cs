@@ -37,6 +37,9 @@ namespace Egregore
         /// <summary>Whether to hide this machine's IP address from other players.</summary>
         public bool HideAddress;
 
+        /// <summary>Whether the player has agreed to link with strangers, who then learn its IP address.</summary>
+        public bool LinkWithStrangers;
+
         /// <summary>The file that stores the player's identity. Default: a new player each time.</summary>
         public string? KeyFile { get; set; }
 
@@ -70,6 +73,7 @@ namespace Egregore
                 Match = Write(Match),
                 Spectate = Write(Spectate),
                 RelayOnly = Write(!Direct),
+                LinkWithStrangers = Write(LinkWithStrangers),
                 HideAddress = Write(HideAddress),
             };
             var (room, size) = (default(nint), 0);

@@ -17,6 +17,9 @@ internal sealed class Member(PeerId id)
 
     public bool IsMuted { get; set; }
 
+    /// <summary>Whether its address had to be hidden when it last joined.</summary>
+    public bool IsRelayOnly { get; set; }
+
     public HashSet<PeerId> Blocked { get; set; } = [];
 
     /// <summary>The players that it would talk to. A mutual choice makes two players partners.</summary>

@@ -21,6 +21,10 @@ internal sealed class VoiceHost(VoiceModule voice, IWorldHost world) : WorldModu
     /// <summary>A player with a longer send queue gets no signals, so that they cannot disconnect it.</summary>
     private const int QueuedBytesMax = 64_000;
 
+    private const string NoRelay =
+        "Voice chat is not available: your address is hidden here, and the server has no relay. "
+        + "It is always hidden in rated matches, and from strangers until you agree to link with them.";
+
     private const int UpdateMs = 500;
     private const int RememberMs = 3_000;
 
@@ -110,14 +114,16 @@ internal sealed class VoiceHost(VoiceModule voice, IWorldHost world) : WorldModu
         )
         {
             _members.Remove(player);
-            var cause = ice.RelayOnly ? "This game hides players' addresses" : "You hide your address";
-            Send(player, new() { Refusal = $"Voice chat is not available. {cause}, and the server has no relay." });
+            Send(player, new() { Refusal = NoRelay });
             return;
         }
 
         // A player who comes from another zone keeps its choice.
         var member = _members[player] = _members.GetValueOrDefault(player) ?? new Member(player);
         (member.ExpiresMs, member.Sent) = (null, ([], nowMs));
+        // No signal passes until the page has its new state.
+        if (member.IsRelayOnly != ice.RelayOnly)
+            (member.IsRelayOnly, member.Partners) = (ice.RelayOnly, []);
         member.Blocked = [.. join.Blocked.Select(peer => Read(peer))];
     }
 
@@ -172,7 +178,7 @@ internal sealed class VoiceHost(VoiceModule voice, IWorldHost world) : WorldModu
     private bool TryRelay(PeerId from, VoiceSignal signal)
     {
         var to = Read(signal.Target);
-        if (!HasPartner(from, to))
+        if (!HasPartner(from, to) || !KeepIfCurrent(from) || (_members[from].IsRelayOnly && HasAddress(signal.Sdp)))
             return false;
         signal = signal with { Sender = Write(from) };
         if (_members.GetValueOrDefault(to) is { IsHere: true })
@@ -185,9 +191,22 @@ internal sealed class VoiceHost(VoiceModule voice, IWorldHost world) : WorldModu
     {
         var to = Read(signal.Target);
         return HasPartner(to, Read(signal.Sender))
+            && KeepIfCurrent(to)
             && world.BytesQueued(to) < QueuedBytesMax
             && world.Send(to, new VoiceMessage { Signal = signal }.ToArray());
     }
+
+    /// <summary>Makes a member join again if its page does not know yet that it has to hide its address.</summary>
+    private bool KeepIfCurrent(PeerId player)
+    {
+        if (_members[player].IsRelayOnly || !world.IceServersOf(player).RelayOnly)
+            return true;
+        _members.Remove(player);
+        Send(player, new() { Hello = true });
+        return false;
+    }
+
+    private static bool HasAddress(string sdp) => sdp.AsSpan().Count(" typ ") > sdp.AsSpan().Count(" typ relay");
 
     private bool HasPartner(PeerId player, PeerId other) =>
         _members.GetValueOrDefault(player) is { IsHere: true } member && member.Partners.Contains(other);

@@ -1,31 +1,28 @@
 import { join, resumed } from './egregore.js';
 import { listen } from './input.js';
+import { linkSwitch } from './modules/ui.js';
 import { Pitch } from './pitch.js';
 import { Replays } from './replays.js';
 
 const $ = (selector) => document.querySelector(selector);
 const TEAMS = ['Blue', 'Red'];
-const WAYS = { match: { match: true }, rated: { match: true, options: { rated: true } }, create: { create: true } };
+const WAYS = { match: { match: true }, rated: { match: true, options: { rated: true } }, create: { private: true } };
 const query = new URLSearchParams(location.search);
 const [session, local] = ['sessionStorage', 'localStorage'].map(storage);
 const pitch = new Pitch($('canvas'));
 pitch.draw([], new Map());
 
-// The switch reloads the page, which keeps the player's seat.
-$('#direct').checked = session.direct !== 'off';
-$('#direct').onchange = () => {
-  session.direct = $('#direct').checked ? 'on' : 'off';
-  location.reload();
-};
-
+// The lobby asks, and the same switch then moves below the pitch.
+const consent = linkSwitch();
+$('[name=name]').after(consent);
 const { name, way } = await askPlayer();
+$('#pings').after(consent);
 announce('Finding a match…', Infinity);
 const world = await join({
   name,
   ...(resumed() ?? (query.has('room') ? {} : WAYS[way])),
   // A link to a moment of a match joins as a spectator.
   spectate: query.has('at'),
-  hideAddress: !$('#direct').checked,
 }).catch((error) => {
   announce(error.message, Infinity);
   showEnd('No match', error.message);

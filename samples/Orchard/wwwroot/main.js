@@ -1,4 +1,5 @@
 import { join, load } from './egregore.js';
+import { linkSwitch } from './modules/ui.js';
 import { voiceControl } from './modules/voice.js';
 import { Scene } from './scene.js';
 
@@ -8,6 +9,7 @@ const STRIKE_MS = 800;
 const SKILLS = { whirl: { level: 2, waitMs: 6000 }, bolt: { level: 4, waitMs: 4000 } };
 
 const $ = (id) => document.getElementById(id);
+$('name').parentElement.after(linkSwitch());
 const keys = new Set();
 let target = null; // the monster that the hero attacks
 let pressed = null; // where the pointer is held down, in pixels

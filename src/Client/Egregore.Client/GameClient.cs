@@ -85,7 +85,10 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
             BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)),
             _host,
             (long)NowMs
-        );
+        )
+        {
+            LinkWithStrangers = options.LinkWithStrangers,
+        };
         _host.ClientCore = ClientCore;
         ClientCore.Cache.Db.Meter.Clock = time;
         ClientCore.Modules.MessageReceived += (module, message) => ModuleMessageReceived?.Invoke(module, message);

@@ -44,6 +44,12 @@ public sealed record GameClientOptions
     public bool Direct { get; init; } = true;
 
     /// <summary>
+    /// Whether the player has agreed to link with strangers, who then learn its IP address. Ask before you set it.
+    /// Default false: it links only in private rooms and on a local server.
+    /// </summary>
+    public bool LinkWithStrangers { get; init; }
+
+    /// <summary>
     /// Whether to hide this machine's IP address from other players. Direct links then go through the world's TURN
     /// server; if there is none, the server relays. Default false.
     /// </summary>

@@ -27,6 +27,9 @@ internal sealed class ClientContext
 
     public ClientCoreOptions Options { get; }
 
+    /// <inheritdoc cref="ClientCore.LinkWithStrangers"/>
+    public bool LinkWithStrangers { get; set; }
+
     public IMotion Motion { get; }
 
     public ClientCache Cache { get; }

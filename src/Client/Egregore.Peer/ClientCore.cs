@@ -120,6 +120,21 @@ public sealed class ClientCore
     /// <summary>Whether this client only watches.</summary>
     public bool IsSpectator => Context.Options.IsSpectator;
 
+    /// <summary>
+    /// Whether the player has agreed to link with strangers, who then learn its IP address. Default false. Withdrawing
+    /// it closes those links at once.
+    /// </summary>
+    public bool LinkWithStrangers
+    {
+        get => Context.LinkWithStrangers;
+        set
+        {
+            Context.LinkWithStrangers = value;
+            Server.SendConsentIfChanged();
+            Network?.Signalling.ApplyPermissions();
+        }
+    }
+
     /// <summary>The game.</summary>
     public WorldDefinition World => Context.World;
 
@@ -480,6 +495,8 @@ public sealed class ClientCore
         if (_wantedReplaySeconds is { } seconds)
             RequestReplay(seconds);
         Network?.Permissions.OnWelcome(welcome);
+        Network?.Signalling.ApplyPermissions();
+        Server.SendConsentIfChanged();
         RaiseIceServers(
             new IceServers
             {

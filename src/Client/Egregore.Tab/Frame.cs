@@ -131,6 +131,9 @@ internal static partial class Frame
         PeerId.TryParse(id, out var peer) && Core.Report(peer, reason);
 
     [JSExport]
+    internal static void LinkWithStrangers(bool isAgreed) => Core.LinkWithStrangers = isAgreed;
+
+    [JSExport]
     internal static byte[] MeetingCode() => Core.MeetingCode();
 
     [JSExport]

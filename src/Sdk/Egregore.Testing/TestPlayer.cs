@@ -79,6 +79,13 @@ public sealed partial class TestPlayer
         set => Client.Network = value;
     }
 
+    /// <summary>Whether the player has agreed to link; see <see cref="TestWorldOptions.IsPublic"/>.</summary>
+    public bool LinkWithStrangers
+    {
+        get => ClientCore.LinkWithStrangers;
+        set => ClientCore.LinkWithStrangers = value;
+    }
+
     /// <summary>The bytes that the player has sent and received.</summary>
     public TestTraffic Traffic => Client.Traffic;
 

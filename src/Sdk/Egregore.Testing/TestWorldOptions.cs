@@ -8,6 +8,12 @@ public sealed record TestWorldOptions
     /// <summary>The server's settings, with the same defaults and bounds as on a real server.</summary>
     public AuthorityOptions Server { get; init; } = new();
 
+    /// <summary>
+    /// Whether players are strangers, who link only with <see cref="TestPlayer.LinkWithStrangers"/>. Default false:
+    /// they link without being asked, as on a local server.
+    /// </summary>
+    public bool IsPublic { get; init; }
+
     /// <summary>The network of every player that has none of its own.</summary>
     public TestNetwork Network { get; init; } = new();
 

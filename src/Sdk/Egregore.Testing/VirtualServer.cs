@@ -70,6 +70,7 @@ internal sealed partial class VirtualServer : IZoneTransport
             services
         )
         {
+            IsLocal = !test.Options.IsPublic,
             Accounts = game.AccountRules is null ? null : test.Accounts ??= new MemoryAccounts(test.Clock),
         };
         World("");

@@ -37,6 +37,12 @@ internal sealed record AuthorityServices(
     IServiceProvider ForModules
 )
 {
+    /// <summary>
+    /// Whether all players so far have come from this machine or its local network. The host clears it for good before
+    /// it passes on any other connection.
+    /// </summary>
+    public bool IsLocal { get; set; } = true;
+
     public RelayMonitor Relays { get; } = new();
 
     public ActivityBuffer Activity { get; } = new();

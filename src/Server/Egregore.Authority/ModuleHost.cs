@@ -134,7 +134,11 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
     public IceServers IceServersOf(PeerId player) =>
         world.Admission.IceServersOf(player) with
         {
-            RelayOnly = world.Game.HidesAddresses || !services.Options.DirectLinks,
+            RelayOnly =
+                world.Game.HidesAddresses
+                || !services.Options.DirectLinks
+                || world.Sessions.Find(player) is not { } session
+                || !world.Links.Allows(session),
         };
 
     public T Read<T>(Func<T> read)

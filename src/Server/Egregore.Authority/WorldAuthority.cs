@@ -78,7 +78,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         (Meter, Suspects) = (new WorldMeter(this, services.Activity), new Suspects(Log));
         Sessions = new SessionTable(options);
         Sender = new SessionSender(options, options.SessionsMax + SpectatorsMax, Log, _time);
-        Links = new LinkHost(LinkHost.PolicyOf(Game, setup.Definition, options), Sessions, Random);
+        Links = new LinkHost(this, LinkHost.PolicyOf(Game, setup.Definition, options), setup.Room, services);
         Modules = new ModuleSet(Log);
         _queue = new CommandQueue(CommandsMax, services.Budgets);
         Transactor = Recover(setup, out var shared);
@@ -149,15 +149,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         {
             if (setup.Room is null && Definition.ZoneCells > 0 && Motion is not null)
                 Zone = new ZoneHost(this, zone, options, services, setup.Log);
-            Router = new MessageRouter(
-                options,
-                Definition,
-                Sessions,
-                _queue,
-                services,
-                Zone?.Ghosts,
-                Game.ActiveModules.Any(module => module.NeedsMesh)
-            );
+            Router = new MessageRouter(options, Definition, Sessions, _queue, services, Zone?.Ghosts, Links);
             Modules.Start(this, services);
             if (setup.HostReports is { } hostReports)
             {
@@ -343,6 +335,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     {
         var started = _time.GetTimestamp();
         (_tickBefore, _tick) = (_tick, tick);
+        Links.Tick();
         // Journal writes and clients' messages wake a slow room, too, and must not run its game.
         var runsGame = !IsSlow || IsDue(_options.TickRateHz) || NextDeadlineMs() <= nowMs;
         if (runsGame)

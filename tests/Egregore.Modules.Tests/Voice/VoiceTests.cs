@@ -271,6 +271,36 @@ public sealed class VoiceTests
         Assert.EndsWith($":{ada.Player.Id}", ada.State.TurnUsername, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_stranger_who_withdraws_consent_talks_through_turn_or_is_told_why_not(bool hasTurn)
+    {
+        const string Host = "a=candidate:1 1 udp 1 203.0.113.7 9 typ host";
+        const string Relay = "a=candidate:1 1 udp 1 198.51.100.1 9 typ relay";
+        Start(() => new Plaza(), hasTurn ? new() { IceServers = ["turn:t.example"], TurnSecret = "s" } : new());
+        _world.Server!.Services.IsLocal = false;
+        var (ada, bob) = (Enter(30), Enter(31));
+        ada.Player.LinkWithStrangers = bob.Player.LinkWithStrangers = true;
+        ada.Join();
+        bob.Join();
+        Settle();
+        Assert.False(ada.State.RelayOnly);
+
+        // Ada's page would answer this offer with its address.
+        ada.Player.LinkWithStrangers = false;
+        Settle();
+        bob.Signal(ada, Host);
+        Settle();
+        Assert.Empty(ada.Signals);
+        Assert.True(hasTurn ? ada.State.RelayOnly : ada.Received[^1].Refusal.Contains("strangers"));
+
+        ada.Signal(bob, $"{Relay}\r\n{Host}");
+        ada.Signal(bob, Relay);
+        Settle();
+        Assert.Equal(hasTurn ? [Relay] : [], bob.Signals.Select(signal => signal.Sdp));
+    }
+
     [Fact]
     public void A_signal_reaches_only_a_partner_and_names_its_real_sender()
     {

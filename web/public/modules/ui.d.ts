@@ -27,6 +27,8 @@ export interface StartScreenOptions<Listing = unknown> {
   describe?: (room: StartRoom<Listing>) => string;
   /** With `rooms`: lists the main world first, under this title. */
   mainWorld?: string;
+  /** Shows the {@link linkSwitch}. Default true; turn it off in a game without links or voice chat. */
+  links?: boolean;
 }
 
 /**
@@ -39,6 +41,12 @@ export function startScreen<World, Listing = unknown>(
   enter: (choice: StartChoice) => Promise<World>,
   options?: StartScreenOptions<Listing>,
 ): Promise<World>;
+
+/**
+ * Returns a checkbox for your own start screen or menu. It asks whether to link with strangers, says what that brings
+ * and reveals, and passes the answer to `linkWithStrangers`.
+ */
+export function linkSwitch(): HTMLLabelElement;
 
 /** What {@link chatBox} needs of the world. */
 export interface ChatWorld {

@@ -31,6 +31,7 @@ import { connectScript, lacksScript } from './scripts';
 import { SIGN_IN_REDIRECT, rememberName, restoreQuery, tabValue } from '../edge/store';
 import { enterWorld, type EnterOptions, type World } from './world';
 
+export { linkWithStrangers } from '../edge/consent';
 export { resumed } from './resume';
 export type { Player } from './players';
 export type { Module } from './module';

@@ -2,6 +2,7 @@ import type { Core, CoreHost, Frame, Identity, LinkMetrics } from '../client/cor
 import type { GameDescription } from '../client/description';
 import type { Point } from '../client/players';
 import { toUtf8 } from '../edge/bytes';
+import { linkWithStrangers } from '../edge/consent';
 import { EgregoreError } from '../edge/errors';
 import { send } from '../edge/http';
 import { onArrival, RecordQueue } from '../edge/queue';
@@ -48,6 +49,7 @@ export class RuntimeCore implements Core {
   #glides: boolean;
   #areModulesStarted = false;
   #isStopped = false;
+  #hasConsent = false;
   #isReceiving = false;
   #receivedAtMs = 0;
   #receivingMs = 0;
@@ -72,6 +74,7 @@ export class RuntimeCore implements Core {
       roomOptions,
       host.now(),
     );
+    this.#passConsent();
     if (!defersModules) this.#startModules();
     [this.#createdMs, this.#glides] = [host.now(), game.runtime === 'later'];
     onArrival(() => this.#receiveSoon());
@@ -83,6 +86,7 @@ export class RuntimeCore implements Core {
    */
   takeOver(thin: ThinCore, shown: Frame, nowMs: number): boolean {
     if (nowMs - this.#createdMs < RECOVER_MS || !canTakeOver(thin)) return false;
+    this.#passConsent();
     this.tab.takeOver(...writeTakeover(thin, this.#identity), nowMs);
     if (thin.camera) this.lookAt(thin.camera);
     this.#glide.from(shown.players, shown.timeMs);
@@ -180,6 +184,7 @@ export class RuntimeCore implements Core {
 
   step(nowMs: number, input: Uint8Array): Frame {
     const before = performance.now();
+    this.#passConsent();
     const records = this.tab.step(nowMs, this.#waiting(), input);
     this.#input = input;
     this.stepMs = performance.now() - before + this.#receivingMs;
@@ -202,8 +207,17 @@ export class RuntimeCore implements Core {
   lookAt = ({ x, y, z }: Point) => this.tab.lookAt(x, y, z);
   say = (text: string) => this.tab.say(text);
   report = (id: string, reason: string) => this.tab.report(id, reason);
-  sendToModule = (module: string, message: Uint8Array) => this.tab.sendToModule(module, message);
   figures = () => ({ ...JSON.parse(this.tab.figures()), rtc: { ...this.links.counters } }) as LinkMetrics;
+
+  sendToModule(module: string, message: Uint8Array): boolean {
+    // Voice chat joins again when the consent changes.
+    this.#passConsent();
+    return this.tab.sendToModule(module, message);
+  }
+
+  #passConsent(): void {
+    if (this.#hasConsent !== linkWithStrangers()) this.tab.linkWithStrangers((this.#hasConsent = linkWithStrangers()));
+  }
 
   #startModules(): void {
     if (!this.#areModulesStarted) this.tab.startModules();

@@ -55,6 +55,7 @@ export interface TabExports {
   trace(): string;
   /** Reports a player. Returns false if there is no connection, the player is not near, or the reason is invalid. */
   report(id: string, reason: string): boolean;
+  linkWithStrangers(isAgreed: boolean): void;
   meetingCode(): Uint8Array;
   meet(code: Uint8Array): boolean;
   /** Sends a chat message. Returns false if it is empty, too long or rate limited. */

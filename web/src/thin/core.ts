@@ -1,6 +1,7 @@
 import type { Core, CoreHost, Frame, Identity, LinkMetrics } from '../client/core';
 import { distance, type Point } from '../client/players';
 import { fromUtf8, toUtf8 } from '../edge/bytes';
+import { linkWithStrangers } from '../edge/consent';
 import { Kind, RefusalCode } from '../wire/egregore_generated';
 import * as wire from '../wire/messages';
 import { Bucket } from './bucket';
@@ -40,6 +41,7 @@ export class ThinCore implements Core {
   readonly #chatRate = new Bucket(2, 4);
   readonly #cameraRate = new Bucket(4, 1);
   #session = 0n;
+  #sentConsent = false;
   #sentCamera: Point | undefined;
 
   constructor(identity: Identity, host: CoreHost) {
@@ -169,6 +171,7 @@ export class ThinCore implements Core {
     this.visible.onWelcome(Number(welcome.time));
     this.inputs.restart(Number(welcome.stateTick));
     this.#session = welcome.session;
+    this.#sentConsent = false;
     this.#sentCamera = this.iceServers = undefined;
   }
 
@@ -197,6 +200,8 @@ export class ThinCore implements Core {
   /** Sends whatever is due. */
   #flush(): void {
     const { welcome, inputs, camera } = this;
+    if (welcome && this.#sentConsent !== linkWithStrangers())
+      this.#send(Kind.Strangers, Uint8Array.of(+(this.#sentConsent = linkWithStrangers())));
     if (!welcome || !(camera ?? this.visible.own)) return;
     const nowMs = this.#host.now();
     this.#ping(nowMs);

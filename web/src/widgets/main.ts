@@ -2,6 +2,7 @@
 import { h } from '../ui/dom';
 import css from './widgets.css?inline';
 
+export { linkSwitch } from '../ui/strangers';
 export { chatBox } from './chat';
 export { pingBadge } from './ping';
 export { startScreen } from './start';

@@ -4,6 +4,7 @@ import { messageOf } from '../edge/errors';
 import { importScript } from '../edge/http';
 import { rememberedName, tabValue } from '../edge/store';
 import { button, h } from '../ui/dom';
+import { linkSwitch } from '../ui/strangers';
 
 /** In `sessionStorage`: the choice with which this tab has entered the game. */
 const CHOICE = 'egregore.choice';
@@ -50,7 +51,13 @@ function dropInvitation(): void {
 
 type Screen = ReturnType<typeof showScreen>;
 
-function showScreen({ text, rooms = false, describe = ({ room }) => room, mainWorld }: StartScreenOptions) {
+function showScreen({
+  text,
+  rooms = false,
+  links = true,
+  describe = ({ room }) => room,
+  mainWorld,
+}: StartScreenOptions) {
   const meta = (name: string) => document.querySelector<HTMLMetaElement>(`meta[name=${name}]`)?.content ?? '';
   let choose = (_: Place) => {};
   const name = h('input', {
@@ -73,7 +80,7 @@ function showScreen({ text, rooms = false, describe = ({ room }) => room, mainWo
     listNote,
   );
   const status = h('p', { role: 'status' });
-  const controls = h('fieldset', {}, name, play, status, lobby);
+  const controls = h('fieldset', {}, name, links && linkSwitch(), play, status, lobby);
   const icon = document.querySelector<HTMLLinkElement>('link[rel~=icon]')?.href ?? '';
   const logo = h('img', { alt: '', onerror: () => logo.remove(), src: icon });
   const form = h('form', {}, logo, h('h1', {}, document.title), h('p', {}, text ?? meta('description')), controls);

@@ -1,9 +1,12 @@
-import { join, load, resumed, type EgregoreError, type StatusChange, type World } from 'egregore';
+import { join, linkWithStrangers, load, resumed, type EgregoreError, type StatusChange, type World } from 'egregore';
 import { $, local, session, toast, write } from './dom';
 
 /** Shows the title screen until the player is in a room. It joins only when `ready` has resolved. */
 export async function enter(ready: Promise<unknown>): Promise<World> {
   const [form, field, bar] = [$('#title'), $<HTMLInputElement>('#name'), $<HTMLProgressElement>('#loading')];
+  const consent = $<HTMLInputElement>('#strangers input');
+  consent.checked = linkWithStrangers();
+  consent.onchange = () => linkWithStrangers(consent.checked);
   // The game loads while the player types. `join` reports a failure.
   const onProgress = (value: number) => Object.assign(bar, { value, hidden: value === 1 });
   const loading = load({ onProgress }).catch(() => {});

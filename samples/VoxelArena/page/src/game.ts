@@ -1,6 +1,7 @@
 import {
   helping,
   join,
+  linkWithStrangers,
   load,
   resumed,
   type Input as Held,
@@ -61,12 +62,16 @@ export async function startGame(): Promise<void> {
     return;
   }
 
+  const consent = element('strangers').querySelector('input')!;
+  consent.checked = linkWithStrangers();
+  consent.onchange = () => linkWithStrangers(consent.checked);
   // .NET loads while the player types a name.
   const loaded = load({ onProgress: (share) => screens.downloading(share) });
   loaded.catch(() => {});
   // If the server is unreachable, the links to the account's page remain.
   showAccount().catch(() => {});
   const name = await screens.waitForEntry(loaded, resumed()?.name ?? new URLSearchParams(location.search).get('walk'));
+  element('menu-helping').before(element('strangers'));
   const input = new Input(element('world'), settings);
   element('hud').hidden = false;
   screens.attach(input);

@@ -6,7 +6,8 @@ namespace Egregore.Peer;
 /// <summary>
 /// Decides which players may learn this client's IP address, which every offer and every answer reveals: players that
 /// the server has introduced, and players met by a code. During an outage, the mesh must repair itself, so any of its
-/// members may. See docs/decisions/0067-direct-links-by-default.md.
+/// members may. Among strangers, all but a code also need the player's consent. See
+/// docs/decisions/0131-strangers-link-by-consent.md.
 /// </summary>
 internal sealed class LinkPermissions(
     ClientContext context,
@@ -17,7 +18,8 @@ internal sealed class LinkPermissions(
 {
     private const int RequestBackoffsMax = 5;
 
-    private readonly HashSet<PeerId> _introduced = [];
+    // Whether each one refuses links.
+    private readonly Dictionary<PeerId, bool> _introduced = [];
     private readonly Queue<PeerId> _oldestFirst = new();
     private LinkPolicy _policy;
     private bool _hasTurn;
@@ -27,28 +29,38 @@ internal sealed class LinkPermissions(
     /// <summary>Whether the players of this world link to each other, directly or through the server.</summary>
     public bool HasMesh => _policy != LinkPolicy.None;
 
-    /// <summary>False if WebRTC cannot succeed: addresses must stay hidden, and there is no TURN server.</summary>
+    /// <summary>False in a rated match, and if addresses must stay hidden and there is no TURN server.</summary>
     public bool CanConnect => _policy == LinkPolicy.Direct || (_policy == LinkPolicy.Hidden && _hasTurn);
+
+    /// <summary>Null before the first welcome. It stays true, since a restarted server has forgotten them.</summary>
+    public bool? HasStrangers { get; set; }
+
+    public bool HasConsent => context.LinkWithStrangers || HasStrangers == false;
+
+    public bool IsRefusedBy(PeerId peer) => _introduced.GetValueOrDefault(peer);
 
     public bool Allows(PeerId peer) =>
         HasMesh
         && (
-            server.IsOutage || _introduced.Contains(peer) || neighbours.Find(peer) is { IsInSight: true, IsBot: false }
+            server.IsOutage
+            || _introduced.ContainsKey(peer)
+            || neighbours.Find(peer) is { IsInSight: true, IsBot: false }
         );
 
     public void OnWelcome(Welcome welcome)
     {
         (_policy, _hasTurn) = (welcome.Links, false);
+        HasStrangers = HasStrangers == true || welcome.HasStrangers;
         foreach (var url in welcome.IceServers)
             _hasTurn |= url.StartsWith("turn", StringComparison.Ordinal);
     }
 
     /// <summary>The permission outlasts the player's time in sight, as a link to that player does.</summary>
-    public void Introduce(PeerId peer)
+    public void Introduce(PeerId peer, bool refusesLinks = false)
     {
-        if (!_introduced.Add(peer))
-            return;
-        _oldestFirst.Enqueue(peer);
+        if (!_introduced.ContainsKey(peer))
+            _oldestFirst.Enqueue(peer);
+        _introduced[peer] = refusesLinks;
         if (_oldestFirst.Count > MeshNode.MembersMax)
             _introduced.Remove(_oldestFirst.Dequeue());
     }
@@ -58,7 +70,7 @@ internal sealed class LinkPermissions(
     {
         foreach (var one in drawn.Peers)
         {
-            Introduce(one.Peer);
+            Introduce(one.Peer, one.RefusesLinks);
             if (mesh.IsLarge)
                 mesh.AddKnownPeer(one.Peer, one.Name, null);
         }

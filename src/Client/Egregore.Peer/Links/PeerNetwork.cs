@@ -43,7 +43,7 @@ internal sealed class PeerNetwork : IMeshHost
             : new MeshNode(this, name, seed, MeshNode.NearLinksDefault, MeshNode.RetryMsMaxDefault);
         Guard = new RelayGuard(context.Motion.TickRateHz);
         Permissions = new LinkPermissions(context, server, neighbours, Mesh);
-        var sender = new SignalSender(context, server, new CryptoQueue(crypto), Mesh, Guard);
+        var sender = new SignalSender(context, server, new CryptoQueue(crypto), Mesh, Permissions, Guard);
         Signalling = new Signalling(context, server, Mesh, Permissions, neighbours, sender, (uint)(seed >> 32) | 1);
         Relay = new ServerRelay(context, server, Mesh, Permissions, Signalling, Guard);
     }
@@ -85,7 +85,7 @@ internal sealed class PeerNetwork : IMeshHost
     public void OnIntroduced(Wire.Neighbour player)
     {
         Signalling.OnIntroduced(player.Peer);
-        Permissions.Introduce(player.Peer);
+        Permissions.Introduce(player.Peer, player.RefusesLinks);
         if (Permissions.HasMesh)
             Mesh.AddKnownPeer(player.Peer, player.Name, new MeshPosition(player.X, player.Y, player.Z));
     }

@@ -12,6 +12,7 @@ internal sealed class SignalSender(
     ServerSession server,
     CryptoQueue crypto,
     MeshNode mesh,
+    LinkPermissions permissions,
     RelayGuard guard
 )
 {
@@ -21,7 +22,8 @@ internal sealed class SignalSender(
     /// <param name="onSigned">Gets the envelope of a signed signal, for a meeting code.</param>
     public void Send(PeerId peer, Signal signal, bool viaServer, Action<byte[]>? onSigned = null)
     {
-        if (server.IsLive && viaServer)
+        // Without consent, an address leaves this client only in a meeting code.
+        if (server.IsLive && viaServer && MayTravel())
         {
             if (guard.MaySend(peer, signal.Data.Length + 128, context.NowMs))
                 server.Send(Kind.Signal, signal.ToArray(), peer);
@@ -41,8 +43,11 @@ internal sealed class SignalSender(
                 return;
             var length = EnvelopeCodec.Write(context.Scratch, Kind.Signal, 0, payload, signature: signature.Span);
             onSigned?.Invoke(context.Scratch.AsSpan(0, length).ToArray());
-            mesh.Route(peer, Kind.Signal, payload, signature.Span);
+            if (MayTravel())
+                mesh.Route(peer, Kind.Signal, payload, signature.Span);
         });
+
+        bool MayTravel() => permissions.HasConsent || signal.Type == SignalType.Bye;
     }
 
     /// <summary>Calls back with a signal if its sender has signed it for this player.</summary>

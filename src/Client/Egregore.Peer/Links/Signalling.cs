@@ -50,6 +50,21 @@ internal sealed class Signalling(
 
     public bool IsDirect(PeerId peer) => _attempts.TryGetValue(peer, out var attempt) && attempt.IsOpen;
 
+    /// <summary>Closes the links and attempts that are no longer allowed.</summary>
+    public void ApplyPermissions()
+    {
+        foreach (var (peer, attempt) in _attempts)
+        {
+            if (permissions.CanConnect && (permissions.HasConsent || attempt.Code.Length > 0))
+                continue;
+            HangUp(peer);
+            if (attempt.IsOpen)
+                mesh.LinkClosed(peer, LinkKind.Direct);
+            else
+                OnFailed(peer, attempt);
+        }
+    }
+
     /// <summary>Repeats and expires attempts that have no answer. Call it once a second.</summary>
     public void Sweep()
     {
@@ -79,7 +94,12 @@ internal sealed class Signalling(
         // An attempt that the peer has started stands.
         if (_attempts.ContainsKey(peer))
             return;
-        if (!MayLink(peer) || neighbours.IsRemoved(peer) || CountPending(incomingOnly: false) >= AttemptsMax)
+        if (
+            !MayLink(peer)
+            || permissions.IsRefusedBy(peer)
+            || neighbours.IsRemoved(peer)
+            || CountPending(incomingOnly: false) >= AttemptsMax
+        )
         {
             context.Stats.AttemptsRefused++;
             _refusedDials.Add(peer);
@@ -300,7 +320,8 @@ internal sealed class Signalling(
     private Attempt? Find(PeerId peer, uint connection) =>
         _attempts.TryGetValue(peer, out var attempt) && attempt.Connection == connection ? attempt : null;
 
-    private bool MayLink(PeerId peer) => permissions.CanConnect && permissions.Allows(peer);
+    private bool MayLink(PeerId peer) =>
+        permissions.CanConnect && permissions.Allows(peer) && (permissions.HasConsent || peer == _meets);
 
     private int CountPending(bool incomingOnly)
     {

@@ -109,6 +109,10 @@ internal sealed class ServerMessages(ClientCore client)
             case Kind.Introductions when Neighbours.TryRead(payload, out var distant) == Ok:
                 client.Network?.Permissions.OnIntroductions(distant!);
                 return true;
+            case Kind.Strangers:
+                client.Network?.Permissions.HasStrangers = true;
+                client.Network?.Signalling.ApplyPermissions();
+                return true;
             case Kind.IceServers when IceServers.TryRead(payload, out var ice) == Ok:
                 client.RaiseIceServers(ice!);
                 return true;

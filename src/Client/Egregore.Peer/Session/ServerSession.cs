@@ -39,6 +39,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     private long _liveAtMs = context.NowMs;
     private long _silenceMs;
     private bool _isPingOpen;
+    private bool _sentConsent;
     private bool _isClockInDoubt;
 
     // The last message, if it was a refusal: the server gives its reason before it closes.
@@ -109,9 +110,18 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
             Schemas = context.Options.Schemas,
             Options = context.Options.RoomOptions,
             IsSpectator = context.Options.IsSpectator,
+            LinksWithStrangers = _sentConsent = context.LinkWithStrangers,
             Player = context.PublicKey.Length == PlayerKeys.CertifiedBytes ? context.Self : null,
         };
         Send(Kind.Hello, hello.ToArray());
+    }
+
+    public void SendConsentIfChanged()
+    {
+        if (!IsLive || _sentConsent == context.LinkWithStrangers)
+            return;
+        _sentConsent = context.LinkWithStrangers;
+        Send(Kind.Strangers, [_sentConsent ? (byte)1 : (byte)0]);
     }
 
     public void OnUnreachable(Refusal? refusal)

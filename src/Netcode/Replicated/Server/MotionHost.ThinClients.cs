@@ -25,6 +25,7 @@ internal sealed partial class MotionHost
 
         // Its prediction starts from a state that is a round trip old.
         session.Inputs?.NeedsCorrection = true;
+        _world.Links.WarnOfStrangers(session);
         if (HasMesh)
             Reintroduce(session);
     }

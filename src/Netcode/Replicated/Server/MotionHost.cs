@@ -505,6 +505,7 @@ internal sealed partial class MotionHost
             Z = z,
             IsBot = other.Bot is not null,
             IsThin = other.IsThin,
+            RefusesLinks = other.Login is not null && !_world.Links.Allows(other),
         };
     }
 

@@ -79,7 +79,8 @@ public interface IWorldHost
 
     /// <summary>
     /// The STUN and TURN servers for WebRTC connections that a module opens on a player's client, with a login that
-    /// lasts an hour. <c>RelayOnly</c> is set if the game hides addresses or the operator allows no direct links.
+    /// lasts an hour. <c>RelayOnly</c> is set while others must not learn the player's address: in a rated match,
+    /// among strangers without its consent, or because the game or the operator says so.
     /// </summary>
     IceServers IceServersOf(PeerId player);
 

@@ -1,4 +1,5 @@
 using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -8,8 +9,11 @@ namespace Egregore.Authority.Links;
 /// The server's control of one world's mesh. Clients link only to players that the server has introduced. Interest
 /// management introduces the near ones; this class picks random distant ones, for long links.
 /// </summary>
-/// <remarks>Belongs to the world's loop.</remarks>
-internal sealed class LinkHost(LinkPolicy policy, SessionTable sessions, RandomSource random)
+/// <remarks>
+/// It also decides who may link at all; see docs/decisions/0131-strangers-link-by-consent.md. It belongs to the world's
+/// loop, but any thread may call <see cref="Allows"/> and <see cref="MayRelay"/>.
+/// </remarks>
+internal sealed class LinkHost(WorldAuthority world, LinkPolicy policy, RoomSetup? room, AuthorityServices services)
 {
     /// <summary>Twice the long links that a client wants, since some players have no room for another link.</summary>
     private const int RandomPeersMax = 8;
@@ -17,7 +21,15 @@ internal sealed class LinkHost(LinkPolicy policy, SessionTable sessions, RandomS
     /// <summary>A client has room for links to this many players, so a smaller world needs no long links.</summary>
     private const int SmallWorld = 12;
 
-    public LinkPolicy Policy => policy;
+    private volatile bool _isRated;
+    private bool _hadStrangers;
+
+    public LinkPolicy Policy { get; private set; } = policy;
+
+    public bool HasMeshModules => world.Game.ActiveModules.Any(module => module.NeedsMesh);
+
+    /// <summary>Whether a link could show a player's address to somebody whom no player has invited.</summary>
+    public bool HasStrangers => !services.IsLocal && room is not { IsPrivate: true } && Policy != LinkPolicy.Hidden;
 
     public static LinkPolicy PolicyOf(Game game, WorldDefinition definition, AuthorityOptions options)
     {
@@ -27,12 +39,60 @@ internal sealed class LinkHost(LinkPolicy policy, SessionTable sessions, RandomS
             : LinkPolicy.Direct;
     }
 
+    /// <summary>Whether a player may open peer connections.</summary>
+    public bool Allows(Session session) => !_isRated && (session.LinksWithStrangers || !HasStrangers);
+
+    /// <summary>Whether a message may be relayed from or to a player. Any signal but a bye holds addresses.</summary>
+    public bool MayRelay(Session session, in EnvelopeView envelope)
+    {
+        var isAllowed =
+            envelope.Header.Kind != Kind.Signal
+            || Allows(session)
+            || (SignalView.TryRead(envelope.Payload, out var one) == VerifyError.None && one.Type == SignalType.Bye);
+        if (!isAllowed)
+            ServerMeter.Refused(RefusalCode.Forbidden);
+        return isAllowed;
+    }
+
+    /// <summary>Call it before each welcome. Matchmaking stores a room's terms before it names the room.</summary>
+    public void OnJoining()
+    {
+        _isRated = room is { IsMatch: true } && Matches.TermsOf(world.Transactor.Db) is { Rated: true };
+        if (_isRated && Policy != LinkPolicy.None)
+            Policy = HasMeshModules ? LinkPolicy.Relayed : LinkPolicy.None;
+        Tick();
+    }
+
+    /// <summary>Tells the players when a local server turns out to be public. Call it before introductions.</summary>
+    public void Tick()
+    {
+        if (_hadStrangers || !HasStrangers)
+            return;
+        _hadStrangers = true;
+        foreach (var session in world.Sessions.All)
+            WarnOfStrangers(session);
+    }
+
+    public void WarnOfStrangers(Session session)
+    {
+        if (HasStrangers && Policy == LinkPolicy.Direct && !session.IsThin)
+            session.Send(Kind.Strangers, []);
+    }
+
+    public void SetConsent(Session session, bool linksWithStrangers)
+    {
+        var wasAllowed = Allows(session);
+        session.LinksWithStrangers = linksWithStrangers;
+        if (Allows(session) != wasAllowed && Policy != LinkPolicy.None && !session.IsSpectator)
+            world.Motion?.Reintroduce(session);
+    }
+
     /// <summary>Introduces a player and a few random others to each other. The player cannot choose them.</summary>
     public void Introduce(Session session, long nowMs)
     {
-        var all = sessions.All;
+        var all = world.Sessions.All;
         if (
-            policy == LinkPolicy.None
+            Policy == LinkPolicy.None
             || all.Length <= SmallWorld
             || session.Connection is not { } connection
             || nowMs < connection.Allowance.IntroductionsDueMs
@@ -45,7 +105,7 @@ internal sealed class LinkHost(LinkPolicy policy, SessionTable sessions, RandomS
         var drawn = new List<Session>();
         for (var i = 0; i < RandomPeersMax; i++)
         {
-            var other = all[random.Next(all.Length)];
+            var other = all[world.Random.Next(all.Length)];
             if (
                 other != session
                 && other is { Connection: not null, IsSpectator: false, IsThin: false }
@@ -63,9 +123,17 @@ internal sealed class LinkHost(LinkPolicy policy, SessionTable sessions, RandomS
         session.Send(Kind.Introductions, Write(drawn));
     }
 
-    private static byte[] Write(List<Session> players) =>
+    private byte[] Write(List<Session> players) =>
         new Neighbours
         {
-            Peers = [.. players.Select(player => new Neighbour { Peer = player.Peer, Name = player.Name })],
+            Peers =
+            [
+                .. players.Select(player => new Neighbour
+                {
+                    Peer = player.Peer,
+                    Name = player.Name,
+                    RefusesLinks = !Allows(player),
+                }),
+            ],
         }.ToArray();
 }

@@ -141,6 +141,15 @@ internal static class MessageKinds
             OnLoop = (world, session, _, nowMs) => world.Links.Introduce(session, nowMs),
             Urgency = Urgency.NextTick,
         },
+        new(Kind.Strangers, "consent")
+        {
+            IsValid = (_, payload) => payload is [0 or 1],
+            Budget = Budget.Reports,
+            OnLoop = (world, session, payload, _) => world.Links.SetConsent(session, payload[0] == 1),
+            // The choice still counts, but other players are not told.
+            OnExcess = (_, session, payload, _) => session.LinksWithStrangers = payload[0] == 1,
+            IsForSpectators = true,
+        },
         new(Kind.PeerLeave, "goodbye")
         {
             IsValid = (session, payload) =>

@@ -128,7 +128,9 @@ internal sealed partial class MessageRouter
             return false;
         MeshReport.TryRead(payload, out var report);
         session.Links = [.. report!.Links];
-        router._services.Relays.Add(connection, session.Links);
+        // A relay that a player has chosen is nothing that the operator could repair.
+        if (router._links.Allows(session))
+            router._services.Relays.Add(connection, Array.FindAll(session.Links, router.CouldBeDirect));
         foreach (var link in session.Links)
         {
             // Invented players would push real ones out of the reputation table.
@@ -183,6 +185,8 @@ internal sealed partial class MessageRouter
             router.Queue(connection, session, header, payload, wakes: false, CommandType.Message);
         return true;
     }
+
+    private bool CouldBeDirect(MeshLink link) => _sessions.Find(link.Peer) is not { } other || _links.Allows(other);
 
     /// <summary>
     /// With accounts, only the device of a session signs evidence: a revoked one could frame its player.

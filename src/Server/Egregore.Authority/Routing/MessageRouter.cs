@@ -1,4 +1,5 @@
 using Egregore.Authority.Identity;
+using Egregore.Authority.Links;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Authority.Zones;
@@ -18,7 +19,7 @@ internal sealed partial class MessageRouter(
     CommandQueue commands,
     AuthorityServices services,
     ZoneGhosts? ghosts,
-    bool hasMeshModules
+    LinkHost links
 ) : IConnectionHost
 {
     private const int RefusalIntervalMs = 100;
@@ -37,6 +38,8 @@ internal sealed partial class MessageRouter(
     private readonly SessionTable _sessions = sessions;
     private readonly CommandQueue _commands = commands;
     private readonly AuthorityServices _services = services;
+    private readonly LinkHost _links = links;
+    private readonly bool _hasMeshModules = links.HasMeshModules;
     private readonly string _gameId = GameId(game);
 
     /// <summary>The server's clock, in milliseconds since the Unix epoch.</summary>
@@ -249,7 +252,7 @@ internal sealed partial class MessageRouter(
     }
 
     /// <summary>
-    /// Forwards a message without inspecting it. The sender is the peer that the server authenticated, regardless of
+    /// Forwards a message to another player. The sender is the peer that the server authenticated, regardless of
     /// what the envelope says.
     /// </summary>
     private void Forward(Connection connection, Session session, in EnvelopeView envelope, PeerId target)
@@ -275,6 +278,9 @@ internal sealed partial class MessageRouter(
         }
 
         var other = _sessions.Find(target) is { IsSpectator: false } player ? player : null;
+        // It is no offence: a player may withdraw its consent while signals are in flight.
+        if (!_links.MayRelay(session, envelope) || (other is not null && !_links.MayRelay(other, envelope)))
+            return;
         if (other?.Connection is null && ghosts?.TryRelay(session.Peer, target, envelope) == true)
             return;
         if (other?.Connection is { } receiver && !MayRelay(connection.Address, receiver, envelope.Payload.Length))
@@ -305,7 +311,7 @@ internal sealed partial class MessageRouter(
     {
         if (Slots.HoldsAll(address))
             return true;
-        var rate = hasMeshModules ? RelayedModuleBytesPerSecond : RelayedBytesPerSecond;
+        var rate = _hasMeshModules ? RelayedModuleBytesPerSecond : RelayedBytesPerSecond;
         receiver.Relayed ??= new AddressRate(rate, RelayedBurstBytes / rate, _services.Time);
         return receiver.Relayed.TryTake(address, RelayedHeaderBytes + bytes);
     }

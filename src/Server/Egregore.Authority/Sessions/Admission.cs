@@ -232,6 +232,9 @@ internal sealed class Admission(
         services.Activity.AddVisit(session, world.RoomName, now);
         session.IsOpen = true;
         session.IsThin = hello.IsThin;
+        var hasNewConsent = session == old && session.LinksWithStrangers != hello.LinksWithStrangers;
+        session.LinksWithStrangers = hello.LinksWithStrangers;
+        world.Links.OnJoining();
         connection.Allowance = session.Allowance ??= _sessions.FindAllowance(peer) ?? connection.Allowance;
         var viewer = _transactor.Sessions.Find(session.Id)!.Viewer;
         (viewer.Budget, viewer.Window) = (connection.Allowance.Rows, connection.Window);
@@ -247,7 +250,7 @@ internal sealed class Admission(
         world.Departures.ReportPresence(peer, isDropped: false, now);
         Welcome(session);
         world.Motion?.Join(session, world.Zone?.Ghosts.Release(peer));
-        if (opening.Replaces != 0 || (hello.IsThin && world.Links.Policy != LinkPolicy.None))
+        if (opening.Replaces != 0 || ((hello.IsThin || hasNewConsent) && world.Links.Policy != LinkPolicy.None))
             world.Motion?.Reintroduce(session);
         if (!session.IsSpectator)
             world.Modules.PlayerJoined(peer);
@@ -404,6 +407,7 @@ internal sealed class Admission(
             ArgumentBytesMax = WorldLimits.ArgumentBytesMax,
             IceServers = [.. options.IceServers],
             Links = session.IsSpectator ? LinkPolicy.None : world.Links.Policy,
+            HasStrangers = world.Links.HasStrangers,
             FiltersChat = world.Chat.IsFiltered,
             StunPort = session.Connection?.StunPort ?? 0,
             TakesDatagrams = session.Connection?.Datagrams is not null && world.Motion is { Ticks.HasTicks: true },

@@ -55,6 +55,9 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>Its device and its account; null for a player of another zone. Any thread may read it.</summary>
     public Login? Login { get; set; }
 
+    /// <summary>Whether its player has agreed that strangers learn its address. Any thread may read it.</summary>
+    public bool LinksWithStrangers { get; set; }
+
     /// <summary>Whether <see cref="Login"/> is being looked up again.</summary>
     public bool IsReloadingLogin { get; set; }
 

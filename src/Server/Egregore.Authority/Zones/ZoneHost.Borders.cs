@@ -88,7 +88,7 @@ internal sealed partial class ZoneHost
         {
             _modules.ReceiveFromZone(envelope.Payload, nowMs);
         }
-        else if (_sessions.Find(envelope.Target) is { } session)
+        else if (_sessions.Find(envelope.Target) is { } session && _links.MayRelay(session, envelope))
         {
             session.Connection?.Relay(envelope, envelope.Sender);
             session.Flush();

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Egregore.Authority.Links;
 using Egregore.Authority.Movement;
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
@@ -44,6 +45,7 @@ internal sealed partial class ZoneHost
     private readonly MotionHost _motion;
     private readonly SessionTable _sessions;
     private readonly ModuleSet _modules;
+    private readonly LinkHost _links;
     private readonly AuthorityServices _services;
     private readonly ZoneMessenger _messenger;
     private readonly ZoneRegions _regions;
@@ -84,6 +86,7 @@ internal sealed partial class ZoneHost
         _motion = world.Motion!;
         _sessions = world.Sessions;
         _modules = world.Modules;
+        _links = world.Links;
         _services = services;
         _borderCells = options.BorderCells;
         _sessionsMax = options.SessionsMax;

@@ -56,7 +56,10 @@ internal sealed class BotPlayer : IAsyncDisposable
             seed,
             modification?.WrapHost(host, _input.Length) ?? host,
             nowMs
-        );
+        )
+        {
+            LinkWithStrangers = true,
+        };
         host.ClientCore = ClientCore;
         _player = ClientCore.Player;
         _bot = newBot(ClientCore.Cache.Db, ClientCore.Self);

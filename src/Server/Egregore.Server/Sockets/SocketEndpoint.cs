@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Egregore.Authority;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Api;
@@ -22,6 +23,8 @@ namespace Egregore.Server.Sockets;
 internal sealed class SocketEndpoint(
     OriginPolicy origins,
     UdpServer udp,
+    ServerOptions options,
+    AuthorityServices services,
     IHostApplicationLifetime application,
     ILogger<SocketEndpoint> log
 )
@@ -120,7 +123,12 @@ internal sealed class SocketEndpoint(
             : null;
         var connection = new WebSocketConnection(transport, poll, lifetime, address, host, log);
         if (host is MessageRouter)
+        {
+            if (services.IsLocal && !LocalPlay.IsLocal(options, context))
+                services.IsLocal = false;
             udp.Attach(connection, host, context);
+        }
+
         host.OnOpened(connection);
         try
         {

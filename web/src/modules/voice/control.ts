@@ -1,6 +1,7 @@
 import { button, h } from '../../ui/dom';
 import css from './control.css?inline';
 import type { VoiceControlOptions, VoiceWorld } from './public/modules/voice';
+import { linkSwitch } from '../../ui/strangers';
 import { Voice } from './voice';
 
 const CONSENT = 'Talk to other players. They can record you, and may learn your IP address.';
@@ -25,6 +26,7 @@ export function voiceControl(world: VoiceWorld, options: VoiceControlOptions = {
   const rows = new Map<string, HTMLLIElement>();
   const hold = (isHeld: boolean) => void (voice.isTalking = isHeld || isAlwaysOn.checked);
 
+  let consent: HTMLElement | undefined;
   const listening = new AbortController();
   const onKey = (event: KeyboardEvent) => {
     const target = event.target as HTMLElement;
@@ -73,6 +75,7 @@ export function voiceControl(world: VoiceWorld, options: VoiceControlOptions = {
     note.textContent = { off: CONSENT, joining: 'Joining…', on: partners.length ? '' : 'Nobody can hear you.' }[status];
     // A missing microphone is reported only in the open panel, or the message would stay for the whole game.
     const text = isClosed && !voice.hasMicrophone ? '' : voice.problem;
+    if (text.includes('strangers')) consent ??= panel.insertBefore(linkSwitch(), join);
     if (problem.textContent !== text) problem.textContent = text;
     speakers.textContent = partners.flatMap(({ name, isSpeaking }) => (isSpeaking ? name : [])).join(', ');
 

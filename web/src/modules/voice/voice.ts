@@ -1,3 +1,4 @@
+import { linkWithStrangers } from '../../edge/consent';
 import { Link } from './link';
 import { Partner } from './partner';
 import type * as api from './public/modules/voice';
@@ -40,6 +41,7 @@ export class Voice implements api.Voice {
   /** Whether the server has yet to be told that the player has joined or left, or of its blocks. */
   #isUnsent = false;
   #shown = '';
+  #hasConsent = linkWithStrangers();
 
   constructor(world: api.VoiceWorld, { right = () => ({ x: 1, y: 0 }) }: api.VoiceOptions = {}) {
     [this.#world, this.#channel, this.#right] = [world, world.module('voice'), right];
@@ -108,6 +110,10 @@ export class Voice implements api.Voice {
     if (signal) this.#partners.get(signal.sender!)?.receive(signal, performance.now());
     if (!state) return;
     if (this.status === 'joining' && this.#wantsMicrophone) void this.#openMicrophone();
+    if (state.relayOnly && !this.#state?.relayOnly) {
+      for (const { link } of this.#partners.values()) link?.close();
+      this.#partners.clear();
+    }
     [this.status, this.#state] = ['on', state];
     this.#mix();
   }
@@ -141,6 +147,12 @@ export class Voice implements api.Voice {
     if (this.#world.status === 'refused') {
       this.#isUnsent = false;
       this.#end('');
+    }
+    if (this.#hasConsent !== linkWithStrangers()) {
+      // Without a state, all links close until the server has answered a new join.
+      [this.#hasConsent, this.#state] = [linkWithStrangers(), undefined];
+      this.#isUnsent ||= this.status !== 'off';
+      this.#mix();
     }
     const send = (message: Parameters<typeof VoiceMessage.write>[0]) => this.#channel.send(VoiceMessage.write(message));
     const [target, { link } = {}] = [...this.#partners].find(([, { link }]) => link?.isUnsent) ?? [];
