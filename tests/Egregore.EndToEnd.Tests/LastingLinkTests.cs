@@ -11,8 +11,9 @@ public sealed class LastingLinkTests(ITestOutputHelper output) : IDisposable
 {
     // The test cannot reach into the namespace, so each page plays by itself, and reports on its console.
     private const string Page = """
-        import { join } from '/egregore.js';
+        import { join, linkWithStrangers } from '/egregore.js';
 
+        linkWithStrangers(true);
         const name = location.hash.slice(1);
         const world = await join({ name, room: 'soak', runtime: 'first' });
         const monitor = await world.monitorNetwork();

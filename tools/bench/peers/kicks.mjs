@@ -36,7 +36,9 @@ async function open(name) {
   await page.goto(`${url}/?room=bench&name=${name}`);
   await page.getByText('You are').waitFor({ state: 'attached' });
   await page.evaluate(async () => {
-    window.world = await (await import('/egregore.js')).join();
+    const { join, linkWithStrangers } = await import('/egregore.js');
+    linkWithStrangers(true);
+    window.world = await join();
     await world.loadRuntime();
   });
   return page;

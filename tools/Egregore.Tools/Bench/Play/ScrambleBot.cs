@@ -19,10 +19,7 @@ internal sealed class ScrambleBot(IBotClient client, int seed) : Bot(client, see
 
     protected override void OnFrame(double x, double y)
     {
-        // As on the page, a stick gives full speed in one of 16 directions.
-        var (sin, cos) = Math.SinCos(Math.Round(Math.Atan2(y, x) / Math.Tau * 16) / 16 * Math.Tau);
-        var speed = double.Hypot(x, y) < 0.3 ? 0 : 127;
-        Client.Move(_wish with { X = (sbyte)(speed * cos), Y = (sbyte)(speed * sin) });
+        Client.Move(_wish with { X = (sbyte)(127 * x), Y = (sbyte)(127 * y) });
         Look();
     }
 

@@ -132,7 +132,7 @@ internal sealed record Setup(PlayPart Part)
         GameClient.JoinAsync(
             new Uri(LossyLink.Url),
             CreateGame(),
-            new() { Room = Rooms > 1 ? $"room{index / Players}" : null }
+            new() { Room = Rooms > 1 ? $"room{index / Players}" : null, LinkWithStrangers = true }
         );
 
     /// <summary>Whether a player has its datagram channel, and every direct link that it can have.</summary>
