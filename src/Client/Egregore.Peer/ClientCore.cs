@@ -325,7 +325,12 @@ public sealed class ClientCore
     /// <exception cref="ArgumentException">The game has no such reducer with such arguments.</exception>
     public uint Call(ReducerCall call, long nowMs)
     {
-        var request = Cache.Act(call, nowMs + ServerOffsetMs, (uint)Player.TakeCallTick(), _view.DrawnPlayers(call, nowMs));
+        var request = Cache.Act(
+            call,
+            nowMs + ServerOffsetMs,
+            (uint)Player.TakeCallTick(),
+            _view.DrawnPlayers(call, nowMs)
+        );
         Pacer.SendPaced();
         return request?.Request ?? 0;
     }

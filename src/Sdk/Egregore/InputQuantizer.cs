@@ -7,7 +7,7 @@ namespace Egregore;
 /// </summary>
 /// <remarks>
 /// Only the player's own client runs it, before the <see cref="InputLatch"/>, so the server and the peers take an input
-/// as it was sent. The thin client has no .NET, and does the same in <c>web/src/thin/quantizer.ts</c>.
+/// as it was sent.
 /// </remarks>
 internal sealed class InputQuantizer(IMotion motion)
 {

@@ -7,12 +7,30 @@ public sealed partial class AnalogInputTests
 {
     private readonly IMotion _motion = new Controls<Pad>();
 
-    /// <summary>web/test/quantizer.test.ts reads the same file.</summary>
     [Fact]
     public void Samples_are_rounded_with_hysteresis()
     {
+        // Samples in order, and what is sent for each: stick x, y, aim, look, axis, aim of 8 bits, and two buttons.
+        string[] lines =
+        [
+            "5 5 300 40 7 1 0 0 > 0 0 0 0 0 0 0 0",
+            "0 0 400 50 0 2 0 0 > 0 0 512 64 0 2 0 0",
+            "0 0 200 20 0 1 0 0 > 0 0 512 64 0 2 0 0",
+            "0 0 200 20 0 1 1 0 > 0 0 200 20 0 1 1 0",
+            "0 0 65500 65530 0 0 1 0 > 0 0 200 20 0 0 1 0",
+            "0 0 65000 65400 0 255 1 0 > 0 0 65024 65408 0 0 1 0",
+            "20 0 0 0 -128 0 0 0 > 20 0 0 0 -127 0 0 0",
+            "28 6 0 0 -100 0 0 0 > 20 0 0 0 -127 0 0 0",
+            "125 10 0 0 -95 0 0 0 > 127 0 0 0 -85 0 0 0",
+            "123 31 0 0 -110 0 0 0 > 127 0 0 0 -85 0 0 0",
+            "121 38 0 0 40 0 0 0 > 117 49 0 0 42 0 0 0",
+            "125 19 0 0 3 0 0 0 > 117 49 0 0 0 0 0 0",
+            "-128 127 0 0 0 0 0 0 > -90 90 0 0 0 0 0 0",
+            "0 -80 0 0 0 0 0 0 > 0 -85 0 0 0 0 0 0",
+            "2 -2 0 0 0 0 0 0 > 0 0 0 0 0 0 0 0",
+        ];
         var quantizer = new InputQuantizer(_motion);
-        foreach (var line in File.ReadLines(Path.Combine(AppContext.BaseDirectory, "quantizer.txt")).Skip(1))
+        foreach (var line in lines)
         {
             var sides = Array.ConvertAll(line.Split(" > "), Parse);
             Assert.Equal(sides[1], quantizer.Apply(sides[0]).ToArray());

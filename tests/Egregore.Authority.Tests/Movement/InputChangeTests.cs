@@ -106,7 +106,8 @@ public sealed class InputChangeTests
     private static (TestWorld World, TestPlayer Ada) Start(Netcode netcode, TopDownInput held = default)
     {
         var network = new TestNetwork { LatencyMs = LatencyMs };
-        var world = netcode == Netcode.Rollback ? Rink.Start(network: network) : Yard.Start(() => new(), network: network);
+        var world =
+            netcode == Netcode.Rollback ? Rink.Start(network: network) : Yard.Start(() => new(), network: network);
         var ada = world.Join("Ada");
         // A screen is not in step with the ticks.
         ada.FrameMs = 16.3;

@@ -120,6 +120,9 @@ public sealed class ClockTests
         world.AssertAgreement(ada, bob);
         Assert.Equal(corrections, ada.Corrections);
         // Bob may submit the inputs that missed their ticks, but they prove nothing.
-        Assert.Equal((true, AvatarMarks.None), (ada.IsConnected, bob.ClientCore.FindNeighbour(ada.Id)!.Marks & AvatarMarks.ServerOnly));
+        Assert.Equal(
+            (true, AvatarMarks.None),
+            (ada.IsConnected, bob.ClientCore.FindNeighbour(ada.Id)!.Marks & AvatarMarks.ServerOnly)
+        );
     }
 }

@@ -104,11 +104,14 @@ async function measure(direct) {
   }
   const ahead = await Promise.all(pages.map(clockAhead));
   for (const page of pages)
-    await page.evaluate((ms) => {
-      window.egregore.press(['forward', 'jump'], ms);
-      // Only changes are sent, so the player keeps turning.
-      setInterval(() => window.egregore.look(Math.sin(performance.now() / 500), 0), 20);
-    }, seconds * 1000 + 6000);
+    await page.evaluate(
+      (ms) => {
+        window.egregore.press(['forward', 'jump'], ms);
+        // Only changes are sent, so the player keeps turning.
+        setInterval(() => window.egregore.look(Math.sin(performance.now() / 500), 0), 20);
+      },
+      seconds * 1000 + 6000,
+    );
   await pages[0].waitForTimeout(4000); // hot loops are compiled
   for (const page of pages)
     await page.evaluate(() => {

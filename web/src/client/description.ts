@@ -72,8 +72,6 @@ export interface FixedField {
   offset: number;
   /** In an input: whether each bit is a button of its own. */
   isFlags?: boolean;
-  /** In an input: how clients quantize it, as an `AnalogKind` of C#. */
-  analog?: number;
 }
 
 export type Scalar =

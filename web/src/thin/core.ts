@@ -119,7 +119,7 @@ export class ThinCore implements Core {
   }
 
   sample(input: Uint8Array): void {
-    this.inputs.sample(input);
+    this.inputs.latch.sample(input);
   }
 
   call(reducer: string, args: Uint8Array): number {

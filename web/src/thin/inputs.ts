@@ -1,6 +1,5 @@
 import type { GameDescription } from '../client/description';
 import { InputLatch } from '../client/latch';
-import { quantizer } from './quantizer';
 
 /** After a long frame, older ticks repeat the last input, as they have on the server. */
 const CATCH_UP_SECONDS = 0.1;
@@ -14,8 +13,7 @@ export class Inputs {
   /** The inputs up to {@link tick}, oldest first. */
   recent: Uint8Array[] = [];
   tick = 0;
-  readonly #latch: InputLatch;
-  readonly #quantize;
+  readonly latch: InputLatch;
   readonly #rateHz: number;
   /** The server needs the inputs after this tick. */
   #sentTick = 0;
@@ -23,8 +21,7 @@ export class Inputs {
 
   constructor({ tickRateHz, motion }: GameDescription) {
     this.#rateHz = tickRateHz;
-    this.#latch = new InputLatch(motion);
-    this.#quantize = quantizer(motion);
+    this.latch = new InputLatch(motion);
   }
 
   tickAt(serverMs: number): number {
@@ -36,19 +33,15 @@ export class Inputs {
     [this.#sentTick, this.#sentInput] = [tick, ''];
   }
 
-  sample(input: Uint8Array): void {
-    this.#latch.sample(this.#quantize(input));
-  }
-
   /** Records an input for the ticks that are due. */
   advance(serverMs: number, input: Uint8Array): void {
     const [due, kept] = [this.tickAt(serverMs), HISTORY_SECONDS * this.#rateHz];
     // The page has slept, or its estimate of the server's clock was wrong.
     if (Math.abs(due - this.tick) > kept) [this.tick, this.#sentTick, this.recent] = [due - 1, due - 1, []];
-    this.sample(input);
+    this.latch.sample(input);
     while (this.tick < due) {
       const isOverdue = due - ++this.tick > CATCH_UP_SECONDS * this.#rateHz;
-      this.recent.push((isOverdue && this.recent.at(-1)) || this.#latch.next());
+      this.recent.push((isOverdue && this.recent.at(-1)) || this.latch.next());
     }
     this.recent.splice(0, this.recent.length - kept);
   }

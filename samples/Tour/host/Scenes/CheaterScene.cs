@@ -80,7 +80,9 @@ internal sealed class CheaterScene(Relay relay, string room) : IScene
     {
         _honest.ForEach(bot => bot.Step());
         _cheater?.Step();
-        var witnesses = _honest.Count(bot => CheaterSeenBy(bot)?.Exchange is ExchangeState.Ahead or ExchangeState.Behind);
+        var witnesses = _honest.Count(bot =>
+            CheaterSeenBy(bot)?.Exchange is ExchangeState.Ahead or ExchangeState.Behind
+        );
         if (witnesses >= WitnessesMin && ++_witnessedFrames == FairFrames)
             _cheater!.StartCheating();
     }

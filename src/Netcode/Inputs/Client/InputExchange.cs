@@ -82,7 +82,9 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
 
     /// <summary>Whether nothing is left to compare or to remember.</summary>
     public bool IsForgettable =>
-        !_isOpen && context.NowMs - _distrust.UntilMs > DistrustMsMax && AgeMs(_stream?.NewestTick ?? 0) > DistrustMsMax;
+        !_isOpen
+        && context.NowMs - _distrust.UntilMs > DistrustMsMax
+        && AgeMs(_stream?.NewestTick ?? 0) > DistrustMsMax;
 
     /// <summary>The inputs to predict with; null without a link, and while the peer is distrusted.</summary>
     public InputStream? Stream => _isOpen && !IsDistrusted ? _stream : null;
@@ -155,7 +157,8 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
         if (
             isPredictable
             && Stream?.ChangedTick > neighbour.ServerTick
-            && neighbour.Track.PositionAt(tick).DistanceTo(context.Motion.Position(neighbour.ServerState)) > DriftUnitsMax
+            && neighbour.Track.PositionAt(tick).DistanceTo(context.Motion.Position(neighbour.ServerState))
+                > DriftUnitsMax
         )
         {
             Distrust(DistrustMsMin);
@@ -308,7 +311,7 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
         if (context.NowMs - _distrust.UntilMs is >= 0 and var trustedMs)
         {
             Contradictions++;
-            var doubledMs = 2 * _distrust.Ms * Math.Pow(0.5, trustedMs / DistrustHalfLifeMs);
+            var doubledMs = 2 * _distrust.Ms * DeterministicMath.Pow(0.5, trustedMs / DistrustHalfLifeMs);
             _distrust.Ms = ms = Math.Clamp(doubledMs, ms, DistrustMsMax);
         }
 

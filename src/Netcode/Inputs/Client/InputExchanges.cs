@@ -226,8 +226,9 @@ internal sealed class InputExchanges(
         _stateSentMs = context.NowMs;
         foreach (var link in network.Mesh.Links)
         {
-            if (Find(link.Peer) is not { IsDistrusted: true })
-                network.Mesh.Send(link.Peer, Kind.Motion, (uint)prediction.Tick, prediction.Now, Reliability.Unreliable);
+            if (Find(link.Peer) is { IsDistrusted: true })
+                continue;
+            network.Mesh.Send(link.Peer, Kind.Motion, (uint)prediction.Tick, prediction.Now, Reliability.Unreliable);
         }
     }
 

@@ -251,7 +251,8 @@ public sealed class OwnMotion
         _inputs.OnTick(isOwed ? _context.NowMs : Math.Min(_context.NowMs, (long)Math.Ceiling(_deadlineMs)));
 
         var finalTick = _prediction.FinalTick;
-        var heartbeatMs = isReleased && _motion.FollowsOrders ? ProtocolLimits.OrderCheckMs : ProtocolLimits.InputHeartbeatMs;
+        var heartbeatMs =
+            isReleased && _motion.FollowsOrders ? ProtocolLimits.OrderCheckMs : ProtocolLimits.InputHeartbeatMs;
         var isHeartbeat = _prediction.ActiveTick > finalTick && Tick - finalTick >= _clock.TickAt(heartbeatMs);
         if (isNewest && (isHeartbeat || _prediction.ChangedTick > finalTick))
             _prediction.FinalTick = Tick;

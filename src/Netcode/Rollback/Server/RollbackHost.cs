@@ -218,7 +218,8 @@ internal sealed class RollbackHost
         foreach (var change in heard)
         {
             var tick = from + change.Ticks;
-            if (tick == from || tick > Recorder.Tick || change.Slot >= inputs.SlotCount || change == inputs.Describe(change.Slot, from, tick))
+            var hasRun = tick > from && tick <= Recorder.Tick && change.Slot < inputs.SlotCount;
+            if (!hasRun || change == inputs.Describe(change.Slot, from, tick))
                 continue;
             if (tick > knownTick)
                 return true;

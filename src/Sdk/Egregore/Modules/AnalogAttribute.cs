@@ -14,7 +14,7 @@ public sealed class AnalogAttribute(AnalogKind kind) : Attribute
     public AnalogKind Kind => kind;
 }
 
-/// <summary>How clients quantize a field of an input. Pages know these by their numbers.</summary>
+/// <summary>How clients quantize a field of an input.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum AnalogKind
 {

@@ -25,8 +25,7 @@ internal sealed class FootballBot : Bot
         Core.ReplayReceived += file => Count("replay bytes", file.Length);
     }
 
-    protected override void OnFrame(double x, double y) =>
-        Client.Move(new Football.Pad(Stick.Of(x, y), _kicks));
+    protected override void OnFrame(double x, double y) => Client.Move(new Football.Pad(Stick.Of(x, y), _kicks));
 
     protected override void Decide()
     {

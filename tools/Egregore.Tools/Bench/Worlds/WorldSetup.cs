@@ -161,7 +161,13 @@ internal sealed record WorldSetup(bool IsRts, int Players)
         async ValueTask JoinAsync(int i, CancellationToken cancellation)
         {
             var client = await GameClient
-                .JoinAsync(new Uri(LossyLink.Url), CreateGame(), new() { LinkWithStrangers = true }, time: null, cancellation)
+                .JoinAsync(
+                    new Uri(LossyLink.Url),
+                    CreateGame(),
+                    new() { LinkWithStrangers = true },
+                    time: null,
+                    cancellation
+                )
                 .ConfigureAwait(false);
             players[i] = IsRts ? new Commander(new NativeBotClient(client), i).FrameOn(client) : FrameOf(client, i);
         }
