@@ -56,7 +56,8 @@ public sealed class LastingLinkTests(ITestOutputHelper output) : IDisposable
             """;
         var browse = $"""
             echo waiting; read line; export HOME='{_folder}'
-            '{BrowserFixture.Chromium}' --headless --no-sandbox --disable-gpu --no-proxy-server --enable-logging=stderr \
+            '{BrowserFixture.Chromium}' --headless --no-sandbox --disable-gpu --no-proxy-server \
+              --enable-logging=stderr \
               --remote-debugging-port=0 --user-data-dir="$HOME/chromium" --disable-features=WebRtcHideLocalIpsWithMdns \
               --unsafely-treat-insecure-origin-as-secure={LossyLink.Url} '{LossyLink.Url}/#Chromium' 2>&1 &
             '{FirefoxFixture.Path}' --headless --no-remote --profile "$HOME/firefox" '{LossyLink.Url}/#Firefox' &

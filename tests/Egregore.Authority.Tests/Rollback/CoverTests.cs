@@ -6,7 +6,7 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Tests.Rollback;
 
-/// <summary>The server covers for Ada's link to Mallory. Bob has no link, and shows what Ada would see without.</summary>
+/// <summary>The server covers for Ada's link to Mallory. Bob shows what Ada would see without a link.</summary>
 public sealed class CoverTests
 {
     private const int ServerMs = 40;

@@ -158,7 +158,7 @@ public sealed class OwnMotion
         return _shown;
     }
 
-    /// <summary>The tick for a call: the next one. The call sees <see cref="Now"/>, which can no longer change.</summary>
+    /// <summary>A call runs in the next tick and sees <see cref="Now"/>, which can no longer change.</summary>
     internal long TakeCallTick()
     {
         _deadlineMs = 0;
@@ -299,7 +299,7 @@ public sealed class OwnMotion
         Stepped?.Invoke(tick);
     }
 
-    /// <summary>Makes a tick the newest one, without steps. The skipped ticks get the inputs that the server gave them.</summary>
+    /// <summary>Makes a tick the newest one, without steps. Skipped ticks get the inputs that the server ran.</summary>
     private void Skip(long last)
     {
         var heldTick = _prediction.FinalTick + _clock.TickAt(ProtocolLimits.InputHoldMs);

@@ -45,7 +45,7 @@ public sealed class InputHistory(int inputBytes)
         }
     }
 
-    /// <summary>A slot's input in a tick, as a digest with the confirmed tick <paramref name="from"/> lists it.</summary>
+    /// <summary>A slot's input in a tick, as a digest lists it that counts from an earlier one.</summary>
     internal HeardChange Describe(int slot, long from, long tick) =>
         new((byte)slot, (byte)(tick - from), (ushort)JournalFormat.CrcMore(0, this[slot][tick]));
 

@@ -80,7 +80,7 @@ public sealed class LinesArea : IBenchArea
             Measure.LessIsBetter(name, "bytes/s", ours.Egress, peer, other.Egress, "IP bytes to each player");
     }
 
-    /// <summary>Latency depends on the lines that the players draw, so it pools short matches of several seeds.</summary>
+    /// <summary>Latency depends on the players' lines, so it pools short matches of several seeds.</summary>
     private static IEnumerable<Measure> Latency(TestLines lines, int seeds, Func<LinesMatch, LinesResult> play)
     {
         var (name, setup) = (lines.ToString().ToLowerInvariant(), new Setup(PlayPart.Football));

@@ -29,7 +29,7 @@ internal sealed record Setup(PlayPart Part)
     public int? SnapshotHz { get; init; }
 
     /// <summary>
-    /// Whether it has no direct links, as a rated room. No sample rates matches of eight, so the server's option stands in.
+    /// Whether it has no links, as a rated room. No sample rates matches of eight, so a server option stands in.
     /// </summary>
     public bool IsRated { get; init; }
 
