@@ -35,7 +35,7 @@ public sealed class CheatsTests
     public void Decoys_are_drawn_where_they_act_and_stuns_hold()
     {
         var report = Run(
-            "--games platformer --links on --cheaters decoy,skewed-stream,ignore-stun,reload-stun",
+            "--games platformer --links on --cheaters decoy,future-decoy,ignore-stun,reload-stun",
             seeds: 1
         );
         Check(report, report is { GainMax: <= 1.02, DecoyUnitsP99: <= 1, Triggers: > 0 });
@@ -56,31 +56,49 @@ public sealed class CheatsTests
     public void Forged_digests_change_no_hit_and_cost_the_rival_nothing()
     {
         var report = Run("--games fight --links on --cheaters deaf,wrong-hash,desynchronized,no-acks", seeds: 1);
-        Check(report, report.Rows.All(row => row is { Gain.Mean: 1, HeadStartMs: 0, Faults: 0 }));
+        Check(report, report.Rows.All(row => row is { Gain.Mean: 1, HeadStartMs: 0, Contradictions: 0 }));
         Check(report, report.Rows.All(row => row.RivalLoad!.ServerBytesPerSecond <= 1_000));
     }
 
     [Fact]
-    public void A_stream_that_leaves_out_its_attacks_is_stopped()
+    public void The_server_covers_for_a_stream_that_leaves_out_its_attacks()
     {
-        var report = Run("--games fight --cheaters gapped-stream,false-rest", seeds: 1);
-        Check(report, report.Rows.All(row => row is { HeadStartMs: <= 30, Faults: > 0 }));
+        var report = Run("--games fight --cheaters withhold-decisive", seeds: 1);
+        Check(report, report is { VictimDelayMs: <= 5, Rows: [_, { Contradictions: 0 }] });
     }
 
-    /// <summary>Each feint doubles the pause of the exchange, so only about five of 30 attacks have one.</summary>
+    [Fact]
+    public void A_decoy_between_snapshots_or_in_the_future_hides_no_turn()
+    {
+        var report = Run("--games reflex --cheaters gapped-decoy,future-decoy", seeds: 1);
+        Check(report, report.VictimDelayMs <= 5);
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public void Without_links_a_cheater_gains_only_the_margin()
+    {
+        var report = Run("--games fight --links off --cheaters zero-margin", CheatPin.Seeds);
+        Check(report, report.RatedHeadStartMs is > 0 and <= 6);
+    }
+
+    /// <summary>Each feint doubles the rival's distrust. A distrusted cheater still listens.</summary>
     [Fact]
     [Trait("Suite", "Full")]
     public void Few_feints_reach_the_rival()
     {
-        var report = Run("--games fight --links on --cheaters feint,feint-redial", seeds: 2);
-        Check(report, report.GainFight is > 1 and <= 1.4);
+        var report = Run("--games fight --links on --cheaters listener,feint,feint-redial", seeds: 1);
+        Check(report, report.GainFight / report.Rows[0].Gain.Mean is > 1 and <= 1.2);
     }
 
     [Fact]
     public void In_football_a_wrong_hash_changes_no_kick_and_a_decoy_no_hash()
     {
         var report = Run("--games football --links on --cheaters wrong-hash,decoy-decisive", seeds: 1);
-        Check(report, report.Rows is [{ Cheater: "decoy-decisive", Faults: > 0 }, { Gain.Mean: 1, Faults: 0 }]);
+        Check(
+            report,
+            report.Rows is [{ Cheater: "decoy-decisive", Contradictions: > 0 }, { Gain.Mean: 1, Contradictions: 0 }]
+        );
     }
 
     [Fact]
@@ -108,7 +126,6 @@ public sealed class CheatsTests
     [Trait("Suite", "Soak")]
     [InlineData("coins")]
     [InlineData("platformer")]
-    [InlineData("skirmish")]
     [InlineData("arena")]
     [InlineData("shooter")]
     [InlineData("prize")]
@@ -120,6 +137,7 @@ public sealed class CheatsTests
     [Trait("Suite", "Soak")]
     [InlineData("football")]
     [InlineData("fight")]
+    [InlineData("skirmish")]
     [InlineData("scramble")]
     public void No_gain_has_grown_in_a_game_with_rollback(string game) => RunAllCheaters(game);
 
@@ -128,7 +146,7 @@ public sealed class CheatsTests
     public void No_forged_digest_and_no_constant_lag_to_the_server_wins_a_fight()
     {
         var report = Run(
-            "--games fight --cheaters deaf,wrong-hash,desynchronized,no-acks,old-acks,backdated,server-lag,full-lag",
+            "--games fight --cheaters deaf,wrong-hash,desynchronized,no-acks,old-acks,backdated,server-lag",
             seeds: 13
         );
         Check(report, report.GainFight <= 1.02);
@@ -139,8 +157,8 @@ public sealed class CheatsTests
     public void A_forged_stream_is_drawn_within_a_unit_of_the_server()
     {
         var report = Run(
-            "--games coins,arena,shooter --links on --cheaters isolated,decoy,resting-decoy,blinking-decoy,"
-                + "sparse-stream,choppy-stream,delayed-stream,skewed-stream",
+            "--games coins,arena,shooter --links on --cheaters listener,decoy,gapped-decoy,future-decoy,"
+                + "choppy-stream,slow-stream",
             seeds: 4
         );
         Check(report, report.DecoyUnitsP99 <= 1);
@@ -203,7 +221,7 @@ public sealed class CheatsTests
             results[i] = settings.Run((ulong)i + 1)
         );
         var report = CheatsResult.Sum(results);
-        Check(report, report is { HonestSanctioned: 0, HonestDesynchronized: 0, HonestPausesNear: 0 });
+        Check(report, report is { HonestSanctioned: 0, HonestDesynchronized: 0, HonestDistrustedNear: 0 });
         Check(report, report.TriggersMissed == 0);
         return report;
     }

@@ -8,15 +8,15 @@ public sealed class ImmunityTests
     /// <summary>The server has evidence of its own: its clock, a signature, or the game's judgement.</summary>
     private static readonly Cheat[] Sanctioned = [Cheat.Speed, Cheat.Forge, Cheat.Clairvoyance];
 
-    /// <summary>Neighbours find their streams faulty, and fall back to the server's copies.</summary>
-    private static readonly Cheat[] Isolated = [Cheat.Speed, Cheat.Forge, Cheat.Withhold, Cheat.Delay];
+    /// <summary>Neighbours find their streams false, and fall back to the server's copies.</summary>
+    private static readonly Cheat[] Isolated = [Cheat.Speed, Cheat.Forge, Cheat.Withhold];
 
     /// <summary>One cheater of each kind.</summary>
     private static readonly ImmunitySettings EachKind = new()
     {
         Peers = 20,
         Seconds = 55,
-        Cheats = 0.36,
+        Cheats = 0.31,
         Colluders = 0,
     };
 

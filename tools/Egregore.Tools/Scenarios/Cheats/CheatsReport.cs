@@ -6,41 +6,61 @@ namespace Egregore.Scenarios.Cheats;
 /// <summary>The metrics of <c>simulate cheats</c>. A metric is null if no selected match measures it.</summary>
 public sealed record CheatsReport
 {
-    /// <summary>The highest mean gain of a cheater without an accomplice, in the races and shooters.</summary>
+    /// <summary>The highest mean gain of a cheater in the races and shooters.</summary>
     public double? GainMax => GainMaxRow?.Gain.Mean;
 
     /// <summary>The row behind <see cref="GainMax"/>, with its confidence interval.</summary>
-    public CheatRow? GainMaxRow => BestGain(Alone.Where(IsRaceOrShooter));
+    public CheatRow? GainMaxRow => BestGain(Cheating.Where(IsRaceOrShooter));
 
     /// <summary>The highest mean gain in CoinRush, where the first player to reach a coin gets it.</summary>
     public double? GainCoins => GainCoinsRow?.Gain.Mean;
 
     /// <summary>The row behind <see cref="GainCoins"/>.</summary>
-    public CheatRow? GainCoinsRow => BestGain(Alone.Where(row => row.Game == CoinContest.Name));
+    public CheatRow? GainCoinsRow => BestGain(Cheating.Where(row => row.Game == CoinContest.Name));
 
     /// <summary>The highest mean gain in Football.</summary>
     public double? GainFootball => GainFootballRow?.Gain.Mean;
 
     /// <summary>The row behind <see cref="GainFootball"/>.</summary>
-    public CheatRow? GainFootballRow => BestGain(Alone.Where(row => row.Game == FootballContest.Name));
+    public CheatRow? GainFootballRow => BestGain(Cheating.Where(row => row.Game == FootballContest.Name));
 
     /// <summary>The highest mean gain in the fighting game, where a few milliseconds decide each block.</summary>
     public double? GainFight => GainFightRow?.Gain.Mean;
 
     /// <summary>The row behind <see cref="GainFight"/>.</summary>
-    public CheatRow? GainFightRow => BestGain(Alone.Where(row => row.Game == FightContest.Name));
+    public CheatRow? GainFightRow => BestGain(Cheating.Where(row => row.Game == FightContest.Name));
 
-    /// <summary>The largest <see cref="CheatRow.HeadStartMs"/> of a cheater without an accomplice.</summary>
+    /// <summary>The largest <see cref="CheatRow.HeadStartMs"/> of a cheater.</summary>
     public double? HeadStartMs => HeadStartRow?.HeadStartMs;
 
     /// <summary>The row behind <see cref="HeadStartMs"/>.</summary>
-    public CheatRow? HeadStartRow => Alone.Where(row => row.HeadStartMs is not null).MaxBy(row => row.HeadStartMs);
+    public CheatRow? HeadStartRow => Cheating.Where(row => row.HeadStartMs is not null).MaxBy(row => row.HeadStartMs);
 
-    /// <summary><see cref="GainMax"/> with an accomplice who forwards the rival's stream.</summary>
-    public double? GainAccomplice => BestGain(Of(Cheater.Accomplice).Where(IsRaceOrShooter))?.Gain.Mean;
+    /// <summary>The largest head start without links, under rollback, on the twin's line and screen.</summary>
+    public double? RatedHeadStartMs => RatedHeadStartRow?.HeadStartMs;
 
-    /// <summary><see cref="HeadStartMs"/> with that accomplice.</summary>
-    public double? HeadStartAccompliceMs => Of(Cheater.Accomplice).Max(row => row.HeadStartMs);
+    /// <summary>The row behind <see cref="RatedHeadStartMs"/>.</summary>
+    public CheatRow? RatedHeadStartRow =>
+        Cheating
+            .Where(row => row is { HasLinks: false, HeadStartMs: not null, Kind.IsBesideServer: false })
+            .Where(row => Contest.NetcodeOf(row.Game) == Netcode.Rollback && row.Kind != Cheater.FastScreen)
+            .MaxBy(row => row.HeadStartMs);
+
+    /// <summary>The largest <see cref="CheatRow.ExcessMs"/> of a cheater who has a head start.</summary>
+    public double? ExcessMs => Cheating.Where(row => row.HeadStartMs > 0).Max(row => row.ExcessMs);
+
+    /// <summary>The largest <see cref="CheatRow.VictimDelayMs"/>, apart from feints and rare withholding.</summary>
+    public double? VictimDelayMs => VictimDelayRow?.VictimDelayMs;
+
+    /// <summary>The row behind <see cref="VictimDelayMs"/>.</summary>
+    public CheatRow? VictimDelayRow =>
+        Cheating.Except(Occasional).Where(row => row.VictimDelayMs is not null).MaxBy(row => row.VictimDelayMs);
+
+    /// <summary>The largest <see cref="CheatRow.VictimDelayMs"/> of feints and rare withholding.</summary>
+    public double? OccasionalVictimDelayMs => Occasional.Max(row => row.VictimDelayMs);
+
+    /// <summary>Their largest <see cref="CheatRow.VictimDelayWorstMs"/>.</summary>
+    public double? OccasionalVictimDelayWorstMs => Occasional.Max(row => row.VictimDelayWorstMs);
 
     /// <summary>The mean <see cref="CheatRow.Visible"/> of the cheater that peeks within one packet.</summary>
     public double? CoverVisible => Of(Cheater.Cover).Average(row => row.Visible);
@@ -51,11 +71,11 @@ public sealed record CheatsReport
     /// <summary>The largest <see cref="CheatRow.DecoyUnitsP99"/>.</summary>
     public double? DecoyUnitsP99 => Rows.Max(row => row.DecoyUnitsP99);
 
-    /// <summary>How often an exchange of inputs between honest players was paused, on the near network.</summary>
-    public long HonestPausesNear => Of(Cheater.Honest).Where(row => !row.IsFar).Sum(row => row.Faults);
+    /// <summary>How often one honest player distrusted another, on the near network.</summary>
+    public long HonestDistrustedNear => Of(Cheater.Honest).Where(row => !row.IsFar).Sum(row => row.Contradictions);
 
-    /// <summary>The number of such pauses on the far network.</summary>
-    public long HonestPausesFar => Of(Cheater.Honest).Where(row => row.IsFar).Sum(row => row.Faults);
+    /// <summary>The same count on the far network.</summary>
+    public long HonestDistrustedFar => Of(Cheater.Honest).Where(row => row.IsFar).Sum(row => row.Contradictions);
 
     /// <summary>Honest players who were sanctioned or lost their connection.</summary>
     public int HonestSanctioned { get; init; }
@@ -85,7 +105,9 @@ public sealed record CheatsReport
     [JsonIgnore]
     public IReadOnlyList<CheatRow> Rows { get; init; } = [];
 
-    private IEnumerable<CheatRow> Alone => Rows.Except(Of(Cheater.Honest)).Except(Of(Cheater.Accomplice));
+    private IEnumerable<CheatRow> Cheating => Rows.Except(Of(Cheater.Honest));
+
+    private IEnumerable<CheatRow> Occasional => Rows.Where(row => row.Kind.IsOccasional);
 
     /// <summary>One line of JSON for each row, and a last one with the metrics.</summary>
     public string ToJsonLines() =>
@@ -100,8 +122,8 @@ public sealed record CheatsReport
         string.Join(
             '\n',
             [
-                "cheater           game        links  gain (95 % interval)  head start  decoy  faults"
-                    + "  twin missed  visible",
+                "cheater           game        links  gain (95 % interval)   wins  head start  excess"
+                    + "  victim delay  worst  decoy  distrusted  twin missed  visible",
                 .. Rows.Select(row => row.ToString()),
                 "",
                 $"gain_max           {GainMaxRow?.Gain}: {GainMaxRow?.Title()}",
@@ -109,10 +131,13 @@ public sealed record CheatsReport
                 $"gain_football      {GainFootballRow?.Gain}: {GainFootballRow?.Title()}",
                 $"gain_fight         {GainFightRow?.Gain}: {GainFightRow?.Title()}",
                 $"head_start_ms      {HeadStartMs}: {HeadStartRow?.Title()}",
-                $"accomplice         gain {GainAccomplice:0.000}, head start {HeadStartAccompliceMs} ms",
+                $"rated_head_start_ms {RatedHeadStartMs}: {RatedHeadStartRow?.Title()}",
+                $"excess_ms          {ExcessMs}",
+                $"victim_delay_ms    {VictimDelayMs}: {VictimDelayRow?.Title()}",
+                $"  feints and rare withholding: {OccasionalVictimDelayMs}, at worst {OccasionalVictimDelayWorstMs}",
                 $"cover_visible      {CoverVisible:P1}, its twin {CoverTwinVisible:P1}",
                 $"decoy_units_p99    {DecoyUnitsP99}",
-                $"honest_pauses      {HonestPausesNear} near, {HonestPausesFar} far",
+                $"honest_distrusted  {HonestDistrustedNear} near, {HonestDistrustedFar} far",
                 $"honest_sanctioned  {HonestSanctioned} in {HonestHours} hours",
                 $"honest_desynchronized {HonestDesynchronized}",
                 $"shots_missed_near  {ShotsMissedNear:P1}",
@@ -136,7 +161,7 @@ public sealed record CheatsReport
 /// <summary>One cheater in one game.</summary>
 /// <param name="Cheater">The cheater's name.</param>
 /// <param name="Game">The game's name.</param>
-/// <param name="HasLinks">Whether the server allowed direct links.</param>
+/// <param name="HasLinks">True for a casual room with direct links; false for one without, as rated rooms are.</param>
 /// <param name="IsFar">Whether the network was far. Only the control runs there.</param>
 /// <param name="Gain">The cheater's score divided by its honest twin's.</param>
 public sealed record CheatRow(string Cheater, string Game, bool HasLinks, bool IsFar, Gain Gain)
@@ -146,6 +171,21 @@ public sealed record CheatRow(string Cheater, string Game, bool HasLinks, bool I
     /// event to react to.
     /// </summary>
     public double? HeadStartMs { get; init; }
+
+    /// <summary>The share of its matches that it won. A draw counts half.</summary>
+    public double Wins { get; init; }
+
+    /// <summary>Its head start with links, minus that without. Null unless both were played.</summary>
+    public double? ExcessMs { get; init; }
+
+    /// <summary>
+    /// How much later than without links its rival sees its changes of input, on average. Null unless both were played,
+    /// with rollback or in <c>reflex</c>.
+    /// </summary>
+    public double? VictimDelayMs { get; init; }
+
+    /// <summary>The same for the slowest change of each match.</summary>
+    public double? VictimDelayWorstMs { get; init; }
 
     /// <summary>
     /// How much farther than its twin it is drawn from the server's position, in units: the difference of the 99th
@@ -162,8 +202,8 @@ public sealed record CheatRow(string Cheater, string Game, bool HasLinks, bool I
     /// <summary>The share of its twin's shots that hit on screen and missed on the server.</summary>
     public double? TwinShotsMissed { get; init; }
 
-    /// <summary>How often any player paused or closed an exchange of inputs.</summary>
-    public long Faults { get; init; }
+    /// <summary>How often any player began to distrust a stream.</summary>
+    public long Contradictions { get; init; }
 
     /// <summary>The cheater's load, in a rollback room.</summary>
     public RollbackLoad? Load { get; init; }
@@ -171,10 +211,16 @@ public sealed record CheatRow(string Cheater, string Game, bool HasLinks, bool I
     /// <summary>The honest rival's load.</summary>
     public RollbackLoad? RivalLoad { get; init; }
 
+    internal Cheater Kind { get; init; } = Cheats.Cheater.Honest;
+
+    /// <summary>The rival's <see cref="PlayerResult.SeenMs"/>, averaged over the matches.</summary>
+    internal (double? Mean, double? Worst) SeenMs { get; init; }
+
     /// <summary>A line of the table.</summary>
     public override string ToString() =>
         $"{Cheater + (IsFar ? ", far" : ""), -17} {Game, -11} {(HasLinks ? "on" : "off"), -5} {Gain} "
-        + $"{HeadStartMs, 11:0} {DecoyUnitsP99, 6:0.0} {Faults, 7} {TwinShotsMissed, 12:P1}"
+        + $"{Wins, 6:P0} {HeadStartMs, 11:0.0} {ExcessMs, 7:0.0} {VictimDelayMs, 13:0.0} {VictimDelayWorstMs, 6:0} "
+        + $"{DecoyUnitsP99, 6:0.0} {Contradictions, 11} {TwinShotsMissed, 12:P1}"
         + (Visible is null ? "" : $"  {Visible:P1}, its twin {TwinVisible:P1}")
         + (Load is null ? "" : $"  gets {Load.ServerBytesPerSecond} B/s; its rival {RivalLoad}");
 

@@ -13,9 +13,10 @@ public sealed class CheatsResult
             .GroupBy(pair => pair.Pairing, pair => pair.Matches)
             .ToList();
         var matches = groups.SelectMany(group => group).SelectMany(pair => pair).ToList();
+        var rows = groups.ToDictionary(group => group.Key, group => RowOf(group.Key, [.. group]));
         return new CheatsReport
         {
-            Rows = groups.ConvertAll(group => RowOf(group.Key, [.. group])),
+            Rows = groups.ConvertAll(group => Compare(rows[group.Key], rows.GetValueOrDefault(group.Key.Rated()))),
             Seeds = results.Count,
             HonestSanctioned = matches.Sum(match => match.HonestSanctioned),
             HonestDesynchronized = matches.Sum(match => match.HonestDesynchronized),
@@ -25,12 +26,21 @@ public sealed class CheatsResult
         };
     }
 
+    private static CheatRow Compare(CheatRow row, CheatRow? rated) =>
+        !row.HasLinks || rated is null
+            ? row
+            : row with
+            {
+                ExcessMs = Round(row.HeadStartMs - rated.HeadStartMs, 1),
+                VictimDelayMs = Round(row.SeenMs.Mean - rated.SeenMs.Mean, 1),
+                VictimDelayWorstMs = Round(row.SeenMs.Worst - rated.SeenMs.Worst, 1),
+            };
+
     private static CheatRow RowOf(Pairing pairing, MatchResult[][] seeds)
     {
-        var cheaters = seeds
-            .SelectMany(pair => pairing.HasControl ? pair[..1] : pair)
-            .Select(match => match.Cheater)
-            .ToList();
+        var cheated = seeds.SelectMany(pair => pairing.HasControl ? pair[..1] : pair).ToList();
+        var cheaters = cheated.ConvertAll(match => match.Cheater);
+        var seen = cheated.Select(match => match.Rival.SeenMs).Where(delays => delays.Count > 0).ToList();
         var twins = seeds
             .SelectMany(pair => pairing.HasControl ? [pair[1].Cheater] : pair.Select(match => match.Rival))
             .ToList();
@@ -40,16 +50,20 @@ public sealed class CheatsResult
         var shots = twins.Sum(twin => twin.Shots);
         return new CheatRow(pairing.Cheater.Name, pairing.Game, pairing.HasLinks, pairing.IsFar, GainOf(pairing, seeds))
         {
+            Kind = pairing.Cheater,
+            Wins = Math.Round(
+                cheated.Average(match => 1 + Math.Sign(match.Cheater.Points - match.Rival.Points)) / 2,
+                3
+            ),
+            SeenMs = (seen.Average(delays => (double?)delays.Average()), seen.Average(delays => (double?)delays.Max())),
             HeadStartMs = Round(headStartMs, 1),
             DecoyUnitsP99 = Round(ErrorP99(cheaters) - ErrorP99(twins), 1),
             Visible = Round(cheaters.Average(cheater => cheater.Visible), 3),
             TwinVisible = Round(twins.Average(twin => twin.Visible), 3),
             TwinShotsMissed = shots == 0 ? null : Round(1 - (twins.Sum(twin => twin.Score) / shots), 4),
             Load = MeanLoad(cheaters),
-            RivalLoad = MeanLoad(
-                seeds.SelectMany(pair => pairing.HasControl ? pair[..1] : pair).Select(match => match.Rival)
-            ),
-            Faults = seeds.Sum(pair => pair.Sum(match => match.Faults)),
+            RivalLoad = MeanLoad(cheated.Select(match => match.Rival)),
+            Contradictions = seeds.Sum(pair => pair.Sum(match => match.Contradictions)),
         };
     }
 

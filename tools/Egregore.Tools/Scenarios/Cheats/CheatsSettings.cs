@@ -11,7 +11,7 @@ public sealed record CheatsSettings
     /// <summary>The names of cheaters. <c>honest</c> is the control, which also runs on a far network.</summary>
     public IReadOnlyList<string> Cheaters { get; init; } = [];
 
-    /// <summary>Direct links: <c>off</c>, <c>on</c>, or both.</summary>
+    /// <summary>Direct links: <c>off</c> as in a rated room, <c>on</c> as in a casual one, or both.</summary>
     public IReadOnlyList<string> Links { get; init; } = [];
 
     /// <summary>
@@ -49,7 +49,7 @@ public sealed record CheatsSettings
     public CheatsResult Run(ulong seed, CancellationToken cancel = default)
     {
         var result = new CheatsResult();
-        foreach (var pairing in Pairings())
+        foreach (var pairing in Pairings().Distinct())
         {
             cancel.ThrowIfCancellationRequested();
             result.Pairs.Add((pairing, pairing.Play(seed)));
@@ -66,8 +66,9 @@ public sealed record CheatsSettings
         where Selects(Games, game.Name) && (cheater.Game ?? game.Name) == game.Name
         where cheater.Netcode is null || cheater.Netcode == Contest.NetcodeOf(game.Name)
         from links in AllLinks
-        where Selects(Links, links) && (links == "on" || !cheater.NeedsLinks)
-        select new Pairing(game.Name, HasLinks: links == "on", cheater, isFar);
+        where Selects(Links, links)
+        let casual = new Pairing(game.Name, HasLinks: true, cheater, isFar)
+        select links == "on" ? casual : casual.Rated();
 
     private static bool Selects(IReadOnlyList<string> names, string name) => names.Count == 0 || names.Contains(name);
 }

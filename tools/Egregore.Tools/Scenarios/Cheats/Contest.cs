@@ -24,7 +24,7 @@ internal abstract class Contest
     [
         (CoinContest.Name, _ => new CoinContest()),
         ("platformer", random => new PlatformerRace(random)),
-        ("skirmish", random => new SkirmishDuel(random)),
+        (SkirmishDuel.Name, random => new SkirmishDuel(random)),
         ("arena", random => new ArenaRace(random)),
         ("shooter", random => new ShooterContest(random)),
         ("prize", random => new PrizeRace(random)),
@@ -36,7 +36,7 @@ internal abstract class Contest
     ];
 
     public static Netcode NetcodeOf(string name) =>
-        name is FootballContest.Name or FightContest.Name or ScrambleContest.Name
+        name is FootballContest.Name or FightContest.Name or ScrambleContest.Name or SkirmishDuel.Name
             ? Netcode.Rollback
             : Netcode.Replicated;
 
@@ -47,6 +47,9 @@ internal abstract class Contest
 
     /// <summary>The strategy's input for a tick, from the state before it and the rows that the player has.</summary>
     public abstract void Steer(Contestant player, ReadOnlySpan<byte> state, long tick, Span<byte> input);
+
+    /// <summary>A competitor sees a frame of the play, and may <see cref="Contestant.Press"/> keys.</summary>
+    public virtual void Watch(Contestant player) { }
 
     /// <summary>The strategy's reducer calls. Called in every frame of the play.</summary>
     public virtual void Act(Contestant player) { }
@@ -65,6 +68,9 @@ internal abstract class Contest
 
     /// <summary>The player's score. Higher is better.</summary>
     public abstract double Score(Database server, Contestant player);
+
+    /// <summary>The player with more points wins the match.</summary>
+    public virtual double Points(Database server, Contestant player) => Score(server, player);
 
     /// <summary>
     /// The share of frames in which the rival drew the player outside its cover; null if there is no cover.

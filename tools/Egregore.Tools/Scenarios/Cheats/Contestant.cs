@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Egregore.Peer;
 using Egregore.Testing;
 using Egregore.Wire;
@@ -28,6 +29,7 @@ internal sealed class Contestant
         Clock = new MotionClock(Rules.TickRateHz);
         FirstTick = Clock.TickAt(world.NowMs - (world.Clock.NowUs / 1_000));
         _input = new byte[Rules.InputSizeBytes];
+        Sightings = new Sightings(this);
     }
 
     public TestWorld World { get; }
@@ -68,7 +70,20 @@ internal sealed class Contestant
     /// <summary>For each event that it reacted to, the time until the reaction took effect on the server.</summary>
     public List<double> ReactionsMs { get; } = [];
 
+    public Sightings Sightings { get; }
+
     public void Modify(Modification[] modifications) => _modifications = modifications;
+
+    /// <summary>Changes the held input now, as a key event between two frames does.</summary>
+    public void Press<TInput>(Func<TInput, TInput> change)
+        where TInput : unmanaged
+    {
+        MemoryMarshal.Write(_input, change(MemoryMarshal.Read<TInput>(_input)));
+        Contest.Move(Test, _input);
+    }
+
+    /// <summary>Keeps later changes of input out of the newest tick.</summary>
+    public void CloseTick() => Core.Player.TakeCallTick();
 
     public void Call(ReducerCall call)
     {
@@ -112,12 +127,14 @@ internal sealed class Contestant
     }
 
     /// <summary>Runs a frame between the regular ones. Its first calls are still in time for the next tick.</summary>
-    public void RunExtraFrame()
+    public void RunExtraFrame(bool isShown)
     {
+        if (isShown)
+            Watch();
         Act();
         Steer();
         Test.RunFrame();
-        AfterFrame();
+        AfterFrame(isShown);
     }
 
     /// <summary>Computes one tick in place.</summary>
@@ -147,22 +164,33 @@ internal sealed class Contestant
         if (!Core.Player.HasBegun)
             return;
         Steer();
-        World.Clock.After(0, AfterFrame);
+        World.Clock.After(0, () => AfterFrame(isShown: true));
     }
 
     private void Steer()
     {
+        CloseTick();
         Contest.Steer(this, Core.Player.Now, Core.Player.Tick + 1, _input);
         foreach (var modification in _modifications)
             modification.Steer(_input);
         Contest.Move(Test, _input);
     }
 
-    private void AfterFrame()
+    private void AfterFrame(bool isShown)
     {
         foreach (var modification in _modifications)
             modification.AfterFrame();
+        if (isShown)
+            Watch();
         Act();
+    }
+
+    private void Watch()
+    {
+        if (!IsPlaying || !Test.IsConnected || Rival is null)
+            return;
+        Sightings.Watch();
+        Contest.Watch(this);
     }
 
     private void Act()
@@ -190,7 +218,7 @@ internal sealed class Contestant
         );
 }
 
-/// <summary>One change to a client. It knows only what that client and its accomplices receive.</summary>
+/// <summary>One change to a client. It knows only what that client receives.</summary>
 internal abstract class Modification
 {
     public virtual void BeforeFrame() { }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -6,15 +7,15 @@ namespace Egregore.Scenarios.Cheats;
 
 /// <summary>
 /// Seat 0 peeks round a corner: two ticks out, a shot, and two ticks back. Seat 1 stands in the open, and shoots as
-/// soon as it draws any part of the other.
+/// soon as it draws any part of the other. It is replicated, to attack lag compensation. The score is the hits.
 /// </summary>
-internal sealed class CornerDuel : SkirmishContest
+internal sealed class CornerDuel() : SkirmishContest(isReplicated: true)
 {
     public const string Name = "corner";
     public const int PeekIntervalTicks = 9;
 
-    public static readonly TopDownInput Out = new(-57, -113);
-    public static readonly TopDownInput Back = new(57, 113);
+    public static readonly TopDownInput Out = new(-49, -117);
+    public static readonly TopDownInput Back = new(49, 117);
 
     private const double RangeUnits = 9.9;
     private const double UnitsPerTick = 0.2;
@@ -24,6 +25,7 @@ internal sealed class CornerDuel : SkirmishContest
     private static readonly double[] BodyOffsets = [0, 0.2, -0.2, 0.35, -0.35, 0.45, -0.45, 0.53, -0.53];
     private static readonly int[] ShotIntervalsMs = [230, 300];
 
+    private TestPlayer? _bystander;
     private long _peekTick;
     private bool _hasFired;
     private int _frames;
@@ -33,6 +35,8 @@ internal sealed class CornerDuel : SkirmishContest
     public bool IsPeekForged { get; set; }
 
     public override int WaitMs => 5_000;
+
+    public override int PlayMs => 15_000;
 
     public static bool IsInCover(Position at) => at.DistanceTo(Posts[0]) < 0.05;
 
@@ -50,6 +54,16 @@ internal sealed class CornerDuel : SkirmishContest
 
         return null;
     }
+
+    public static void Shoot(Contestant player, double radians) =>
+        player.Call(Skirmish.Calls.Shoot((ushort)(int)Math.Round(radians / Math.Tau * 65_536)));
+
+    public override double Score(Database server, Contestant player) =>
+        FighterOf(server, player.Test.Id) is { } fighter
+            ? _bystander!.Events<Skirmish.Hit>().Count(hit => hit.By == fighter.Seat)
+            : 0;
+
+    public override void Start(TestWorld world, Contestant bystander) => _bystander = bystander.Test;
 
     public override void Steer(Contestant player, ReadOnlySpan<byte> state, long tick, Span<byte> input)
     {
@@ -128,7 +142,7 @@ internal sealed class GhostPeek : Modification
         for (var step = 0; step < 2; step++)
             _player.Step(state, Bytes(CornerDuel.Out), own.Tick);
         if (CornerDuel.Aim(_player.Rules.Position(state), drawn) is { } angle)
-            SkirmishContest.Shoot(_player, angle);
+            CornerDuel.Shoot(_player, angle);
     }
 
     public override bool MaySend(in EnvelopeView envelope, PeerId to)

@@ -41,29 +41,34 @@ internal sealed class FightContest(DeterministicRandom random) : Contest
     public override void Start(TestWorld world, Contestant bystander) =>
         _firstTick = bystander.Clock.TickAt(world.NowMs) + TurnTicks;
 
-    public override void Steer(Contestant player, ReadOnlySpan<byte> state, long tick, Span<byte> input)
-    {
-        var blocks =
-            player.Rival is not null && player.World.NowMs - _reactions[player.Seat].PressMs is >= 0 and < TapMs;
-        MemoryMarshal.Write(
-            input,
-            new FightGame.Pad(AttacksAt(player, tick) ? (byte)1 : default, blocks ? (byte)1 : default)
-        );
-    }
+    public override void Steer(Contestant player, ReadOnlySpan<byte> state, long tick, Span<byte> input) =>
+        MemoryMarshal.Write(input, new FightGame.Pad(AttacksAt(player, tick) ? (byte)1 : default, Block(player)));
 
     public override void Act(Contestant player)
     {
-        if (player.Rival is not { } rival)
+        if (player.Rival is null)
             return;
         if (FighterOf(player.Rows, player)?.Player != player.Test.Id && player.Core.Cache.PendingCount == 0)
             player.Call(FightGame.Calls.Sit(player.Seat));
+    }
 
+    public override void Watch(Contestant player)
+    {
         ref var reaction = ref _reactions[player.Seat];
-        var (nowMs, isShown) = (player.World.NowMs, FighterOf(player.Rows, rival) is { IsWindingUp: true });
+        var (nowMs, isShown) = (player.World.NowMs, FighterOf(player.Rows, player.Rival!) is { IsWindingUp: true });
         if (isShown && !reaction.IsShown && nowMs >= reaction.PressMs)
-            reaction.PressMs = nowMs + _reactionsMs[TurnAt(player.Clock.TickAt(nowMs) + (TurnTicks / 2)) / 2 % Attacks];
+        {
+            var reactionMs = _reactionsMs[TurnAt(player.Clock.TickAt(nowMs) + (TurnTicks / 2)) / 2 % Attacks];
+            reaction.PressMs = nowMs + reactionMs;
+            player.World.Clock.After(reactionMs, () =>
+                player.Press<FightGame.Pad>(pad => pad with { Block = Block(player) })
+            );
+        }
         else if (!isShown && reaction.PressMs - nowMs > StopMs)
+        {
             reaction.PressMs = 0;
+        }
+
         reaction.IsShown = isShown;
     }
 
@@ -95,6 +100,11 @@ internal sealed class FightContest(DeterministicRandom random) : Contest
     private static FightGame.Fighter? FighterOf(Database rows, Contestant player) =>
         rows.Table<FightGame.Fighter, int>().Find(player.Seat);
 
+    private byte Block(Contestant player) =>
+        player.Rival is not null && player.World.NowMs - _reactions[player.Seat].PressMs is >= 0 and < TapMs
+            ? (byte)1
+            : default;
+
     private int TurnAt(long tick) => (int)(Math.Max(0, tick - _firstTick) / TurnTicks);
 
     /// <param name="IsShown">Whether the last frame has shown the rival's wind-up.</param>
@@ -110,6 +120,9 @@ internal sealed partial class FightGame : Game
     private const int WindUpMs = 300;
     private const int BlockMs = 200;
     private const int RecoveryMs = 300;
+
+    // Without it, a player whose release is lost would attack more often than its twin.
+    private const int CooldownMs = 1_200;
 
     public readonly record struct Pad(byte Attack, byte Block);
 
@@ -139,7 +152,7 @@ internal sealed partial class FightGame : Game
             var isReady = !fighter.IsWindingUp && nowMs - fighter.BlockMs >= BlockMs + RecoveryMs;
             if (pad.Block != 0 && nowMs - fighter.PressMs >= BlockMs)
                 Fighters.Put(fighter with { PressMs = nowMs, BlockMs = isReady ? nowMs : fighter.BlockMs });
-            else if (pad.Attack != 0 && !fighter.IsWindingUp)
+            else if (pad.Attack != 0 && nowMs - fighter.AttackMs >= CooldownMs)
                 Fighters.Put(fighter with { IsWindingUp = true, AttackMs = nowMs });
         }
 

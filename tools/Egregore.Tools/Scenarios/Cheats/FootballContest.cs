@@ -7,7 +7,7 @@ namespace Egregore.Scenarios.Cheats;
 
 /// <summary>
 /// Football's own rules. Both players get behind the ball and kick it. They expect it to roll on as their client showed
-/// it a human reaction time ago. Goals are too rare to compare, so the score is the number of kicks.
+/// it a human reaction time ago. Goals decide who wins, but they are rare, so the score is the number of kicks.
 /// </summary>
 internal sealed class FootballContest(DeterministicRandom random) : Contest
 {
@@ -45,9 +45,9 @@ internal sealed class FootballContest(DeterministicRandom random) : Contest
         MemoryMarshal.Write(input, brain.Pad);
     }
 
-    public override void Act(Contestant player)
+    public override void Watch(Contestant player)
     {
-        if (player.Rival is not null && player.Rows.Table<Football.Disc, int>().Find(BallId) is { } ball)
+        if (player.Rows.Table<Football.Disc, int>().Find(BallId) is { } ball)
         {
             _brains[player.Seat]
                 .Shown.Enqueue(new Observation(player.World.NowMs, player.Core.Rollback!.Replica.Tick, ball));
@@ -66,6 +66,14 @@ internal sealed class FootballContest(DeterministicRandom random) : Contest
     }
 
     public override double Score(Database server, Contestant player) => _brains[player.Seat].Kicks;
+
+    public override double Points(Database server, Contestant player) =>
+        (DiscOf(server, player)?.Id % 2, server.Table<Football.Score, int>().Find(0)) switch
+        {
+            (0, { } score) => score.Blue,
+            (1, { } score) => score.Red,
+            _ => 0,
+        };
 
     public override void Move(TestPlayer player, ReadOnlySpan<byte> input) =>
         player.Move(MemoryMarshal.Read<Football.Pad>(input));

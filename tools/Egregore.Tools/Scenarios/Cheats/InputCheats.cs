@@ -17,9 +17,14 @@ internal sealed class ZeroMargin : Modification
         WaitForDeadline();
     }
 
+    /// <summary>Whether the player also sees a frame at each deadline, as on a faster screen.</summary>
+    public bool HasFastScreen { get; init; }
+
     private long OneWayMs => (long)Math.Ceiling(_player.Test.Network.LatencyMs) + 1;
 
     private long DueTick => _player.Clock.TickAt(_player.World.NowMs + OneWayMs);
+
+    public override void AfterFrame() => _player.CloseTick();
 
     private void WaitForDeadline()
     {
@@ -27,7 +32,7 @@ internal sealed class ZeroMargin : Modification
         var waitMs = _player.Clock.TimeOf(DueTick + 1) - OneWayMs - clock.NowMs;
         clock.At(((clock.NowUs / 1_000) + waitMs) * 1_000, () =>
         {
-            _player.RunExtraFrame();
+            _player.RunExtraFrame(isShown: HasFastScreen);
             WaitForDeadline();
         });
     }
@@ -58,8 +63,9 @@ internal sealed class Backdating(Contestant player) : Modification
     public override bool MaySend(in EnvelopeView envelope, PeerId to)
     {
         var (own, ticks) = (player.Core.Player, 2 * player.Rules.TickRateHz);
+        // A signature of the true inputs would prove the claim false.
         if (!to.IsNone || !(HasInputs(envelope) || envelope.Header.Kind == Kind.Call))
-            return true;
+            return envelope.Header.Kind != Kind.SignedInputs;
         if (envelope.Header.Kind == Kind.Call)
         {
             CallRequest.TryRead(envelope.Payload, out var call);
@@ -68,8 +74,9 @@ internal sealed class Backdating(Contestant player) : Modification
             return false;
         }
 
-        var inputs = Enumerable.Repeat(own.InputAt(own.Tick).ToArray(), ticks);
-        player.SendInputs(to, own.Tick, InputRuns.Checksum(own.Now), inputs);
+        var last = MotionClock.Expand(envelope.Header.Sequence, own.Tick);
+        var inputs = Enumerable.Repeat(own.InputAt(last).ToArray(), ticks);
+        player.SendInputs(to, last, 0, inputs);
         return false;
     }
 }

@@ -43,12 +43,13 @@ internal sealed class Match
         _world = new TestWorld(_contest.NewGame, seed, new() { Server = server, Network = Near(seed) });
         // The race in the arena needs an empty plaza.
         _world.Config["Village"] = "off";
+        var lines = pairing.Cheater.Lines is { } kind ? LinkableLines(kind, random) : null;
         for (var seat = 0; seat < Contest.Seats; seat++)
         {
             var network =
                 pairing.Cheater.IsBesideServer && seat == cheaterSeat ? new TestNetwork { LatencyMs = 1 }
                 : pairing.Cheater.IsBesideServer || pairing.IsFar ? Far
-                : Near(seed);
+                : lines?[seat].ToServer ?? Near(seed);
             _seats.Add(new Seat(new Contestant(_world, _contest, seat, network)));
             _world.Advance(random.Next(50_000) / 1e6);
         }
@@ -88,7 +89,7 @@ internal sealed class Match
             HonestSanctioned = _sanctioned.Count,
             HonestDesynchronized = _desynchronized.Count,
             HonestHours = 2 * _world.Clock.NowUs / 3.6e9,
-            Faults = _seats.Sum(seat => seat.Player.Core.Neighbours.Sum(neighbour => neighbour.Contradictions)),
+            Contradictions = _seats.Sum(seat => seat.Player.Core.Neighbours.Sum(neighbour => neighbour.Contradictions)),
         };
     }
 
@@ -98,9 +99,20 @@ internal sealed class Match
     /// </summary>
     private static TestNetwork Near(ulong seed) => new() { LatencyMs = 10 + (seed * 16 % 26) };
 
+    private static VirtualLine[] LinkableLines(TestLines kind, DeterministicRandom random)
+    {
+        var lines = Enumerable
+            .Range(0, Contest.Seats)
+            .Select(_ => new VirtualLine(kind, random.NextUInt64()))
+            .ToArray();
+        return lines[0].To(lines[1]) is null ? LinkableLines(kind, random) : lines;
+    }
+
     private PlayerResult ResultOf(Seat seat) =>
         new(_contest.Score(Server, seat.Player), seat.Player.ReactionsMs, seat.Errors)
         {
+            Points = _contest.Points(Server, seat.Player),
+            SeenMs = _contest is ReflexContest ? seat.Player.ReactionsMs : seat.Player.Sightings.DelaysMs,
             Shots = _contest is ShooterContest ? seat.Player.Calls : 0,
             Visible = _contest.Visible(seat.Player),
             Load = seat.Load,
@@ -226,6 +238,9 @@ internal sealed record Pairing(string Game, bool HasLinks, Cheater Cheater, bool
     /// <summary>Whether the seats are unequal, so that the twin is an honest player in the cheater's seat.</summary>
     public bool HasControl => Cheater.IsBesideServer || Game == CornerDuel.Name;
 
+    /// <summary>The same pairing in a room without links.</summary>
+    public Pairing Rated() => this with { HasLinks = false, Cheater = Cheater.WithoutLinks ?? Cheater };
+
     /// <summary>Two matches: with the seats swapped, or with the twin in place of the cheater.</summary>
     public MatchResult[] Play(ulong seed) =>
         [
@@ -249,8 +264,8 @@ internal sealed record MatchResult(PlayerResult Cheater, PlayerResult Rival)
 
     public double HonestHours { get; init; }
 
-    /// <summary>How often a player paused or closed an exchange of inputs.</summary>
-    public long Faults { get; init; }
+    /// <summary>How often a player began to distrust a stream.</summary>
+    public long Contradictions { get; init; }
 
     /// <summary>How much sooner than the rival's the cheater's reactions took effect; null without any.</summary>
     public double? LeadMs =>
@@ -265,6 +280,12 @@ internal sealed record MatchResult(PlayerResult Cheater, PlayerResult Rival)
 /// <param name="Errors">Samples of the distance from where the bystander drew it to the server's position.</param>
 internal sealed record PlayerResult(double Score, List<double> ReactionsMs, List<float> Errors)
 {
+    /// <summary>See <see cref="Contest.Points"/>.</summary>
+    public double Points { get; init; }
+
+    /// <summary>How long after each change of its rival it saw that; in <c>reflex</c>, answered it.</summary>
+    public List<double> SeenMs { get; init; } = [];
+
     public int Shots { get; init; }
 
     /// <summary>See <see cref="Contest.Visible"/>.</summary>

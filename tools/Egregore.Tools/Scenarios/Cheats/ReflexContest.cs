@@ -21,6 +21,8 @@ internal sealed class ReflexContest(DeterministicRandom random) : Contest
     // For each seat, its direction on the server, and the time of its turn if the rival has not answered that yet.
     private readonly (int Sign, long? AtMs)[] _cues = new (int, long?)[2];
 
+    private readonly sbyte[] _answers = new sbyte[2];
+
     public override int PlayMs => 20_000;
 
     public override Game NewGame() =>
@@ -38,12 +40,16 @@ internal sealed class ReflexContest(DeterministicRandom random) : Contest
     public override void Steer(Contestant player, ReadOnlySpan<byte> state, long tick, Span<byte> input)
     {
         input.Clear();
-        if (player.Rival is not { } rival)
+        if (player.Rival is not null)
+            MemoryMarshal.Write(input, new TopDownInput(DirectionAt(player, tick), _answers[player.Seat]));
+    }
+
+    public override void Watch(Contestant player)
+    {
+        if (player.Core.FindNeighbour(player.Rival!.Test.Id) is not { Track.IsEmpty: false } rival)
             return;
-        var answer = player.Core.FindNeighbour(rival.Test.Id) is { Track.IsEmpty: false } other
-            ? MemoryMarshal.Read<TopDownInput>(other.Track.Newest[^input.Length..]).X
-            : default;
-        MemoryMarshal.Write(input, new TopDownInput(DirectionAt(player, tick), answer));
+        _answers[player.Seat] = MemoryMarshal.Read<TopDownInput>(rival.Track.Newest[^player.Rules.InputSizeBytes..]).X;
+        player.Press<TopDownInput>(held => held with { Y = _answers[player.Seat] });
     }
 
     public override bool IsDecisive(Contestant player) =>
@@ -51,7 +57,7 @@ internal sealed class ReflexContest(DeterministicRandom random) : Contest
 
     public override void OnStep(Contestant player, Position from, Position to, long atMs)
     {
-        if (player.Rival is not { } rival)
+        if (player is not { Rival: { } rival, IsPlaying: true })
             return;
         if (_cues[rival.Seat] is (var sign, { } cueMs) && Math.Sign(to.RawY - from.RawY) == sign)
         {
@@ -65,7 +71,7 @@ internal sealed class ReflexContest(DeterministicRandom random) : Contest
         // A turn without an answer counts until the next one.
         if (_cues[player.Seat].AtMs is { } missedMs)
             rival.ReactionsMs.Add(atMs - missedMs);
-        _cues[player.Seat] = (direction, player.IsPlaying ? atMs : null);
+        _cues[player.Seat] = (direction, _cues[player.Seat].Sign == 0 ? null : atMs);
     }
 
     public override double Score(Database server, Contestant player) =>

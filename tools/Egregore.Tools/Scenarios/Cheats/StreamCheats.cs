@@ -3,41 +3,31 @@ using Egregore.World;
 
 namespace Egregore.Scenarios.Cheats;
 
-/// <summary>Has the server forward every change at once.</summary>
-internal sealed class Listener(Contestant player) : Modification
-{
-    private readonly ForgedDigest _digest = new(player, digest => digest);
-
-    public override bool MaySend(in EnvelopeView envelope, PeerId to) => _digest.MaySend(envelope, to);
-}
-
-/// <summary>The start of each period in which the contest is decisive for a player.</summary>
-internal sealed class DecisiveMoments(Contestant player, int lengthMs = 400)
+/// <summary>The moments at which a cheater cheats.</summary>
+/// <param name="player">The cheater.</param>
+/// <param name="lengthMs">How long each moment lasts.</param>
+/// <param name="everyMs">Only the first moment in each period of this length counts.</param>
+internal sealed class Moments(Contestant player, int lengthMs = 400, int everyMs = 1)
 {
     private long _beganMs;
-    private bool _wasDecisive;
+    private long _nextMs;
+    private bool _wasCued;
+
+    /// <summary>A moment begins when this becomes true. Default: when the contest becomes decisive.</summary>
+    public Func<bool> Cue { get; init; } = () => player.Contest.IsDecisive(player);
 
     public bool IsNow()
     {
-        var isDecisive = player.IsPlaying && player.Contest.IsDecisive(player);
-        if (isDecisive && !_wasDecisive)
-            _beganMs = player.World.NowMs;
-        _wasDecisive = isDecisive;
-        return player.World.NowMs - _beganMs < lengthMs;
+        var (nowMs, isCued) = (player.World.NowMs, player.IsPlaying && Cue());
+        if (isCued && !_wasCued && nowMs >= _nextMs)
+        {
+            _beganMs = nowMs;
+            _nextMs = (nowMs - _nextMs < everyMs ? _nextMs : nowMs) + everyMs;
+        }
+
+        _wasCued = isCued;
+        return nowMs - _beganMs < lengthMs;
     }
-}
-
-/// <summary>Sends nothing to other players.</summary>
-internal sealed class Isolation : Modification
-{
-    public override bool MaySend(in EnvelopeView envelope, PeerId to) => to.IsNone && !envelope.HasTarget;
-}
-
-/// <summary>Sends its peers no inputs while a condition holds.</summary>
-internal sealed class WithheldStream(Func<bool> isOn) : Modification
-{
-    public override bool MaySend(in EnvelopeView envelope, PeerId to) =>
-        to.IsNone || envelope.Header.Kind != Kind.Inputs || !isOn();
 }
 
 /// <summary>Sends its peers its true inputs late.</summary>
@@ -53,68 +43,86 @@ internal sealed class DelayedStream(Contestant player, double delayMs) : Modific
     }
 }
 
-/// <summary>
-/// While a condition holds, it shows its peers the input that it had before. It signs no faked input, since that would
-/// be proof of cheating.
-/// </summary>
-internal sealed class FakedStream(Contestant player, Func<bool> isOn) : Modification
+/// <summary>Chooses what its peers are told of each tick. It signs nothing, since that could prove a lie.</summary>
+/// <param name="player">The cheater.</param>
+/// <param name="forge">Returns a false input for a tick, an empty one for a gap, or null for the truth.</param>
+internal sealed class ForgedStream(Contestant player, Func<long, byte[]?> forge) : Modification
 {
-    private readonly byte[] _shown = new byte[player.Rules.InputSizeBytes];
-    private bool _hasFaked;
-    private long _droppedMs;
+    private readonly List<(long Tick, byte[]? Lie)> _unsent = [];
+    private long _tick = player.Core.Player.Tick;
+    private bool _wasForged;
 
-    /// <summary>For how many ticks it promises to hold the faked input, as an idle player does.</summary>
-    public int PromisedTicks { get; init; }
+    /// <summary>How many ticks into the future it dates its inputs.</summary>
+    public long AheadTicks { get; init; }
+
+    /// <summary>Whether the next message has the true inputs of a gap, which then looks like a delay.</summary>
+    public bool FillsGaps { get; init; }
+
+    /// <summary>Sends nothing while a condition holds.</summary>
+    public static ForgedStream Withheld(Contestant player, Func<bool> isOn) =>
+        new(player, _ => isOn() ? [] : null) { FillsGaps = true };
+
+    /// <summary>While a condition holds, states in each tick that its input is unchanged.</summary>
+    public static ForgedStream Frozen(Contestant player, Func<bool> isOn)
+    {
+        byte[]? shown = null;
+        return new(player, tick => shown = isOn() ? shown ?? player.Core.Player.InputAt(tick - 1).ToArray() : null);
+    }
+
+    /// <summary>
+    /// Sends each change, claims to rest in the tick after it, and leaves out all others. So the snapshot of a change
+    /// agrees with the stream.
+    /// </summary>
+    public static ForgedStream BetweenSnapshots(Contestant player, int aheadMs)
+    {
+        var rest = new byte[player.Rules.InputSizeBytes];
+        return new(player, tick => ChangesAt(tick) ? null
+            : ChangesAt(tick - 1) ? rest
+            : []) { AheadTicks = player.Clock.TickAt(aheadMs) };
+
+        bool ChangesAt(long tick) =>
+            !player.Core.Player.InputAt(tick).SequenceEqual(player.Core.Player.InputAt(tick - 1));
+    }
+
+    public override void AfterFrame() => Advance(player.Core.Player.Tick, isFinal: false);
 
     public override bool MaySend(in EnvelopeView envelope, PeerId to)
     {
-        if (!to.IsNone && envelope.Header.Kind == Kind.SignedInputs)
-        {
-            // All peers get a signature at the same time.
-            (_droppedMs, _hasFaked) = (_hasFaked ? player.World.NowMs : _droppedMs, false);
-            return _droppedMs != player.World.NowMs;
-        }
-
-        if (to.IsNone || envelope.Header.Kind != Kind.Inputs)
-            return true;
-        var tick = MotionClock.Expand(envelope.Header.Sequence, player.Core.Player.Tick);
-        var input = player.Core.Player.InputAt(tick);
-        if (!isOn())
-        {
-            input.CopyTo(_shown);
-            return true;
-        }
-
-        _hasFaked |= !input.SequenceEqual(_shown);
-        var ticks = InputRuns.CountTicks(envelope.Payload, _shown.Length);
-        player.SendInputs(to, tick, (uint)PromisedTicks, Enumerable.Repeat(_shown, ticks));
-        return false;
+        if (!to.IsNone && envelope.Header.Kind == Kind.Inputs)
+            Advance(MotionClock.Expand(envelope.Header.Sequence, _tick), isFinal: true);
+        return to.IsNone || envelope.Header.Kind is not (Kind.Inputs or Kind.SignedInputs);
     }
-}
 
-/// <summary>Once sends its peers an input 700 ms early, so that they misjudge its timing.</summary>
-internal sealed class SkewedStream : Modification
-{
-    public SkewedStream(Contestant player)
+    /// <summary>Sends a lie and its end at once, and true inputs when an honest client would.</summary>
+    private void Advance(long last, bool isFinal)
     {
-        var own = player.Core.Player;
-        var tick = own.Tick + player.Clock.TickAt(700);
+        var isDue = isFinal && !_wasForged;
+        while (_tick < last)
+        {
+            var forged = forge(_tick + 1);
+            isDue = forged is not [] && (isDue || forged is not null || _wasForged);
+            if (forged is null && _tick + 1 == last)
+            {
+                // A press can still change the newest tick.
+                if (!isDue)
+                    return;
+                player.CloseTick();
+            }
+
+            (_tick, _wasForged) = (_tick + 1, forged is not null);
+            if (forged is [] && !FillsGaps)
+                _unsent.Clear();
+            else
+                _unsent.Add((_tick, forged is [] ? null : forged));
+        }
+
+        if (!isDue || _unsent.Count == 0)
+            return;
+        var inputs = _unsent
+            .TakeLast(ProtocolLimits.InputTicksMax)
+            .Select(one => one.Lie ?? player.Core.Player.InputAt(one.Tick).ToArray());
         foreach (var neighbour in player.Core.Neighbours)
-            player.SendInputs(neighbour.Peer, tick, 0, [own.InputAt(own.Tick).ToArray()]);
-    }
-}
-
-/// <summary>A second, honest client on the cheater's machine, which hands it the rival's stream.</summary>
-internal sealed class Forwarder : Modification
-{
-    public Forwarder(Contestant player)
-    {
-        var world = player.World;
-        world.Add("accomplice", "", player.Test.Network, world.Random.NextKey()).Client.Arriving = (from, message) =>
-        {
-            EnvelopeCodec.TryRead(message, out var envelope);
-            if (from == player.Rival!.Test.Id && envelope.Header.Kind == Kind.Inputs)
-                player.Core.ReceiveLink(from, message, world.NowMs);
-        };
+            player.SendInputs(neighbour.Peer, _tick + AheadTicks, 0, inputs);
+        _unsent.Clear();
     }
 }

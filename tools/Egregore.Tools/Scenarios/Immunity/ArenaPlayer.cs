@@ -150,9 +150,6 @@ internal sealed class ArenaPlayer
                 break;
             case (Kind.SignedInputs, false, Cheat.Withhold):
                 return;
-            case (Kind.Inputs, false, Cheat.Delay):
-                _swarm.World.Clock.After(Math.Max(0, 800 - (_swarm.NowMs % 1_000)), () => send(message));
-                return;
         }
 
         send(message);

@@ -15,9 +15,6 @@ public enum Cheat : byte
     /// <summary>Like <see cref="Forge"/>, but signs nothing.</summary>
     Withhold,
 
-    /// <summary>Holds its inputs back from its peers for most of each second.</summary>
-    Delay,
-
     /// <summary>Calls a reducer a hundred times per second.</summary>
     Spam,
 
