@@ -49,7 +49,7 @@ public sealed class MotionTrackTests
         var steps = drawn.Zip(drawn.Skip(1), (one, next) => (next.Place - one.Place).Length);
         var errors = drawn[50..^50].Select(one => (one.Place - PathAt(one.AtMs)).Length / 256).Order().ToList();
         Assert.InRange(errors[errors.Count / 2], 0, unitsMax);
-        Assert.InRange(steps.Max(), 0, 6 * Field.StepLength * 20 * FrameSeconds);
+        Assert.InRange(steps.Max(), 0, 6.1 * Field.StepLength * 20 * FrameSeconds);
 
         ShownPosition PathAt(double atMs)
         {

@@ -63,6 +63,7 @@ public sealed class ReconciliationTests
         var ticks = (_ada.Position.RawX - start.RawX) / Field.StepLength;
         // She turns while the correction is in flight.
         Walk(Field.Down, ticks: 20);
+        Walk(default, ticks: 1);
 
         _world.AssertAgreement(_ada, _bob);
         Assert.Equal(1, _ada.Corrections);
