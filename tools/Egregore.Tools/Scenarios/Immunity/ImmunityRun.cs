@@ -167,7 +167,7 @@ public sealed class ImmunityRun
                 .ToList();
             player.Views = (
                 player.Views.All + views.Count,
-                player.Views.Direct + views.Count(view => view.Path == NeighbourPath.Direct)
+                player.Views.Direct + views.Count(view => view.Exchange is ExchangeState.Ahead or ExchangeState.Behind)
             );
         }
 
