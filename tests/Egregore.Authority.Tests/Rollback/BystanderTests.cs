@@ -23,6 +23,24 @@ public sealed class BystanderTests
         Assert.InRange(ada.Traffic.FromServerBytes - before, 1, 2_000);
     }
 
+    [Fact]
+    public void A_rated_rival_cannot_send_its_opponent_anything_through_the_server()
+    {
+        var world = new TestWorld<Football>();
+        var search = world.FindMatch("Ada", new Football.Mode(Rated: true));
+        var mallory = world.FindMatch("Mallory", new Football.Mode(Rated: true)).Wait();
+        var ada = search.Wait();
+        world.Advance(seconds: 3);
+        var before = ada.Traffic.FromServerBytes;
+
+        var message = new byte[20_000];
+        var length = EnvelopeCodec.Write(message, Kind.ContentShare, 1, new byte[16_000], target: ada.Id);
+        mallory.Client.Batch(message.AsSpan(0, length));
+        world.Advance(seconds: 1);
+
+        Assert.InRange(ada.Traffic.FromServerBytes - before, 1, 8_000);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

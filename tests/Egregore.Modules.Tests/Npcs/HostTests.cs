@@ -248,7 +248,7 @@ public sealed class HostTests
         );
         var eve = world.Join("Eve");
         var (helper, npc) = (world.Help(eve), world.Hire("doer"));
-        world.Advance(120);
+        world.Advance(125);
         Falsify(helper, decision => Enumerable.Repeat(change(eve.Id, decision), copies));
         return (world, eve, npc);
     }

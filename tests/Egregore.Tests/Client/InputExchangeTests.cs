@@ -77,19 +77,32 @@ public sealed class InputExchangeTests
     }
 
     [Theory]
-    [InlineData(true, Right, true)]
-    [InlineData(false, Right, false)]
-    [InlineData(true, Rest, false)]
-    public void A_wrong_position_counts_only_if_the_stream_has_led_there(bool isPredictable, byte shown, bool counts)
+    [InlineData(true, true, true)]
+    [InlineData(false, true, false)]
+    [InlineData(true, false, false)]
+    public void A_wrong_position_counts_only_if_the_stream_has_led_there(bool isPredictable, bool isUsed, bool counts)
     {
         _eve.Track.SetBase(Tick, _ada.Player.Now, isTeleport: false);
         _eve.Track.Inputs = _exchange.Stream;
-        Stream(shown, ticks: 15);
-        Stream(Rest, ticks: 1);
+        // The change is dated before the last snapshot.
+        _exchange.Receive(new InputReader([0, 0, 0, 0, 1, Right, 0, 0, 0], 4, Tick - 1));
+        Stream(Right, ticks: isUsed ? 15 : 0);
+        _world.Advance(seconds: 0.1);
 
         _exchange.OnServerState(_eve, Tick, isPredictable);
 
         Assert.Equal(counts, _exchange.IsDistrusted);
+    }
+
+    [Fact]
+    public void Redialling_does_not_end_the_wait_for_a_snapshot()
+    {
+        Stream(Right, ticks: 20);
+        _exchange.SetOpen(false);
+        _exchange.SetOpen(true);
+        Stream(Rest, ticks: 20);
+
+        Assert.True(_exchange.IsDistrusted);
     }
 
     [Fact]

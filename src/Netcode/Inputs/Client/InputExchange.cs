@@ -42,6 +42,9 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
 
     // A snapshot shows each change of input within this time, also to a distant viewer.
     private const int UnconfirmedMsMax = 1_500;
+
+    // With lag compensation, it is sent at once, and again if it is lost.
+    private const int FightUnconfirmedMsMax = 400;
     private const double DriftUnitsMax = 1;
 
     private const int VoteAgainMs = 5_000;
@@ -101,11 +104,11 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
     /// <summary>A vote that the server has not been sent yet.</summary>
     public byte[]? Vote { get; set; }
 
-    /// <summary>A closed stream is still compared, and distrust outlasts it. So hanging up hides no feint.</summary>
+    /// <summary>A stream lasts until it has been compared, and distrust longer. So redialling hides no feint.</summary>
     public void SetOpen(bool isOpen)
     {
         (var wasOpen, _isOpen) = (_isOpen, isOpen);
-        if (wasOpen || !isOpen)
+        if (wasOpen || !isOpen || (_stream is not null && !IsOverdue(_stream.NewestTick, UnconfirmedMsMax)))
             return;
         _stream = new InputStream(context.Motion);
         _disputedTick = 0;
@@ -156,7 +159,7 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
         // A decoy between two snapshots shows only in the position.
         if (
             isPredictable
-            && Stream?.ChangedTick > neighbour.ServerTick
+            && Stream?.NewestTick > neighbour.ServerTick
             && neighbour.Track.PositionAt(tick).DistanceTo(context.Motion.Position(neighbour.ServerState))
                 > DriftUnitsMax
         )
@@ -186,9 +189,10 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
     {
         if (_stream is null)
             return;
+        var waitMs = context.Motion.RewindMs > 0 ? FightUnconfirmedMsMax : UnconfirmedMsMax;
         var isShown = neighbour is { IsInSight: true, ServerTick: > 0 };
         _confirmedTick = Math.Max(_confirmedTick, isShown ? neighbour.ServerTick : _stream.NewestTick);
-        while (_confirmedTick < _stream.NewestTick && IsOverdue(_confirmedTick + 1, UnconfirmedMsMax))
+        while (_confirmedTick < _stream.NewestTick && IsOverdue(_confirmedTick + 1, waitMs))
         {
             var input = _stream.At(++_confirmedTick);
             if (!input.IsEmpty && !_matcher.HasInput(neighbour.ServerState, input))

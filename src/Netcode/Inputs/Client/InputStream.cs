@@ -13,9 +13,6 @@ internal sealed class InputStream(IMotion motion)
 
     public long NewestTick { get; private set; }
 
-    /// <summary>The newest tick whose input differs from the one before it.</summary>
-    public long ChangedTick { get; private set; }
-
     /// <summary>The input that the peer has sent for a tick; empty if it has not.</summary>
     public ReadOnlySpan<byte> At(long tick) => tick > 0 && _ticks[tick % _ticks.Length] == tick ? Slot(tick) : [];
 
@@ -41,11 +38,7 @@ internal sealed class InputStream(IMotion motion)
             if (message.Tick <= NewestTick)
                 continue;
             if (!message.Input.SequenceEqual(Slot(NewestTick)))
-            {
                 changedTick ??= message.Tick;
-                ChangedTick = message.Tick;
-            }
-
             NewestTick = _ticks[message.Tick % _ticks.Length] = message.Tick;
             message.Input.CopyTo(Slot(NewestTick));
         }

@@ -49,6 +49,8 @@ internal sealed class LinkHost(WorldAuthority world, LinkPolicy policy, RoomSetu
             envelope.Header.Kind != Kind.Signal
             || Allows(session)
             || (SignalView.TryRead(envelope.Payload, out var one) == VerifyError.None && one.Type == SignalType.Bye);
+        // Without a mesh, a relayed message could only clog the line of a rival.
+        isAllowed &= Policy != LinkPolicy.None;
         if (!isAllowed)
             ServerMeter.Refused(RefusalCode.Forbidden);
         return isAllowed;
