@@ -75,6 +75,7 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
         var climb = IsGrounded ? character.StepHeight : 0;
         var depth = IsGrounded ? Math.Max(climb, own.Length * character.Slope.X * 2) + Skin : Skin;
         character.Level.Collect(box.Grown(forced.Length + own.Length + depth + Ejection + Contact), scene.Found);
+        var firstSolid = scene.Count;
         AddFound(scene);
         var moved = scene.Move(forced, own, character.Slope, climb, depth, out var walls);
         var by = new Vec(moved.At) - from;
@@ -87,7 +88,7 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
 
         if (isJammed)
             moved = MoveInShaft(scene, moved.At, own.Y - by.Y + forced.Y);
-        Feet += new Vec(moved.At) - from;
+        Feet += OutsidePlayers(scene, new Vec(moved.At), firstSolid) - from;
         var lands = moved.Ground != 0 && moved.GroundNormal.Y >= character.Slope.Y;
         if (!lands && own.Y <= 0 && (IsGrounded || !walls.IsEmpty) && IsWedged(scene, new Vec(moved.At)))
         {
@@ -261,6 +262,21 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
 
         AddSorted(scene);
         return touches;
+    }
+
+    /// <summary>The kernel now and then lets a capsule slide a little into another one beside it.</summary>
+    private readonly Vec OutsidePlayers(Scene scene, Vec centre, int firstSolid)
+    {
+        var width = 2 * character.Radius;
+        for (var index = _firstPlayer; index < firstSolid; index++)
+        {
+            var away = centre - new Vec(scene[index].At);
+            var isBeside = Math.Abs(away.Y) <= character.Height - Skin - width;
+            if (isBeside && away.Level.Length is > 0 and var apart && apart < width)
+                centre += away.Level * ((width - apart) / apart);
+        }
+
+        return centre;
     }
 
     /// <summary>Returns the move that others force on the character, and takes on their pushes.</summary>
