@@ -31,7 +31,7 @@ public sealed class RelayTests
     [Fact]
     public void An_unknown_peer_is_not_a_valid_target()
     {
-        var world = LineWorld.Start();
+        var world = LineWorld.Start(LineWorld.Linked);
         var client = RawClient.Join(world);
         var stranger = new PeerId(1, 2);
         client.Send(Kind.Signal, new Signal(), target: stranger);

@@ -314,6 +314,8 @@ public sealed class ExchangeTests
         Intercept(Kind.SignedInputs, (_, _) => { });
         _world.Advance(seconds: 4);
         Assert.Equal((NeighbourPath.Direct, 1), (Seen.Path, Seen.Contradictions));
+        // Trust returns, but the decoy does not.
+        Assert.Equal(_world.OnServer(_mallory), _ada.PositionOf(_mallory));
 
         bob.ClientCore.Report(_mallory.Id, "lags");
         _ada.ClientCore.Report(_mallory.Id, "lags");

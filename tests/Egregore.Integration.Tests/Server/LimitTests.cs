@@ -77,8 +77,9 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     [InlineData(65_468, false)]
     public async Task The_size_of_a_relayed_message_is_limited(int bytes, bool fits)
     {
-        await using var ada = await TestClient.JoinAsync(_server);
-        await using var bob = await TestClient.JoinAsync(_server);
+        await using var server = await TestServer.StartAsync(options => options with { DirectLinks = true });
+        await using var ada = await TestClient.JoinAsync(server);
+        await using var bob = await TestClient.JoinAsync(server);
         await ada.SendAsync(Kind.Signal, new byte[bytes], target: bob.Key.Id);
         await ada.SendAsync(Kind.Signal, new byte[1], target: bob.Key.Id);
         var first = await bob.ReceiveAsync(Kind.Signal);

@@ -8,7 +8,7 @@ public sealed class RelayTests
     [Fact]
     public async Task A_signal_reaches_its_target_with_the_sender_that_the_server_authenticated()
     {
-        await using var server = await TestServer.StartAsync();
+        await using var server = await TestServer.StartAsync(o => o with { DirectLinks = true });
         await using var caller = await TestClient.JoinAsync(server);
         await using var callee = await TestClient.JoinAsync(server);
         await using var victim = await TestClient.JoinAsync(server);
@@ -33,7 +33,7 @@ public sealed class RelayTests
     [InlineData(Kind.Heartbeat)]
     public async Task Peer_messages_are_relayed_without_being_read(Kind kind)
     {
-        await using var server = await TestServer.StartAsync();
+        await using var server = await TestServer.StartAsync(o => o with { DirectLinks = true });
         await using var from = await TestClient.JoinAsync(server);
         await using var to = await TestClient.JoinAsync(server);
         byte[] payload = [255, 254, 1, 2, 3];

@@ -88,6 +88,7 @@ public sealed class InputExchangeTests
         _exchange.Receive(new InputReader([0, 0, 0, 0, 1, Right, 0, 0, 0], 4, Tick - 1));
         Stream(Right, ticks: isUsed ? 15 : 0);
         _world.Advance(seconds: 0.1);
+        _exchange.SetOpen(false);
 
         _exchange.OnServerState(_eve, Tick, isPredictable);
 
@@ -101,6 +102,17 @@ public sealed class InputExchangeTests
         _exchange.SetOpen(false);
         _exchange.SetOpen(true);
         Stream(Rest, ticks: 20);
+
+        Assert.True(_exchange.IsDistrusted);
+    }
+
+    [Fact]
+    public void A_decoy_is_found_however_old_its_ticks_are()
+    {
+        (_eve.IsInSight, _eve.ServerTick) = (true, Tick - 1_000);
+
+        _exchange.Receive(new InputReader([0, 0, 0, 0, 30, Right, 0, 0, 0], 4, Tick - 900));
+        _exchange.CheckUnconfirmed(_eve);
 
         Assert.True(_exchange.IsDistrusted);
     }

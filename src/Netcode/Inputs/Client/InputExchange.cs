@@ -84,13 +84,10 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
         context.NowMs < _distrust.UntilMs && (server.IsLive || context.NowMs - _votedMs < DistrustMsMax);
 
     /// <summary>Whether nothing is left to compare or to remember.</summary>
-    public bool IsForgettable =>
-        !_isOpen
-        && context.NowMs - _distrust.UntilMs > DistrustMsMax
-        && AgeMs(_stream?.NewestTick ?? 0) > DistrustMsMax;
+    public bool IsForgettable => _stream is null && context.NowMs - _distrust.UntilMs > DistrustMsMax;
 
     /// <summary>The inputs to predict with; null without a link, and while the peer is distrusted.</summary>
-    public InputStream? Stream => _isOpen && !IsDistrusted ? _stream : null;
+    public InputStream? Stream => IsDistrusted ? null : _stream;
 
     /// <summary>How often a trusted stream has been contradicted.</summary>
     public long Contradictions { get; private set; }
@@ -104,15 +101,14 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
     /// <summary>A vote that the server has not been sent yet.</summary>
     public byte[]? Vote { get; set; }
 
-    /// <summary>A stream lasts until it has been compared, and distrust longer. So redialling hides no feint.</summary>
+    /// <summary>A stream outlasts its link until it has been compared, so hanging up hides nothing.</summary>
     public void SetOpen(bool isOpen)
     {
-        (var wasOpen, _isOpen) = (_isOpen, isOpen);
-        if (wasOpen || !isOpen || (_stream is not null && !IsOverdue(_stream.NewestTick, UnconfirmedMsMax)))
-            return;
-        _stream = new InputStream(context.Motion);
-        _disputedTick = 0;
-        _confirmedTick = context.Clock.TickAt(server.TimeMs) - ProtocolLimits.InputTicksMax;
+        _isOpen = isOpen;
+        if (isOpen)
+            _stream ??= new InputStream(context.Motion);
+        else if (_stream is not null && IsOverdue(_stream.NewestTick, UnconfirmedMsMax))
+            (_stream, _disputedTick, _confirmedTick) = (null, 0, 0);
     }
 
     /// <summary>Handles the neighbours' vote against the peer. It counts only if this client has doubts too.</summary>
@@ -183,15 +179,16 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
 
     /// <summary>
     /// Looks for an input that a snapshot would have shown by now. A player who rests on the server causes no
-    /// snapshots, so only this finds its decoys. Call it once per frame in a replicated world.
+    /// snapshots, so only this finds its decoys. Call it in each frame, and after each message.
     /// </summary>
     public void CheckUnconfirmed(Neighbour neighbour)
     {
-        if (_stream is null)
+        if (_stream is null || context.IsRollback)
             return;
         var waitMs = context.Motion.RewindMs > 0 ? FightUnconfirmedMsMax : UnconfirmedMsMax;
         var isShown = neighbour is { IsInSight: true, ServerTick: > 0 };
         _confirmedTick = Math.Max(_confirmedTick, isShown ? neighbour.ServerTick : _stream.NewestTick);
+        _confirmedTick = Math.Max(_confirmedTick, _stream.OldestTick - 1);
         while (_confirmedTick < _stream.NewestTick && IsOverdue(_confirmedTick + 1, waitMs))
         {
             var input = _stream.At(++_confirmedTick);
@@ -267,13 +264,12 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
         context.Simulation.Release(_disputed, released);
         if (_matcher.HasInput(_disputed, released))
             return true;
-        var oldestTick = tick - (InputStream.HistorySeconds * context.Motion.TickRateHz);
         // The server may be holding an input from a recent gap of the stream.
         var heldTick = tick - context.Clock.TickAt(ProtocolLimits.InputHoldMs);
         foreach (var field in context.Motion.InputFields)
         {
             var isKnown = false;
-            for (var earlier = tick; earlier > oldestTick && !isKnown; earlier--)
+            for (var earlier = tick; earlier >= stream.OldestTick && !isKnown; earlier--)
             {
                 var input = stream.At(earlier);
                 isKnown = input.IsEmpty ? earlier >= heldTick : _matcher.HasField(_disputed, input, field);
@@ -311,6 +307,7 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
 
     private void Distrust(double ms)
     {
+        _stream?.RefutedTick = _stream.NewestTick;
         // One mishap shows in many ticks, and doubles the duration once.
         if (context.NowMs - _distrust.UntilMs is >= 0 and var trustedMs)
         {

@@ -130,6 +130,7 @@ internal sealed class InputExchanges(
             HasNews = true;
         }
 
+        exchange.CheckUnconfirmed(neighbour);
         Apply(exchange, neighbour);
     }
 
@@ -145,13 +146,13 @@ internal sealed class InputExchanges(
         for (var i = _all.Count - 1; i >= 0; i--)
         {
             var (exchange, neighbour) = (_all[i], neighbours.Find(_all[i].Peer));
+            if (neighbour is not null)
+                exchange.CheckUnconfirmed(neighbour);
             exchange.SetOpen(neighbour is not null && context.Motion is not Still && MayExchange(neighbour));
             if (exchange.IsForgettable && !network.IsDirect(exchange.Peer))
                 _all.RemoveAt(i);
             if (neighbour is null)
                 continue;
-            if (!context.IsRollback)
-                exchange.CheckUnconfirmed(neighbour);
             Apply(exchange, neighbour);
             if (neighbour.IsInSight)
                 Escalate(exchange);

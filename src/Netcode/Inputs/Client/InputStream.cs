@@ -6,20 +6,26 @@ namespace Egregore.Peer;
 internal sealed class InputStream(IMotion motion)
 {
     // A signature covers two seconds, and takes a while to arrive.
-    public const int HistorySeconds = 4;
+    private const int HistorySeconds = 4;
 
     private readonly long[] _ticks = new long[HistorySeconds * motion.TickRateHz];
     private readonly byte[] _inputs = new byte[HistorySeconds * motion.TickRateHz * motion.InputSizeBytes];
 
     public long NewestTick { get; private set; }
 
+    /// <summary>The inputs up to this tick are not shown again, since some were false.</summary>
+    public long RefutedTick { get; set; }
+
+    /// <summary>The oldest tick that the history can hold.</summary>
+    public long OldestTick => NewestTick - _ticks.Length + 1;
+
     /// <summary>The input that the peer has sent for a tick; empty if it has not.</summary>
-    public ReadOnlySpan<byte> At(long tick) => tick > 0 && _ticks[tick % _ticks.Length] == tick ? Slot(tick) : [];
+    public ReadOnlySpan<byte> At(long tick) => tick > 0 && tick >= OldestTick && _ticks[tick % _ticks.Length] == tick ? Slot(tick) : [];
 
     /// <summary>The input for a tick, or else the last one before it; empty if there is none.</summary>
     public ReadOnlySpan<byte> HeldAt(long tick)
     {
-        for (var earlier = Math.Min(tick, NewestTick); earlier > NewestTick - _ticks.Length; earlier--)
+        for (var earlier = Math.Min(tick, NewestTick); earlier >= OldestTick; earlier--)
         {
             if (At(earlier) is { IsEmpty: false } input)
                 return input;

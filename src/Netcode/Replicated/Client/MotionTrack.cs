@@ -171,7 +171,7 @@ public sealed class MotionTrack
             var state = Slot(_computedTick);
             if (next > lastStep)
                 state.CopyTo(Slot(next));
-            else if (Inputs is not null && Inputs.At(next) is { IsEmpty: false } input)
+            else if (next > Inputs?.RefutedTick && Inputs.At(next) is { IsEmpty: false } input)
                 _simulation.Move(_player, next, state, input, Slot(next));
             else
                 _simulation.Move(_player, next, state, state[^_motion.InputSizeBytes..], Slot(next));
