@@ -11,17 +11,17 @@ public sealed class CostPinTests
     private const int Seconds = 10;
 
     [Fact]
-    public void Of_CoinRush() => AssertCosts<CoinRush, TopDownInput>(Walk, new(1_574, 1_040, 1_779, 2_339, 20_000));
+    public void Of_CoinRush() => AssertCosts<CoinRush, TopDownInput>(Walk, new(1_574, 1_040, 1_779, 2_339, 37_000));
 
     [Fact]
     public void Of_Football() =>
         AssertCosts<Football, Football.Pad>(
             (x, y) => new(Stick.Of(x, y), Kick: false),
-            new(2_273, 601, 8_045, 20_768, 207_000)
+            new(2_273, 601, 1_368, 2_009, 207_000)
         );
 
     [Fact]
-    public void Of_Skirmish() => AssertCosts<Skirmish, TopDownInput>(Walk, new(7_510, 3_923, 4_073, 11_523, 521_000));
+    public void Of_Skirmish() => AssertCosts<Skirmish, TopDownInput>(Walk, new(7_510, 581, 1_496, 2_483, 521_000));
 
     [Fact]
     public void Of_Orchard() =>

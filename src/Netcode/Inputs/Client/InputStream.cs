@@ -20,7 +20,8 @@ internal sealed class InputStream(IMotion motion)
     public long OldestTick => NewestTick - _ticks.Length + 1;
 
     /// <summary>The input that the peer has sent for a tick; empty if it has not.</summary>
-    public ReadOnlySpan<byte> At(long tick) => tick > 0 && tick >= OldestTick && _ticks[tick % _ticks.Length] == tick ? Slot(tick) : [];
+    public ReadOnlySpan<byte> At(long tick) =>
+        tick > 0 && tick >= OldestTick && _ticks[tick % _ticks.Length] == tick ? Slot(tick) : [];
 
     /// <summary>The input for a tick, or else the last one before it; empty if there is none.</summary>
     public ReadOnlySpan<byte> HeldAt(long tick)

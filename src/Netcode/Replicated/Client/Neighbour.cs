@@ -39,7 +39,8 @@ public sealed class Neighbour
     public MotionTrack Track { get; }
 
     /// <summary>Where its drawn position comes from.</summary>
-    public NeighbourPath Path => Exchange is ExchangeState.None or ExchangeState.Distrusted ? NeighbourPath.Server : NeighbourPath.Direct;
+    public NeighbourPath Path =>
+        Exchange is ExchangeState.None or ExchangeState.Distrusted ? NeighbourPath.Server : NeighbourPath.Direct;
 
     /// <summary>What this client gains from its direct inputs.</summary>
     public ExchangeState Exchange { get; internal set; }
