@@ -103,7 +103,9 @@ internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Mod
     /// <summary>The cheater that plays the same way in a room without links; null if there is none.</summary>
     public Cheater? WithoutLinks { get; init; }
 
-    /// <summary>Whether it feints, or withholds so rarely that its link stays ahead. Those are reported apart.</summary>
+    /// <summary>
+    /// Whether it feints, or withholds so rarely that its link stays ahead. Those are reported apart.
+    /// </summary>
     public bool IsOccasional { get; init; }
 
     /// <summary>The lines of all players, in place of the near network.</summary>

@@ -12,7 +12,9 @@ internal sealed class Sightings(Contestant viewer)
     private readonly Dictionary<long, (uint Input, long SinceMs)> _shown = [];
     private long _confirmedTick;
 
-    /// <summary>For each change that the server ran, how long after its tick it was shown; negative if before.</summary>
+    /// <summary>
+    /// For each change that the server ran, how long after its tick it was shown; negative if before.
+    /// </summary>
     public List<double> DelaysMs { get; } = [];
 
     /// <summary>Call it after each frame.</summary>
