@@ -137,7 +137,8 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
 
         var arrivalMs = AgeMs(_stream.NewestTick);
         ArrivalMs = before == 0 ? arrivalMs : ArrivalMs + ((arrivalMs - ArrivalMs) / AveragedArrivals);
-        if (before != 0 && changedTick is { } tick && IsOverdue(tick))
+        var isUsuallyLate = ArrivalMs > server.RttMs / 2;
+        if (isUsuallyLate || (before != 0 && changedTick is { } tick && IsOverdue(tick)))
             _behindSinceMs = context.NowMs;
         else if (context.NowMs - _behindSinceMs >= BehindMs && !IsOverdue(_stream.NewestTick))
             _behindSinceMs = null;
