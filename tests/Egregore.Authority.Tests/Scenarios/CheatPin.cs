@@ -10,8 +10,7 @@ internal sealed record CheatPin(string Cheater, string Game, string Links, doubl
 
     /// <summary>
     /// Each cheater in the game in which it gains most. Those that only match <c>listener</c> in <c>fight</c> play
-    /// their
-    /// best replicated game.
+    /// their best replicated game.
     /// </summary>
     public static IReadOnlyList<CheatPin> Best { get; } =
     [

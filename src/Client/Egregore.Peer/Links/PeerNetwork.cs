@@ -107,8 +107,8 @@ internal sealed class PeerNetwork : IMeshHost
         Mesh.LinkClosed(peer, LinkKind.Relay);
     }
 
-    /// <summary>Tells the server which links are open, how they perform, and whose inputs have had faults.</summary>
-    public void ReportLinksIfDue(Func<PeerId, bool> hasFaults)
+    /// <summary>Tells the server which links are open, how they perform, and whose inputs are ignored.</summary>
+    public void ReportLinksIfDue(Func<PeerId, bool> isDistrusted)
     {
         if (!Permissions.HasMesh || _context.NowMs < _reportDueMs)
             return;
@@ -124,7 +124,7 @@ internal sealed class PeerNetwork : IMeshHost
                 (uint)(link.TakeTrafficBytes() / seconds),
                 (ushort)Math.Max(0, link.RttMs),
                 link.Kind == LinkKind.Relay ? LinkType.Relay
-                    : hasFaults(link.Peer) ? LinkType.Silent
+                    : isDistrusted(link.Peer) ? LinkType.Silent
                     : LinkType.Direct
             );
         }

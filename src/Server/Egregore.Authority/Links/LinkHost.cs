@@ -28,7 +28,7 @@ internal sealed class LinkHost(WorldAuthority world, LinkPolicy policy, RoomSetu
 
     public bool HasMeshModules => world.Game.ActiveModules.Any(module => module.NeedsMesh);
 
-    /// <summary>Whether a link could show a player's address to somebody whom no player has invited.</summary>
+    /// <summary>Whether a link could show a player's address to an uninvited player.</summary>
     public bool HasStrangers => !services.IsLocal && room is not { IsPrivate: true } && Policy != LinkPolicy.Hidden;
 
     public static LinkPolicy PolicyOf(Game game, WorldDefinition definition, AuthorityOptions options)
