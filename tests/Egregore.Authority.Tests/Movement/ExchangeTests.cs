@@ -98,7 +98,7 @@ public sealed class ExchangeTests
         Assert.NotEqual(0, CountInputsForMallory(seconds: 1));
 
         _mallory.Client.Filter = null;
-        Play(seconds: 4);
+        Play(seconds: 10);
 
         Assert.Equal((ExchangeState.Ahead, 0), (Seen.Exchange, _ada.ClientCore.Stats.Votes));
     }

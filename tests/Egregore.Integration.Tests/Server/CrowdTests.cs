@@ -42,6 +42,7 @@ public sealed class CrowdTests
         await using var server = await TestServer.StartAsync(o =>
             o with
             {
+                DirectLinks = true,
                 MessagesPerSecond = 100_000,
                 BytesPerSecond = 100_000_000,
             }

@@ -15,7 +15,9 @@ public sealed class LanTests
     {
         using var folder = new TestFolder();
         string first;
-        await using (var server = await TestServer.StartAsync(o => o with { LanPort = 0 }, folder.Path))
+        await using (
+            var server = await TestServer.StartAsync(o => o with { LanPort = 0, DirectLinks = true }, folder.Path)
+        )
         {
             var port = server.Server.LanAddresses[0].Port;
             Assert.Equal(
