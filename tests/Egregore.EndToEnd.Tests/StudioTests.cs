@@ -40,6 +40,8 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
 
         // Eve joins by a code, gets their assets, and offers an item far beyond its level.
         await eve.Page.GotoAsync(server.Address + "/studio");
+        // Her code is for Ada alone, so Bob is a stranger.
+        await eve.Page.GetByLabel("Link directly with strangers").CheckAsync();
         await MeetAsync(eve, ada);
         await eve.UntilAsync("window.studio.direct() === 2 && document.querySelectorAll('#library li').length === 5");
         var sword = ContentGenerator.Make(new(AssetDataType.Item, 1) { Level = 20 }) with { Level = 1 };

@@ -1,5 +1,6 @@
 import type { World } from '../../client/main';
 import { fromBase64, toBase64Url } from '../../edge/bytes';
+import { linkSwitch } from '../../ui/strangers';
 
 const POLL_MS = 500;
 /** A code without signals is a player's id. */
@@ -10,6 +11,10 @@ export function initMeeting(world: World, panel: HTMLDetailsElement): void {
   const mine = panel.querySelector('textarea')!;
   const theirs = panel.querySelector('input')!;
   const status = panel.querySelector('[role=status]')!;
+  const consent = linkSwitch();
+  consent.querySelector('small')!.textContent =
+    '(You can then share without the server, and they learn your IP address.)';
+  panel.before(consent);
   mine.addEventListener('focus', () => mine.select());
   theirs.addEventListener('input', () => theirs.setCustomValidity(''));
   panel.addEventListener('submit', (event) => {
