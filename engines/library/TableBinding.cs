@@ -21,7 +21,7 @@ internal sealed class TableBinding<TRow, TKey, TNativeRow, TNativeKey>(
     Func<TNativeKey, TKey> readKey
 ) : ITableBinding
     where TRow : class, IFlatTable<TRow>
-    where TKey : notnull, IComparable<TKey>
+    where TKey : notnull
     where TNativeRow : unmanaged
     where TNativeKey : unmanaged
 {

@@ -196,7 +196,7 @@ internal sealed class BodyTable<TRow, TKey>(
     Action<ReducerContext, TRow, Contact>? onContact
 ) : BodyTable
     where TRow : class, IFlatTable<TRow>
-    where TKey : notnull, IComparable<TKey>
+    where TKey : notnull
 {
     public override string Name => table.Name;
 

@@ -20,8 +20,7 @@ public static class BodyTables
         Action<ReducerContext, TRow, Contact>? onContact
     )
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> =>
-        table.Extension = new BodyTable<TRow, TKey>(table, bodyOf, with, onContact);
+        where TKey : notnull => table.Extension = new BodyTable<TRow, TKey>(table, bodyOf, with, onContact);
 
     /// <summary>The current body, with the pose that lies a fraction of the way between two earlier ones.</summary>
     public static RigidBody Blend(RigidBody from, RigidBody to, double fraction, RigidBody current)

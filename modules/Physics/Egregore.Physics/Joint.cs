@@ -160,7 +160,7 @@ public static class JointTables
         object? handler
     )
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> => table.Extension = new JointTable(table, row => jointOf((TRow)row));
+        where TKey : notnull => table.Extension = new JointTable(table, row => jointOf((TRow)row));
 }
 
 internal sealed class JointTable(TableDefinition table, Func<object, Joint> jointOf) : ITableExtension

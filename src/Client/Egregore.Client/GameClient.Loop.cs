@@ -19,7 +19,7 @@ public sealed partial class GameClient
     /// <exception cref="KeyNotFoundException">The game has no such table.</exception>
     public IReadOnlyList<TRow> Smoothed<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> => _loop.Smooth.Of<TRow, TKey>();
+        where TKey : notnull => _loop.Smooth.Of<TRow, TKey>();
 
     /// <summary>
     /// Calls a listener with each later event of one type, in <see cref="Update"/>, after the rows of its transaction

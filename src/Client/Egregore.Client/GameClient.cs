@@ -263,7 +263,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     /// <summary>The cached rows of a table, including the changes of this client's predicted reducer calls.</summary>
     public Table<TRow, TKey> Table<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> => ClientCore.Cache.Db.Table<TRow, TKey>();
+        where TKey : notnull => ClientCore.Cache.Db.Table<TRow, TKey>();
 
     /// <summary>Watches a leaderboard until it is disposed of. Its entries change in <see cref="Update"/>.</summary>
     /// <inheritdoc cref="Leaderboards.Open" path="/*[not(self::summary)]"/>

@@ -52,7 +52,7 @@ public sealed partial class TestPlayer
     /// <exception cref="KeyNotFoundException">The game has no such table.</exception>
     public IReadOnlyList<TRow> Smoothed<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey>
+        where TKey : notnull
     {
         _loop.Clock.Advance(Client.NowMs);
         return _loop.Smooth.Of<TRow, TKey>();

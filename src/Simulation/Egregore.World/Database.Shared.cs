@@ -27,7 +27,7 @@ public sealed partial class Database
     /// <summary>A table of this database, which for a shared table is the world's mirror.</summary>
     internal Table<TRow, TKey> LocalTable<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> =>
+        where TKey : notnull =>
         _byRow.TryGetValue(typeof(Table<TRow, TKey>), out var table)
             ? (Table<TRow, TKey>)table
             : throw new KeyNotFoundException($"No table of {typeof(TRow)} by {typeof(TKey)}.");

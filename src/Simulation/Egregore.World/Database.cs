@@ -130,7 +130,7 @@ public sealed partial class Database
     /// <summary>Returns a table by its handle.</summary>
     public Table<TRow, TKey> Table<TRow, TKey>(TableDefinition<TRow, TKey> table)
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> => (Table<TRow, TKey>)Resolve(_tables[table.Ordinal]);
+        where TKey : notnull => (Table<TRow, TKey>)Resolve(_tables[table.Ordinal]);
 
     /// <summary>
     /// Returns the first registered table with these row and key types, for code that lacks the table's handle.
@@ -138,7 +138,7 @@ public sealed partial class Database
     /// <exception cref="KeyNotFoundException">No such table.</exception>
     public Table<TRow, TKey> Table<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> => (Table<TRow, TKey>)Resolve(LocalTable<TRow, TKey>());
+        where TKey : notnull => (Table<TRow, TKey>)Resolve(LocalTable<TRow, TKey>());
 
     /// <summary>Returns a table by its name, or null.</summary>
     public Table? Find(string name) => _byName.TryGetValue(name, out var table) ? Resolve(table) : null;

@@ -11,8 +11,17 @@ namespace Egregore.World;
 /// </summary>
 /// <typeparam name="TKey">A key: immutable, compared and hashed by value.</typeparam>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class KeyCodec<TKey>
+public abstract class KeyCodec<TKey> : IComparer<TKey>
 {
+    /// <summary>The key's type, as the journal names it.</summary>
+    internal virtual string Name => typeof(TKey).Name;
+
+    /// <summary>The order of rows, which is the same on every machine.</summary>
+    public abstract int Compare(TKey? x, TKey? y);
+
+    /// <summary>Whether reading a key's bytes gives the same key.</summary>
+    internal virtual bool IsValid(TKey key) => true;
+
     /// <summary>The maximum number of bytes that <see cref="Write"/> writes for this key.</summary>
     public abstract int SizeBytes(TKey key);
 
@@ -69,6 +78,17 @@ public static class KeyCodec
             ?? throw new NotSupportedException($"No key codec for {typeof(TKey)}: pass one to Table or Index.");
     }
 
+    /// <summary>The codec of a key that is stored and ordered as another type.</summary>
+    public static KeyCodec<TKey> Converted<TKey, TStored>(
+        KeyCodec<TStored> stored,
+        Func<TKey, TStored> store,
+        Func<TStored, TKey> restore
+    ) => new ConvertedCodec<TKey, TStored>(stored, store, restore);
+
+    /// <summary>The codec of a key with two parts, which is ordered by the first and then by the second.</summary>
+    public static KeyCodec<(TFirst, TSecond)> Pair<TFirst, TSecond>(KeyCodec<TFirst> first, KeyCodec<TSecond> second) =>
+        new PairCodec<TFirst, TSecond>(first, second);
+
     private static ulong BitsOf(int key) => (uint)(key ^ int.MinValue);
 
     private static int IntOf(ulong bits) => (int)bits ^ int.MinValue;
@@ -76,7 +96,10 @@ public static class KeyCodec
     /// <summary>A key that maps to an unsigned number of up to eight bytes, which are written big-endian.</summary>
     private sealed class NumberCodec<TKey>(int sizeBytes, Func<TKey, ulong> bitsOf, Func<ulong, TKey> keyOf)
         : KeyCodec<TKey>
+        where TKey : struct, IComparable<TKey>
     {
+        public override int Compare(TKey x, TKey y) => x.CompareTo(y);
+
         public override int SizeBytes(TKey key) => sizeBytes;
 
         public override int Write(TKey key, Span<byte> destination)
@@ -97,9 +120,79 @@ public static class KeyCodec
         }
     }
 
+    private sealed class ConvertedCodec<TKey, TStored>(
+        KeyCodec<TStored> stored,
+        Func<TKey, TStored> store,
+        Func<TStored, TKey> restore
+    ) : KeyCodec<TKey>
+    {
+        // A game may rename its own types.
+        internal override string Name => typeof(TKey).Namespace == nameof(System) ? base.Name : "Value";
+
+        public override int Compare(TKey? x, TKey? y) => stored.Compare(store(x!), store(y!));
+
+        internal override bool IsValid(TKey key) => stored.IsValid(store(key));
+
+        public override int SizeBytes(TKey key) => stored.SizeBytes(store(key));
+
+        public override int Write(TKey key, Span<byte> destination) => stored.Write(store(key), destination);
+
+        public override bool TryRead(ReadOnlySpan<byte> bytes, out TKey key)
+        {
+            var isRead = stored.TryRead(bytes, out var value);
+            key = isRead ? restore(value) : default!;
+            return isRead;
+        }
+    }
+
+    /// <summary>Writes both parts, and then the length of the first.</summary>
+    private sealed class PairCodec<TFirst, TSecond>(KeyCodec<TFirst> first, KeyCodec<TSecond> second)
+        : KeyCodec<(TFirst, TSecond)>
+    {
+        public override int Compare((TFirst, TSecond) x, (TFirst, TSecond) y) =>
+            first.Compare(x.Item1, y.Item1) is not 0 and var order ? order : second.Compare(x.Item2, y.Item2);
+
+        internal override bool IsValid((TFirst, TSecond) key) => first.IsValid(key.Item1) && second.IsValid(key.Item2);
+
+        public override int SizeBytes((TFirst, TSecond) key) =>
+            first.SizeBytes(key.Item1) + second.SizeBytes(key.Item2) + sizeof(int);
+
+        public override int Write((TFirst, TSecond) key, Span<byte> destination)
+        {
+            var split = first.Write(key.Item1, destination);
+            var end = split + second.Write(key.Item2, destination[split..]);
+            BinaryPrimitives.WriteInt32BigEndian(destination[end..], split);
+            return end + sizeof(int);
+        }
+
+        public override bool TryRead(ReadOnlySpan<byte> bytes, out (TFirst, TSecond) key)
+        {
+            key = default;
+            var end = bytes.Length - sizeof(int);
+            return end >= 0
+                && BinaryPrimitives.ReadInt32BigEndian(bytes[end..]) is >= 0 and var split
+                && split <= end
+                && first.TryRead(bytes[..split], out key.Item1)
+                && second.TryRead(bytes[split..end], out key.Item2);
+        }
+    }
+
     private sealed class StringCodec : KeyCodec<string>
     {
         private static readonly UTF8Encoding Strict = new(false, true);
+
+        public override int Compare(string? x, string? y) => string.CompareOrdinal(x, y);
+
+        /// <summary>UTF-8 stores every lone surrogate as U+FFFD, so two such keys would become one.</summary>
+        internal override bool IsValid(string key)
+        {
+            for (var i = 0; i < key.Length; i++)
+            {
+                if (char.IsSurrogate(key[i]) && !char.IsSurrogatePair(key, i++))
+                    return false;
+            }
+            return true;
+        }
 
         public override int SizeBytes(string key) => Encoding.UTF8.GetByteCount(key);
 
@@ -119,6 +212,8 @@ public static class KeyCodec
 
     private sealed class PeerIdCodec : KeyCodec<PeerId>
     {
+        public override int Compare(PeerId x, PeerId y) => x.CompareTo(y);
+
         public override int SizeBytes(PeerId key) => 16;
 
         public override int Write(PeerId key, Span<byte> destination)

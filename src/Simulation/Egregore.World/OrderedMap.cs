@@ -6,8 +6,7 @@ namespace Egregore;
 
 /// <summary>
 /// A map sorted by key. The iteration order depends only on the content, so the server, client caches, recovery and
-/// replays all see rows in the same order. Strings are ordered by UTF-16 code unit, other keys by
-/// <see cref="IComparable{T}"/>.
+/// replays all see rows in the same order. Strings are ordered by UTF-16 code unit, and composite keys part by part.
 /// </summary>
 /// <remarks>
 /// A list of sorted chunks of up to 128 entries (a two-level B+ tree): a lookup costs two binary searches, or one
@@ -15,8 +14,8 @@ namespace Egregore;
 /// copied on write. The map may be modified during iteration, which then continues after the last key returned. Not
 /// thread-safe.
 /// </remarks>
-public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
-    where TKey : notnull, IComparable<TKey>
+public sealed class OrderedMap<TKey, TValue>(World.KeyCodec<TKey> keys) : IEnumerable<TValue>
+    where TKey : notnull
     where TValue : class
 {
     private const int ChunkEntriesMax = 128;
@@ -64,7 +63,7 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
             if (Count == 0)
                 _chunks.Add(new Chunk(4));
             chunk = Writable(index = ChunkOf(key));
-            at = chunk.Search(key);
+            at = chunk.Search(key, this);
         }
         if (at >= 0)
         {
@@ -121,7 +120,7 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
             return _snapshot;
         foreach (var chunk in _chunks)
             chunk.IsShared = true;
-        _snapshot = new OrderedMap<TKey, TValue> { Count = Count };
+        _snapshot = new OrderedMap<TKey, TValue>(keys) { Count = Count };
         _snapshot._chunks.AddRange(_chunks);
         return _snapshot;
     }
@@ -173,7 +172,7 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
         if (Count == 0)
             return null;
         var chunk = _chunks[ChunkOf(key)];
-        var at = chunk.Search(key);
+        var at = chunk.Search(key, this);
         (_lastChunk, _lastAt) = (chunk, Math.Max(at, 0));
         return at >= 0 ? chunk.Values[at] : null;
     }
@@ -192,7 +191,7 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
         }
         var index = ChunkOf(key);
         var chunk = Writable(index);
-        var at = chunk.Search(key);
+        var at = chunk.Search(key, this);
         var before = chunk.Values[at];
         chunk.RemoveAt(at);
         if (chunk.Count == 0)
@@ -227,14 +226,11 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    internal static int Compare(TKey left, TKey right)
-    {
-        if (typeof(TKey) == typeof(string))
-        {
-            return string.CompareOrdinal((string)(object)left, (string)(object)right);
-        }
-        return left.CompareTo(right);
-    }
+    private int Compare(TKey left, TKey right) =>
+        // The commonest key needs no virtual call.
+        typeof(TKey) == typeof(int)
+            ? Unsafe.As<TKey, int>(ref left).CompareTo(Unsafe.As<TKey, int>(ref right))
+            : keys.Compare(left, right);
 
     private sealed class Chunk(int capacity)
     {
@@ -253,14 +249,14 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
             return copy;
         }
 
-        public int Search(TKey key)
+        public int Search(TKey key, OrderedMap<TKey, TValue> map)
         {
             var low = 0;
             var high = Count - 1;
             while (low <= high)
             {
                 var middle = (low + high) >> 1;
-                var order = Compare(Keys[middle], key);
+                var order = map.Compare(Keys[middle], key);
                 if (order == 0)
                 {
                     return middle;
@@ -413,7 +409,7 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
                 return;
             }
             _chunk = _map.ChunkOf(key);
-            var at = _map._chunks[_chunk].Search(key);
+            var at = _map._chunks[_chunk].Search(key, _map);
             _at =
                 at < 0 ? ~at
                 : inclusive ? at

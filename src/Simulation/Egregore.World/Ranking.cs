@@ -17,7 +17,7 @@ public readonly record struct RankedRow<TRow>(int Rank, TRow Row);
 /// </remarks>
 public readonly struct Ranking<TRow, TKey>
     where TRow : class, IFlatTable<TRow>
-    where TKey : notnull, IComparable<TKey>
+    where TKey : notnull
 {
     private const int RowsMax = 1_000;
 

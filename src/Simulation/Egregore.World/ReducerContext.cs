@@ -48,7 +48,7 @@ public sealed partial class ReducerContext
     /// <summary>Returns a table by its handle, the same as <c>Db.Table(table)</c>.</summary>
     public Table<TRow, TKey> Table<TRow, TKey>(TableDefinition<TRow, TKey> table)
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> => Db.Table(table);
+        where TKey : notnull => Db.Table(table);
 
     /// <summary>The caller; the default value for scheduled reducers.</summary>
     public PeerId Sender { get; private set; }

@@ -23,6 +23,8 @@ public readonly record struct ScheduledId(long AtMs, ulong Number) : IComparable
 
 internal sealed class ScheduledIdCodec : KeyCodec<ScheduledId>
 {
+    public override int Compare(ScheduledId x, ScheduledId y) => x.CompareTo(y);
+
     public override int SizeBytes(ScheduledId key) => 16;
 
     public override int Write(ScheduledId key, Span<byte> destination)

@@ -16,9 +16,9 @@ namespace Egregore;
 /// </remarks>
 public sealed class Table<TRow, TKey> : Table
     where TRow : class, IFlatTable<TRow>
-    where TKey : notnull, IComparable<TKey>
+    where TKey : notnull
 {
-    private readonly OrderedMap<TKey, TRow> _rows = new();
+    private readonly OrderedMap<TKey, TRow> _rows;
     private readonly TableIndex<TRow, TKey>[] _indexes;
     private readonly TableIndex<TRow, TKey, Cell>? _cells;
     private readonly TableIndex<TRow, TKey, PeerId>? _byOwner;
@@ -31,19 +31,25 @@ public sealed class Table<TRow, TKey> : Table
         : base(definition, database)
     {
         Typed = definition;
+        _rows = new(definition.Codec);
         _key = definition.Key;
         _indexes = indexes;
         _cells = definition.CellOf is null
             ? null
-            : new TableIndex<TRow, TKey, Cell>("", definition.CellOf, KeyCodec.For<Cell>());
+            : new TableIndex<TRow, TKey, Cell>("", definition.CellOf, KeyCodec.For<Cell>(), definition.Codec);
         _byOwner =
             definition.OwnerOf is null || ReferenceEquals(definition.OwnerOf, _key)
                 ? null
-                : new TableIndex<TRow, TKey, PeerId>("", definition.OwnerOf, KeyCodec.For<PeerId>());
+                : new TableIndex<TRow, TKey, PeerId>("", definition.OwnerOf, KeyCodec.For<PeerId>(), definition.Codec);
         _byNearPlayer =
             definition.NearPlayerOf is null || ReferenceEquals(definition.NearPlayerOf, _key)
                 ? null
-                : new TableIndex<TRow, TKey, PeerId>("", definition.NearPlayerOf, KeyCodec.For<PeerId>());
+                : new TableIndex<TRow, TKey, PeerId>(
+                    "",
+                    definition.NearPlayerOf,
+                    KeyCodec.For<PeerId>(),
+                    definition.Codec
+                );
         _hasIndexes = indexes.Length > 0 || _cells is not null || _byOwner is not null || _byNearPlayer is not null;
     }
 
@@ -107,7 +113,7 @@ public sealed class Table<TRow, TKey> : Table
     /// <exception cref="ReducerRejectedException">A row with this key already exists.</exception>
     public TRow Insert(TRow row)
     {
-        if (Typed.HasAutoKey && _key(row).CompareTo(default!) == 0)
+        if (Typed.HasAutoKey && Typed.Codec.Compare(_key(row), default) == 0)
         {
             row = WithNextKey(row);
         }
@@ -260,7 +266,7 @@ public sealed class Table<TRow, TKey> : Table
     private int Compare((double Measure, TRow Row) left, (double Measure, TRow Row) right) =>
         left.Measure.CompareTo(right.Measure) is not 0 and var order
             ? order
-            : OrderedMap<TKey, TRow>.Compare(_key(left.Row), _key(right.Row));
+            : Typed.Codec.Compare(_key(left.Row), _key(right.Row));
 
     /// <summary>
     /// Whether a row belongs to the zone in which the reducer runs. Writing any other row rejects the call. Always true
@@ -576,8 +582,7 @@ public sealed class Table<TRow, TKey> : Table
     {
         var size = row.SizeMax;
         Database.CheckWrite(this, size);
-        // UTF-8 stores every lone surrogate as U+FFFD, so two such keys would become one row.
-        if (typeof(TKey) == typeof(string) && HasLoneSurrogate((string)(object)_key(row)))
+        if (RuntimeHelpers.IsReferenceOrContainsReferences<TKey>() && !Typed.Codec.IsValid(_key(row)))
         {
             throw new ReducerRejectedException($"{Typed.Name}: a key must not contain half of a surrogate pair");
         }
@@ -610,18 +615,6 @@ public sealed class Table<TRow, TKey> : Table
         Source?.Write(before, after);
         SetRow(key, before, after);
         Database.Log(new RowChange(this, before, after));
-    }
-
-    private static bool HasLoneSurrogate(string text)
-    {
-        for (var i = 0; i < text.Length; i++)
-        {
-            if (char.IsSurrogate(text[i]) && !char.IsSurrogatePair(text, i++))
-            {
-                return true;
-            }
-        }
-        return false;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -167,7 +167,7 @@ public abstract class TableDefinition
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TableDefinition<TRow, TKey> : TableDefinition
     where TRow : class, IFlatTable<TRow>
-    where TKey : notnull, IComparable<TKey>
+    where TKey : notnull
 {
     private readonly List<string> _indexNames = [];
     private readonly List<Func<TableIndex<TRow, TKey>>> _indexes = [];
@@ -202,7 +202,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     /// </summary>
     public Func<TRow, TRow, double, TRow, TRow>? Blend { get; private set; }
 
-    internal override string KeyType => typeof(TKey).Name;
+    internal override string KeyType => Codec.Name;
 
     /// <summary>The area-of-interest cell of a row, or null.</summary>
     internal Func<TRow, Cell>? CellOf { get; private set; }
@@ -263,7 +263,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         _indexNames.Add(name);
         Selectors += $"index {source};";
         _hasPlayerIndex |= typeof(TIndex) == typeof(PeerId);
-        _indexes.Add(() => new TableIndex<TRow, TKey, TIndex>(name, selector, keyCodec));
+        _indexes.Add(() => new TableIndex<TRow, TKey, TIndex>(name, selector, keyCodec, Codec));
         return this;
     }
 

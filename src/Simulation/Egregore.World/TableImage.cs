@@ -25,7 +25,7 @@ internal abstract class TableImage(TableDefinition definition)
 internal sealed class TableImage<TRow, TKey>(TableDefinition<TRow, TKey> definition, TRow[] rows)
     : TableImage(definition)
     where TRow : class, IFlatTable<TRow>
-    where TKey : notnull, IComparable<TKey>
+    where TKey : notnull
 {
     public override int Count => rows.Length;
 

@@ -5,7 +5,7 @@ namespace Egregore.World;
 /// <summary>A secondary index of one table.</summary>
 internal abstract class TableIndex<TRow, TKey>(string name)
     where TRow : class, IFlatTable<TRow>
-    where TKey : notnull, IComparable<TKey>
+    where TKey : notnull
 {
     public string Name { get; } = name;
 
@@ -16,20 +16,24 @@ internal abstract class TableIndex<TRow, TKey>(string name)
 }
 
 /// <summary>An index over values of one type: buckets by value, each sorted by primary key.</summary>
-internal sealed class TableIndex<TRow, TKey, TIndex>(string name, Func<TRow, TIndex> selector, KeyCodec<TIndex> codec)
-    : TableIndex<TRow, TKey>(name)
+internal sealed class TableIndex<TRow, TKey, TIndex>(
+    string name,
+    Func<TRow, TIndex> selector,
+    KeyCodec<TIndex> codec,
+    KeyCodec<TKey> keys
+) : TableIndex<TRow, TKey>(name)
     where TRow : class, IFlatTable<TRow>
-    where TKey : notnull, IComparable<TKey>
+    where TKey : notnull
     where TIndex : notnull
 {
-    private static readonly OrderedMap<TKey, TRow> None = new();
+    private readonly OrderedMap<TKey, TRow> _none = new(keys);
     private readonly Dictionary<TIndex, OrderedMap<TKey, TRow>> _buckets = [];
 
     public Func<TRow, TIndex> Selector { get; } = selector;
 
     public KeyCodec<TIndex> Codec { get; } = codec;
 
-    public OrderedMap<TKey, TRow> Rows(TIndex value) => _buckets.TryGetValue(value, out var bucket) ? bucket : None;
+    public OrderedMap<TKey, TRow> Rows(TIndex value) => _buckets.TryGetValue(value, out var bucket) ? bucket : _none;
 
     public override byte[] ValueOf(TRow row) => Codec.ToArray(Selector(row));
 
@@ -55,7 +59,7 @@ internal sealed class TableIndex<TRow, TKey, TIndex>(string name, Func<TRow, TIn
             var value = Selector(after);
             if (!_buckets.TryGetValue(value, out var bucket))
             {
-                bucket = new OrderedMap<TKey, TRow>();
+                bucket = new OrderedMap<TKey, TRow>(keys);
                 _buckets.Add(value, bucket);
             }
             bucket.Set(key, after);

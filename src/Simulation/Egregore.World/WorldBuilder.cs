@@ -78,7 +78,7 @@ public sealed class WorldBuilder
         KeyCodec<TKey>? codec = null
     )
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey>
+        where TKey : notnull
     {
         Claim(name, "table");
         return Add(new TableDefinition<TRow, TKey>(name, _tables.Count, key, codec ?? KeyCodec.For<TKey>()));
@@ -167,7 +167,7 @@ public sealed class WorldBuilder
     /// <summary>Registers a table of the engine, which neither players nor the game see.</summary>
     internal TableDefinition<TRow, TKey> SystemTable<TRow, TKey>(string name, Func<TRow, TKey> key)
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> =>
+        where TKey : notnull =>
         Add(new TableDefinition<TRow, TKey>(name, _tables.Count, key, KeyCodec.For<TKey>()) { IsSystem = true });
 
     /// <summary>
@@ -336,7 +336,7 @@ public sealed class WorldBuilder
 
     private TableDefinition<TRow, TKey> AddSystemTable<TRow, TKey>(string name, Func<TRow, TKey> key)
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> =>
+        where TKey : notnull =>
         Add(new TableDefinition<TRow, TKey>(name, _tables.Count, key, KeyCodec.For<TKey>()) { IsSystem = true });
 
     private void AddKeyCounters(string name, bool isDurable, bool isShared = false)

@@ -171,7 +171,7 @@ public sealed class WorldDefinition
 
         TableDefinition<TRow, TKey> Add<TRow, TKey>(string name, Func<TRow, TKey> key, KeyCodec<TKey> codec)
             where TRow : class, IFlatTable<TRow>
-            where TKey : notnull, IComparable<TKey>
+            where TKey : notnull
         {
             var table = new TableDefinition<TRow, TKey>(name, tables.Length, key, codec) { IsSystem = true };
             tables = tables.Add(table);

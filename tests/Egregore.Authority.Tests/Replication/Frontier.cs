@@ -201,7 +201,7 @@ internal sealed partial class Frontier : Game
 
         void Change<TRow, TKey>(Table<TRow, TKey> table, TKey key, TRow row)
             where TRow : class, Wire.IFlatTable<TRow>
-            where TKey : notnull, IComparable<TKey>
+            where TKey : notnull
         {
             if (deletes)
                 table.Delete(key);

@@ -125,7 +125,7 @@ public sealed class ValueTests
 
     private static byte[][] Bytes<TRow, TKey>(Table<TRow, TKey> table)
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> => [.. table.Rows.Select(row => FlatTable.ToArray(row))];
+        where TKey : notnull => [.. table.Rows.Select(row => FlatTable.ToArray(row))];
 
     private static IEnumerable<ReducerCall> RandomCalls(Random random, int rounds)
     {

@@ -9,7 +9,7 @@ public sealed class OrderedMapTests
     public void Behaves_like_a_sorted_dictionary(int seed, int range)
     {
         var random = new DeterministicRandom((ulong)seed);
-        var map = new OrderedMap<int, string>();
+        var map = new OrderedMap<int, string>(KeyCodec.For<int>());
         var model = new SortedDictionary<int, string>();
         for (var i = 0; i < 20_000; i++)
         {
@@ -42,7 +42,7 @@ public sealed class OrderedMapTests
     public void Snapshots_keep_their_entries_and_differ_by_the_net_changes(int seed, int range)
     {
         var random = new DeterministicRandom((ulong)seed);
-        var (map, model) = (new OrderedMap<int, string>(), new Dictionary<int, string>());
+        var (map, model) = (new OrderedMap<int, string>(KeyCodec.For<int>()), new Dictionary<int, string>());
         List<(OrderedMap<int, string> Map, Dictionary<int, string> Model)> snapshots = [];
         for (var round = 0; round < 300; round++)
         {
@@ -81,7 +81,7 @@ public sealed class OrderedMapTests
     [Fact]
     public void Rising_keys_keep_chunks_full_and_in_order()
     {
-        var map = new OrderedMap<long, string>();
+        var map = new OrderedMap<long, string>(KeyCodec.For<long>());
         for (long i = 0; i < 10_000; i++)
         {
             map.Set(i, i.ToString());
@@ -92,7 +92,7 @@ public sealed class OrderedMapTests
     [Fact]
     public void Iteration_continues_after_the_last_key_when_the_map_changes()
     {
-        var map = new OrderedMap<int, string>();
+        var map = new OrderedMap<int, string>(KeyCodec.For<int>());
         for (var i = 0; i < 1000; i++)
         {
             map.Set(i, i.ToString());
@@ -112,7 +112,7 @@ public sealed class OrderedMapTests
     [Fact]
     public void Strings_are_ordered_by_code_unit()
     {
-        var map = new OrderedMap<string, string>();
+        var map = new OrderedMap<string, string>(KeyCodec.For<string>());
         foreach (var key in new[] { "b", "B", "a", "\u00e9", "", "ab" })
         {
             map.Set(key, key);

@@ -229,7 +229,7 @@ public sealed partial class ReplicationTests
 
         private void Equal<TRow, TKey>(TableDefinition<TRow, TKey> table, Func<TRow, bool> wanted)
             where TRow : class, IFlatTable<TRow>
-            where TKey : notnull, IComparable<TKey> =>
+            where TKey : notnull =>
             Assert.Equal(_world.Transactor.Db.Table(table).Rows.Where(wanted), _cache.Db.Table(table).Rows);
     }
 }

@@ -119,7 +119,7 @@ public sealed partial class Mind
     /// </exception>
     public TRow? Find<TRow, TKey>(TKey key)
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey>
+        where TKey : notnull
     {
         var table = TableOf<TRow>();
         if (table is Table<TRow, TKey> typed && _view.SeesAllOf(table))

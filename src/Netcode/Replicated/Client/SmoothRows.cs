@@ -20,7 +20,7 @@ public sealed class SmoothRows(ClientCache cache, ServerClock clock)
     /// <exception cref="KeyNotFoundException">The game has no such table.</exception>
     public IReadOnlyList<TRow> Of<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey>
+        where TKey : notnull
     {
         var table = cache.Db.Table<TRow, TKey>();
         if (!_tables.TryGetValue(table, out var tracks))

@@ -12,7 +12,7 @@ namespace Egregore.World;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SmoothTracks<TRow, TKey>(TableDefinition<TRow, TKey> table, int delayMs)
     where TRow : class, IFlatTable<TRow>
-    where TKey : notnull, IComparable<TKey>
+    where TKey : notnull
 {
     /// <summary>How much longer than the delay a row's versions are kept: the largest <c>RewindMs</c>.</summary>
     private const int SlackMs = 1_000;

@@ -63,6 +63,9 @@ public enum VerifyError : byte
 
     /// <summary>A union's tag is not one this build knows, so its value cannot be verified.</summary>
     UnknownUnionType,
+
+    /// <summary>The bytes are no value of their type: a key repeats, or a constructor refuses them.</summary>
+    ValueInvalid,
 }
 
 /// <summary>The limits for a buffer from a peer.</summary>
@@ -72,12 +75,12 @@ public enum VerifyError : byte
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct VerifyLimits(int SizeBytesMax, int DepthMax, int TablesMax)
 {
-    /// <summary>64 KiB, 16 levels, 4096 tables.</summary>
-    public static VerifyLimits Default => new(64 * 1024, 16, 4096);
+    /// <summary>64 KiB, 64 levels, 4096 tables.</summary>
+    public static VerifyLimits Default => new(64 * 1024, 64, 4096);
 
     /// <summary>
     /// The default limits with a different size. The table limit scales with the size: one table per 16 bytes, and at
     /// least 4096.
     /// </summary>
-    public static VerifyLimits OfSize(int sizeBytesMax) => new(sizeBytesMax, 16, Math.Max(4096, sizeBytesMax / 16));
+    public static VerifyLimits OfSize(int sizeBytesMax) => new(sizeBytesMax, 64, Math.Max(4096, sizeBytesMax / 16));
 }

@@ -1,4 +1,6 @@
+using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
 using Egregore.Generator.Schema;
 
 namespace Egregore.Generator.Emit;
@@ -65,6 +67,12 @@ internal sealed class CodeWriter
     }
 
     public override string ToString() => _text.ToString();
+
+    /// <summary>Replaces <c>$0</c>, <c>$1</c> and so on in a piece of code.</summary>
+    public static string Fill(string template, string[] values) =>
+        Regex.Replace(template, @"\$(\d+)", one =>
+            values[int.Parse(one.Groups[1].Value, CultureInfo.InvariantCulture)]
+        );
 
     public static string Quote(string text) => "\"" + text.Replace("\\", "\\\\").Replace("\"", "\\\"") + "\"";
 

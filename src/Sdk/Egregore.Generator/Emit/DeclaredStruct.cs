@@ -1,4 +1,3 @@
-using Egregore.Generator.Game;
 using Egregore.Generator.Schema;
 
 namespace Egregore.Generator.Emit;
@@ -35,8 +34,7 @@ internal static class DeclaredStruct
                 _ => $"global::Egregore.Wire.FlatReader.Read<{field.Type.CSharp}>({bytes}.Slice({at}))",
             };
         });
-        var factory = type.CSharp == GameTypes.Position ? type.CSharp + ".FromRaw" : "new " + type.CSharp;
-        return $"{factory}({string.Join(", ", fields)})";
+        return CodeWriter.Fill(type.Form!.Factory, [.. fields]);
     }
 
     private static void EmitFields(CodeWriter code, StructDeclaration type, string value, int offset)

@@ -1,3 +1,4 @@
+using Egregore.Generator.Game;
 using Egregore.Generator.Schema;
 
 namespace Egregore.Generator.Emit;
@@ -8,7 +9,11 @@ namespace Egregore.Generator.Emit;
 /// </summary>
 internal static class DeclaredTableEmitter
 {
+    /// <summary>The class within a game that reads and writes its nested types.</summary>
+    public const string Codecs = "FlatCodecs";
+
     private const string Wire = "global::Egregore.Wire.";
+    private const string Values = "global::Egregore.World.FlatValues.";
     private const string Bytes = "global::System.ReadOnlySpan<byte>";
 
     /// <param name="code">Receives the type.</param>
@@ -25,8 +30,10 @@ internal static class DeclaredTableEmitter
         code.Line();
         code.Open($"int {owner}.SizeMax");
         code.Open("get");
+        code.Line("var value = this;");
+        code.Line($"int size = {Wire}FlatSize.Root;");
         RecordEmitter.EmitSizeBody(code, table, table.LiveFields);
-        code.Line($"return {Wire}FlatSize.Root + size;");
+        code.Line("return size;");
         code.Close();
         code.Close();
         code.Line();
@@ -47,6 +54,39 @@ internal static class DeclaredTableEmitter
         code.Line("writer.Patch(0, table);");
         code.Line("return writer.Length;");
         code.Close();
+        code.Close();
+    }
+
+    /// <summary>Writes a class for each nested table, whose own type need not be partial or the game's.</summary>
+    public static void EmitCodecs(CodeWriter code, TableDeclaration[] tables)
+    {
+        code.Line();
+        code.Open($"private static class {Codecs}");
+        foreach (var table in tables)
+        {
+            code.Open($"public static class {table.Name}_");
+            EmitCodec(code, table, table.Form!);
+            code.Close();
+        }
+        code.Close();
+    }
+
+    private static void EmitCodec(CodeWriter code, TableDeclaration table, DeclaredForm form)
+    {
+        code.Line(form.Keys.Length == 0 ? "" : $"public static readonly {form.Keys};");
+        code.Open($"public static int AddSize({table.CSharp} value, int size, int depth)");
+        code.Line($"{Values}CheckBounds(size, depth);");
+        code.Line(form.Guard.Length == 0 ? "" : $"if (!({form.Guard})) throw {Values}Unwritable(value);");
+        RecordEmitter.EmitSizeBody(code, table, table.LiveFields);
+        code.Line("return size;");
+        code.Close();
+        code.Open($"public static int WriteTable(ref {Wire}FlatWriter writer, {table.CSharp} value)");
+        WriteEmitter.EmitBody(code, table.LiveFields);
+        code.Line("return table;");
+        code.Close();
+        ViewEmitter.EmitVerify(code, table);
+        code.Open($"public static {table.CSharp} Read({Wire}FlatTableReader _table)");
+        code.Line($"return {CodeWriter.Fill(form.Factory, ReadFields(code, table))};");
         code.Close();
     }
 
@@ -72,45 +112,61 @@ internal static class DeclaredTableEmitter
         code.Line("return error;");
         code.Close();
         code.Line($"var _table = new {Wire}FlatTableReader(buffer, root);");
-        foreach (var field in table.LiveFields)
-        {
-            EmitStructs(code, field);
-        }
-        code.Line($"value = new {table.CSharp}({string.Join(", ", table.LiveFields.Select(Value))});");
+        // A game's constructors may refuse the values of a hostile client.
+        code.Open("try");
+        code.Line($"value = new {table.CSharp}({string.Join(", ", ReadFields(code, table))});");
+        code.Close();
+        code.Open("catch (global::System.Exception)");
+        code.Line($"error = {Wire}VerifyError.ValueInvalid;");
+        code.Close();
         code.Line("return error;");
         code.Close();
     }
 
-    /// <summary>Reads structs and vectors of structs, which need statements.</summary>
-    private static void EmitStructs(CodeWriter code, Field field)
+    /// <summary>Writes the statements that read <c>_table</c>, and returns code for each field's value.</summary>
+    private static string[] ReadFields(CodeWriter code, TableDeclaration table) =>
+        [
+            .. table.LiveFields.Select(field =>
+            {
+                var value = CodeWriter.Fill(field.Member!.FromFlat, [ReadField(code, field)]);
+                return field is { IsOptional: true, Type.IsReference: true }
+                    ? $"_table.Has({field.Id}) ? {value} : {field.Member.Null}"
+                    : value;
+            }),
+        ];
+
+    private static string ReadField(CodeWriter code, Field field)
     {
-        if (field.Type.Declaration is StructDeclaration { Size: var size })
+        var (id, own) = (field.Id, $"of{field.Id}");
+        switch (field.Type)
         {
-            code.Line($"var of{field.Id} = _table.GetStruct({field.Id}, {size});");
+            case { Declaration: StructDeclaration type }:
+                code.Line($"var {own} = _table.GetStruct({id}, {type.Size});");
+                var absent = field.IsValue ? "default" : field.Member!.Null;
+                return $"{own}.IsEmpty ? {absent} : {DeclaredStruct.Read(type, own, 0)}";
+            case { Codec: { } codec }:
+                return $"{codec}.Read(_table.GetTable({id}))";
+            case { Element.Declaration: StructDeclaration item }:
+                code.Line($"var {own} = _table.GetStructs({id}, {item.Size});");
+                return Collect(
+                    $"{own}.Length / {item.Size}",
+                    DeclaredStruct.Read(item, $"{own}.Slice(i * {item.Size})", 0)
+                );
+            case { Element.Codec: { } codec }:
+                code.Line($"var {own} = _table.GetOffsets({id});");
+                return Collect($"{own}.Count", $"{codec}.Read({own}.Table(i))");
+            case { Kind: TypeKind.Vector }:
+                var items = ViewEmitter.Value(field);
+                return items + (field.Type.IsBytes ? ".ToArray()" : ".ToImmutableArray()");
+            default:
+                return ViewEmitter.Value(field);
         }
-        if (field.Type.Element?.Declaration is StructDeclaration element)
+
+        string Collect(string count, string item)
         {
-            const string Array = "global::System.Collections.Immutable.ImmutableArray";
-            code.Line($"var bytes{field.Id} = _table.GetStructs({field.Id}, {element.Size});");
-            code.Line(
-                $"var of{field.Id} = {Array}.CreateBuilder<{element.CSharp}>(bytes{field.Id}.Length / {element.Size});"
-            );
-            code.Open($"for (int i = 0; i < bytes{field.Id}.Length; i += {element.Size})");
-            code.Line($"var bytes = bytes{field.Id}.Slice(i);");
-            code.Line($"of{field.Id}.Add({DeclaredStruct.Read(element, "bytes", 0)});");
-            code.Close();
+            code.Line($"var items{id} = new {field.Type.Element!.CSharp}[{count}];");
+            code.Line($"for (int i = 0; i < items{id}.Length; i++) items{id}[i] = {item};");
+            return $"global::System.Runtime.InteropServices.ImmutableCollectionsMarshal.AsImmutableArray(items{id})";
         }
     }
-
-    private static string Value(Field field) =>
-        field.Type switch
-        {
-            { Declaration: StructDeclaration type } =>
-                $"of{field.Id}.IsEmpty ? {(field.IsValue ? "default" : "null")} : "
-                    + DeclaredStruct.Read(type, "of" + field.Id, 0),
-            { Element.Declaration: StructDeclaration } => $"of{field.Id}.MoveToImmutable()",
-            { IsBytes: true } => ViewEmitter.Value(field) + ".ToArray()",
-            { Kind: TypeKind.Vector } => ViewEmitter.Value(field) + ".ToImmutableArray()",
-            _ => ViewEmitter.Value(field),
-        };
 }

@@ -38,13 +38,13 @@ internal static class RecordEmitter
     }
 
     /// <summary>Returns the C# condition under which a field is written.</summary>
-    public static string Presence(Field field, string value)
+    public static string Presence(Field field)
     {
-        var property = $"{value}.{field.Property}";
+        var property = field.Written;
         return field.Type.Kind switch
         {
             _ when field.IsAlwaysPresent || field.HasDefaultString => "true",
-            TypeKind.Scalar or TypeKind.Enum when field.IsOptional => $"{property} is not null",
+            _ when field.IsOptional => $"{field.Getter} is not null",
             TypeKind.Scalar when field.Type.Scalar!.IsReal =>
                 $"!{Wire}FlatWriter.IsSame({property}, {field.DefaultCSharp})",
             TypeKind.Scalar or TypeKind.Enum => $"{property} != {field.DefaultCSharp}",
@@ -157,19 +157,31 @@ internal static class RecordEmitter
         code.Line();
         code.Line("/// <summary>The table's contribution to the maximum size.</summary>");
         code.Open("internal int SizeMaxOf()");
+        code.Line("var value = this;");
+        code.Line("int size = 0;");
         EmitSizeBody(code, table, fields);
         code.Line("return size;");
         code.Close();
     }
 
-    /// <summary>Writes statements that sum the table's largest size in <c>size</c>.</summary>
+    /// <summary>Writes statements that add the largest size of the table <c>value</c> to <c>size</c>.</summary>
     public static void EmitSizeBody(CodeWriter code, TableDeclaration table, List<Field> fields)
     {
-        var inline = fields.Sum(f => f.Type.InlineSize + (f.Type.Kind == TypeKind.Union ? 1 : 0));
-        code.Line($"int size = {Wire}FlatSize.Table({table.Slots}, {inline});");
+        var inline =
+            table.Form?.Note == "union"
+                ? fields.Max(f => f.Type.InlineSize)
+                : fields.Sum(f => f.Type.InlineSize + (f.Type.Kind == TypeKind.Union ? 1 : 0));
+        var depth = table.Form is null ? "2" : "depth + 1";
+        WriteEmitter.EmitConversions(code, fields);
+        code.Line($"size += {Wire}FlatSize.Table({table.Slots}, {inline});");
         foreach (var field in fields)
         {
-            var name = "this." + field.Property;
+            var name = field.Written;
+            if (field.Type.Codec is { } codec)
+            {
+                code.Line($"size = {Presence(field)} ? {codec}.AddSize({name}, size, {depth}) : size;");
+                continue;
+            }
             var part = field.Type.Kind switch
             {
                 TypeKind.Text => $"{Wire}FlatSize.Text({name})",
@@ -188,7 +200,11 @@ internal static class RecordEmitter
             if (IsTableVector(field))
             {
                 code.Open($"foreach (var item in {Span(name)})");
-                code.Line("size = checked(size + item.SizeMaxOf());");
+                code.Line(
+                    field.Type.Element!.Codec is { } items
+                        ? $"size = {items}.AddSize(item, size, {depth});"
+                        : "size = checked(size + item.SizeMaxOf());"
+                );
                 code.Close();
             }
         }
@@ -206,7 +222,11 @@ internal static class RecordEmitter
         code.Line("{");
         code.Line("    return false;");
         code.Line("}");
-        var all = string.Join(" && ", fields.Select(Equality));
+        // C# compares the collections within these by reference. Equal values have equal bytes.
+        var nested = fields.FindAll(field => field.IsConverted || (field.Type.Element ?? field.Type).Codec is not null);
+        fields = [.. fields.Except(nested)];
+        string[] bytes = nested.Count == 0 ? [] : ["global::Egregore.World.FlatValues.HaveSameBytes(this, other)"];
+        var all = string.Join(" && ", fields.Select(Equality).Concat(bytes));
         code.Line($"return {(all.Length == 0 ? "true" : all)};");
         code.Close();
         code.Line();
@@ -244,6 +264,7 @@ internal static class RecordEmitter
                 $"global::System.MemoryExtensions.SequenceEqual({own}.Span, other.{name}.Span)",
             TypeKind.Vector => $"global::System.MemoryExtensions.SequenceEqual({own}.AsSpan(), other.{name}.AsSpan())",
             TypeKind.Scalar when field.Type.Scalar!.IsReal => $"{own}.Equals(other.{name})",
+            TypeKind.Struct when field.Member is not null => $"{own}.Equals(other.{name})",
             _ => $"{own} == other.{name}",
         };
     }

@@ -57,7 +57,7 @@ internal static class SchemaLayout
             default:
                 var table = declaration as TableDeclaration;
                 var fields = table?.Fields ?? ((StructDeclaration)declaration).Fields;
-                text.Append($"{(table is null ? "struct" : "table")}|{declaration.FullName}|;");
+                text.Append($"{(table is null ? "struct" : "table")}|{declaration.FullName}|{table?.Form?.Note};");
                 for (var i = 0; i < fields.Count; i++)
                 {
                     var field = fields[i];

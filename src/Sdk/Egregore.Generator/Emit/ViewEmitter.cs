@@ -48,16 +48,7 @@ internal static class ViewEmitter
         code.Line("return error;");
         code.Close();
         code.Line();
-        code.Line("/// <summary>Verifies the table at a position and everything it refers to.</summary>");
-        code.Open($"public static {Error} Verify(ref {Wire}FlatVerifier verifier, int position)");
-        code.Line($"{Error} error = verifier.EnterTable(position, out var table);");
-        foreach (var field in table.Fields.Where(f => !f.IsDeprecated))
-        {
-            EmitCheck(code, field);
-        }
-        code.Line("verifier.LeaveTable();");
-        code.Line("return error;");
-        code.Close();
+        EmitVerify(code, table);
         code.Line();
         code.Line("/// <summary>A copy that outlives the buffer.</summary>");
         code.Line($"public {table.CSharp} ToRecord() => {table.CSharp}.From(this);");
@@ -77,6 +68,20 @@ internal static class ViewEmitter
         code.Close();
         code.Close();
         return code.ToString();
+    }
+
+    public static void EmitVerify(CodeWriter code, TableDeclaration table)
+    {
+        code.Line("/// <summary>Verifies the table at a position and everything it refers to.</summary>");
+        code.Open($"public static {Error} Verify(ref {Wire}FlatVerifier verifier, int position)");
+        code.Line($"{Error} error = verifier.EnterTable(position, out var table);");
+        foreach (var field in table.Fields.Where(f => !f.IsDeprecated))
+        {
+            EmitCheck(code, field);
+        }
+        code.Line("verifier.LeaveTable();");
+        code.Line("return error;");
+        code.Close();
     }
 
     /// <summary>Returns a view's members for one field.</summary>
@@ -191,7 +196,7 @@ internal static class ViewEmitter
                 code.Line($"error = verifier.OffsetVectorField({start}{required}, out int first, out int count);");
                 code.Open("for (int i = 0; i < count && error == 0; i++)");
                 code.Line("error = verifier.Follow(first + (4 * i), out int target);");
-                Step(code, $"{type.Element.CSharp}View.Verify(ref verifier, target)");
+                Step(code, $"{VerifierOf(type.Element)}.Verify(ref verifier, target)");
                 code.Close();
                 code.Close();
                 break;
@@ -205,7 +210,7 @@ internal static class ViewEmitter
                 code.Open("if (error == 0)");
                 code.Line($"error = verifier.Reference({start}{required}, out int target);");
                 code.Open("if (error == 0 && target != 0)");
-                code.Line($"error = {type.CSharp}View.Verify(ref verifier, target);");
+                code.Line($"error = {VerifierOf(type)}.Verify(ref verifier, target);");
                 code.Close();
                 code.Close();
                 break;
@@ -214,6 +219,8 @@ internal static class ViewEmitter
                 break;
         }
     }
+
+    private static string VerifierOf(TypeReference table) => table.Codec ?? table.CSharp + "View";
 
     private static void Step(CodeWriter code, string expression)
     {

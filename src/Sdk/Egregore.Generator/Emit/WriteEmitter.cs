@@ -29,10 +29,11 @@ internal static class WriteEmitter
     /// <summary>Writes the table <c>value</c> to <c>writer</c>; its position is then in <c>table</c>.</summary>
     public static void EmitBody(CodeWriter code, List<Field> fields)
     {
+        EmitConversions(code, fields);
         code.Line("int slots = 0;");
         foreach (var field in fields)
         {
-            code.Line($"bool has{field.Property} = {RecordEmitter.Presence(field, "value")};");
+            code.Line($"bool has{field.Property} = {RecordEmitter.Presence(field)};");
             code.Line($"slots = has{field.Property} ? {field.Id + 1} : slots;");
         }
         var wide = string.Join(" || ", fields.Where(f => f.Type.Alignment == 8).Select(f => "has" + f.Property));
@@ -48,7 +49,7 @@ internal static class WriteEmitter
             code.Close();
         }
         code.Line("writer.EndTable(table, slots);");
-        foreach (var field in fields.Where(IsReference))
+        foreach (var field in fields.Where(field => field.Type.IsReference))
         {
             code.Open($"if (has{field.Property})");
             EmitReferred(code, field);
@@ -65,13 +66,24 @@ internal static class WriteEmitter
             _ => value,
         };
 
-    private static bool IsReference(Field field) =>
-        field.Type.Kind is TypeKind.Text or TypeKind.Table or TypeKind.Union or TypeKind.Vector;
+    /// <summary>Declares the variables of the fields that are converted.</summary>
+    public static void EmitConversions(CodeWriter code, List<Field> fields)
+    {
+        foreach (var field in fields.Where(field => field.IsConverted))
+        {
+            var (convert, present) = (field.Member!.ToFlat, $"present{field.Id}");
+            var absent = field.Type.Kind == TypeKind.Text ? "\"\"" : "default";
+            var value = field is { IsOptional: true, Type.IsReference: true }
+                ? $"{field.Getter} is {{ }} {present} ? {CodeWriter.Fill(convert, [present])} : {absent}"
+                : CodeWriter.Fill(convert, [field.Getter]);
+            code.Line($"var {field.Written} = {value};");
+        }
+    }
 
     private static void EmitInline(CodeWriter code, Field field)
     {
         var name = field.Property;
-        if (IsReference(field))
+        if (field.Type.IsReference)
         {
             code.Line($"int at{name} = has{name} ? writer.AddOffset(table, slots, {field.Id}) : 0;");
             return;
@@ -79,13 +91,13 @@ internal static class WriteEmitter
         code.Open($"if (has{name})");
         if (field.Type.Kind == TypeKind.Struct)
         {
-            var value = field.IsAlwaysPresent ? $"value.{name}" : $"value.{name}.GetValueOrDefault()";
+            var value = field.IsAlwaysPresent ? field.Written : $"{field.Written}.GetValueOrDefault()";
             var room = $"writer.Slot(table, slots, {field.Id}, {field.Type.InlineSize})";
             DeclaredStruct.EmitWrite(code, (StructDeclaration)field.Type.Declaration!, value, room);
         }
         else
         {
-            var value = field.IsOptional ? $"value.{name}.GetValueOrDefault()" : $"value.{name}";
+            var value = field.IsOptional ? $"{field.Written}.GetValueOrDefault()" : field.Written;
             code.Line($"writer.Add(table, slots, {field.Id}, {Canonical(field.Type, value)});");
         }
         code.Close();
@@ -98,34 +110,38 @@ internal static class WriteEmitter
         switch (type.Kind)
         {
             case TypeKind.Text:
-                code.Line($"writer.String(at{name}, value.{name});");
+                code.Line($"writer.String(at{name}, {field.Written});");
                 break;
             case TypeKind.Table:
-                code.Line($"writer.Patch(at{name}, {type.CSharp}.WriteTable(ref writer, value.{name}!));");
+                code.Line(
+                    $"writer.Patch(at{name}, {type.Codec ?? type.CSharp}.WriteTable(ref writer, {field.Written}!));"
+                );
                 break;
             case TypeKind.Union:
-                code.Line($"writer.Patch(at{name}, value.{name}!.WriteTable(ref writer));");
+                code.Line($"writer.Patch(at{name}, {field.Written}!.WriteTable(ref writer));");
                 break;
             case TypeKind.Vector when type.IsBytes:
-                code.Line($"writer.Bytes(at{name}, value.{name}.Span);");
+                code.Line($"writer.Bytes(at{name}, {field.Written}.Span);");
                 break;
             case TypeKind.Vector when type.Element!.Kind == TypeKind.Text:
-                code.Line($"writer.Strings(at{name}, value.{name}.AsSpan());");
+                code.Line($"writer.Strings(at{name}, {field.Written}.AsSpan());");
                 break;
             case TypeKind.Vector when type.Element!.Kind == TypeKind.Table:
-                code.Line($"int element = writer.OffsetVector(at{name}, value.{name}.AsSpan().Length);");
-                code.Open($"foreach (var item in value.{name}.AsSpan())");
-                code.Line($"writer.Patch(element, {type.Element.CSharp}.WriteTable(ref writer, item));");
+                code.Line($"int element = writer.OffsetVector(at{name}, {field.Written}.AsSpan().Length);");
+                code.Open($"foreach (var item in {field.Written}.AsSpan())");
+                code.Line(
+                    $"writer.Patch(element, {type.Element.Codec ?? type.Element.CSharp}.WriteTable(ref writer, item));"
+                );
                 code.Line("element += 4;");
                 code.Close();
                 break;
             case TypeKind.Vector when type.Element is { Kind: TypeKind.Struct } or { Scalar.IsReal: true }:
                 var size = type.Element.InlineSize;
                 code.Line(
-                    $"var room = writer.Vector(at{name}, value.{name}.AsSpan().Length, {size}, "
+                    $"var room = writer.Vector(at{name}, {field.Written}.AsSpan().Length, {size}, "
                         + $"{type.Element.Alignment});"
                 );
-                code.Open($"foreach (var item in value.{name}.AsSpan())");
+                code.Open($"foreach (var item in {field.Written}.AsSpan())");
                 if (type.Element.Declaration is StructDeclaration element)
                 {
                     DeclaredStruct.EmitWrite(code, element, "item", "room");
@@ -138,7 +154,7 @@ internal static class WriteEmitter
                 code.Close();
                 break;
             default:
-                code.Line($"writer.Values(at{name}, value.{name}.AsSpan());");
+                code.Line($"writer.Values(at{name}, {field.Written}.AsSpan());");
                 break;
         }
     }

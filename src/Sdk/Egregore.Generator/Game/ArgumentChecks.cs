@@ -4,53 +4,83 @@ using Microsoft.CodeAnalysis;
 namespace Egregore.Generator.Game;
 
 /// <summary>Writes the statements that reject NaN, infinity and undefined enum values in a reducer call.</summary>
-internal static class ArgumentChecks
+internal sealed class ArgumentChecks(TypeGraph graph)
 {
+    /// <summary>Records may hold themselves, so each has a local function.</summary>
+    private readonly Dictionary<string, string> _functions = [];
+    private string _declarations = "";
+    private int _variables;
+
     /// <summary>
     /// Statements over <c>args</c> that return the reason for a rejection; empty if there is nothing to check.
     /// </summary>
+    /// <param name="graph">The game's types.</param>
     /// <param name="parameters">The parameters of a reducer or a record.</param>
     /// <param name="propertyOf">Gives the name of the property of <c>args</c> that holds a parameter.</param>
-    public static string Of(IEnumerable<IParameterSymbol> parameters, Func<string, string> propertyOf) =>
-        string.Concat(
-            parameters.Select(parameter =>
-                Check(
-                    parameter.Type,
-                    "args." + propertyOf(parameter.Name),
-                    parameter.Name,
-                    Symbols.Find(parameter, "AllowNonFinite") is not null
-                )
+    public static string Of(TypeGraph graph, IEnumerable<IParameterSymbol> parameters, Func<string, string> propertyOf)
+    {
+        var checks = new ArgumentChecks(graph);
+        var statements = string.Concat(
+            parameters.Select(one =>
+                checks.Check(one.Type, "args." + propertyOf(one.Name), one.Name, AllowsNonFinite(one))
             )
         );
+        return statements + checks._declarations;
+    }
 
-    private static string Check(ITypeSymbol type, string value, string path, bool allowsNonFinite)
+    private static bool AllowsNonFinite(ISymbol parameter) => Symbols.Find(parameter, "AllowNonFinite") is not null;
+
+    private static bool IsReal(ITypeSymbol type) => GameTypes.ScalarOf(type) is { IsReal: true };
+
+    private string Check(ITypeSymbol type, string value, string path, bool allowsNonFinite)
     {
-        if (type.SpecialType is SpecialType.System_Single or SpecialType.System_Double)
-        {
-            return allowsNonFinite ? "" : Refuse($"!double.IsFinite({value})", $"{path} must be a finite number.");
-        }
-        if (type is not INamedTypeSymbol { IsValueType: true, SpecialType: SpecialType.None } named)
+        if (!graph.Within(type).Any(one => one.TypeKind == TypeKind.Enum || (IsReal(one) && !allowsNonFinite)))
         {
             return "";
         }
-        if (named.EnumUnderlyingType is { } underlying)
+        if (IsReal(type))
+        {
+            return Refuse($"!double.IsFinite({value})", $"{path} must be a finite number.");
+        }
+        if (type is INamedTypeSymbol { EnumUnderlyingType: { } underlying } named)
         {
             var number = $"({GameTypes.CSharp(underlying)}){value}";
             return Refuse(IsUndefined(named, number), $"{path} must be a value of {named.Name}.");
         }
-        if (named.Arity == 0)
+        var item = $"item{_variables++}";
+        if (TypeGraph.Unwrap(type) is (var present, IsNullable: true))
         {
-            return string.Concat(
-                GameTypes
-                    .FieldsOf(named)
-                    .Select(part => Check(part.Type, $"{value}.@{part.Name}", $"{path}.{part.Name}", allowsNonFinite))
-            );
+            return $"if ({value} is {{ }} {item}) {{ {Inner(present, item)}}} ";
         }
-        var isNullable = named.OriginalDefinition.SpecialType == SpecialType.System_Nullable_T;
-        var inner = Check(named.TypeArguments[0], isNullable ? value + ".Value" : "item", path, allowsNonFinite);
-        return inner.Length == 0 ? ""
-            : isNullable ? $"if ({value}.HasValue) {{ {inner}}} "
-            : $"foreach (var item in {value}) {{ {inner}}} ";
+        if (CollectionShape.Of(type) is { } items)
+        {
+            var each = items.Value is null
+                ? Inner(items.Item, item)
+                : Inner(items.Item, item + ".Key") + Inner(items.Value, item + ".Value");
+            return $"foreach (var {item} in {value}) {{ {each}}} ";
+        }
+        return $"if ({FunctionOf(type, allowsNonFinite)}({value}) is {{ }} {item}) return \"{path}\" + {item}; ";
+
+        string Inner(ITypeSymbol inner, string code) => Check(inner, code, path, allowsNonFinite);
+    }
+
+    /// <summary>The name of the function that checks a record or a union, and returns the end of the reason.</summary>
+    private string FunctionOf(ITypeSymbol type, bool allowsNonFinite)
+    {
+        var identity = GameTypes.Annotated(type) + allowsNonFinite;
+        if (!_functions.TryGetValue(identity, out var name))
+        {
+            _functions[identity] = name = $"Check{_functions.Count}";
+            var body = string.Concat(RecordShape.Of(type)?.Parts.Select(OfPart) ?? graph.CasesOf(type).Select(OfCase));
+            _declarations += $"static string? {name}({GameTypes.CSharp(type)} value) {{ {body}return null; }} ";
+        }
+        return name;
+
+        string OfPart(Part part) =>
+            Check(part.Type, "value.@" + part.Member, "." + part.Name, allowsNonFinite || AllowsNonFinite(part.Symbol));
+
+        string OfCase(ITypeSymbol one, int i) =>
+            $"if (value is {GameTypes.CSharp(one)} case{i}) {{ {Check(one, $"case{i}", "", allowsNonFinite)}}} ";
     }
 
     /// <summary>

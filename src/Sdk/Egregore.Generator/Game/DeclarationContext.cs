@@ -17,7 +17,9 @@ internal sealed class DeclarationContext
     private readonly GameSchemaText _tables = new();
     private readonly HashSet<string> _names = [];
 
-    public DeclarationContext(INamedTypeSymbol game) => (Game, _types) = (game, new GameTypes(Errors));
+    public DeclarationContext(INamedTypeSymbol game) => (Game, _types) = (game, new GameTypes(game, Errors));
+
+    public TypeGraph Graph => _types.Graph;
 
     public INamedTypeSymbol Game { get; }
 
@@ -53,33 +55,24 @@ internal sealed class DeclarationContext
     /// </summary>
     public void AddRecord(INamedTypeSymbol record, ImmutableArray<IParameterSymbol> fields, bool isValid = true)
     {
-        if (Describe(record.Name, record, fields, out var members) is { } schema && isValid)
+        if (Describe(record.Name, record, [.. fields.Select(Part.Of)], out var members) is { } schema && isValid)
         {
             _tables.Add(schema);
-            _types.Types.Add(new TypeModel(record.Name, GameTypes.CSharp(record), new(members)));
+            var marked = members.Select((member, i) => member with { IsKey = Find(fields[i], "Key") is not null });
+            _types.Types.Add(new TypeModel(record.Name, GameTypes.CSharp(record), new(marked)));
         }
     }
 
     /// <summary>
     /// Adds the tables of a method's arguments and, if it has one, its result. Returns false after an error.
     /// </summary>
-    public bool TryAddCall(IMethodSymbol method, IEnumerable<IParameterSymbol> parameters, ITypeSymbol? result)
-    {
-        if (
-            Describe(method.Name + Arguments, method, parameters, out var members) is not { } schema
-            || (result is not null && !TryAddResult(method, schema, result))
-        )
-        {
-            return false;
-        }
+    public bool TryAddCall(IMethodSymbol method, IEnumerable<IParameterSymbol> parameters, ITypeSymbol? result) =>
+        TryAddCallType(method, Arguments, [.. parameters.Select(Part.Of)])
+        && (result is null || TryAddResult(method, result));
 
-        _tables.Add(schema);
-        AddCallType(
-            method.Name + Arguments,
-            members.Select(member => member with { Name = GameNames.Pascal(member.Name) })
-        );
-        return true;
-    }
+    /// <summary>Adds the table that holds the value of a method or property. Returns false after an error.</summary>
+    public bool TryAddResult(ISymbol member, ITypeSymbol type) =>
+        TryAddCallType(member, Result, [new Part("Value", type, member)]);
 
     /// <summary>Reserves the name of a table, reducer or event. Returns false after an error.</summary>
     public bool TryReserve(string member, ISymbol symbol, string kind)
@@ -99,57 +92,29 @@ internal sealed class DeclarationContext
     }
 
     /// <summary>Returns the schema of one table; null after an error.</summary>
-    private GameSchemaText? Describe(
-        string table,
-        ISymbol owner,
-        IEnumerable<IParameterSymbol> parameters,
-        out List<MemberModel> members
-    )
+    private GameSchemaText? Describe(string table, ISymbol owner, Part[] parts, out List<MemberModel> members)
     {
-        var text = new GameSchemaText();
-        members = [];
-        var isGood = _types.TryReserve(table, owner, SourceLocation.Of(owner));
-        var retired = new Queue<int>(RetiredNumbersOf(owner));
-        var id = 0;
-        text.Line($"table {table} {{", SourceLocation.Of(owner));
-        foreach (var parameter in parameters)
+        var (text, errorsBefore) = (new GameSchemaText(), Errors.Count);
+        _types.TryReserve(table, owner, SourceLocation.Of(owner));
+        // A method's [Gone] concerns its parameters only.
+        var retiring = table == owner.Name + Result ? null : owner;
+        members = _types.WriteTable(text, table, retiring, parts, SourceLocation.Of(owner));
+        // A query runs on a client, which has no private values.
+        foreach (var part in Find(owner, "Query") is null ? parts : [])
         {
-            SkipRetired();
-            id++;
-            var field = _types.Field(parameter, out var member);
-            isGood &= field is not null;
-            text.Line("  " + field, SourceLocation.Of(parameter));
-            members.Add(
-                member with
-                {
-                    IsKey = Find(parameter, "Key") is not null,
-                    RenamedFrom = RenamedFrom(parameter),
-                }
-            );
-        }
-        SkipRetired();
-        text.Line("}", SourceLocation.Of(owner));
-        text.Line("", SourceLocation.Of(owner));
-        if (retired.Count > 0)
-        {
-            Fail(GameErrorKind.Schema, owner, $"[Gone({retired.Peek()})]: {table} never had a field with this number");
-        }
-        return isGood && retired.Count == 0 ? text : null;
-
-        void SkipRetired()
-        {
-            for (; retired.Count > 0 && retired.Peek() == id; id++)
+            var inner = Graph.Within(part.Type).SelectMany(type => RecordShape.Of(type)?.Parts ?? []);
+            if (inner.FirstOrDefault(one => Find(one.Symbol, "Private") is not null) is { } secret)
             {
-                text.Line($"  gone_{retired.Dequeue()}: ubyte (deprecated);", SourceLocation.Of(owner));
+                var name = $"{secret.Symbol.ContainingType.Name}.{secret.Name}";
+                Fail(
+                    GameErrorKind.Replication,
+                    part.Symbol,
+                    $"this would reveal {name}: use a record without that field"
+                );
             }
         }
+        return Errors.Count == errorsBefore ? text : null;
     }
-
-    /// <summary>The numbers of removed fields, in ascending order.</summary>
-    private static IEnumerable<int> RetiredNumbersOf(ISymbol owner) =>
-        Find(owner, "Gone") is { } retired
-            ? retired.ConstructorArguments[0].Values.Select(number => (int)number.Value!).OrderBy(number => number)
-            : [];
 
     public void Fail(GameErrorKind kind, ISymbol symbol, string message) =>
         Errors.Add(new GameError(kind, SourceLocation.Of(symbol), message));
@@ -171,24 +136,16 @@ internal sealed class DeclarationContext
         }
     }
 
-    /// <summary>Declares the table that holds a method's return value; returns false after an error.</summary>
-    private bool TryAddResult(IMethodSymbol method, GameSchemaText schema, ITypeSymbol type)
+    private bool TryAddCallType(ISymbol member, string suffix, Part[] parts)
     {
-        if (
-            !_types.TryReserve(method.Name + Result, method, SourceLocation.Of(method))
-            || _types.ResultField(method, type, out var answer) is not { } field
-        )
+        var name = member.Name + suffix;
+        if (Describe(name, member, parts, out var members) is not { } schema)
         {
             return false;
         }
-        schema.Line($"table {method.Name}{Result} {{", SourceLocation.Of(method));
-        schema.Line("  " + field, SourceLocation.Of(method));
-        schema.Line("}", SourceLocation.Of(method));
-        schema.Line("", SourceLocation.Of(method));
-        AddCallType(method.Name + Result, [answer]);
+        _tables.Add(schema);
+        var properties = members.Select(one => one with { Name = GameNames.Pascal(one.Name) });
+        _types.Types.Add(new TypeModel(name, $"{GameTypes.CSharp(Game)}.Calls.{name}", new(properties)));
         return true;
     }
-
-    private void AddCallType(string name, IEnumerable<MemberModel> members) =>
-        _types.Types.Add(new TypeModel(name, $"{GameTypes.CSharp(Game)}.Calls.{name}", new(members)));
 }

@@ -13,6 +13,7 @@ internal static partial class GameEmitter
     {
         var tables = Resolve(game);
         var code = CodeWriter.ForFile(game.Namespace);
+        code.Line("#nullable disable warnings");
         foreach (var head in game.Heads)
         {
             code.Open(head);
@@ -51,6 +52,7 @@ internal static partial class GameEmitter
             EmitArguments(code, tables[migration.Arguments], migration.Parameters);
         }
         code.Close();
+        DeclaredTableEmitter.EmitCodecs(code, [.. tables.Values.Where(table => table.Form is not null)]);
         var records = game
             .Tables.Select(table => (table.Record, table.CSharp))
             .Concat(game.Records.Select(one => (one.Record, one.CSharp)));
@@ -82,6 +84,7 @@ internal static partial class GameEmitter
         {
             var type = types[declaration.Name];
             declaration.Declared = type.CSharp;
+            declaration.Form = type.Form;
             var fields = declaration switch
             {
                 TableDeclaration table => table.LiveFields,
@@ -112,7 +115,16 @@ internal static partial class GameEmitter
             {
                 var member = types[table.Name].Members[i];
                 fields[i].IsValue = fields[i].Type.Kind == TypeKind.Struct && !member.IsNullable;
-                if (member.DefaultString.Length > 0)
+                fields[i].Member = member;
+                if (member.IsNullable && fields[i].Type.IsReference)
+                {
+                    (fields[i].IsOptional, fields[i].DefaultText) = (true, "null");
+                }
+                else if (fields[i].Type.Kind == TypeKind.Table)
+                {
+                    fields[i].Attributes["required"] = new(null, fields[i].Position);
+                }
+                else if (member.DefaultString.Length > 0)
                 {
                     fields[i].DefaultText = fields[i].DefaultCSharp = Defaults.OfString(member.DefaultString);
                 }
@@ -140,7 +152,7 @@ internal static partial class GameEmitter
                 $"private {Sdk}OrderedMap<{table.KeyType}, {table.CSharp}> {table.Property}By{index.Member}("
                     + $"{index.Type} value) =>"
             );
-            code.Line($"    {table.Property}.Where({CodeWriter.Quote(index.Name)}, {index.Cast}value);");
+            code.Line($"    {table.Property}.Where({CodeWriter.Quote(index.Name)}, value);");
         }
         foreach (var ranking in table.Rankings)
         {
@@ -177,7 +189,7 @@ internal static partial class GameEmitter
         {
             var indexes = string.Concat(
                 table.Indexes.Select(index =>
-                    $".Index({CodeWriter.Quote(index.Name)}, static row => {index.Cast}row.{index.Member})"
+                    $".Index({CodeWriter.Quote(index.Name)}, static row => row.{index.Member}, {index.Codec})"
                 )
             );
             var autoKey = table.KeyType == "int" ? "(int)((n - 1) % int.MaxValue) + 1" : "n";
@@ -188,7 +200,7 @@ internal static partial class GameEmitter
                 : $".OwnedBy(static row => {table.Owner})";
             code.Line(
                 $"_tableOf{table.Property} = world.Table<{table.CSharp}, {table.KeyType}>("
-                    + $"{CodeWriter.Quote(table.Name)}, static row => row.{table.Key}){indexes}"
+                    + $"{CodeWriter.Quote(table.Name)}, {table.KeyCode}){indexes}"
                     + $"{(table.Cell.Length > 0 ? $".Cell(static row => row.{table.Cell})" : "")}"
                     + (
                         table.HasAutoKey
@@ -344,7 +356,7 @@ internal static partial class GameEmitter
         DeclaredTableEmitter.Emit(code, table, $"sealed partial record {table.Name}", () =>
         {
             // C# itself would compare vectors by reference.
-            if (table.Fields.Exists(field => field.Type.Kind == TypeKind.Vector))
+            if (table.Fields.Exists(field => field.Type.Kind is TypeKind.Vector or TypeKind.Table))
             {
                 RecordEmitter.EmitEquality(code, table, table.LiveFields);
             }

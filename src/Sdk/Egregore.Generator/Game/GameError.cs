@@ -12,7 +12,7 @@ internal sealed class GameErrorKind(string id, string title)
         "A table or reducer outside of a game or module"
     );
     public static readonly GameErrorKind NoRecord = new("EGGAME003", "A table that is not a partial positional record");
-    public static readonly GameErrorKind Key = new("EGGAME004", "A table without exactly one valid key");
+    public static readonly GameErrorKind Key = new("EGGAME004", "A table without a valid key");
     public static readonly GameErrorKind Type = new("EGGAME005", "A type that cannot be stored or sent");
     public static readonly GameErrorKind Default = new("EGGAME006", "A default that cannot be stored or sent");
     public static readonly GameErrorKind Reducer = new("EGGAME007", "A method that cannot be a reducer");
@@ -28,6 +28,8 @@ internal sealed class GameErrorKind(string id, string title)
     public static readonly GameErrorKind Visibility = new("EGGAME017", "A method that cannot decide who sees a row");
     public static readonly GameErrorKind Migration = new("EGGAME018", "A method that cannot convert stored rows");
     public static readonly GameErrorKind Replication = new("EGGAME020", "A field that cannot be replicated that way");
+    public static readonly GameErrorKind Collection = new("EGGAME021", "A collection that is not immutable");
+    public static readonly GameErrorKind Data = new("EGGAME022", "An invalid data file");
     public static readonly GameErrorKind Effect = new("EGGAME030", "A method that cannot be an effect");
     public static readonly GameErrorKind EffectCallback = new(
         "EGGAME031",

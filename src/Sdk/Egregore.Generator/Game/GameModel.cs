@@ -50,7 +50,17 @@ internal sealed record TypeModel(string Name, string CSharp, ValueList<MemberMod
 {
     /// <summary>Whether it is an enum with <c>[Flags]</c>.</summary>
     public bool IsFlags { get; init; }
+
+    /// <summary>For a struct or a nested table: how its values are created.</summary>
+    public DeclaredForm? Form { get; init; }
 }
+
+/// <summary>What generated code needs to know about a type within a row.</summary>
+/// <param name="Factory">Code that creates a value from its fields, which are <c>$0</c>, <c>$1</c> and so on.</param>
+/// <param name="Note">Empty for a record; otherwise <c>union</c>, <c>entry</c>, <c>item</c> or <c>box</c>.</param>
+/// <param name="Guard">The condition under which <c>value</c> can be written; empty if it always can.</param>
+/// <param name="Keys">The declaration of the field that orders entries or items; otherwise empty.</param>
+internal sealed record DeclaredForm(string Factory, string Note = "", string Guard = "", string Keys = "");
 
 /// <param name="Name">Its name in C#.</param>
 /// <param name="IsNullable">Whether it may be null.</param>
@@ -64,13 +74,25 @@ internal sealed record MemberModel(string Name, bool IsNullable)
 
     /// <summary>The default of a string; empty if it has none.</summary>
     public string DefaultString { get; init; } = "";
+
+    /// <summary>Code that gets it from <c>value</c>; null if it is a member of that name.</summary>
+    public string? Getter { get; init; }
+
+    /// <summary>Code that converts its value <c>$0</c> to what the writer takes.</summary>
+    public string ToFlat { get; init; } = "$0";
+
+    /// <summary>Code that converts <c>$0</c>, which the reader has returned, to its type.</summary>
+    public string FromFlat { get; init; } = "$0";
+
+    /// <summary>Code for a null of its type.</summary>
+    public string Null { get; init; } = "null";
 }
 
 /// <param name="Record">The record's name, in C# and in the schema.</param>
 /// <param name="CSharp">The record as written in generated code.</param>
 /// <param name="Property">The game's property that opens the table.</param>
 /// <param name="Name">Its registered name, in snake case.</param>
-/// <param name="Key">The key field.</param>
+/// <param name="Key">The key field; empty if there are several.</param>
 /// <param name="KeyType">Its type.</param>
 /// <param name="Cell">The member that holds a row's cell; empty if there is none.</param>
 /// <param name="IsPrivate">Whether no player sees it.</param>
@@ -111,6 +133,9 @@ internal sealed record TableModel(
     /// <summary>Its previous registered names.</summary>
     public ValueList<string> EarlierNames { get; init; } = new([]);
 
+    /// <summary>The arguments of <c>WorldBuilder.Table</c> that select and encode a key, as code.</summary>
+    public string KeyCode { get; init; } = "";
+
     /// <summary>Whether its key is automatic.</summary>
     public bool HasAutoKey { get; init; }
 
@@ -143,8 +168,8 @@ internal sealed record RecordModel(string Record, string CSharp);
 /// <param name="Name">Its registered name, in snake case.</param>
 /// <param name="Member">The field or computed property.</param>
 /// <param name="Type">Its type.</param>
-/// <param name="Cast">A cast such as <c>(int)</c> if it is stored as another type; otherwise empty.</param>
-internal sealed record IndexModel(string Name, string Member, string Type, string Cast);
+/// <param name="Codec">Code for its <c>KeyCodec</c>.</param>
+internal sealed record IndexModel(string Name, string Member, string Type, string Codec);
 
 /// <param name="Name">Its registered name, in snake case.</param>
 /// <param name="Member">The field or computed property.</param>

@@ -1,31 +1,51 @@
-using System.Collections.Immutable;
 using System.Globalization;
+using Egregore.Generator.Emit;
 using Egregore.Generator.Schema;
 using Microsoft.CodeAnalysis;
 using TypeKind = Microsoft.CodeAnalysis.TypeKind;
 
 namespace Egregore.Generator.Game;
 
-/// <summary>Maps C# types to schema types, and declares each enum and struct once.</summary>
-internal sealed class GameTypes(List<GameError> errors)
+/// <summary>
+/// Maps C# types to schema types, and declares each of them once. A value of a fixed size is a struct, and a collection
+/// is a vector. Everything else is a nested table (docs/reference/wire.md).
+/// </summary>
+internal sealed class GameTypes(INamedTypeSymbol game, List<GameError> errors)
 {
-    public const string Allowed =
-        "bool, integers, float, double, string, enums, PeerId, readonly record structs of these numbers, "
-        + "ReadOnlyMemory<byte> and ImmutableArray<T>";
-
     /// <summary>It is stored as its raw coordinates, under the names x, y and z.</summary>
     public const string Position = "global::Egregore.Position";
 
-    private readonly Dictionary<ISymbol, string?> _names = new(SymbolEqualityComparer.Default);
+    /// <summary>Stops at a generic type that expands for ever.</summary>
+    public const int TypesMax = 512;
+
+    private static readonly SymbolDisplayFormat WithNullability =
+        SymbolDisplayFormat.FullyQualifiedFormat.AddMiscellaneousOptions(
+            SymbolDisplayMiscellaneousOptions.IncludeNullableReferenceTypeModifier
+        );
+
+    private readonly Dictionary<string, string> _names = [];
     private readonly Dictionary<string, ISymbol> _reserved = [];
 
-    /// <summary>The enums and structs, each after those that it uses.</summary>
+    public TypeGraph Graph { get; } = new(game.ContainingAssembly);
+
+    /// <summary>The enums, structs and nested tables, each after those that it uses.</summary>
     public GameSchemaText Schema { get; } = new();
 
     public List<TypeModel> Types { get; } = [];
 
     /// <summary>Returns a type's full name for generated code.</summary>
     public static string CSharp(ITypeSymbol type) => type.ToDisplayString(SymbolDisplayFormat.FullyQualifiedFormat);
+
+    /// <summary>The same, with a <c>?</c> after each nullable reference type.</summary>
+    public static string Annotated(ITypeSymbol type) => type.ToDisplayString(WithNullability);
+
+    /// <summary>Whether it is a number, an enum, or a struct of such types.</summary>
+    public static bool IsFixed(ITypeSymbol type) => IsFixed(type, depthLeft: 16);
+
+    public static Scalar? ScalarOf(ITypeSymbol type) =>
+        type.SpecialType == SpecialType.None
+            ? null
+            : Array.Find(Scalar.All, scalar => scalar.CSharp == type.ToDisplayString());
 
     /// <summary>Reserves a name in the schema. Returns false after reporting a duplicate.</summary>
     public bool TryReserve(string name, ISymbol symbol, SourceLocation location)
@@ -46,132 +66,171 @@ internal sealed class GameTypes(List<GameError> errors)
         return false;
     }
 
-    /// <summary>Returns the schema's line for a field or parameter; null after an error.</summary>
-    public string? Field(IParameterSymbol parameter, out MemberModel member)
+    /// <summary>
+    /// Writes the fields of a table. An invalid one is reported, and gets a placeholder so that the rest compiles.
+    /// </summary>
+    /// <param name="text">Receives the table.</param>
+    /// <param name="table">Its name.</param>
+    /// <param name="owner">The record or method, which may have <c>[Gone]</c>.</param>
+    /// <param name="parts">Its fields.</param>
+    /// <param name="place">Where to report the errors of a library's type.</param>
+    /// <param name="isUnion">Whether the parts are cases, so that each may be absent.</param>
+    public List<MemberModel> WriteTable(
+        GameSchemaText text,
+        string table,
+        ISymbol? owner,
+        IEnumerable<Part> parts,
+        SourceLocation place,
+        bool isUnion = false
+    )
     {
-        var location = SourceLocation.Of(parameter);
-        (var type, var isNullable) = Unwrap(parameter.Type);
-        member = new MemberModel(parameter.Name, isNullable)
+        // The fields come first, because they declare their own types.
+        var fields = parts.Select(part => Field(part, PlaceOf(part, place), isUnion)).ToList();
+        var lines = fields.ConvertAll(field => (field.Line, field.Place));
+        var retired = owner is null ? null : Symbols.Find(owner, "Gone")?.ConstructorArguments[0].Values;
+        foreach (var number in (retired ?? []).Select(one => (int)one.Value!).OrderBy(number => number))
         {
-            DefaultString = parameter is { HasExplicitDefaultValue: true, ExplicitDefaultValue: string text }
-                ? text
-                : "",
+            if (number >= 0 && number <= lines.Count)
+                lines.Insert(number, ($"gone_{number}: ubyte (deprecated)", place));
+            else
+                Fail(GameErrorKind.Schema, place, $"[Gone({number})]: {table} never had a field with this number");
+        }
+        text.Line($"table {table} {{", place);
+        lines.ForEach(field => text.Line($"  {field.Line};", field.Place));
+        text.Line("}", place);
+        text.Line("", place);
+        return fields.ConvertAll(field => field.Member);
+    }
+
+    private (string Line, SourceLocation Place, MemberModel Member) Field(Part part, SourceLocation place, bool isCase)
+    {
+        var (type, isNullable) = isCase ? (part.Type, true) : TypeGraph.Unwrap(part.Type);
+        var member = new MemberModel(part.Member, isNullable)
+        {
+            RenamedFrom = Symbols.RenamedFrom(part.Symbol),
+            DefaultString = DefaultOf(part) as string ?? "",
         };
-        if (GameNames.Refusal(parameter.Name) is { } refusal)
+        var refusal = GameNames.Refusal(part.Name);
+        var name = refusal is null ? NameOf(type, place) : Fail(GameErrorKind.Name, place, refusal);
+        if (!TryDefault(part, type, isNullable, out var value))
         {
-            errors.Add(new GameError(GameErrorKind.Name, location, refusal));
-            return null;
+            var advice = isNullable
+                ? "A nullable type can only default to null: remove the ? or the default"
+                : $"It is never null: {(name == "string" ? "write \"\"" : "add a ? to its type, or remove the default")}";
+            name = Fail(GameErrorKind.Default, place, $"{part.Name} cannot have this default. {advice}");
         }
-        if (NameOf(parameter.Type, type, isNullable, location) is not { } name)
+        if (name is null)
         {
-            return null;
+            return ($"invalid_{errors.Count}: ubyte", place, member with { Getter = "(byte)0", FromFlat = "default" });
         }
-        if (!TryDefault(parameter, type, isNullable, out var value))
+        if (CollectionShape.Of(type) is { } collection)
         {
-            errors.Add(
-                new GameError(
-                    GameErrorKind.Default,
-                    location,
-                    $"{parameter.Name} cannot have this default. "
-                        + (
-                            isNullable
-                                ? "A nullable type can only default to null: remove the ? or the default"
-                                : "A string is never null: write \"\""
-                        )
-                )
-            );
-            return null;
+            var keys = $"{DeclaredTableEmitter.Codecs}.{name.Trim('[', ']')}_.Keys";
+            member = member with { ToFlat = collection.ToVector("$0", keys), FromFlat = collection.FromVector("$0") };
         }
-        return $"{GameNames.Snake(parameter.Name)}: {name}{value};";
+        var nullable = CSharp(type) + (type.IsValueType ? "?" : "");
+        member = member with { Null = $"default({nullable})", Getter = isCase ? $"(value as {nullable})" : null };
+        return ($"{GameNames.Snake(part.Name)}: {name}{value}", place, member);
     }
 
-    /// <summary>Returns the schema's line for a return value; null after an error.</summary>
-    public string? ResultField(IMethodSymbol query, ITypeSymbol written, out MemberModel member)
+    /// <summary>Returns the schema's name for a type that is not nullable; null after an error.</summary>
+    private string? NameOf(ITypeSymbol type, SourceLocation place)
     {
-        (var type, var isNullable) = Unwrap(written);
-        member = new MemberModel("Value", isNullable);
-        return NameOf(written, type, isNullable, SourceLocation.Of(query)) is { } name
-            ? $"value: {name}{(isNullable && IsNumber(type) ? " = null" : "")};"
-            : null;
+        if (ScalarOf(type) is { } scalar)
+            return scalar.Name;
+        if (type.SpecialType == SpecialType.System_String)
+            return "string";
+        if (_names.TryGetValue(Annotated(type), out var known))
+            return known;
+        if (_names.Count >= TypesMax)
+            return Fail(GameErrorKind.Type, place, $"{game.Name} uses over {TypesMax} types: split it into systems");
+        if (CollectionShape.Of(type) is { } collection)
+            return ElementOf(type, collection, place) is { } element ? $"[{element}]" : null;
+        if (type is INamedTypeSymbol { TypeKind: TypeKind.Enum } values)
+            return Declare(Annotated(type), type, "", name => DeclareEnum(name, values, place));
+        if (Graph.CasesOf(type) is { Length: > 0 } cases)
+        {
+            return type.IsAbstract
+                ? Declare(Annotated(type), type, "", name => DeclareUnion(name, type, cases, place))
+                : Refuse(type, place, $"a {cases[0].Name} would lose its own fields. Make {type.Name} abstract");
+        }
+        if (RecordShape.Of(type) is { } shape)
+            return Declare(Annotated(type), type, "", name => DeclareRecord(name, type, shape, place));
+        return TypeAdvice.ImmutableOf(type, Short) is { } immutable
+            ? Fail(
+                GameErrorKind.Collection,
+                place,
+                $"{Short(type)} cannot be stored or sent: use {immutable}, which nothing can change afterwards"
+            )
+            : Refuse(type, place, TypeAdvice.For(type));
     }
 
-    private static bool IsNumber(ITypeSymbol type) => ScalarOf(type) is not null || type.TypeKind == TypeKind.Enum;
-
-    /// <summary>Returns a type's name in the schema; null after an error.</summary>
-    private string? NameOf(ITypeSymbol written, ITypeSymbol type, bool isNullable, SourceLocation location)
+    /// <summary>The type of a vector's elements. It wraps those that a vector cannot hold, and those with keys.</summary>
+    private string? ElementOf(ITypeSymbol type, CollectionShape collection, SourceLocation place)
     {
-        if (NameOf(type, location) is { } name && !(isNullable && (name == "string" || name[0] == '[')))
+        var (item, isNullable) = TypeGraph.Unwrap(collection.Item);
+        if (!collection.HasKeys && !isNullable && CollectionShape.Of(item) is null)
+            return NameOf(item, place);
+        var keys = collection.HasKeys ? KeyTypes.CodecOf(collection.Item) : "";
+        if (keys is null)
+            return Refuse(type, place, $"a key must be {KeyTypes.Allowed}");
+        if (type.Name.Contains("Sorted") && !TypeAdvice.IsComparable(item))
+            return Refuse(type, place, $"{Short(item)} has no order. Let it implement IComparable<{Short(item)}>");
+        var note =
+            collection.Value is not null ? "entry"
+            : collection.HasKeys ? "item"
+            : "box";
+        Part[] parts = collection.Value is null
+            ? [new("Value", collection.Item, type)]
+            : [new("Key", item, type), new("Value", collection.Value, type)];
+        return Declare(note + Annotated(type), item, GameNames.Pascal(note), name =>
+        {
+            var members = WriteTable(Schema, name, owner: null, parts, place);
+            if (parts.Length == 1)
+                members[0] = members[0] with { Getter = members[0].Getter ?? "value" };
+            var factory = parts.Length == 1 ? "$0" : "new($0, $1)";
+            var field = collection.HasKeys ? $"global::Egregore.World.KeyCodec<{CSharp(item)}> Keys = {keys}" : "";
+            Types.Add(new(name, collection.Element, new(members)) { Form = new(factory, note, Keys: field) });
+        });
+    }
+
+    /// <summary>Names a type before it declares it, so that the type can hold itself.</summary>
+    private string Declare(string identity, ITypeSymbol type, string suffix, Action<string> declare)
+    {
+        if (_names.TryGetValue(identity, out var name))
         {
             return name;
         }
-        if (!_names.ContainsKey(type))
+        name = type.Name + suffix;
+        for (var number = 2; _reserved.ContainsKey(name) || MayBeRoot(name, type); number++)
         {
-            var message = $"{written.ToDisplayString()} cannot be stored or sent: use {Allowed}";
-            errors.Add(new GameError(GameErrorKind.Type, location, message));
+            name = $"{type.Name}{suffix}_{number}";
         }
-        return null;
+        _reserved.Add(_names[identity] = name, type);
+        declare(name);
+        return name;
     }
 
-    /// <summary>The underlying type of a nullable type.</summary>
-    private static (ITypeSymbol Type, bool IsNullable) Unwrap(ITypeSymbol type) =>
-        type is INamedTypeSymbol { OriginalDefinition.SpecialType: SpecialType.System_Nullable_T } nullable
-            ? (nullable.TypeArguments[0], true)
-            : (type, type.IsReferenceType && type.NullableAnnotation == NullableAnnotation.Annotated);
+    /// <summary>Whether a row, an event or a call may need a name later.</summary>
+    private bool MayBeRoot(string name, ITypeSymbol type) =>
+        game.GetMembers()
+            .Append(type)
+            .Any(member =>
+                member is INamedTypeSymbol record
+                    ? record.Name == name && Symbols.FieldsOf(record) is not null
+                    : name == member.Name + DeclarationContext.Arguments
+                        || name == member.Name + DeclarationContext.Result
+            );
 
-    private string? NameOf(ITypeSymbol type, SourceLocation location)
+    private void DeclareEnum(string name, INamedTypeSymbol type, SourceLocation location)
     {
-        if (ScalarOf(type) is { } scalar)
-        {
-            return scalar.Name;
-        }
-        if (type.SpecialType == SpecialType.System_String)
-        {
-            return "string";
-        }
-        if (type is not INamedTypeSymbol { IsValueType: true } named)
-        {
-            return null;
-        }
-        if (named.Arity > 0)
-        {
-            var element = named.TypeArguments[0];
-            var isBytes = element.SpecialType == SpecialType.System_Byte;
-            return named.OriginalDefinition.ToDisplayString() switch
-            {
-                "System.ReadOnlyMemory<T>" when isBytes => "[ubyte]",
-                "System.Collections.Immutable.ImmutableArray<T>"
-                    when !isBytes
-                        && element is not INamedTypeSymbol { Arity: > 0 }
-                        && NameOf(element, location) is { } name => $"[{name}]",
-                _ => null,
-            };
-        }
-        if (_names.TryGetValue(type, out var known))
-        {
-            return known;
-        }
-        return named.TypeKind == TypeKind.Enum ? DeclareEnum(named, location) : DeclareStruct(named, location);
-    }
-
-    private static Scalar? ScalarOf(ITypeSymbol type) =>
-        type.SpecialType == SpecialType.None
-            ? null
-            : Array.Find(Scalar.All, scalar => scalar.CSharp == type.ToDisplayString());
-
-    private string? DeclareEnum(INamedTypeSymbol type, SourceLocation location)
-    {
-        _names[type] = null;
-        if (!TryReserve(type.Name, type, location))
-        {
-            return null;
-        }
         // FlatBuffers requires distinct values in ascending order.
         var values = type.GetMembers()
             .OfType<IFieldSymbol>()
             .Where(value => value.HasConstantValue)
             .GroupBy(value => Convert.ToDecimal(value.ConstantValue, CultureInfo.InvariantCulture))
             .OrderBy(same => same.Key);
-        Schema.Line($"enum {type.Name} : {ScalarOf(type.EnumUnderlyingType!)!.Name} {{", location);
+        Schema.Line($"enum {name} : {ScalarOf(type.EnumUnderlyingType!)!.Name} {{", location);
         foreach (var value in values)
         {
             Schema.Line($"  {value.First().Name} = {value.Key.ToString(CultureInfo.InvariantCulture)},", location);
@@ -185,92 +244,99 @@ internal sealed class GameTypes(List<GameError> errors)
             RenamedFrom = string.Join(",", same.Select(Symbols.RenamedFrom).Where(names => names.Length > 0)),
         });
         Types.Add(
-            new TypeModel(type.Name, CSharp(type), new ValueList<MemberModel>(members))
+            new TypeModel(name, CSharp(type), new ValueList<MemberModel>(members))
             {
                 IsFlags = type.GetAttributes().Any(mark => mark.AttributeClass?.Name == nameof(FlagsAttribute)),
             }
         );
-        return _names[type] = type.Name;
     }
 
-    private string? DeclareStruct(INamedTypeSymbol type, SourceLocation location)
+    private void DeclareRecord(string name, ITypeSymbol type, RecordShape shape, SourceLocation place)
     {
-        var isPosition = CSharp(type) == Position;
-        var fields = isPosition
-            ? type.GetMembers("FromRaw").OfType<IMethodSymbol>().First().Parameters
-            : FieldsOf(type);
-        if (fields.IsEmpty)
-        {
-            return null;
-        }
-        var names = fields
-            .Select(field => ScalarOf(field.Type)?.Name ?? NestedStructName(field.Type, location))
-            .ToArray();
-        if (names.Contains(null))
-        {
-            return null;
-        }
-        _names[type] = null;
-        if (!TryReserve(type.Name, type, location))
-        {
-            return null;
-        }
-        Schema.Line($"struct {type.Name} {{", location);
-        for (var i = 0; i < names.Length; i++)
-        {
-            Schema.Line($"  {GameNames.Snake(fields[i].Name)}: {names[i]};", location);
-        }
-        Schema.Line("}", location);
-        Schema.Line("", location);
-        var members = fields.Select(field => new MemberModel(
-            isPosition ? "Raw" + field.Name.ToUpperInvariant() : field.Name,
-            false
-        )
-        {
-            RenamedFrom = Symbols.RenamedFrom(field),
-        });
-        Types.Add(new TypeModel(type.Name, CSharp(type), new ValueList<MemberModel>(members)));
-        return _names[type] = type.Name;
+        var members = IsFixed(type)
+            ? WriteStruct(name, shape.Parts, place)
+            : WriteTable(Schema, name, type, shape.Parts, place);
+        var guard = type.IsValueType ? "" : $"value?.GetType() == typeof({CSharp(type)})";
+        var factory = shape.Create(shape.Parts.Select((_, i) => $"${i}"));
+        Types.Add(new(name, CSharp(type), new(members)) { Form = new(factory, Guard: guard) });
     }
 
-    private string? NestedStructName(ITypeSymbol type, SourceLocation location) =>
-        type is INamedTypeSymbol { IsValueType: true, Arity: 0 } ? NameOf(type, location) : null;
-
-    /// <summary>Returns the positional parameters of a readonly record struct; empty for any other type.</summary>
-    public static ImmutableArray<IParameterSymbol> FieldsOf(INamedTypeSymbol type)
+    private List<MemberModel> WriteStruct(string name, Part[] parts, SourceLocation place)
     {
-        // Metadata does not say whether a struct is a record; a type with == by value and such a constructor will do.
-        if (!type.IsReadOnly || type.GetMembers("op_Equality").IsEmpty)
+        var lines = parts.Select(part => $"  {GameNames.Snake(part.Name)}: {NameOf(part.Type, place)};");
+        foreach (var line in (string[])[$"struct {name} {{", .. lines, "}", ""])
         {
-            return [];
+            Schema.Line(line, place);
         }
-        var fields = type
-            .InstanceConstructors.Where(constructor =>
-                constructor.DeclaredAccessibility == Accessibility.Public
-                && constructor.Parameters.All(parameter =>
-                    type.GetMembers(parameter.Name)
-                        .OfType<IPropertySymbol>()
-                        .Any(property => SymbolEqualityComparer.Default.Equals(property.Type, parameter.Type))
-                )
-            )
-            .OrderByDescending(constructor => constructor.Parameters.Length)
-            .First()
-            .Parameters;
-        var coversAllFields =
-            type.DeclaringSyntaxReferences.IsEmpty
-            || type.GetMembers().OfType<IFieldSymbol>().Count(field => !field.IsStatic) == fields.Length;
-        return coversAllFields ? fields : [];
+        return
+        [
+            .. parts.Select(part => new MemberModel(part.Member, false)
+            {
+                RenamedFrom = Symbols.RenamedFrom(part.Symbol),
+            }),
+        ];
+    }
+
+    private void DeclareUnion(string name, ITypeSymbol type, INamedTypeSymbol[] cases, SourceLocation place)
+    {
+        var parts = cases.Select(one => new Part(one.Name, one, one));
+        var members = WriteTable(Schema, name, owner: null, parts, place, isUnion: true);
+        var values = string.Join(", ", cases.Select((_, i) => $"${i}"));
+        var factory = $"global::Egregore.World.FlatValues.OnlyCase(new {CSharp(type)}[] {{ {values} }})";
+        var guard = "value is " + string.Join(" or ", cases.Select(CSharp));
+        Types.Add(new(name, CSharp(type), new(members)) { Form = new(factory, "union", guard) });
+    }
+
+    private string? Refuse(ITypeSymbol type, SourceLocation place, string advice) =>
+        Fail(GameErrorKind.Type, place, $"{Short(type)} cannot be stored or sent: {advice}");
+
+    private string? Fail(GameErrorKind kind, SourceLocation place, string message)
+    {
+        errors.Add(new GameError(kind, place, message));
+        return null;
+    }
+
+    private static string Short(ITypeSymbol type) => type.ToDisplayString(SymbolDisplayFormat.MinimallyQualifiedFormat);
+
+    private static SourceLocation PlaceOf(Part part, SourceLocation otherwise) =>
+        part.Symbol.Locations.FirstOrDefault() is { IsInSource: true } own ? SourceLocation.Of(own) : otherwise;
+
+    private static bool IsNumber(ITypeSymbol type) => ScalarOf(type) is not null || type.TypeKind == TypeKind.Enum;
+
+    private static bool IsFixed(ITypeSymbol type, int depthLeft) =>
+        IsNumber(type)
+        || (
+            type.IsValueType
+            && depthLeft > 0
+            && RecordShape.Of(type) is { Parts.Length: > 0 } shape
+            && shape.Parts.All(part => IsFixed(part.Type, depthLeft - 1))
+        );
+
+    /// <summary>FlatBuffers needs a member as an enum's default, so an enum without 0 has its first one.</summary>
+    private static object? DefaultOf(Part part)
+    {
+        if (part.Symbol is IParameterSymbol { HasExplicitDefaultValue: true } parameter)
+        {
+            return parameter.ExplicitDefaultValue;
+        }
+        var members = part.Type.TypeKind == TypeKind.Enum ? part.Type.GetMembers() : [];
+        var values = members.OfType<IFieldSymbol>().Select(member => member.ConstantValue).OfType<object>().ToArray();
+        return values.Any(value => Convert.ToDecimal(value, CultureInfo.InvariantCulture) == 0)
+            ? null
+            : values.FirstOrDefault();
     }
 
     /// <summary>A parameter's default as the schema writes it, from the equals sign on.</summary>
-    private static bool TryDefault(IParameterSymbol parameter, ITypeSymbol type, bool isNullable, out string text)
+    private static bool TryDefault(Part part, ITypeSymbol type, bool isNullable, out string text)
     {
-        var value = parameter.HasExplicitDefaultValue ? parameter.ExplicitDefaultValue : null;
+        var value = DefaultOf(part);
         var isNumber = IsNumber(type);
         text = isNullable && isNumber ? " = null" : "";
         if (value is null)
         {
-            return type.SpecialType != SpecialType.System_String || !parameter.HasExplicitDefaultValue;
+            return isNullable
+                || type.IsValueType
+                || part.Symbol is not IParameterSymbol { HasExplicitDefaultValue: true };
         }
         if (isNullable)
         {

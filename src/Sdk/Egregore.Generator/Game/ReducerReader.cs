@@ -56,7 +56,7 @@ internal sealed class ReducerReader(DeclarationContext context, EffectReader eff
                 Argument(attribute, "Internal") is true,
                 parameters.All(parameter => IsPublic(parameter.Type)) && IsPublic(method.ReturnType),
                 ParametersOf(parameters),
-                ArgumentChecks.Of(parameters, GameNames.Pascal)
+                ArgumentChecks.Of(context.Graph, parameters, GameNames.Pascal)
             )
             {
                 EveryMs = PeriodOf(method, attribute),
@@ -64,7 +64,7 @@ internal sealed class ReducerReader(DeclarationContext context, EffectReader eff
                 IsWebhook = Argument(attribute, "Webhook") is true,
                 Role = RoleOf(method, attribute),
                 Result = method.ReturnsVoid ? null : method.Name + DeclarationContext.Result,
-                ResultType = GameTypes.CSharp(method.ReturnType),
+                ResultType = GameTypes.Annotated(method.ReturnType),
             }
         );
     }

@@ -43,7 +43,8 @@ internal static class ReplicationReader
 
         foreach (var (field, i) in With("Nearby").Select((field, i) => (field, i)))
         {
-            code.Append(Find(field, "Key") is null ? $".NearPlayer(static row => row.@{field.Name})" : ".NearPlayer()");
+            var isKey = With("Key").SequenceEqual([field], SymbolEqualityComparer.Default);
+            code.Append(isKey ? ".NearPlayer()" : $".NearPlayer(static row => row.@{field.Name})");
             Check(
                 field,
                 TypeOf(field).ToDisplayString() == PlayerType,
@@ -85,7 +86,10 @@ internal static class ReplicationReader
             Check(field, other is null, $"clients need {field.Name}, because it is [{other}]: remove [Private]");
         }
 
-        var cleared = string.Join(", ", With("Private").Select(field => $"@{field.Name} = {EmptyOf(TypeOf(field))}"));
+        var cleared = string.Join(
+            ", ",
+            With("Private").Select(field => $"@{field.Name} = {context.Graph.EmptyOf(TypeOf(field)) ?? "default"}")
+        );
         code.Append(cleared.Length == 0 ? "" : $".PrivateFields(static row => row with {{ {cleared} }})");
         return isValid ? code.ToString() : "";
 
@@ -98,9 +102,4 @@ internal static class ReplicationReader
                 context.Fail(GameErrorKind.Replication, symbol, problem);
         }
     }
-
-    private static string EmptyOf(ITypeSymbol type) =>
-        type.SpecialType == SpecialType.System_String ? "\"\""
-        : type is IArrayTypeSymbol || type.Name == "ImmutableArray" ? "[]"
-        : "default";
 }

@@ -58,7 +58,7 @@ internal sealed class RoomReader(DeclarationContext context)
         {
             return null;
         }
-        var checks = ArgumentChecks.Of(fields, name => "@" + name);
+        var checks = ArgumentChecks.Of(context.Graph, fields, name => "@" + name);
         return $"RegisterOptions<{GameTypes.CSharp(NotNull(method.Parameters[1].Type))}>(world, OnCreate"
             + $"{(checks.Length == 0 ? "" : $", static args => {{ {checks}return null; }}")});";
     }

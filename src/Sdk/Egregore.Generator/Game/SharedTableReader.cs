@@ -41,10 +41,7 @@ internal static class SharedTableReader
         }
         var hasPlayer = members.Any(member =>
             Find(member, "Owner") is not null
-            || (
-                Find(member, "Key") is not null
-                && TableReader.KeyTypeOf(TypeOf(member))?.ToDisplayString() == PlayerType
-            )
+            || (Find(member, "Key") is not null && KeyTypes.StoredAs(TypeOf(member)).ToDisplayString() == PlayerType)
             || (Find(member, "Index") is not null && TypeOf(member).ToDisplayString() == PlayerType)
         );
         if (scope == 1 && !hasPlayer)

@@ -7,6 +7,8 @@ namespace Egregore.Generator.Game;
 /// <summary>Writes the code that interpolates the <c>[Smooth]</c> fields of a table.</summary>
 internal static class Smoothing
 {
+    private const string Rotation = "global::System.Numerics.Quaternion";
+
     /// <summary>The arguments of <c>TableDefinition.Smooth</c> as code; empty if no field is smoothed.</summary>
     public static string Of(DeclarationContext context, ImmutableArray<IParameterSymbol> fields)
     {
@@ -68,14 +70,11 @@ internal static class Smoothing
             case SpecialType.None when GameTypes.CSharp(type) == GameTypes.Position:
                 var axes = "XYZ".Select(axis => Between($"{member}.{axis}"));
                 return $"{GameTypes.Position}.At({string.Join(", ", axes)})";
-            case SpecialType.None when type is INamedTypeSymbol { TypeKind: TypeKind.Struct, Arity: 0 } named:
-                var parts = GameTypes
-                    .FieldsOf(named)
-                    .Select(part => Blend(part.Type, $"{member}.{part.Name}"))
-                    .ToArray();
-                return parts.Length == 0 || parts.Contains(null)
-                    ? null
-                    : $"new {GameTypes.CSharp(type)}({string.Join(", ", parts)})";
+            case SpecialType.None when GameTypes.CSharp(type) == Rotation:
+                return $"global::Egregore.World.FlatValues.Blend(a.{member}, b.{member}, t)";
+            case SpecialType.None when GameTypes.IsFixed(type) && RecordShape.Of(type) is { } shape:
+                var parts = Array.ConvertAll(shape.Parts, part => Blend(part.Type, $"{member}.{part.Member}"));
+                return parts.Contains(null) ? null : shape.Create(parts);
             default:
                 return null;
         }

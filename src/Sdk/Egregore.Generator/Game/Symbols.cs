@@ -92,13 +92,13 @@ internal static class Symbols
             .Any(field => SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property));
 
     public static ITypeSymbol TypeOf(ISymbol member) =>
-        member is IPropertySymbol property ? property.Type : ((IParameterSymbol)member).Type;
+        (member as IPropertySymbol)?.Type ?? (member as IFieldSymbol)?.Type ?? ((IParameterSymbol)member).Type;
 
     public static ValueList<ParameterModel> ParametersOf(IEnumerable<IParameterSymbol> parameters) =>
         new(
             parameters.Select(parameter => new ParameterModel(
                 "@" + parameter.Name,
-                GameTypes.CSharp(parameter.Type),
+                GameTypes.Annotated(parameter.Type),
                 parameter.HasExplicitDefaultValue
             ))
         );

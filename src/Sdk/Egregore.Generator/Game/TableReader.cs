@@ -10,20 +10,6 @@ internal sealed class TableReader(DeclarationContext context)
     /// <summary>The members that the build adds to every game.</summary>
     public static readonly string[] GeneratedMembers = ["Calls", "Schema"];
 
-    /// <summary>The key types that <c>KeyCodec.For</c> of Egregore.World supports.</summary>
-    private static readonly string[] KeyTypes =
-    [
-        "int",
-        "uint",
-        "long",
-        "ulong",
-        "byte",
-        "bool",
-        "string",
-        "Egregore.PeerId",
-        "Egregore.Cell",
-    ];
-
     private readonly HashSet<string> _members = [.. GeneratedMembers];
 
     public List<TableModel> Tables { get; } = [];
@@ -45,7 +31,12 @@ internal sealed class TableReader(DeclarationContext context)
         var key = KeyOf(record, fields);
         // Fields and computed properties.
         var members = fields.Cast<ISymbol>().Concat(record.GetMembers().OfType<IPropertySymbol>()).ToArray();
-        var indexes = members.Where(member => Find(member, "Index") is not null).Select(IndexOf).ToArray();
+        // A row belongs to the player in its key, for zones and accounts. They find it by an index.
+        var player = key is { Name: "" } ? fields.FirstOrDefault(IsPlayerKey) : null;
+        var indexes = members
+            .Where(member => Find(member, "Index") is not null || ReferenceEquals(member, player))
+            .Select(IndexOf)
+            .ToArray();
         var cell = CellOf(record, members);
         foreach (var index in indexes)
         {
@@ -69,7 +60,7 @@ internal sealed class TableReader(DeclarationContext context)
                 property,
                 GameNames.Snake(property),
                 key?.Name ?? "",
-                key is null ? "int" : GameTypes.CSharp(KeyTypeOf(key.Type) ?? key.Type),
+                key?.Type ?? "int",
                 cell,
                 Argument(attribute, "Private") is true,
                 new ValueList<IndexModel>(indexes!)
@@ -82,7 +73,8 @@ internal sealed class TableReader(DeclarationContext context)
                 Rankings = new ValueList<RankingModel>([.. rankings]),
                 Version = MigrationReader.VersionOf(context, record, attribute),
                 EarlierNames = MigrationReader.EarlierNamesOf(record),
-                HasAutoKey = key is not null && IsAuto(key),
+                KeyCode = key?.Code ?? "",
+                HasAutoKey = fields.Any(IsAuto),
                 FirstPlayer = fields.FirstOrDefault(field => field.Type.ToDisplayString() == PlayerType)?.Name,
                 Smoothing = Smoothing.Of(context, fields),
                 Replication = ReplicationReader.Of(context, record, members, attribute),
@@ -94,7 +86,13 @@ internal sealed class TableReader(DeclarationContext context)
     private static bool HasForeignKey(IParameterSymbol field) =>
         field.GetAttributes().Any(attribute => attribute.AttributeClass?.Name is "Key" or "KeyAttribute");
 
-    private IParameterSymbol? KeyOf(INamedTypeSymbol record, ImmutableArray<IParameterSymbol> fields)
+    private static bool IsPlayerKey(IParameterSymbol field) =>
+        Find(field, "Key") is not null && field.Type.ToDisplayString() == PlayerType;
+
+    private (string Name, string Type, string Code)? KeyOf(
+        INamedTypeSymbol record,
+        ImmutableArray<IParameterSymbol> fields
+    )
     {
         var keys = fields.Where(field => Find(field, "Key") is not null).ToArray();
         if (keys.Length == 0 && fields.FirstOrDefault(HasForeignKey) is { } foreign)
@@ -106,47 +104,49 @@ internal sealed class TableReader(DeclarationContext context)
             );
             return null;
         }
-        if (keys.Length != 1)
+        if (keys.Length == 0)
         {
             context.Fail(
                 GameErrorKind.Key,
-                keys.Length == 0 ? record : keys[1],
-                $"{(keys.Length == 0 ? "no field is" : "two fields are")} the key of {record.Name}: write [Key] "
-                    + "before one of them"
+                record,
+                $"no field is the key of {record.Name}: write [Key] before one of them"
             );
             return null;
         }
-        if (KeyTypeOf(keys[0].Type) is null)
+        var types = keys.Length == 1 ? [KeyTypes.StoredAs(keys[0].Type)] : Array.ConvertAll(keys, key => key.Type);
+        if (keys.Where((_, i) => KeyTypes.CodecOf(types[i]) is null).FirstOrDefault() is { } wrong)
         {
             context.Fail(
                 GameErrorKind.Key,
-                keys[0],
-                $"{keys[0].Type.ToDisplayString()} cannot be a key: use int, uint, long, ulong, byte, bool, string, "
-                    + "PeerId or Cell"
+                wrong,
+                $"{wrong.Type.ToDisplayString()} cannot be a key: use {KeyTypes.Allowed}"
             );
             return null;
         }
-        if (IsAuto(keys[0]) && keys[0].Type.SpecialType is not (SpecialType.System_Int32 or SpecialType.System_Int64))
+        if (
+            Array.Find(keys, IsAuto) is { } auto
+            && (keys.Length > 1 || auto.Type.ToDisplayString() is not ("int" or "long"))
+        )
         {
-            context.Fail(GameErrorKind.Key, keys[0], $"{keys[0].Name} cannot be an automatic key: use int or long");
+            context.Fail(
+                GameErrorKind.Key,
+                auto,
+                $"{auto.Name} cannot be an automatic key: use int or long, and no other [Key]"
+            );
             return null;
         }
-        return keys[0];
+        var selector = $"static row => ({string.Join(", ", keys.Select(key => "row." + key.Name))})";
+        if (keys.Length == 1)
+        {
+            return (keys[0].Name, GameTypes.CSharp(types[0]), $"{selector}, {KeyTypes.CodecOf(types[0])}");
+        }
+        var tuple = $"({string.Join(", ", keys.Select(key => $"{GameTypes.CSharp(key.Type)} {key.Name}"))})";
+        var shape = new RecordShape("", Array.ConvertAll(keys, Part.Of), keys.Length);
+        return ("", tuple, $"{selector}, {KeyTypes.CodecOf(tuple, shape)}");
     }
 
-    private static bool IsAuto(IParameterSymbol key) => Argument(Find(key, "Key")!, "Auto") is true;
-
-    /// <summary>
-    /// The type in which a key is stored: its own, or one to which it converts. Null if it cannot be a key.
-    /// </summary>
-    public static ITypeSymbol? KeyTypeOf(ITypeSymbol type) =>
-        KeyTypes.Contains(type.ToDisplayString())
-            ? type
-            : type.GetMembers("op_Implicit")
-                .OfType<IMethodSymbol>()
-                .Where(conversion => SymbolEqualityComparer.Default.Equals(conversion.Parameters[0].Type, type))
-                .Select(conversion => conversion.ReturnType)
-                .FirstOrDefault(result => KeyTypes.Contains(result.ToDisplayString()));
+    private static bool IsAuto(IParameterSymbol field) =>
+        Find(field, "Key") is { } key && Argument(key, "Auto") is true;
 
     /// <summary>The name of the member that holds a row's cell; empty if there is none.</summary>
     private string CellOf(INamedTypeSymbol record, ISymbol[] members)
@@ -172,27 +172,16 @@ internal sealed class TableReader(DeclarationContext context)
     private IndexModel? IndexOf(ISymbol field)
     {
         var type = TypeOf(field);
-        var stored = type is INamedTypeSymbol { EnumUnderlyingType: { } underlying } ? underlying : type;
-        var cast = stored.SpecialType switch
+        if (KeyTypes.CodecOf(type) is { } codec)
         {
-            SpecialType.System_SByte or SpecialType.System_Int16 or SpecialType.System_UInt16 => "int",
-            _ => stored.ToDisplayString(),
-        };
-        if (!KeyTypes.Contains(cast))
-        {
-            context.Fail(
-                GameErrorKind.Key,
-                field,
-                $"{type.ToDisplayString()} cannot have an index: use integers, enums, bool, string, " + "PeerId or Cell"
-            );
-            return null;
+            return new IndexModel(GameNames.Snake(field.Name), field.Name, GameTypes.CSharp(type), codec);
         }
-        return new IndexModel(
-            GameNames.Snake(field.Name),
-            field.Name,
-            GameTypes.CSharp(type),
-            cast == type.ToDisplayString() ? "" : $"({cast})"
+        context.Fail(
+            GameErrorKind.Key,
+            field,
+            $"{type.ToDisplayString()} cannot have an index: use {KeyTypes.Allowed}"
         );
+        return null;
     }
 
     /// <summary>Reserves the name of a generated member. Returns false after an error.</summary>

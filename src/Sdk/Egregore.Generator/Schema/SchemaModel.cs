@@ -1,3 +1,5 @@
+using Egregore.Generator.Game;
+
 namespace Egregore.Generator.Schema;
 
 /// <summary>A scalar type of FlatBuffers and what it is in C#.</summary>
@@ -65,6 +67,9 @@ internal abstract class Declaration
     /// The type's name in generated code if the game's code, rather than the schema, declares it; otherwise null.
     /// </summary>
     public string? Declared { get; set; }
+
+    /// <summary>Null unless a game's code declares it, and uses it within a row.</summary>
+    public DeclaredForm? Form { get; set; }
 
     /// <summary>The type as written in generated code.</summary>
     public string CSharp => Declared ?? Write(TypeName);
@@ -217,6 +222,13 @@ internal sealed class TypeReference
     public bool IsBytes =>
         Kind == TypeKind.Vector && Element!.Kind == TypeKind.Scalar && Element.Scalar!.Name == "ubyte";
 
+    /// <summary>Whether a table holds only an offset to it.</summary>
+    public bool IsReference => Kind is TypeKind.Text or TypeKind.Table or TypeKind.Union or TypeKind.Vector;
+
+    /// <summary>The class that reads and writes a game's nested table; null for any other type.</summary>
+    public string? Codec =>
+        Declaration is TableDeclaration { Form: not null } ? $"{Emit.DeclaredTableEmitter.Codecs}.{Name}_" : null;
+
     /// <summary>Its inline size in bytes: that of the scalar or struct, or else of an offset.</summary>
     public int InlineSize =>
         Kind switch
@@ -283,7 +295,7 @@ internal sealed class Field
     public int Offset { get; set; }
 
     /// <summary>
-    /// Whether it is a scalar with <c>= null</c>, for which an absent value differs from the default.
+    /// Whether an absent value is null, and so differs from a default or empty one.
     /// </summary>
     public bool IsOptional { get; set; }
 
@@ -298,7 +310,20 @@ internal sealed class Field
     /// <summary>
     /// A string with a default is always written, so only the rows that are older than the field lack it.
     /// </summary>
-    public bool HasDefaultString => Type.Kind == TypeKind.Text && DefaultText is not null;
+    public bool HasDefaultString => Type.Kind == TypeKind.Text && DefaultText is not null && !IsOptional;
+
+    /// <summary>What a game's code declares; null for a field of a schema file.</summary>
+    public MemberModel? Member { get; set; }
+
+    /// <summary>Whether generated code converts it into a local variable before it writes it.</summary>
+    public bool IsConverted =>
+        Member is { Getter: not null } or { ToFlat: not "$0" } || (IsOptional && Type.IsReference);
+
+    /// <summary>Code for its value in the table <c>value</c>.</summary>
+    public string Getter => Member?.Getter ?? $"value.{Property}";
+
+    /// <summary>Code for what is written of it.</summary>
+    public string Written => IsConverted ? $"field{Id}" : Getter;
 
     public bool IsRequired => Attributes.ContainsKey("required");
 

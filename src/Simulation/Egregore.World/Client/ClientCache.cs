@@ -135,12 +135,12 @@ public sealed class ClientCache
     /// </summary>
     public void Watch<TRow, TKey>(TableDefinition<TRow, TKey> table, Action<TRow?, TRow?> changed)
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> => ((TableWatch<TRow, TKey>)_watches[table.Ordinal]).Add(changed);
+        where TKey : notnull => ((TableWatch<TRow, TKey>)_watches[table.Ordinal]).Add(changed);
 
     /// <summary>Watches a table that <see cref="Database.Table{TRow, TKey}()"/> finds by its types.</summary>
     public void Watch<TRow, TKey>(Action<TRow?, TRow?> changed)
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> =>
+        where TKey : notnull =>
         ((TableWatch<TRow, TKey>)_watches[Db.Table<TRow, TKey>().Definition.Ordinal]).Add(changed);
 
     /// <summary>Watches a table whose types the caller does not know.</summary>
@@ -153,7 +153,7 @@ public sealed class ClientCache
     /// <summary>Whether a prediction has written or deleted a row, and the server has not confirmed that yet.</summary>
     public bool IsProvisional<TRow, TKey>(TableDefinition<TRow, TKey> table, TKey key)
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey>
+        where TKey : notnull
     {
         var rows = Db.Table(table);
         foreach (var action in _pending)

@@ -17,7 +17,7 @@ internal abstract class TableWatch
 
 internal sealed class TableWatch<TRow, TKey>(Table<TRow, TKey> table) : TableWatch
     where TRow : class, IFlatTable<TRow>
-    where TKey : notnull, IComparable<TKey>
+    where TKey : notnull
 {
     private readonly Queue<(TRow? Before, TRow? After)> _changes = new();
     private Action<TRow?, TRow?>? _changed;

@@ -36,7 +36,7 @@ internal sealed class ReadLog
     /// <summary>The reads of one table. Call it before the table is read or written.</summary>
     public TableReads<TRow, TKey> Of<TRow, TKey>(Table<TRow, TKey> table, OrderedMap<TKey, TRow> rows, int count)
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey>
+        where TKey : notnull
     {
         if (!_all.TryGetValue(table, out var reads))
         {
@@ -139,7 +139,7 @@ internal abstract class TableReads
 internal sealed class TableReads<TRow, TKey>(TableDefinition<TRow, TKey> table, OrderedMap<TKey, TRow> rows)
     : TableReads
     where TRow : class, IFlatTable<TRow>
-    where TKey : notnull, IComparable<TKey>
+    where TKey : notnull
 {
     // Every write looks its key up first, so the first row seen for a key is the one from before the call.
     private readonly Dictionary<TKey, TRow?> _seen = [];

@@ -50,7 +50,7 @@ public readonly ref struct StepContext
     /// <exception cref="InvalidOperationException">The table is private, or has hidden rows.</exception>
     public StepTable<TRow, TKey> Table<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey>
+        where TKey : notnull
     {
         var table = Read()?.LocalTable<TRow, TKey>();
         table?.IsReadBySteps = true;
@@ -87,7 +87,7 @@ public readonly ref struct StepContext
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly struct StepTable<TRow, TKey>(Table<TRow, TKey>? table)
     where TRow : class, IFlatTable<TRow>
-    where TKey : notnull, IComparable<TKey>
+    where TKey : notnull
 {
     /// <summary>The row of a key, or null.</summary>
     public TRow? Find(TKey key) => table is { Count: > 0 } ? table.Find(key) : null;

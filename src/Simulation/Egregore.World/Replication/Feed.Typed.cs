@@ -6,7 +6,7 @@ namespace Egregore.World.Replication;
 /// <summary>The part of a <see cref="Feed"/> that reads the table's rows.</summary>
 internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> table) : Feed(publisher, table)
     where TRow : class, IFlatTable<TRow>
-    where TKey : notnull, IComparable<TKey>
+    where TKey : notnull
 {
     // A longer step of the clock would say nothing about a row's speed.
     private const int StepMsMax = 1_000;

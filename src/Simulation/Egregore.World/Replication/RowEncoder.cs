@@ -48,13 +48,6 @@ internal sealed class RowEncoder
         foreach (var field in fields)
         {
             var (slot, shape) = (4 + (2 * (int)field.Number), FieldShape.Of(field.Type, type));
-            if (shape is null && field.Type is not ("string" or ['[', ..]))
-            {
-                // Only a .fbs file can declare such a field. The whole row then travels as the tail.
-                (Layout, _sources, _values, _predicted, _exact) = (new RowLayout([], [], 0), [], [], [], []);
-                return;
-            }
-
             var offset = head.Length;
             Array.Resize(ref head, offset + (((shape?.Size ?? 4) + 7) & ~7));
             // A field that equals its default is absent, and all of its lanes are then 0.
@@ -67,7 +60,7 @@ internal sealed class RowEncoder
                 others.Add((new(LaneType.Int32, offset), new(slot, 0, Origin.Reference)));
                 _alignsTailTo8 |=
                     field.Type is not ("string" or "[string]")
-                    && FieldShape.Of(field.Type[1..^1], type)?.Alignment is null or 8;
+                    && FieldShape.Of(field.Type.Trim('[', ']'), type)?.Alignment is null or 8;
             }
 
             foreach (var number in shape?.Numbers(field.Name) ?? [])
@@ -241,8 +234,6 @@ internal sealed class RowEncoder
     /// <summary>Reads the lanes, and returns the tail. It may overwrite the bytes before that.</summary>
     private Span<byte> Split(Span<byte> row)
     {
-        if (Layout.HeadBytes == 0)
-            return row;
         var table = BinaryPrimitives.ReadInt32LittleEndian(row);
         var vtable = row[(table - BinaryPrimitives.ReadInt32LittleEndian(row[table..]))..];
         var end = table + BinaryPrimitives.ReadUInt16LittleEndian(vtable[2..]);

@@ -22,9 +22,9 @@ internal enum LaneType : byte
 internal readonly record struct Lane(LaneType Type, int Offset, double Step = 1);
 
 /// <summary>
-/// How one table's rows travel. A row is a fixed number of 32-bit <i>lanes</i>, and a <i>tail</i> with its strings and
-/// lists. Writing the lanes into a template and appending the tail gives a FlatBuffer, so a client needs no schema to
-/// apply a delta. See docs/reference/server-protocol.md, and <c>web/src/thin/delta.ts</c> for pages.
+/// How one table's rows travel. A row is a fixed number of 32-bit <i>lanes</i>, and a <i>tail</i> with all that
+/// varies in size. Writing the lanes into a template and appending the tail gives a FlatBuffer, so a client needs no
+/// schema to apply a delta. See docs/reference/server-protocol.md, and <c>web/src/thin/delta.ts</c> for pages.
 /// </summary>
 /// <remarks>
 /// The first <paramref name="smoothCount"/> lanes move: each has a velocity, in the lanes that follow. Whenever the
