@@ -357,6 +357,7 @@ export interface Members {
   readonly tables: Tables;
   /** All reducers, including any whose name collides with another member. */
   readonly reducers: Reducers;
+  readonly data: Data;
   /** All queries, including any whose name collides with another member. */
   readonly queries: Queries;
   /** The `on…` functions of all events, including any whose name collides with another member. */
@@ -727,6 +728,9 @@ export interface Tables {}
 
 /** The game's reducers. A call resolves with its value once it is durable, or rejects with the game's reason. */
 export interface Reducers {}
+
+/** The game's data files, by the names of their properties. */
+export interface Data {}
 
 /** The game's queries. They run synchronously in the page's own .NET, on the cached rows. */
 export interface Queries {}

@@ -195,5 +195,8 @@ function useLatest(value) {
 
 /** Compares by content what React would compare by identity. */
 function keyOf(value) {
-  return JSON.stringify(value, (_, part) => (typeof part === 'bigint' ? `${part}n` : part));
+  return JSON.stringify(value, (_, part) => {
+    if (part instanceof Map || part instanceof Set) return [...part];
+    return typeof part === 'bigint' ? `${part}n` : part;
+  });
 }

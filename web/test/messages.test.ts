@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { camelCase } from '../src/client/description';
-import type { WireType } from '../src/client/rows';
+import type { FieldType } from '../src/client/description';
 import { Takeover } from '../src/runtime/takeover';
 import * as wire from '../src/wire/messages';
 
@@ -11,7 +11,7 @@ const MESSAGES = Object.entries({ ...wire, Takeover }).flatMap(([name, one]) =>
   'table' in one ? [{ name, table: one.table }] : [],
 );
 
-function inSchema(type: WireType | { table: unknown }): string {
+function inSchema(type: FieldType | { table: unknown }): string {
   if (typeof type === 'string') return type === 'peer' ? 'PeerId' : type === 'length' ? 'int' : type;
   if ('vector' in type) return `[${inSchema(type.vector)}]`;
   return MESSAGES.find(({ table }) => 'table' in type && table === type.table)!.name;

@@ -25,16 +25,14 @@ public sealed class GameGenerator : IIncrementalGenerator
         // Errors have locations, which change with every edit above them. The model has none, so its code stays cached.
         var models = games.Select((game, _) => game.Game).Where(game => game is not null);
         context.RegisterSourceOutput(models, (output, game) =>
-            output.AddSource(
-                $"{game!.FullName.Replace("@", "").Replace('<', '(').Replace('>', ')')}.g.cs",
-                SourceText.From(GameEmitter.Emit(game), Encoding.UTF8)
-            )
+            output.AddSource(FileNameOf(game!.FullName), SourceText.From(GameEmitter.Emit(game), Encoding.UTF8))
         );
         context.RegisterSourceOutput(games.SelectMany((game, _) => game.Errors!), Report);
         foreach (var attribute in Symbols.DeclaringAttributes)
         {
             Check(attribute, symbol => Misplaced(symbol, attribute));
         }
+        Data.DataFiles.Register(context);
         Check("Owner", VisibilityReader.MisplacedOwner);
         foreach (var attribute in ReplicationReader.Attributes)
         {
@@ -92,6 +90,9 @@ public sealed class GameGenerator : IIncrementalGenerator
                 SourceLocation.Of(symbol),
                 $"move {symbol.Name} into the class of a game or module: [{attribute}] has no effect elsewhere"
             );
+
+    internal static string FileNameOf(string symbol) =>
+        symbol.Replace("@", "").Replace('<', '(').Replace('>', ')') + ".g.cs";
 
     private static void Report(SourceProductionContext output, GameError error) =>
         output.ReportDiagnostic(Diagnostic.Create(error.Kind.Descriptor, error.Place.ToLocation(), error.Message));

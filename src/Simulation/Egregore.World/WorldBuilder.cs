@@ -18,6 +18,7 @@ public sealed class WorldBuilder
     private readonly List<TableDefinition> _tables = [];
     private readonly List<ReducerDefinition> _reducers = [];
     private readonly List<QueryDefinition> _queries = [];
+    private readonly List<DataDefinition> _data = [];
     private readonly List<EventDefinition> _events = [];
     private readonly List<(string Name, string Kind, string Owner)> _names = [];
     private readonly List<ReducerDefinition> _stepRules = [];
@@ -134,6 +135,18 @@ public sealed class WorldBuilder
                 ResultType = typeof(TResult),
             }
         );
+    }
+
+    /// <summary>Registers a data file, which pages receive and which identifies the rules.</summary>
+    /// <param name="name">Unique in the game.</param>
+    /// <param name="hash">The hash of its values.</param>
+    /// <param name="read">Returns a table whose one field is its value.</param>
+    public void Data<TValue>(string name, ushort hash, Func<TValue> read)
+        where TValue : class, IFlatTable<TValue>
+    {
+        if (_data.Exists(other => other.Name == name))
+            throw new ArgumentException($"Two [Data] properties are named {name}: rename one.");
+        _data.Add(new(name, hash, typeof(TValue), () => read().ToArray()));
     }
 
     /// <summary>Registers a query: it reads rows and returns a value, on the machine that calls it.</summary>
@@ -309,6 +322,7 @@ public sealed class WorldBuilder
         return new WorldDefinition(name, version, [.. _tables], [.. _reducers], Scheduled, _motion, Options)
         {
             Queries = [.. _queries],
+            Data = [.. _data],
             Events = [.. _events],
             ZoneCells = _zoneCells,
             IsRollback = IsRollback,

@@ -59,6 +59,11 @@ public sealed class WorldDefinition
     /// <summary>The game's reducers, in the order of their registration.</summary>
     public ImmutableArray<ReducerDefinition> Reducers { get; }
 
+    internal ImmutableArray<DataDefinition> Data { get; init; } = [];
+
+    /// <summary>Identifies the motion and the data files. Clients and replays with another one are refused.</summary>
+    public ushort Fingerprint => (ushort)((Motion?.Fingerprint ?? 0) + Data.Sum(file => file.Hash));
+
     /// <summary>The game's queries, in the order of their registration.</summary>
     public ImmutableArray<QueryDefinition> Queries { get; internal init; } = [];
 
@@ -155,6 +160,7 @@ public sealed class WorldDefinition
         return new(Name, Version, tables, Reducers, Scheduled, Motion, Options)
         {
             Queries = Queries,
+            Data = Data,
             Events = Events,
             ZoneCells = ZoneCells,
             SmoothDelayMs = SmoothDelayMs,

@@ -33,7 +33,6 @@ public sealed class GameErrorTests
     )]
     [InlineData("EGGAME004", "no field is", "[Table] public partial record |Coin(int Id);")]
     [InlineData("EGGAME004", "use int or long", "[Table] public partial record Coin([Key(Auto = true)] byte |Id);")]
-    [InlineData("EGGAME004", "two fields are", "[Table] public partial record Coin([Key] int Id, [Key] int |X);")]
     [InlineData("EGGAME004", "float cannot be a key", "[Table] public partial record Coin([Key] float |Id);")]
     [InlineData(
         "EGGAME004",
@@ -94,40 +93,34 @@ public sealed class GameErrorTests
 
     [Theory]
     [InlineData("EGGAME005", "decimal", "decimal |X")]
-    [InlineData("EGGAME005", "int[]", "int[] |X")]
-    [InlineData("EGGAME005", "List<int>", "List<int> |X")]
-    [InlineData("EGGAME005", "string?", "string? |X")]
+    [InlineData("EGGAME021", "use ImmutableArray<int>", "int[] |X")]
+    [InlineData("EGGAME021", "use ImmutableArray<int>", "List<int> |X")]
+    [InlineData("EGGAME021", "ImmutableSortedDictionary<int, ImmutableArray<int>>", "Dictionary<int, List<int>> |X")]
+    [InlineData("EGGAME005", "a key must be", "ImmutableHashSet<float> |X")]
+    [InlineData("EGGAME005", "Make Tool abstract", "Tool |X")]
+    [InlineData("EGGAME005", "Axe has no order", "ImmutableSortedSet<Axe> |X")]
     [InlineData("EGGAME005", "char", "char |X")]
     [InlineData("EGGAME005", "DateTime", "DateTime |X")]
     [InlineData("EGGAME005", "Guid", "Guid |X")]
     [InlineData("EGGAME005", "object", "object |X")]
-    [InlineData("EGGAME005", "ImmutableArray<byte>", "ImmutableArray<byte> |X")]
-    [InlineData("EGGAME005", "ImmutableArray<int?>", "ImmutableArray<int?> |X")]
-    [InlineData("EGGAME005", "ReadOnlyMemory<int>", "ReadOnlyMemory<int> |X")]
-    [InlineData("EGGAME005", "ImmutableArray<int>?", "ImmutableArray<int>? |X")]
-    [InlineData("EGGAME005", "Open", "Open |X")]
-    [InlineData("EGGAME005", "Named", "Named |X")]
+    [InlineData("EGGAME021", "ReadOnlyMemory<int>", "ReadOnlyMemory<int> |X")]
+    [InlineData("EGGAME005", "X can change", "Open |X")]
     [InlineData("EGGAME005", "Hiding", "Hiding |X")]
-    [InlineData("EGGAME005", "(int, int)", "(int, int) |X")]
     [InlineData("EGGAME006", "remove the ? or the default", "bool? |X = true")]
     [InlineData("EGGAME006", "X cannot have this default", "string |X = null!")]
     [InlineData("EGGAME006", "X cannot have this default", "int? |X = 5")]
-    [InlineData("EGGAME009", "both Twice", "A.Twice X, B.Twice |Y")]
     [InlineData("EGGAME010", "a C# keyword", "int |@class")]
     [InlineData("EGGAME010", "only ASCII letters", "int |a_b")]
     [InlineData("EGGAME010", "Schema is a reserved member", "int |Schema")]
-    [InlineData("EGGAME012", "not one of the values", "FromOne |X")]
     [InlineData("EGGAME012", "two fields named x", "int X, int |x")]
     public void A_type_or_name_is_refused_in_rows_and_arguments(string id, string says, string fields)
     {
         const string Types = """
 
-            public record struct Open(int X);
-            public readonly record struct Named(string Name);
+            public class Open { public int X { get; set; } }
+            public record Tool(int X);
+            public record Axe(int X) : Tool(X);
             public readonly record struct Hiding(int X) { private readonly int _y = 3; }
-            public enum FromOne { One = 1 }
-            public static class A { public enum Twice { None } }
-            public static class B { public enum Twice { None } }
             """;
         Check(id, says, InGame($"[Table] public partial record Row([Key] int Id, {fields});") + Types);
         Check(id, says, InGame($"[Reducer] void Take(ReducerContext ctx, {fields}) {{ }}") + Types);
@@ -185,7 +178,6 @@ public sealed class GameErrorTests
     [InlineData("EGGAME013", "without ref", "[Query] int |Best(out int id) => id = 1;")]
     [InlineData("EGGAME013", "async", "[Query] async System.Threading.Tasks.Task<int> |Best() => 1;")]
     [InlineData("EGGAME005", "decimal", "[Query] decimal |Best() => 1;")]
-    [InlineData("EGGAME005", "string?", "[Query] string? |Best() => null;")]
     [InlineData("EGGAME005", "char", "[Query] int Best(char |of) => 1;")]
     [InlineData("EGGAME009", "named best", "[Reducer] void Best(ReducerContext ctx) { } [Query] int |Best() => 1;")]
     public void An_invalid_query_is_refused(string id, string says, string code) => Check(id, says, InGame(code));

@@ -32,6 +32,8 @@ export interface GameDescription {
   /** A query's return value is the one field of `result`. */
   queries: { name: string; arguments: Field[]; result: Field[] }[];
   events: { name: string; fields: Field[] }[];
+  /** The data files. Each is the one field of a FlatBuffer in Base64. */
+  data?: { name: string; fields: Field[]; value: string }[];
   /** The record that `OnCreate` takes, if it takes one. */
   roomOptions?: Field[] | null;
   /** The game's fields in the room list, if it has any. */
@@ -48,7 +50,7 @@ export interface MotionDescription {
 
 export interface TableDescription {
   name: string;
-  /** The key field. */
+  /** The key field. Those of a composite key are separated by commas. */
   key: string;
   fields: Field[];
   /** The fields that the page interpolates. */
@@ -86,7 +88,16 @@ export type FixedType =
   | 'length'
   | { enum: Record<string, number | string>; base: Scalar }
   | { struct: FixedField[]; size: number };
-export type FieldType = FixedType | 'string' | { vector: FixedType | 'string' };
+export type FieldType = FixedType | 'string' | NestedTable | { vector: FieldType };
+
+/** A table within another. Those of the protocol's messages have no id and no form. */
+export interface NestedTable {
+  /** Only the first table with an id has fields, so that it can hold itself. */
+  readonly id?: number;
+  readonly table: readonly Field[];
+  /** A union has a field for each case. The last three wrap the items of a dictionary, a set and a list. */
+  readonly form?: 'record' | 'union' | 'entry' | 'item' | 'box';
+}
 
 /** `kept_places` and `KeptPlaces` become `keptPlaces`. */
 export function camelCase(name: string): string {

@@ -1,14 +1,12 @@
 import { fromUtf8, toUtf8, viewOf } from '../edge/bytes';
-import { camelCase, type Field, type FieldType } from './description';
-import { fixedValue, shown } from './values';
+import { camelCase, type Field, type FieldType, type NestedTable } from './description';
+import { fixedValue, mismatch, objectOf } from './values';
 
 /** A row, or the arguments of a reducer: values by their camelCase names. */
 export type Row = Record<string, unknown>;
 
-/** The protocol's messages also have nested tables, which a game's rows do not. */
-export type WireType = FieldType | NestedTable | { vector: NestedTable };
-type NestedTable = { readonly table: readonly WireField[] };
-export type WireField = Omit<Field, 'type'> & { type: WireType };
+/** The codecs of the nested tables within one root. */
+type Nested = Map<unknown, Codec>;
 
 /** How many more bytes and items the current read may return. Overlapping vectors could otherwise fill the memory. */
 let budget = 0;
@@ -23,9 +21,9 @@ export class RowFormat {
   readonly #fields: readonly (Codec & { name: string; slot: number })[];
   readonly #vtableBytes: number;
 
-  constructor(fields: readonly WireField[]) {
+  constructor(fields: readonly Field[], nested: Nested = new Map()) {
     this.#fields = fields.map((field) => {
-      const codec = codecOf(field.type);
+      const codec = codecOf(field.type, nested);
       return { ...codec, name: camelCase(field.name), slot: 4 + 2 * field.id, empty: defaultOf(field, codec.empty) };
     });
     this.names = this.#fields.map(({ name }) => name);
@@ -67,7 +65,7 @@ export class RowFormat {
   }
 
   /** Appends the vtable, the table, and then its texts and lists. Returns the table's position. */
-  writeTable(out: Output, values: readonly unknown[], hasDefaults: boolean): number {
+  writeTable(out: Output, values: readonly unknown[], hasDefaults: boolean, path = ''): number {
     const [vtable, table] = [out.add(this.#vtableBytes, 2), out.add(4, 4)];
     const offsets = this.#fields.map(({ empty, size, align }, i) => {
       const isOmitted = (empty === null && (values[i] ?? null) === null) || (hasDefaults && values[i] === undefined);
@@ -79,7 +77,7 @@ export class RowFormat {
     this.#fields.forEach(({ name, slot, write }, i) => {
       if (!offsets[i]) return;
       out.view.setUint16(vtable + slot, offsets[i] - table, true);
-      write(out, offsets[i], values[i], name);
+      write(out, offsets[i], values[i], path + name);
     });
     return table;
   }
@@ -124,20 +122,11 @@ interface Codec {
   write(out: Output, at: number, value: unknown, fieldName: string): void;
 }
 
-function codecOf(type: WireType): Codec {
+function codecOf(type: FieldType, nested: Nested): Codec {
   if (type === 'string') return indirect('', (view, at) => fromUtf8(readBytes(view, at)), appendText);
   if (typeof type === 'object' && 'vector' in type)
-    return type.vector === 'ubyte' ? indirect(new Uint8Array(), readBytes, appendBytes) : listOf(codecOf(type.vector));
-  if (typeof type === 'object' && 'table' in type) {
-    // On first use, because a table may contain itself.
-    let format: RowFormat | undefined;
-    const formatOf = () => (format ??= new RowFormat(type.table));
-    return indirect(
-      null,
-      (view, at) => formatOf().readTable(view, at),
-      (out, row) => formatOf().writeTable(out, formatOf().valuesOf(row as Row), true),
-    );
-  }
+    return type.vector === 'ubyte' ? indirect(new Uint8Array(), readBytes, appendBytes) : listOf(type.vector, nested);
+  if (typeof type === 'object' && 'table' in type) return nested.get(type.id ?? type) ?? tableOf(type, nested);
   const value = fixedValue(type);
   return { ...value, write: (out, at, input, fieldName) => value.write(out.view, at, input, fieldName) };
 }
@@ -157,14 +146,51 @@ function indirect(
   };
 }
 
-function listOf({ size, align, read, write }: Codec): Codec {
-  return indirect(
-    [],
-    (view, at) => Array.from({ length: lengthAt(view, at) }, (_, i) => read(view, at + 4 + i * size)),
+function tableOf(type: NestedTable, nested: Nested): Codec {
+  const { form, table } = type;
+  const codec = indirect(
+    // A game's table is required, unless its field defaults to null.
+    form ? undefined : null,
+    (view, at) => {
+      const row = format.readTable(view, at);
+      if (!form || form === 'record') return row;
+      const values = Object.values(row);
+      if (form !== 'union') return form === 'entry' ? values : values[0];
+      const index = values.findIndex((value) => value);
+      return { $type: table[index]!.name, ...(values[index] as Row) };
+    },
     (out, input, fieldName) => {
-      if (!Array.isArray(input)) throw new TypeError(`${fieldName} must be an array, not ${shown(input)}.`);
-      const at = out.addVector(input.length, size, align);
-      for (let i = 0; i < input.length; i++) write(out, at + 4 + i * size, input[i], `${fieldName}[${i}]`);
+      let values = form === 'entry' ? (input as unknown[]) : [input];
+      if (form === 'union') {
+        const names = table.map(({ name }) => name);
+        const name = (input as { $type: string })?.$type;
+        if (!names.includes(name)) throw mismatch(`${fieldName}.$type`, `one of ${names.join(', ')}`, name);
+        values = names.map((one) => (one === name ? input : null));
+      } else if (!form || form === 'record') {
+        values = format.valuesOf(objectOf(input, format.names, fieldName));
+      }
+      return format.writeTable(out, values, !form, `${fieldName}.`);
+    },
+  );
+  nested.set(type.id ?? type, codec);
+  const format: RowFormat = new RowFormat(table, nested);
+  return codec;
+}
+
+function listOf(item: FieldType, nested: Nested): Codec {
+  const { size, align, read, write } = codecOf(item, nested);
+  const { form } = item as NestedTable;
+  const Keyed = (form === 'entry' ? Map : form === 'item' && Set) as SetConstructor | false;
+  const collect = (items: unknown[]) => (Keyed ? new Keyed(items) : items);
+  return indirect(
+    collect([]),
+    (view, at) => collect(Array.from({ length: lengthAt(view, at) }, (_, i) => read(view, at + 4 + i * size))),
+    (out, input, fieldName) => {
+      if (!(Keyed ? input instanceof Keyed : Array.isArray(input)))
+        throw mismatch(fieldName, Keyed ? `a ${Keyed.name}` : 'an array', input);
+      const items = [...(input as unknown[])];
+      const at = out.addVector(items.length, size, align);
+      items.forEach((value, i) => write(out, at + 4 + i * size, value, `${fieldName}[${i}]`));
       return at;
     },
   );
@@ -182,14 +208,14 @@ function lengthAt(view: DataView, at: number): number {
 }
 
 function appendBytes(out: Output, input: unknown, fieldName: string): number {
-  if (!(input instanceof Uint8Array)) throw new TypeError(`${fieldName} is a Uint8Array, not ${shown(input)}.`);
+  if (!(input instanceof Uint8Array)) throw mismatch(fieldName, 'a Uint8Array', input);
   const at = out.addVector(input.length, 1, 1);
   out.bytes.set(input, at + 4);
   return at;
 }
 
 function appendText(out: Output, input: unknown, fieldName: string): number {
-  if (typeof input !== 'string') throw new TypeError(`${fieldName} must be a string, not ${shown(input)}.`);
+  if (typeof input !== 'string') throw mismatch(fieldName, 'a string', input);
   if (/\p{Cs}/u.test(input))
     throw new TypeError(`${fieldName} contains half of a surrogate pair, which UTF-8 cannot hold.`);
   const at = appendBytes(out, toUtf8(input), fieldName);
@@ -198,7 +224,7 @@ function appendText(out: Output, input: unknown, fieldName: string): number {
   return at;
 }
 
-function defaultOf({ type, default: input }: WireField, empty: unknown): unknown {
+function defaultOf({ type, default: input }: Field, empty: unknown): unknown {
   if (input === undefined) return empty;
   if (input === 'null') return null;
   if (type === 'string') return JSON.parse(input);

@@ -96,9 +96,18 @@ function add<Value>(base: Value, other: Value, factor: number, ifNotFinite?: num
   }
   if (Array.isArray(base))
     return base.map((value, i) => add(value, (other as unknown[])[i], factor, ifNotFinite)) as Value;
+  // A difference of rotations takes the shorter arc. Only a quaternion has a `w` and the length 1.
+  if (ifNotFinite === 0 && dot(base, other) < 0 && Math.abs(dot(base, base) - 1) < 0.05) base = add(base, base, -2);
   const sum = {} as Value;
   for (const name in base) sum[name] = add(base[name], other[name], factor, ifNotFinite);
   return sum;
+}
+
+/** NaN unless both have four components. */
+function dot(left: unknown, right: unknown): number {
+  const a = left as DOMPoint;
+  const b = right as DOMPoint;
+  return a.x * b.x + a.y * b.y + a.z * b.z + a.w * b.w;
 }
 
 /** No value lies between a number and NaN or infinity, so such a change counts as 0, and is drawn as a jump. */

@@ -53,7 +53,7 @@ export class Table implements Iterable<Row> {
    * applied. The times are those of {@link Smoother.change}.
    */
   change(row: Row, exists: boolean, atMs = 0, delayMs = 0): () => void {
-    const key = comparable(row[this.keyName]);
+    const key = comparable(keyOf(row, this.keyName));
     const before = this.rows.get(key);
     this.smoother?.change(key, before, exists ? row : undefined, atMs, delayMs);
     if (exists) this.rows.set(key, row);
@@ -67,12 +67,16 @@ export class Table implements Iterable<Row> {
   }
 }
 
+/** A row's key. A composite key is an array, and its names are separated by commas. */
+export const keyOf = (row: Readonly<Row>, names: string): unknown =>
+  names in row ? row[names] : names.split(',').map((name) => row[name]);
+
 /** A key as a `Map` can compare it: a struct by its fields in any order, and `2n` as `2`. */
 export function comparable(key: unknown): unknown {
   if (typeof key === 'bigint') return Number.isSafeInteger(Number(key)) ? Number(key) : key;
   if (typeof key !== 'object' || key === null) return key;
   const fields = Object.entries(key).map(([name, value]) => `${name}:${String(comparable(value))}`);
-  return `{${fields.sort().join()}}`;
+  return JSON.stringify(fields.sort());
 }
 
 /** Runs a game's callback. An exception is logged to the console, and stops nothing else. */

@@ -54,10 +54,10 @@ function scalar(type: Scalar): FixedValue {
   const written = (value: unknown, fieldName: string): number | bigint => {
     if (type === 'bool') {
       if (typeof value === 'boolean') return value ? 1 : 0;
-      throw new TypeError(`${fieldName} must be true or false, not ${shown(value)}.`);
+      throw mismatch(fieldName, 'true or false', value);
     }
     if (min === undefined || max === undefined) {
-      if (typeof value !== 'number') throw new TypeError(`${fieldName} must be a number, not ${shown(value)}.`);
+      if (typeof value !== 'number') throw mismatch(fieldName, 'a number', value);
       if (type === 'float' && Number.isFinite(value) && !Number.isFinite(Math.fround(value)))
         throw new TypeError(`${fieldName} is a 32-bit float, which cannot hold ${value}.`);
       return value;
@@ -67,7 +67,7 @@ function scalar(type: Scalar): FixedValue {
     const isWhole = typeof value === 'bigint' || Number.isInteger(value);
     if (isWhole && (value as number) >= min && (value as number) <= max)
       return isLong ? BigInt(value as number) : Number(value);
-    throw new TypeError(`${fieldName} must be a whole number from ${min} to ${max}, not ${shown(value)}.`);
+    throw mismatch(fieldName, `a whole number from ${min} to ${max}`, value);
   };
 
   return {
@@ -95,7 +95,7 @@ function enumeration(values: Record<string, number | string>, base: Scalar): Fix
     read: (view, at) => named(number.read(view, at)),
     write(view, at, value, fieldName) {
       if (typeof value === 'string' && !Object.hasOwn(values, value))
-        throw new TypeError(`${fieldName} must be one of ${Object.keys(values).join(', ')}, not ${shown(value)}.`);
+        throw mismatch(fieldName, `one of ${Object.keys(values).join(', ')}`, value);
       number.write(view, at, typeof value === 'string' ? BigInt(values[value]!) : value, fieldName);
     },
   };
@@ -103,6 +103,7 @@ function enumeration(values: Record<string, number | string>, base: Scalar): Fix
 
 function struct(fields: readonly FixedField[], size: number): FixedValue {
   const parts = fields.map(({ name, type, offset }) => ({ name: camelCase(name), offset, value: fixedValue(type) }));
+  const names = parts.map(({ name }) => name);
   return {
     size,
     align: Math.max(1, ...parts.map(({ value }) => value.align)),
@@ -110,17 +111,9 @@ function struct(fields: readonly FixedField[], size: number): FixedValue {
     read: (view, at) =>
       Object.fromEntries(parts.map(({ name, offset, value }) => [name, value.read(view, at + offset)])),
     write(view, at, value, fieldName) {
-      if (typeof value !== 'object' || value === null)
-        throw new TypeError(
-          `${fieldName} must be { ${parts.map(({ name }) => name).join(', ')} }, not ${shown(value)}.`,
-        );
+      const members = objectOf(value, names, fieldName);
       for (const part of parts)
-        part.value.write(
-          view,
-          at + part.offset,
-          (value as Record<string, unknown>)[part.name],
-          `${fieldName}.${part.name}`,
-        );
+        part.value.write(view, at + part.offset, members[part.name], `${fieldName}.${part.name}`);
     },
   };
 }
@@ -133,8 +126,7 @@ const length: FixedValue = {
   read: (view, at) => view.getInt32(at, true) / 256,
   write(view, at, value, fieldName) {
     const raw = typeof value === 'number' ? Math.round(value * 256) : NaN;
-    if (raw !== (raw | 0))
-      throw new TypeError(`${fieldName} must be a number within 8,388,608 of 0, not ${shown(value)}.`);
+    if (raw !== (raw | 0)) throw mismatch(fieldName, 'a number within 8,388,608 of 0', value);
     view.setInt32(at, raw, true);
   },
 };
@@ -150,8 +142,7 @@ const peer: FixedValue = {
   },
   write(view, at, value, fieldName) {
     if (value === null) return;
-    if (typeof value !== 'string' || !PEER.test(value))
-      throw new TypeError(`${fieldName} must be a player's id, not ${shown(value)}.`);
+    if (typeof value !== 'string' || !PEER.test(value)) throw mismatch(fieldName, "a player's id", value);
     view.setBigUint64(at, BigInt(`0x${value.slice(0, 16)}`), true);
     view.setBigUint64(at + 8, BigInt(`0x${value.slice(16)}`), true);
   },
@@ -160,6 +151,15 @@ const peer: FixedValue = {
 function hex(value: bigint): string {
   return value.toString(16).padStart(16, '0');
 }
+
+/** Throws unless the value is an object. `names` are the members that it should have. */
+export function objectOf(value: unknown, names: readonly string[], fieldName: string): Record<string, unknown> {
+  if (typeof value !== 'object' || value === null) throw mismatch(fieldName, `{ ${names.join(', ')} }`, value);
+  return value as Record<string, unknown>;
+}
+
+export const mismatch = (fieldName: string, expected: string, value: unknown) =>
+  new TypeError(`${fieldName} must be ${expected}, not ${shown(value)}.`);
 
 /** Formats a value for an error message. */
 export function shown(value: unknown): string {

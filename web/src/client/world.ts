@@ -1,5 +1,6 @@
 import type { NetworkMonitor } from '../../npm/api';
 import { awayText, endMessage, endText, readRefusal } from '../edge/away';
+import { fromBase64 } from '../edge/bytes';
 import { setTransmit } from '../edge/carry';
 import { clockNow } from '../edge/clock';
 import { callCode, EgregoreError, isTransient, messageOf, type ErrorCode } from '../edge/errors';
@@ -21,7 +22,7 @@ import type { Program } from './loop';
 import { Module } from './module';
 import { inputWriter, Players, type Player } from './players';
 import type { Progress } from './progress';
-import { RowFormat } from './rows';
+import { RowFormat, type Row } from './rows';
 import { SharedState, type SharedMap } from './shared';
 import { Smoother } from './smooth';
 import { call, logError, Table } from './table';
@@ -135,6 +136,8 @@ export class World {
   readonly tables: Readonly<Record<string, Table>>;
   /** All reducers, including any whose name collides with another member. */
   readonly reducers: Readonly<Record<string, Reducer>>;
+  /** The game's data files, by the names of their properties. */
+  readonly data: Row = {};
   /** All queries, including any whose name collides with another member. */
   readonly queries: Readonly<Record<string, Query>>;
   /** The `on…` functions of all events, including any whose name collides with another member. */
@@ -208,6 +211,8 @@ export class World {
       game.reducers.map((reducer) => [camelCase(reducer.name), this.#reducer(reducer)]),
     );
     this.queries = Object.fromEntries(game.queries.map((query) => [camelCase(query.name), this.#query(query)]));
+    for (const { name, fields, value } of game.data ?? [])
+      this.data[camelCase(name)] = new RowFormat(fields).read(fromBase64(value))['value'];
     for (const members of [this.tables, this.reducers, this.queries, this.events])
       for (const [member, value] of Object.entries(members))
         // A promise would mistake a world with `then` for a promise, and never resolve with it.

@@ -1,3 +1,5 @@
+import { keyOf } from '../client/table';
+
 /** A row as the API returns it: values by column. */
 export type Row = Readonly<Record<string, unknown>>;
 
@@ -16,7 +18,7 @@ export class Rows {
   }
 
   update(rows: readonly Row[], nowMs: number): void {
-    const known = new Map(rows.map((row) => [textOf(row[this.key]), row]));
+    const known = new Map(rows.map((row) => [textOf(keyOf(row, this.key)), row]));
     for (const [key, row] of this.known ? known : []) {
       const before = this.known!.get(key);
       for (const column of Object.keys(row)) {
@@ -32,7 +34,7 @@ export class Rows {
   }
 
   hasChanged(row: Row, column: string, nowMs: number): boolean {
-    return nowMs - (this.changes.get(textOf(row[this.key]))?.get(column) ?? -Infinity) <= SHOWN_MS;
+    return nowMs - (this.changes.get(textOf(keyOf(row, this.key)))?.get(column) ?? -Infinity) <= SHOWN_MS;
   }
 }
 

@@ -42,7 +42,9 @@ export function readLayout(reader: Reader, game: GameDescription): Layout {
     const { offset } = lanes[i >= smoothCount && i < 2 * smoothCount ? i - smoothCount : i]!;
     return placed.find(({ slot, start }) => (offset < root ? offset === slot : offset >= start))?.name;
   });
-  const inTail = described.filter(({ type }) => type === 'string' || (typeof type === 'object' && 'vector' in type));
+  const inTail = described.filter(
+    ({ type }) => type === 'string' || (typeof type === 'object' && ('vector' in type || 'table' in type)),
+  );
   const tail = inTail.map((field) => camelCase(field.name)).join(', ') || undefined;
   return { name: camelCase(name), fields: [...fields, tail] };
 }

@@ -6,7 +6,7 @@ import { camelCase, type GameDescription } from '../client/description';
 import type { Point } from '../client/players';
 import { RowFormat, type Row } from '../client/rows';
 import type { Smoother } from '../client/smooth';
-import { comparable } from '../client/table';
+import { comparable, keyOf } from '../client/table';
 import { fixedValue } from '../client/values';
 import type { World } from '../client/world';
 import { viewOf } from '../edge/bytes';
@@ -87,19 +87,20 @@ export function readGhosts({ world, game, cores, smoothers }: NetworkSource, isR
     const [rows, smoother] = [world.tables[table]!, smoothers[index]!];
     const add = (row: Row | undefined, newest: unknown[] | undefined) => {
       const drawn = row && pointOf(paths, smoother.valuesOf(row));
-      if (drawn) ghosts.push({ table, key: row[keyName], drawn, server: (newest && pointOf(paths, newest)) ?? drawn });
+      if (drawn)
+        ghosts.push({ table, key: keyOf(row, keyName), drawn, server: (newest && pointOf(paths, newest)) ?? drawn });
     };
     if (isRollback) {
       const format = new RowFormat(fields);
       for (const { type, source, body } of records) {
         const confirmed = type === RecordType.Row && source === index && format.read(body);
-        if (confirmed) add(rows.get(confirmed[keyName]), smoother.valuesOf(confirmed));
+        if (confirmed) add(rows.get(keyOf(confirmed, keyName)), smoother.valuesOf(confirmed));
       }
       return;
     }
     for (const row of rows) {
       if (left-- <= 0) break;
-      add(row, smoother.newest(comparable(row[keyName])));
+      add(row, smoother.newest(comparable(keyOf(row, keyName))));
     }
   });
   return ghosts;

@@ -1,7 +1,7 @@
 import type { CoreHost } from '../client/core';
 import { camelCase, type GameDescription, type TableDescription } from '../client/description';
 import { RowFormat, type Row } from '../client/rows';
-import { comparable } from '../client/table';
+import { comparable, keyOf } from '../client/table';
 import { concat } from '../edge/bytes';
 import { RefusalCode } from '../wire/egregore_generated';
 import { HAS_LAYOUT, Reader, Section, type Held } from './delta';
@@ -95,7 +95,7 @@ class CachedTable {
   constructor(table: TableDescription) {
     [this.name, this.#keyName] = [table.name, camelCase(table.key)];
     this.#format = new RowFormat(table.fields);
-    this.#keyFormat = new RowFormat(table.fields.filter(({ name }) => name === table.key));
+    this.#keyFormat = new RowFormat(table.fields.filter(({ name }) => table.key.split(',').includes(name)));
   }
 
   clear(): void {
@@ -103,7 +103,7 @@ class CachedTable {
   }
 
   put(row: Held): void {
-    const key = (row.key ??= comparable(this.#keyFormat.readView(row.view!)[this.#keyName]));
+    const key = (row.key ??= comparable(keyOf(this.#keyFormat.readView(row.view!), this.#keyName)));
     this.#changes.push({ key, before: this.rows.get(key) });
     this.rows.set(key, row.view!);
   }

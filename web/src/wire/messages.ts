@@ -1,9 +1,10 @@
 // The messages that every page exchanges with the server. Unlike the generated tables, these have only the fields that
 // pages use, which keeps the first download small. test/messages.test.ts compares them with the schema.
-import { RowFormat, type Row, type WireField, type WireType } from '../client/rows';
+import type { Field, FieldType } from '../client/description';
+import { RowFormat, type Row } from '../client/rows';
 
 /** A table's fields in the order of the schema. Null skips a field that pages do not use. */
-type Shape = Record<string, WireType | null>;
+type Shape = Record<string, FieldType | null>;
 
 type Value<T> = T extends 'string' | 'peer'
   ? string
@@ -22,7 +23,7 @@ type Value<T> = T extends 'string' | 'peer'
 type Values<S> = { -readonly [Name in keyof S as S[Name] extends null ? never : Name]: Value<S[Name]> };
 
 export interface Message<S> {
-  readonly table: WireField[];
+  readonly table: Field[];
   read(bytes: Uint8Array): Values<S>;
   /** Fields that are left out get their defaults. */
   write(values: Partial<Values<S>>): Uint8Array;

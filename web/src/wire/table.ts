@@ -1,4 +1,5 @@
-import { RowFormat, type Row, type WireField } from '../client/rows';
+import type { Field } from '../client/description';
+import { RowFormat, type Row } from '../client/rows';
 import { clamped } from '../client/values';
 
 /** A table's values with any field left out, also in its nested tables. */
@@ -10,7 +11,7 @@ export type Given<T> = T extends Uint8Array
 
 /** A table of a module's schema, as generate.mjs describes it. */
 export interface Table<T> {
-  readonly table: readonly WireField[];
+  readonly table: readonly Field[];
   /** Throws a `RangeError` if the bytes are malformed. */
   read(bytes: Uint8Array): T;
   /** Fields that are left out get their defaults. A number is rounded and clamped to its field's type. */
@@ -18,10 +19,10 @@ export interface Table<T> {
 }
 
 /** `fields` runs on first use, because tables can refer to later ones and to themselves. */
-export function table<T>(fields: () => readonly WireField[]): Table<T> {
+export function table<T>(fields: () => readonly Field[]): Table<T> {
   let format: RowFormat | undefined;
   const formatOf = () => (format ??= new RowFormat(fields()));
-  const fitted = (value: unknown, { type }: WireField) =>
+  const fitted = (value: unknown, { type }: Field) =>
     typeof value === 'number' && typeof type === 'string' && type !== 'string' ? clamped(type, value) : value;
   return {
     get table() {

@@ -106,7 +106,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
             Game = $"{context.World.Name}/{context.World.Version}",
             Session = Id,
             Name = name,
-            Motion = context.Motion.Fingerprint,
+            Motion = context.World.Fingerprint,
             Schemas = context.Options.Schemas,
             Options = context.Options.RoomOptions,
             IsSpectator = context.Options.IsSpectator,

@@ -87,8 +87,8 @@ public sealed class ReplayFile
     {
         var rules = new PartWriter();
         rules.Int64(game.Version);
-        rules.UInt16(game.Motion!.Fingerprint);
-        rules.UInt16(game.Motion.TickRateHz);
+        rules.UInt16(game.Fingerprint);
+        rules.UInt16(game.Motion!.TickRateHz);
         rules.UInt16(game.Motion.StateSizeBytes);
         rules.UInt16(game.Triggers?.Areas.Count ?? 0);
         // A sum, since hosts register their tables in different orders.

@@ -47,6 +47,10 @@ internal static partial class GameEmitter
             code.Line();
             EmitResult(code, tables[query.Result], query.ResultType);
         }
+        foreach (var data in game.Data.Where(data => tables.ContainsKey(data.Result)))
+        {
+            EmitResult(code, tables[data.Result], data.ResultType);
+        }
         foreach (var migration in game.Migrations.Where(migration => tables.ContainsKey(migration.Arguments)))
         {
             EmitArguments(code, tables[migration.Arguments], migration.Parameters);
@@ -228,6 +232,13 @@ internal static partial class GameEmitter
         {
             var heldBack = declared.IsHeldBack ? ", isHeldBack: true" : "";
             code.Line($"world.Event<{declared.CSharp}>({CodeWriter.Quote(declared.Name)}{heldBack});");
+        }
+        foreach (var data in game.Data.Where(data => tables.ContainsKey(data.Result)))
+        {
+            code.Line(
+                $"world.Data({CodeWriter.Quote(data.Name)}, {Data.DataFiles.HolderOf(data.Method)}.Hash, "
+                    + $"static () => new Calls.{data.Result}(@{data.Method}));"
+            );
         }
         foreach (var statement in game.Room)
         {

@@ -33,6 +33,9 @@ internal sealed record GameModel(
     /// <summary>The records of the room's options and listing, unless these are tables or events.</summary>
     public ValueList<RecordModel> Records { get; init; } = new([]);
 
+    /// <summary>Its data files that pages get, as queries without arguments.</summary>
+    public ValueList<QueryModel> Data { get; init; } = new([]);
+
     /// <summary>Its effects. They are left out if the schema has an error.</summary>
     public ValueList<EffectModel> Effects { get; init; } = new([]);
 

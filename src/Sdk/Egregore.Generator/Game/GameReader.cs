@@ -23,7 +23,6 @@ internal static class GameReader
     private static ValueList<string>? ReadClass(DeclarationContext context)
     {
         var game = context.Game;
-        var heads = new List<string>();
         for (var type = game; type is not null; type = type.ContainingType)
         {
             if (!IsPartial(type))
@@ -35,7 +34,6 @@ internal static class GameReader
                 );
                 return null;
             }
-            heads.Insert(0, $"partial {KindOf(type)} {type.ToDisplayString(Minimal)}");
         }
         var isModule = IsModule(game);
         var canBeCreated =
@@ -63,8 +61,14 @@ internal static class GameReader
                 $"{game.Name} would lack the tables of {game.BaseType!.Name}: derive it from Game itself"
             );
         }
-        return new(heads);
+        return new(HeadsOf(game));
     }
+
+    /// <summary>A class's declaration, as in <c>partial class CoinRush</c>, after those around it.</summary>
+    public static List<string> HeadsOf(INamedTypeSymbol? type) =>
+        type is null
+            ? []
+            : [.. HeadsOf(type.ContainingType), $"partial {KindOf(type)} {type.ToDisplayString(Minimal)}"];
 
     private static GameModel ReadMembers(DeclarationContext context, ValueList<string> heads)
     {
@@ -113,6 +117,10 @@ internal static class GameReader
         var migrations = MigrationReader.Read(context);
         var room = new RoomReader(context);
         var roomStatements = room.Read();
+        var properties = game.GetMembers().OfType<IPropertySymbol>().Where(one => Find(one, "Data") is not null);
+        var data = new ValueList<QueryModel>(
+            properties.Select(one => Data.DataFiles.Read(context, one)).OfType<QueryModel>()
+        );
         var schema = context.FinishSchema();
         return new GameModel(
             game.ContainingNamespace.IsGlobalNamespace
@@ -131,6 +139,7 @@ internal static class GameReader
             Room = roomStatements,
             Records = new(room.Records),
             Migrations = migrations,
+            Data = data,
             Events = new(events),
             Effects = new(effects.Effects),
             RemovedTables = new(Names(game, "RemovedTable").Select(GameNames.Snake)),

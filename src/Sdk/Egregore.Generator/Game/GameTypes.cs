@@ -160,7 +160,7 @@ internal sealed class GameTypes(INamedTypeSymbol game, List<GameError> errors)
             ? Fail(
                 GameErrorKind.Collection,
                 place,
-                $"{Short(type)} cannot be stored or sent: use {immutable}, which nothing can change afterwards"
+                $"{Short(type)} cannot be stored or sent: use {immutable} from System.Collections.Immutable"
             )
             : Refuse(type, place, TypeAdvice.For(type));
     }

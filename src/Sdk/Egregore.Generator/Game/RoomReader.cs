@@ -58,6 +58,18 @@ internal sealed class RoomReader(DeclarationContext context)
         {
             return null;
         }
+        // A room can be created without options, and only these types have no default.
+        foreach (
+            var field in fields.Where(one => !TypeGraph.Unwrap(one.Type).IsNullable && !GameTypes.IsFixed(one.Type))
+        )
+        {
+            if (field.Type.IsAbstract || RecordShape.Of(field.Type) is not null)
+                context.Fail(
+                    GameErrorKind.Room,
+                    field,
+                    $"a room's options may be left out: make {field.Name} nullable"
+                );
+        }
         var checks = ArgumentChecks.Of(context.Graph, fields, name => "@" + name);
         return $"RegisterOptions<{GameTypes.CSharp(NotNull(method.Parameters[1].Type))}>(world, OnCreate"
             + $"{(checks.Length == 0 ? "" : $", static args => {{ {checks}return null; }}")});";

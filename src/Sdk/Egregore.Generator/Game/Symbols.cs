@@ -21,6 +21,7 @@ internal static class Symbols
         "RoomListing",
         "Effect",
         "Migration",
+        "Data",
     ];
 
     /// <summary>Whether a class is a game that the server can instantiate.</summary>

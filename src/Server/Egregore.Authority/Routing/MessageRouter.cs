@@ -223,9 +223,9 @@ internal sealed partial class MessageRouter(
         }
 
         // It would mispredict every step.
-        if (hello.Motion != 0 && hello.Motion != _game.Motion?.Fingerprint)
+        if (hello.Motion != 0 && hello.Motion != _game.Fingerprint)
         {
-            connection.Refuse(RefusalCode.VersionMismatch, $"the movement rules of {_gameId} have changed: update it");
+            connection.Refuse(RefusalCode.VersionMismatch, $"the motion or data of {_gameId} has changed: update it");
             return;
         }
 

@@ -106,8 +106,8 @@ internal sealed partial class GameProject : IAsyncDisposable
     }
 
     public SourceKind KindOf(string path) =>
-        _inputs.Contains(path) ? (File.Exists(path) ? SourceKind.Compiled : SourceKind.Other)
-        : _assets.Contains(path) ? SourceKind.Other
+        _assets.Contains(path) ? SourceKind.Other
+        : _inputs.Contains(path) ? (File.Exists(path) ? SourceKind.Compiled : SourceKind.Other)
         : Path.GetExtension(path) is ".tmx" or ".tmj" or ".tsx" or ".tsj" or ".tx" or ".tj" or ".glb" or ".gltf"
             ? SourceKind.Other
         : path.StartsWith(Path.Combine(Folder, "wwwroot") + Path.DirectorySeparatorChar, StringComparison.Ordinal)

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using Egregore.Server.Pages;
 using static Egregore.Cli.Export.SourceText;
 
 namespace Egregore.Cli.Export;
@@ -54,13 +55,27 @@ internal sealed class CHeader(GameApi api)
 
     private string Declarations()
     {
-        var rows = api.Tables.Select(table => DeclareList(table.Row));
+        // Types may refer to each other through pointers, so all names come first, and the structs last.
+        var structs = api.Types.OfType<StructType>().SelectMany(WithContents).Distinct().ToArray();
+        var items = api
+            .Types.OfType<ListType>()
+            .Select(list => list.Item)
+            .Concat(api.Tables.Select(table => table.Row));
+        string[] types =
+        [
+            Lines(0, structs, type => $"typedef struct {Name(type)} {Name(type)};"),
+            .. api.Types.OfType<EnumType>().Select(Declare),
+            .. items.Select(DeclareList).Distinct(),
+            .. structs.Select(type =>
+                $"{(type.IsUnion ? "/* Exactly one is not null. */\n" : "")}struct {Name(type)} {Body(type.Fields)};"
+            ),
+        ];
         return $$"""
             struct egregore_state {{Body(api.State)}};
 
             struct egregore_input {{Body(api.Input)}};
 
-            {{Lines(0, api.Types.Select(Declare).Concat(rows).Distinct(), text => text + "\n")}}
+            {{Lines(0, types, text => text + "\n")}}
 
             {{Join()}}
 
@@ -81,26 +96,27 @@ internal sealed class CHeader(GameApi api)
             """;
     }
 
-    private string Declare(ApiType type) =>
-        type switch
-        {
-            StructType value => $"typedef struct {Name(value)} {Body(value.Fields)} {Name(value)};",
-            ListType list => DeclareList(list.Item),
-            EnumType values => $"typedef {values.Base.C} {Name(values)};\n"
-                + Lines(0, values.Members, member =>
-                    $"#define {$"{_game}_{Snake(values.Name)}_{Snake(member.Name)}".ToUpperInvariant()} "
-                    + $"(({Name(values)}){Literal(member.Value)})"
-                ),
-            _ => "",
-        };
+    /// <summary>A struct, after those that it holds by value.</summary>
+    private static IEnumerable<StructType> WithContents(StructType type) =>
+        type.Fields.Select(field => field.Type).OfType<StructType>().SelectMany(WithContents).Append(type);
+
+    private string Declare(EnumType values) =>
+        $"typedef {values.Base.C} {Name(values)};\n"
+        + Lines(0, values.Members, member =>
+            $"#define {$"{_game}_{Snake(values.Name)}_{Snake(member.Name)}".ToUpperInvariant()} "
+            + $"(({Name(values)}){Literal(member.Value)})"
+        );
 
     private static string Literal(decimal value) =>
         value == long.MinValue
             ? "INT64_MIN"
             : value.ToString(CultureInfo.InvariantCulture) + (value > long.MaxValue ? "u" : "");
 
-    private string DeclareList(ApiType item) =>
-        $"typedef struct {ListOf(item)} {{\n  const {Name(item)} *items;\n  size_t count;\n}} {ListOf(item)};";
+    private string DeclareList(ApiType item)
+    {
+        var items = item is OptionalType ? Variable(item, "const *items") : $"const {Name(item)} *items";
+        return $"typedef struct {ListOf(item)} {{\n  {items};\n  size_t count;\n}} {ListOf(item)};";
+    }
 
     private string Body(ApiField[] fields) =>
         fields is []
@@ -140,14 +156,14 @@ internal sealed class CHeader(GameApi api)
 
     private string Table(ApiTable table)
     {
-        var (name, row, index, key) = (table.Name, Name(table.Row), table.Index, table.Key.Type);
+        var (name, row, index, key) = (table.Name, Name(table.Row), table.Index, table.Key);
         return $$"""
             /* Copies all rows, in key order. */
             {{Rows("get", "rows")}}
 
             {{(table.IsSmooth ? "/* The same, interpolated for drawing. */\n" + Rows("smooth", "smoothed_rows") : "")}}
 
-            /* Finds a row by its `{{Name(table.Key)}}`. `*row` is null if there is none. */
+            /* Finds a row by its `{{Commas(table.Row.Key, Name)}}`. `*row` is null if there is none. */
             static inline egregore_status {{_game}}_find_in_{{name}}(
                 egregore_client client, {{Parameter(key, "key")}}, const {{row}} **row) {
               {{Name(key)}} value = {{Argument(key, "key")}};
@@ -250,6 +266,7 @@ internal sealed class CHeader(GameApi api)
         item switch
         {
             NamedType named => $"{_game}_{Snake(named.Name)}_list",
+            OptionalType optional => ListOf(optional.Value) + "_of_optional",
             ScalarType scalar => $"egregore_{scalar.C.Split('_')[0]}_list",
             _ => Name(item) + "_list",
         };

@@ -71,32 +71,31 @@ internal sealed class GameApi
 
     private ApiTable Describe(TableDefinition table, int index)
     {
-        var row = _types.OfRecord(TypesOf(table)[0], table.Schema);
-        var name = GameDescription.KeyOf(row.Clr, table.Schema);
-        var property = GameDescription.PropertiesOf(table.Schema, row.Clr).First(field => field.Name == name).Property;
-        var key = row.Fields.First(field => field.Name == property.Name);
-        return new(index, table.Name, row, key, TypesOf(table)[1], table.SmoothFields.Count > 0);
+        var (row, stored) = (_types.OfDefinition(table), TypesOf(table)[1]);
+        return new(index, table.Name, row, _types.KeyOf(row, stored), stored, table.SmoothFields.Count > 0);
     }
 
     private ApiEvent Describe(EventDefinition declared, int index) =>
-        new(index, declared.Name, _types.OfRecord(TypesOf(declared)[0], declared.Schema));
+        new(index, declared.Name, _types.OfDefinition(declared));
 
     private ApiMethod Describe(ReducerDefinition reducer, int index) =>
         new(
             index,
             reducer.Name,
-            _types.OfRecord(TypesOf(reducer)[0], reducer.Arguments!),
-            reducer.Result is { } result ? _types.OfRecord(reducer.ResultType!, result) : null
+            _types.OfDefinition(reducer),
+            reducer.ResultType is { } result ? _types.OfRecord(result) : null
         );
 
     private ApiMethod Describe(QueryDefinition query, int index) =>
-        new(
-            index,
-            query.Name,
-            _types.OfRecord(TypesOf(query)[0], query.Arguments),
-            _types.OfRecord(TypesOf(query)[1], query.Result)
-        );
+        new(index, query.Name, _types.OfDefinition(query), _types.OfDefinition(query, 1));
 
-    private StructType? Describe(RoomRecord? record) =>
-        record is null ? null : _types.OfRecord(record.Type, record.Schema);
+    private StructType? Describe(RoomRecord? record) => record is null ? null : _types.OfRecord(record.Type);
 }
+
+/// <summary>A table that players see. A struct key is stored as the <c>StoredKey</c> that it converts to.</summary>
+internal sealed record ApiTable(int Index, string Name, StructType Row, ApiType Key, Type StoredKey, bool IsSmooth);
+
+/// <summary>A reducer or a query. A result has one field, and is null for a void reducer.</summary>
+internal sealed record ApiMethod(int Index, string Name, StructType Arguments, StructType? Result);
+
+internal sealed record ApiEvent(int Index, string Name, StructType Record);

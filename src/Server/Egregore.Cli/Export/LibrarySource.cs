@@ -1,3 +1,4 @@
+using Egregore.Server.Pages;
 using static Egregore.Cli.Export.SourceText;
 
 namespace Egregore.Cli.Export;
@@ -41,13 +42,16 @@ internal sealed class LibrarySource(GameApi api) : MarshallingSource(api)
 
     protected override string Managed(ApiType type) => FullName(type.Clr);
 
+    protected override bool IsReference(ApiType type) => !type.Clr.IsValueType;
+
     protected override string ToNative(ApiType type, string value) =>
         base.ToNative(
             type,
             type switch
             {
                 PeerType => $"{BitCast}<{Managed(type)}, PeerId>({value})",
-                ListType { IsBytes: true } => value + ".Span",
+                ListType { Factory: null } => value + ".Span",
+                ListType { Clr.IsValueType: false } => $"System.Linq.Enumerable.ToArray({value})",
                 // A predicted reducer may have put a default array into its row.
                 ListType => $"System.Runtime.InteropServices.ImmutableCollectionsMarshal.AsArray({value})",
                 _ => value,
@@ -58,20 +62,15 @@ internal sealed class LibrarySource(GameApi api) : MarshallingSource(api)
         type switch
         {
             PeerType => $"{BitCast}<PeerId, {Managed(type)}>({base.ToManaged(type, value)})",
-            ListType { IsBytes: false } => $"[.. {base.ToManaged(type, value)}]",
+            ListType { Factory: { } factory } => $"{FullName(factory)}.CreateRange({base.ToManaged(type, value)})",
             _ => base.ToManaged(type, value),
         };
 
-    /// <summary>
-    /// A record from a schema file has no such constructor. A struct's fields may be declared in another order than
-    /// its parameters.
-    /// </summary>
     protected override string Construct(StructType type, Func<ApiField, string> valueOf)
     {
-        if (!type.Clr.GetConstructors().Any(one => one.GetParameters().Length == type.Fields.Length))
-            return base.Construct(type, valueOf);
-        var arguments = Commas(type.Fields, field => (type.Clr.IsValueType ? $"@{field.Name}: " : "") + valueOf(field));
-        return $"new({arguments})";
+        var count = type.Constructor?.GetParameters().Length ?? 0;
+        var members = Commas(type.Fields[count..], field => $"{Member(type.Name, field)} = {valueOf(field)}");
+        return $"new({Commas(type.Fields[..count], valueOf)}) {{ {members} }}";
     }
 
     private static string Unpack(ApiField field) =>
@@ -79,7 +78,7 @@ internal sealed class LibrarySource(GameApi api) : MarshallingSource(api)
 
     private string Bind(ApiTable table) =>
         $"new TableBinding<{Managed(table.Row)}, {FullName(table.StoredKey)}, {Native(table.Row)}, "
-        + $"{Native(table.Key.Type)}>(Write, static key => {ToManaged(table.Key.Type, "key")})";
+        + $"{Native(table.Key)}>(Write, static key => {ToManaged(table.Key, "key")})";
 
     private string Bind(ApiMethod method) => $"new(\"{method.Name}\", {Bind(method.Arguments)}, {Bind(method.Result)})";
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Egregore.Server.Pages;
 using static Egregore.Cli.Export.SourceText;
 
 namespace Egregore.Cli.Export;
@@ -48,8 +49,11 @@ internal abstract class MarshallingSource(GameApi api)
     /// <summary>The full name of the managed type.</summary>
     protected abstract string Managed(ApiType type);
 
+    /// <summary>Whether the managed type can be null by itself.</summary>
+    protected abstract bool IsReference(ApiType type);
+
     /// <summary>The name of a field in the managed type.</summary>
-    protected virtual string Member(string owner, ApiField field) => "@" + field.Name;
+    protected virtual string Member(string owner, ApiField field) => "@" + (field.Member?.Name ?? field.Name);
 
     /// <summary>An expression that converts a managed value. It may use the variable <c>arena</c>.</summary>
     protected virtual string ToNative(ApiType type, string value) =>
@@ -60,8 +64,9 @@ internal abstract class MarshallingSource(GameApi api)
             StringType => $"arena.Text({value})",
             ListType { IsBytes: true } => $"arena.Bytes({value})",
             ListType list => $"arena.List({value}, static (arena, item) => {ToNative(list.Item, "item")})",
-            OptionalType optional => $"{value}.HasValue ? arena.Box({ToNative(optional.Value, value + ".Value")}) : 0",
-            StructType => $"Write(arena, {value})",
+            OptionalType { Value: var inner } =>
+                $"{value} is null ? 0 : arena.Box({ToNative(inner, IsReference(inner) ? value : value + ".Value")})",
+            StructType record => $"{WriterOf(record)}(arena, {value})",
             _ => value,
         };
 
@@ -76,7 +81,7 @@ internal abstract class MarshallingSource(GameApi api)
             ListType { IsBytes: true } => $"{value}.AsSpan<byte>().ToArray()",
             ListType list => $"{value}.ToArray(static ({Native(list.Item)} item) => {ToManaged(list.Item, "item")})",
             OptionalType { Value: var inner } =>
-                $"{value} == 0 ? default({Managed(type)}) : {ToManaged(inner, $"*({Native(inner)}*){value}")}",
+                $"({value} == 0 ? default({Managed(type)}) : {Present(type, inner, $"(*({Native(inner)}*){value})")})",
             _ => $"Read({value})",
         };
 
@@ -89,6 +94,13 @@ internal abstract class MarshallingSource(GameApi api)
             }
             """;
 
+    private string Present(ApiType optional, ApiType inner, string value) =>
+        IsReference(inner) ? ToManaged(inner, value) : $"new {Managed(optional)}({ToManaged(inner, value)})";
+
+    /// <summary>Tuples with different names are one type to .NET, so they cannot overload a method.</summary>
+    private static string WriterOf(StructType type) =>
+        type.IsUnion || type.Clr.Name.Contains('`') ? "Write_" + type.Name : "Write";
+
     private static string Layout((string Name, ApiField[] Fields) type) =>
         $$"""
             internal struct {{type.Name}}
@@ -100,16 +112,27 @@ internal abstract class MarshallingSource(GameApi api)
 
     private string Conversions(StructType type)
     {
-        var read = Construct(type, field => ToManaged(field.Type, $"value.@{field.Name}"));
+        var read = type.IsUnion
+            ? string.Concat(type.Cases.Select(ReadCase))
+                + $"throw new System.ArgumentException(\"{type.Name} has no case.\")"
+            : Construct(type, field => ToManaged(field.Type, $"value.@{field.Name}"));
         return $$"""
-            public static {{Native(type)}} Write(Arena arena, {{Managed(type)}} value) => new {{Native(type)}}
+            public static {{Native(type)}} {{WriterOf(type)}}(Arena arena, {{Managed(type)}} value) => new {{Native(
+                type
+            )}}
             {
-                {{Lines(4, type.Fields, Assign)}}
+                {{(type.IsUnion ? Lines(4, type.Cases, WriteCase) : Lines(4, type.Fields, Assign))}}
             };
 
             public static {{Managed(type)}} Read({{Native(type)}} value) => {{read}};
 
             """;
+
+        string ReadCase(StructType one) =>
+            $"value.@{one.Clr.Name} != 0 ? ({Managed(type)})Read(*({Native(one)}*)value.@{one.Clr.Name}) : ";
+
+        string WriteCase(StructType one) =>
+            $"@{one.Clr.Name} = value is {Managed(one)} ? arena.Box({ToNative(one, $"({Managed(one)})value")}) : 0,";
 
         string Assign(ApiField field) =>
             $"@{field.Name} = {ToNative(field.Type, "value." + Member(type.Name, field))},";

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
+using Egregore.Server.Pages;
 using static Egregore.Cli.Export.SourceText;
 
 namespace Egregore.Cli.Export;
@@ -90,10 +91,22 @@ internal sealed class UnitySource(GameApi api) : MarshallingSource(api)
             PeerType => "global::Egregore.PeerId",
             PositionType => "global::Egregore.Position",
             ListType list => Managed(list.Item) + "[]",
-            OptionalType optional => Managed(optional.Value) + "?",
+            // A struct cannot hold itself.
+            OptionalType { Value: StructType value } when Holds(value, value, []) =>
+                $"global::System.Runtime.CompilerServices.StrongBox<{Managed(value)}>",
+            OptionalType optional => Managed(optional.Value) + (IsReference(optional.Value) ? "" : "?"),
             NamedType named => $"global::Egregore.Games.{Api.Class.Name}.{named.Name}",
             _ => throw new UnreachableException(),
         };
+
+    protected override bool IsReference(ApiType type) => type is StringType or ListType or StructType { IsUnion: true };
+
+    private static bool Holds(StructType type, StructType wanted, HashSet<StructType> seen) =>
+        !type.IsUnion
+        && seen.Add(type)
+        && type.Fields.Select(field => (field.Type as OptionalType)?.Value ?? field.Type)
+            .OfType<StructType>()
+            .Any(inner => inner == wanted || Holds(inner, wanted, seen));
 
     /// <summary>In C#, a member cannot have the name of its type.</summary>
     protected override string Member(string owner, ApiField field) =>
@@ -107,7 +120,9 @@ internal sealed class UnitySource(GameApi api) : MarshallingSource(api)
     private string Declare(ApiType type) =>
         type switch
         {
-            StructType value => Struct(IsOfMethod(value) ? "internal" : "public", value.Name, value.Fields),
+            StructType { IsUnion: true } union => $"public interface {union.Name} {{ }}\n"
+                + string.Concat(union.Cases.Select(one => $"partial struct {one.Name} : {union.Name} {{ }}\n")),
+            StructType value => Struct(value.IsOfMethod ? "internal" : "public partial", value.Name, value.Fields),
             EnumType values => $$"""
                 {{(values.Clr.IsDefined(typeof(FlagsAttribute), inherit: false) ? "[global::System.Flags]" : "")}}
                 public enum {{values.Name}} : {{values.Base.CSharp}}
@@ -121,8 +136,6 @@ internal sealed class UnitySource(GameApi api) : MarshallingSource(api)
 
     private static string EnumMember((string Name, decimal Value) member) =>
         string.Create(CultureInfo.InvariantCulture, $"@{member.Name} = {member.Value},");
-
-    private static bool IsOfMethod(StructType type) => type.Clr.DeclaringType?.Name == "Calls";
 
     private string Struct(string access, string name, ApiField[] fields, string initializer = "") =>
         fields is []
@@ -140,11 +153,14 @@ internal sealed class UnitySource(GameApi api) : MarshallingSource(api)
 
                 """;
 
-    private string TableType(ApiTable table) => $"Table<{Managed(table.Row)}, {Managed(table.Key.Type)}>";
+    private string TableType(ApiTable table) => $"Table<{Managed(table.Row)}, {Managed(table.Key)}>";
 
-    private string CreateTable(ApiTable table) =>
-        $"this.{Pascal(table.Name)} = client.AddTable(({Native(table.Row)} row) => Marshalling.Read(row), "
-        + $"row => row.{Member(table.Row.Name, table.Key)});";
+    private string CreateTable(ApiTable table)
+    {
+        var parts = Commas(table.Row.Key, field => "row." + Member(table.Row.Name, field));
+        return $"this.{Pascal(table.Name)} = client.AddTable(({Native(table.Row)} row) => Marshalling.Read(row), "
+            + $"row => {(table.Row.Key.Length == 1 ? parts : $"new {Managed(table.Key)}({parts})")});";
+    }
 
     private static string Listen(ApiEvent declared) =>
         $"client.AddEvent(({Native(declared.Record)} value) => Marshalling.Read(value), "

@@ -40,7 +40,7 @@ internal sealed class CallApi(WorldDefinition game, WorldCalls calls, ServerOpti
     private async Task<IResult> CallAsync(HttpRequest request, string name, string? room, bool creates, bool isWebhook)
     {
         var offered = _reducers.Value.Where(one => one.IsWebhook || !isWebhook).ToArray();
-        if (Array.Find(offered, one => JsonReducer.IsSameName(one.Name, name)) is not { } reducer)
+        if (Array.Find(offered, one => Pages.ApiTypes.IsSameName(one.Name, name)) is not { } reducer)
         {
             var known = offered is [] ? "none" : string.Join(", ", offered.Select(one => one.Name));
             var kind = isWebhook ? "[Reducer(Webhook = true)]" : "reducer";

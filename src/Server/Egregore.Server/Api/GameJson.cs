@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Egregore.Server.Pages;
 using Egregore.Wire;
 
 namespace Egregore.Server.Api;
@@ -12,9 +13,11 @@ public static class GameJson
     public static readonly JsonSerializerOptions Options = new(JsonSerializerOptions.Web)
     {
         IncludeFields = true,
+        MaxDepth = 4 * VerifyLimits.Default.DepthMax,
         NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
         Converters =
         {
+            new Rows(),
             new JsonStringEnumConverter(),
             new AsText<PlayerRef>(player => new PeerId(player.High, player.Low).ToString()),
             // JSON parsers may keep only 53 bits of a number.
@@ -24,6 +27,24 @@ public static class GameJson
     };
 
     private delegate bool Parser<T>(ReadOnlySpan<char> text, out T value);
+
+    /// <summary>Writes the stored fields of a row, without its computed properties.</summary>
+    private sealed class Rows : JsonConverter<object>
+    {
+        private readonly System.Runtime.CompilerServices.ConditionalWeakTable<Type, StructType> _types = [];
+
+        public override bool CanConvert(Type typeToConvert) =>
+            typeToConvert.GetInterface(typeof(IFlatTable<>).Name) is not null;
+
+        public override object Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            throw new NotSupportedException();
+
+        public override void Write(Utf8JsonWriter writer, object value, JsonSerializerOptions options)
+        {
+            var type = _types.GetValue(value.GetType(), static type => new ApiTypes().OfRecord(type));
+            JsonSerializer.Serialize(writer, JsonValues.ToPlain(type, value), options);
+        }
+    }
 
     private sealed class AsText<T>(Func<T, string?> write, Parser<T>? parse = null) : JsonConverter<T>
     {

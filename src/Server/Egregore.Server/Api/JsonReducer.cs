@@ -1,6 +1,8 @@
 using System.Reflection;
 using System.Text.Json;
+using Egregore.Server.Pages;
 using Egregore.World;
+using static Egregore.Server.Pages.ApiTypes;
 
 namespace Egregore.Server.Api;
 
@@ -32,13 +34,17 @@ internal sealed class JsonReducer(ReducerDefinition definition, MethodInfo facto
 
     private readonly ParameterInfo[] _parameters = factory.GetParameters();
 
+    private ApiField[] Fields => field ??= new ApiTypes().OfDefinition(definition).Fields;
+
+    private ApiType Result => field ??= new ApiTypes().OfRecord(definition.ResultType!).Fields[0].Type;
+
     public string Name => definition.Name;
 
     public bool IsWebhook => definition.IsWebhook;
 
     /// <summary>As in <c>grant(PeerId player, Int32 coins)</c>.</summary>
     private string Signature =>
-        $"{Name}({string.Join(", ", _parameters.Select(one => $"{TypeName(one.ParameterType)} {one.Name}"))})";
+        $"{Name}({string.Join(", ", _parameters.Select(one => $"{TypeName(Fields[one.Position].Type)} {one.Name}"))})";
 
     /// <summary>The reducers that have a generated call, without effects and those of the engine.</summary>
     public static IEnumerable<JsonReducer> Of(WorldDefinition world) =>
@@ -49,11 +55,6 @@ internal sealed class JsonReducer(ReducerDefinition definition, MethodInfo facto
         where IsSameName(factory.Name, reducer.Name)
         select new JsonReducer(reducer, factory);
 
-    /// <summary><c>take_coin</c>, <c>takeCoin</c> and <c>TakeCoin</c> are the same.</summary>
-    public static bool IsSameName(string one, string other) =>
-        one.Replace("_", "", StringComparison.Ordinal)
-            .Equals(other.Replace("_", "", StringComparison.Ordinal), StringComparison.OrdinalIgnoreCase);
-
     public ReducerInfo Describe() =>
         new(
             Name,
@@ -63,7 +64,12 @@ internal sealed class JsonReducer(ReducerDefinition definition, MethodInfo facto
                 .. from one in _parameters
                 let type = Nullable.GetUnderlyingType(one.ParameterType) ?? one.ParameterType
                 let choices = type.IsEnum ? Enum.GetNames(type) : null
-                select new ReducerParameter(one.Name!, TypeName(one.ParameterType), one.HasDefaultValue, choices),
+                select new ReducerParameter(
+                    one.Name!,
+                    TypeName(Fields[one.Position].Type),
+                    one.HasDefaultValue,
+                    choices
+                ),
             ]
         );
 
@@ -81,21 +87,36 @@ internal sealed class JsonReducer(ReducerDefinition definition, MethodInfo facto
             .FirstOrDefault(name => !_parameters.Any(parameter => IsSameName(parameter.Name!, name)));
         if (body is null && unknown is not null)
             throw new FormatException($"{Signature} has no parameter {unknown[..Math.Min(unknown.Length, 64)]}.");
-        var typed = factory.Invoke(null, [.. _parameters.Select(parameter => ValueOf(parameter, members, body))])!;
+        var typed = Encode([.. _parameters.Select(parameter => ValueOf(parameter, members, body))]);
         var call = typed as ReducerCall? ?? (ReducerCall)Invoke(nameof(ReducerCall<>.ToReducerCall))!;
         var arguments = definition.ReadArguments(call.Arguments.Span);
         if ((arguments is null ? "The arguments are too large." : definition.Validate(arguments)) is { } problem)
             throw new FormatException(problem);
-        return (call, typed is ReducerCall ? null : bytes => Invoke(nameof(ReducerCall<>.Read), bytes));
+        return (
+            call,
+            typed is ReducerCall ? null : bytes => JsonValues.ToPlain(Result, Invoke(nameof(ReducerCall<>.Read), bytes))
+        );
 
         object? Invoke(string method, params object[] values) =>
             typed.GetType().GetMethod(method)!.Invoke(typed, values);
     }
 
+    private object Encode(object?[] arguments)
+    {
+        try
+        {
+            return factory.Invoke(null, arguments)!;
+        }
+        catch (TargetInvocationException e)
+        {
+            throw new FormatException($"The arguments of {Signature} are incomplete: {e.InnerException!.Message}", e);
+        }
+    }
+
     private object? ValueOf(ParameterInfo parameter, JsonProperty[] members, string? body)
     {
-        var (type, name) = (parameter.ParameterType, parameter.Name!);
-        if (body is not null && name == BodyParameter && type == typeof(string))
+        var (type, name) = (Fields[parameter.Position].Type, parameter.Name!);
+        if (body is not null && name == BodyParameter && type is StringType)
             return body;
         var value = members
             .Where(member => IsSameName(member.Name, name))
@@ -103,37 +124,32 @@ internal sealed class JsonReducer(ReducerDefinition definition, MethodInfo facto
             .LastOrDefault();
         if (value.ValueKind is JsonValueKind.Undefined or JsonValueKind.Null)
         {
-            return value.ValueKind == JsonValueKind.Null && Nullable.GetUnderlyingType(type) is not null ? null
+            return value.ValueKind == JsonValueKind.Null && type is OptionalType ? null
                 : parameter.HasDefaultValue ? Type.Missing
                 : throw new FormatException($"{Signature} needs the argument {name}.");
         }
 
-        // A form and the command line have only text, and a service's ids may be numbers.
-        if (type == typeof(string))
-            return value.ValueKind == JsonValueKind.String ? value.GetString() : value.GetRawText();
-        return
-            TryRead(value.GetRawText(), type, out var result)
-            || (value.ValueKind == JsonValueKind.String && TryRead(value.GetString()!, type, out result))
-            ? result
-            : throw new FormatException($"The argument {name} of {Signature} is not a valid {TypeName(type)}.");
-    }
-
-    private static bool TryRead(string json, Type type, out object? value)
-    {
         try
         {
-            value = JsonSerializer.Deserialize(json, type, GameJson.Options);
-            return value is not IEnumerable<string?> texts || !texts.Contains(null);
+            return new JsonValues(ignoresUnknown: body is not null).Read(type, value, name);
         }
-        catch (Exception e) when (e is JsonException or ArgumentException or OverflowException)
+        catch (FormatException e)
         {
-            value = null;
-            return false;
+            var detail = type is ScalarType or EnumType or PeerType ? "" : $": {e.Message}";
+            throw new FormatException(
+                $"The argument {name} of {Signature} is not a valid {TypeName(type)}{detail}.",
+                e
+            );
         }
     }
 
-    private static string TypeName(Type type) =>
-        Nullable.GetUnderlyingType(type) is { } inner ? TypeName(inner) + "?"
-        : type.IsGenericType ? TypeName(type.GenericTypeArguments[0]) + "[]"
-        : type.Name;
+    private static string TypeName(ApiType type) =>
+        type switch
+        {
+            OptionalType optional => TypeName(optional.Value) + "?",
+            ListType { IsDictionary: true, Item: StructType entry } =>
+                $"Dictionary<{string.Join(", ", entry.Fields.Select(one => TypeName(one.Type)))}>",
+            ListType list => TypeName(list.Item) + "[]",
+            _ => type.Clr.Name.Split('`')[0],
+        };
 }

@@ -134,7 +134,7 @@ internal static class ConsolePlayerApi
             hours.Right,
             hours.Wrong,
             rows.Where(table => inspector.TableNames.Contains(table.Key))
-                .ToDictionary(table => table.Key, table => inspector.ToJson(table.Key, table.Value)),
+                .ToDictionary(table => table.Key, table => WorldInspector.ToJson(table.Value)),
             nowMs
         );
     }

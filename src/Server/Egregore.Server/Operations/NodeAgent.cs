@@ -96,7 +96,7 @@ public sealed class NodeAgent
             (_, null) => null,
             (NodeOperation.Announce, _) => Announce(worlds, request.Text),
             (NodeOperation.Room, var world) => await Inspector.DescribeAsync(world, Summarize(world), request.Player),
-            (NodeOperation.Rows, var world) => await Inspector.RowsAsync(world, request.Text, request.Player),
+            (NodeOperation.Rows, var world) => await WorldInspector.RowsAsync(world, request.Text, request.Player),
             (NodeOperation.Modules, var world) => await ReportModulesAsync(world),
             (NodeOperation.Replay, var world) => await world.ReadAsync(_ =>
                 world.Motion?.Ticks.Rollback?.ReadReplay() ?? []

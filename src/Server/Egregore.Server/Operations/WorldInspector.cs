@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Text.Json;
 using Egregore.Authority;
 using Egregore.Authority.Sessions;
@@ -42,7 +41,7 @@ internal sealed record RoomDetails(
 
 /// <summary>A table.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="Key">The column that identifies a row.</param>
+/// <param name="Key">The columns that identify a row, separated by commas.</param>
 /// <param name="Columns">The fields of a row.</param>
 /// <param name="IsPrivate">Whether players are sent none of its rows.</param>
 /// <param name="HasHiddenRows">Whether an owner or a visibility method decides who is sent a row.</param>
@@ -70,15 +69,15 @@ internal sealed class WorldInspector(WorldDefinition game, ReputationService rep
 
     private const int PlayersMax = 1_000;
 
-    private readonly Lazy<Dictionary<string, Columns>> _tables = new(() =>
-        game.Tables.ToDictionary(table => table.Name, table => new Columns(table), StringComparer.Ordinal)
+    private readonly Lazy<Dictionary<string, TableInfo>> _tables = new(() =>
+        game.Tables.ToDictionary(table => table.Name, InfoOf, StringComparer.Ordinal)
     );
 
     public IEnumerable<string> TableNames => _tables.Value.Keys;
 
     /// <summary>Rows of a table as a JSON array.</summary>
-    public JsonElement ToJson(string table, IEnumerable<object> rows) =>
-        JsonSerializer.SerializeToElement(rows.Select(_tables.Value[table].Read), GameJson.Options);
+    public static JsonElement ToJson(IEnumerable<object> rows) =>
+        JsonSerializer.SerializeToElement(rows, GameJson.Options);
 
     public Task<RoomDetails> DescribeAsync(WorldAuthority world, RoomSummary summary, string? viewer)
     {
@@ -95,7 +94,7 @@ internal sealed class WorldInspector(WorldDefinition game, ReputationService rep
                 transactor.Transaction,
                 [
                     .. tables.Select(table =>
-                        table.Value.Info with
+                        table.Value with
                         {
                             Rows = transactor.Db.Find(table.Key)!.Count,
                             Visible = viewer is null ? null : RowsOf(world, table.Key, viewer).Count(),
@@ -112,8 +111,8 @@ internal sealed class WorldInspector(WorldDefinition game, ReputationService rep
         });
     }
 
-    public async Task<JsonElement> RowsAsync(WorldAuthority world, string table, string? viewer) =>
-        ToJson(table, await world.ReadAsync(_ => RowsOf(world, table, viewer).Take(RowsMax).ToArray()));
+    public static async Task<JsonElement> RowsAsync(WorldAuthority world, string table, string? viewer) =>
+        ToJson(await world.ReadAsync(_ => RowsOf(world, table, viewer).Take(RowsMax).ToArray()));
 
     /// <summary>A viewer without a session sees nothing. For the world's loop only.</summary>
     private static IEnumerable<object> RowsOf(WorldAuthority world, string table, string? viewer) =>
@@ -122,35 +121,16 @@ internal sealed class WorldInspector(WorldDefinition game, ReputationService rep
             ? world.Transactor.Replicator.RowsSeenBy(session.Id, table)
         : [];
 
-    /// <summary>Reads rows of one table, whatever their type.</summary>
-    private sealed class Columns
+    private static TableInfo InfoOf(TableDefinition table)
     {
-        private readonly (string Name, PropertyInfo Property)[] _columns;
-
-        public Columns(TableDefinition table)
-        {
-            var row = table.GetType().GenericTypeArguments[0];
-            var fields = table.Schema.Fields.Where(field => !field.Deprecated).ToArray();
-            _columns =
-            [
-                .. fields
-                    .Select(field => GameDescription.PropertyOf(row, field))
-                    .Select(property => (JsonNamingPolicy.CamelCase.ConvertName(property.Name), property)),
-            ];
-            var key = GameDescription.KeyOf(row, table.Schema);
-            Info = new TableInfo(
-                table.Name,
-                _columns[Array.FindIndex(fields, field => field.Name == key)].Name,
-                [.. _columns.Select(column => column.Name)],
-                table.IsHidden,
-                HasHiddenRows: table is { IsPrivate: true, IsHidden: false },
-                table.IsShared
-            );
-        }
-
-        public TableInfo Info { get; }
-
-        public Dictionary<string, object?> Read(object row) =>
-            _columns.ToDictionary(column => column.Name, column => column.Property.GetValue(row));
+        var row = new ApiTypes().OfDefinition(table);
+        return new TableInfo(
+            table.Name,
+            string.Join(',', row.Key.Select(JsonValues.NameOf)),
+            [.. row.Fields.Select(JsonValues.NameOf)],
+            table.IsHidden,
+            HasHiddenRows: table is { IsPrivate: true, IsHidden: false },
+            table.IsShared
+        );
     }
 }

@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using System.Reflection;
 using System.Text.Json.Serialization;
-using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Server.Pages;
@@ -44,8 +42,8 @@ internal sealed record GameDescription(
     IReadOnlyList<EventDescription> Events
 )
 {
-    // A reducer's argument types are not public.
-    private const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+    /// <summary>The game's data files; null if it has none.</summary>
+    public IReadOnlyList<DataDescription>? Data { get; init; }
 
     /// <summary>The fields of the record that <c>OnCreate</c> takes; null if it takes none.</summary>
     public ImmutableArray<FieldDescription>? RoomOptions { get; init; }
@@ -80,6 +78,7 @@ internal sealed record GameDescription(
     )
     {
         var motion = (IMotion)world.Motion!;
+        var types = new ApiTypes();
         return new GameDescription(
             world.Name,
             world.Version,
@@ -107,191 +106,103 @@ internal sealed record GameDescription(
             Kernels = world.ClientKernels.Count == 0 ? null : world.ClientKernels.Keys.ToArray(),
             Still = motion is Still,
             SmoothDelayMs = game.SmoothDelayMs,
-            RoomOptions = game.OptionsRecord is { } options ? Fields(options.Schema, options.Type) : null,
-            RoomListing = game.ListingRecord is { } listing ? Fields(listing.Schema, listing.Type) : null,
+            RoomOptions = game.OptionsRecord is { } options ? Fields(types.OfRecord(options.Type)) : null,
+            RoomListing = game.ListingRecord is { } listing ? Fields(types.OfRecord(listing.Type)) : null,
+            Data = world.Data.IsEmpty ? null : world.Data.Select(DescribeData).ToArray(),
         };
-    }
 
-    private static TableDescription DescribeTable(TableDefinition table)
-    {
-        var row = table.GetType().GenericTypeArguments[0];
-        return new TableDescription(
-            table.Name,
-            KeyOf(row, table.Schema),
-            Fields(table.Schema, row),
-            table.SmoothFields
-        );
-    }
-
-    private static EventDescription DescribeEvent(EventDefinition declared) =>
-        new(declared.Name, Fields(declared.Schema, declared.GetType().GenericTypeArguments[0]));
-
-    private static CallDescription DescribeReducer(ReducerDefinition reducer)
-    {
-        var arguments = reducer.GetType().GenericTypeArguments[0];
-        return new CallDescription(reducer.Name, Fields(reducer.Arguments!, arguments))
+        TableDescription DescribeTable(TableDefinition table)
         {
-            Result = reducer.Result is { } result ? Fields(result, reducer.ResultType!) : null,
-        };
-    }
-
-    private static QueryDescription DescribeQuery(QueryDefinition query)
-    {
-        var types = query.GetType().GenericTypeArguments;
-        return new QueryDescription(query.Name, Fields(query.Arguments, types[0]), Fields(query.Result, types[1]));
-    }
-
-    /// <summary>
-    /// The field that <see cref="KeyAttribute"/> marks, as the schema names it; in a table that no game declares, the
-    /// first one.
-    /// </summary>
-    public static string KeyOf(Type row, TableSchema schema)
-    {
-        var name = row.GetProperties().FirstOrDefault(property => property.IsDefined(typeof(KeyAttribute)))?.Name
-            ?? row.GetConstructors()
-                .SelectMany(constructor => constructor.GetParameters())
-                .FirstOrDefault(parameter => parameter.IsDefined(typeof(KeyAttribute)))
-                ?.Name;
-        return schema.Fields.First(field => name is null || IsNameOf(field.Name, name)).Name;
-    }
-
-    private static ImmutableArray<FieldDescription> Fields(TableSchema schema, Type type) =>
-        [
-            .. schema
-                .Fields.Where(field => !field.Deprecated)
-                .Select(field => new FieldDescription(
-                    field.Name,
-                    field.Id,
-                    TypeOf(PropertyOf(type, field).PropertyType),
-                    DefaultOf(field, PropertyOf(type, field).PropertyType)
-                )),
-        ];
-
-    /// <summary>The schema does not say whether a struct is nullable; its type in C# does.</summary>
-    private static string? DefaultOf(FieldSchema field, Type type) =>
-        Nullable.GetUnderlyingType(type) is not null ? "null"
-        : field.Default.Length > 0 ? field.Default
-        : null;
-
-    /// <summary>The property of a row or of arguments that holds a field.</summary>
-    public static PropertyInfo PropertyOf(Type type, FieldSchema field) =>
-        type.GetProperties(Instance).First(property => IsNameOf(field.Name, property.Name));
-
-    /// <summary>The fields of a row or of a reducer's arguments, as the schema names them and as C# has them.</summary>
-    public static IEnumerable<(string Name, PropertyInfo Property)> PropertiesOf(TableSchema schema, Type type) =>
-        schema.Fields.Where(field => !field.Deprecated).Select(field => (field.Name, PropertyOf(type, field)));
-
-    /// <summary>A struct's parts, in the order of their declaration.</summary>
-    public static IEnumerable<(string Name, Type Type)> PartsOf(Type type) =>
-        type == typeof(Position)
-            ? [("X", typeof(int)), ("Y", typeof(int)), ("Z", typeof(int))]
-            : type.GetFields(Instance)
-                .OrderBy(field => field.MetadataToken)
-                .Select(field => (NameOf(field), field.FieldType));
-
-    /// <summary><c>busy_until</c> is <c>BusyUntil</c>.</summary>
-    private static bool IsNameOf(string field, string property) =>
-        field.Replace("_", "", StringComparison.Ordinal).Equals(property, StringComparison.OrdinalIgnoreCase);
-
-    /// <summary>
-    /// A FlatBuffers scalar name, <c>string</c>, <c>peer</c>, or an object that describes a complex type.
-    /// </summary>
-    private static object TypeOf(Type type)
-    {
-        type = Nullable.GetUnderlyingType(type) ?? type;
-        if (IsPlayer(type))
-            return "peer";
-        if (type.IsEnum)
-        {
-            return new EnumDescription(
-                type.GetFields(BindingFlags.Public | BindingFlags.Static)
-                    .OrderBy(member => member.MetadataToken)
-                    .ToDictionary(member => member.Name, ValueOf),
-                ScalarOf(Enum.GetUnderlyingType(type))!
+            var row = types.OfDefinition(table);
+            return new(
+                table.Name,
+                string.Join(',', row.Key.Select(key => key.SchemaName)),
+                Fields(row),
+                table.SmoothFields
             );
         }
 
-        if (ScalarOf(type) is { } scalar)
-            return scalar;
-        if (type == typeof(ReadOnlyMemory<byte>))
-            return new VectorDescription("ubyte");
-        if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ImmutableArray<>))
-            return new VectorDescription(TypeOf(type.GenericTypeArguments[0]));
-        return StructOf(type);
+        CallDescription DescribeReducer(ReducerDefinition reducer) =>
+            new(reducer.Name, Fields(types.OfDefinition(reducer)))
+            {
+                Result = reducer.ResultType is { } result ? Fields(types.OfRecord(result)) : null,
+            };
+
+        QueryDescription DescribeQuery(QueryDefinition query) =>
+            new(query.Name, Fields(types.OfDefinition(query)), Fields(types.OfDefinition(query, 1)));
+
+        EventDescription DescribeEvent(EventDefinition declared) =>
+            new(declared.Name, Fields(types.OfDefinition(declared)));
+
+        DataDescription DescribeData(DataDefinition data) =>
+            new(data.Name, Fields(types.OfRecord(data.Record)), data.Encode());
     }
 
-    /// <summary>
-    /// Whether it is a player's id, or a struct of the game's own that converts to one: it has the same bytes.
-    /// </summary>
-    public static bool IsPlayer(Type type) =>
-        type == typeof(PeerId)
-        || type.GetMethods().Any(method => method.Name == "op_Implicit" && method.ReturnType == typeof(PeerId));
-
-    /// <summary>A struct as FlatBuffers lays it out: each part at a multiple of its own size.</summary>
-    private static StructDescription StructOf(Type type)
+    /// <param name="record">A table.</param>
+    /// <param name="described">The nested tables that have been described within the same root.</param>
+    private static ImmutableArray<FieldDescription> Fields(StructType record, List<ApiType>? described = null)
     {
-        var parts = new List<PartDescription>();
-        (var size, var alignment) = (0, 1);
-        foreach (var (name, part) in PartsOf(type))
+        described ??= [];
+        return
+        [
+            .. record.Fields.Select(one => new FieldDescription(
+                one.SchemaName,
+                one.Id,
+                TypeOf(one.Type, described),
+                one.Default
+            )),
+        ];
+    }
+
+    /// <summary>A <c>FieldType</c> of web/src/client/description.ts.</summary>
+    private static object TypeOf(ApiType type, List<ApiType> described)
+    {
+        return type switch
         {
-            (var bytes, var align) = SizeOf(part);
-            size = (size + align - 1) / align * align;
-            // A length is an int in 1/256 unit, which pages read and write in units.
-            parts.Add(new PartDescription(name, type == typeof(Position) ? "length" : TypeOf(part), size));
-            size += bytes;
-            alignment = Math.Max(alignment, align);
+            OptionalType optional => TypeOf(optional.Value, described),
+            ScalarType => ApiTypes.Scalars.First(scalar => scalar.Value == type).Key,
+            PeerType => "peer",
+            PositionType => new StructDescription(
+                [new("X", "length", 0), new("Y", "length", 4), new("Z", "length", 8)],
+                12
+            ),
+            EnumType values => new EnumDescription(
+                values.Members.ToDictionary(one => one.Name, one => Exact(one.Value)),
+                TypeOf(values.Base, described)
+            ),
+            ListType { Form: "" } list => new VectorDescription(TypeOf(list.Item, described)),
+            ListType list => new VectorDescription(
+                Nested(list.IsDictionary ? (StructType)list.Item : Box(list.Item), list.Form)
+            ),
+            StructType { Size: 0 } record => Nested(record, record.IsUnion ? "union" : "record"),
+            StructType value => new StructDescription(
+                [
+                    .. value.Fields.Select(one => new PartDescription(
+                        one.SchemaName,
+                        TypeOf(one.Type, described),
+                        one.Offset
+                    )),
+                ],
+                value.Size
+            ),
+            _ => "string",
+        };
+
+        NestedDescription Nested(StructType table, string form)
+        {
+            if (described.IndexOf(type) is >= 0 and var id)
+                return new(id, form, []);
+            described.Add(type);
+            return new(described.Count - 1, form, Fields(table, described));
         }
 
-        return new StructDescription(parts, (size + alignment - 1) / alignment * alignment);
+        static StructType Box(ApiType item) =>
+            new(item.Clr, "") { Fields = [new("value", item) { Default = item is OptionalType ? "null" : null }] };
+
+        // Decimal text, where JavaScript would round the number.
+        static object Exact(decimal value) =>
+            Math.Abs(value) < (1L << 53) ? value : value.ToString(CultureInfo.InvariantCulture);
     }
-
-    private static (int Bytes, int Alignment) SizeOf(Type type)
-    {
-        if (type == typeof(PeerId))
-            return (16, 8);
-        var scalar = type.IsEnum ? Enum.GetUnderlyingType(type) : type;
-        var bytes = Type.GetTypeCode(scalar) switch
-        {
-            TypeCode.Boolean or TypeCode.SByte or TypeCode.Byte => 1,
-            TypeCode.Int16 or TypeCode.UInt16 => 2,
-            TypeCode.Int32 or TypeCode.UInt32 or TypeCode.Single => 4,
-            TypeCode.Object => 0,
-            _ => 8,
-        };
-        if (bytes > 0)
-            return (bytes, bytes);
-        var inner = PartsOf(type).Select(part => SizeOf(part.Type).Alignment);
-        return (StructOf(type).Size, inner.Max());
-    }
-
-    /// <summary>A property's own field is named <c>&lt;X&gt;k__BackingField</c>.</summary>
-    private static string NameOf(FieldInfo field) =>
-        field.Name is ['<', .. var rest] ? rest[..rest.IndexOf('>', StringComparison.Ordinal)] : field.Name;
-
-    /// <summary>An enum member's number; as decimal text where JavaScript would round it.</summary>
-    private static object ValueOf(FieldInfo member)
-    {
-        var value = Convert.ToDecimal(member.GetRawConstantValue(), CultureInfo.InvariantCulture);
-        return Math.Abs(value) < (1L << 53) ? value : value.ToString(CultureInfo.InvariantCulture);
-    }
-
-    private static string? ScalarOf(Type type) =>
-        Type.GetTypeCode(type) switch
-        {
-            TypeCode.Boolean => "bool",
-            TypeCode.SByte => "byte",
-            TypeCode.Byte => "ubyte",
-            TypeCode.Int16 => "short",
-            TypeCode.UInt16 => "ushort",
-            TypeCode.Int32 => "int",
-            TypeCode.UInt32 => "uint",
-            TypeCode.Int64 => "long",
-            TypeCode.UInt64 => "ulong",
-            TypeCode.Single => "float",
-            TypeCode.Double => "double",
-            TypeCode.String => "string",
-            _ => null,
-        };
 }
 
 /// <summary>An input and a state: whole numbers at their offsets, little-endian.</summary>
@@ -330,7 +241,13 @@ internal sealed record QueryDescription(
 /// <summary>A field of a row, or an argument of a reducer. The id is its FlatBuffers field id.</summary>
 internal sealed record FieldDescription(string Name, int Id, object Type, string? Default);
 
-internal sealed record EnumDescription(IReadOnlyDictionary<string, object> Enum, string Base);
+internal sealed record EnumDescription(IReadOnlyDictionary<string, object> Enum, object Base);
+
+/// <summary>A data file: a table with one field, and its FlatBuffer.</summary>
+internal sealed record DataDescription(string Name, ImmutableArray<FieldDescription> Fields, byte[] Value);
+
+/// <summary>A table within another. Only the first one with its id has fields, so that it can hold itself.</summary>
+internal sealed record NestedDescription(int Id, string Form, ImmutableArray<FieldDescription> Table);
 
 internal sealed record VectorDescription(object Vector);
 

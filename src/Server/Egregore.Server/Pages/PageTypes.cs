@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
-using System.Reflection;
 using System.Text;
-using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Server.Pages;
@@ -21,7 +18,7 @@ public static class PageTypes
         ArgumentNullException.ThrowIfNull(game);
         var world = WorldDefinition.Of(game);
         var motion = (IMotion)world.Motion!;
-        var types = new GameTypes();
+        var types = new ApiTypes();
         // The engine's tables of names and positions reach a page as players.
         var tables = world.Tables.Where(table => !table.IsHidden && RowOf(table).Assembly != typeof(Game).Assembly);
         var text = new StringBuilder();
@@ -65,16 +62,20 @@ public static class PageTypes
                 ? ["readonly [field: string]: never;"]
                 :
                 [
-                    .. GameDescription
-                        .PropertiesOf(options.Schema, options.Type)
-                        .Select(field => $"{CamelCase(field.Name)}?: {types.OfInput(field.Property.PropertyType)};"),
+                    .. types
+                        .OfRecord(options.Type)
+                        .Fields.Select(field =>
+                            $"{CamelCase(field.SchemaName)}?: {TypeOf(field.Type, isInput: true)};"
+                        ),
                 ]
         );
         if (game.ListingRecord is { } listing)
-        {
-            types.Declare(listing.Type, GameDescription.PropertiesOf(listing.Schema, listing.Type), KeyOf(listing));
-            Interface("ListedRoom", [$"readonly listing: Game.{types.NameOf(listing.Type)};"]);
-        }
+            Interface("ListedRoom", [$"readonly listing: {TypeOf(types.OfRecord(listing.Type))};"]);
+        Interface(
+            "Data",
+            [.. world.Data.Select(data => $"readonly {CamelCase(data.Name)}: {ValueOf(types.OfRecord(data.Record))};")]
+        );
+        var declared = types.All.OfType<NamedType>().OrderBy(type => type.Name, StringComparer.Ordinal);
 
         return $$"""
             // Written by the build from {{game.GetType().Name}}: what its pages can use.
@@ -112,7 +113,7 @@ public static class PageTypes
             declare module 'egregore' {
               /** What the game itself declares. */
               export namespace Game {
-            {{types}}  }
+            {{string.Concat(declared.Select(Declare))}}  }
 
             {{text}}{{Indented(ReadCommon())}}}
 
@@ -127,54 +128,86 @@ public static class PageTypes
         }
     }
 
-    /// <summary>A listing may be a table's row, whose type must stay as the table has declared it.</summary>
-    private static string KeyOf(RoomRecord listing) =>
-        listing.Type.IsDefined(typeof(TableAttribute)) ? GameDescription.KeyOf(listing.Type, listing.Schema) : "";
-
-    private static string DeclareTable(TableDefinition table, GameTypes types)
+    private static string DeclareTable(TableDefinition table, ApiTypes types)
     {
-        var row = RowOf(table);
-        var key = GameDescription.KeyOf(row, table.Schema);
-        var fields = GameDescription.PropertiesOf(table.Schema, row).ToArray();
-        var keyType = fields.First(field => field.Name == key).Property.PropertyType;
-        types.Declare(row, fields, key);
-        var name = types.NameOf(row);
-        return $"readonly {CamelCase(table.Name)}: Table<Game.{name}, {types.OfInput(keyType, isKey: true)}>;";
+        var row = types.OfDefinition(table);
+        var key = row.Key is [var only]
+            ? TypeOf(only.Type, isInput: true, isKey: true)
+            : $"readonly [{Parameters(row.Key)}]";
+        return $"readonly {CamelCase(table.Name)}: Table<Game.{row.Name}, {key}>;";
     }
 
-    private static string DeclareCall(ReducerDefinition reducer, GameTypes types)
+    private static string DeclareCall(ReducerDefinition reducer, ApiTypes types)
     {
-        var arguments = DeclareArguments(reducer.Arguments!, reducer.GetType().GenericTypeArguments[0], types);
-        var result = reducer.Result is { } schema ? DeclareResult(schema, reducer.ResultType!, types) : "void";
-        return $"{CamelCase(reducer.Name)}({arguments}): Promise<{result}>;";
+        var result = reducer.ResultType is { } type ? ValueOf(types.OfRecord(type)) : "void";
+        return $"{CamelCase(reducer.Name)}({Parameters(types.OfDefinition(reducer).Fields)}): Promise<{result}>;";
     }
 
-    private static string DeclareQuery(QueryDefinition query, GameTypes types)
+    private static string DeclareQuery(QueryDefinition query, ApiTypes types) =>
+        $"{CamelCase(query.Name)}({Parameters(types.OfDefinition(query).Fields)}): {ValueOf(types.OfDefinition(query, 1))};";
+
+    private static string DeclareEvent(EventDefinition declared, ApiTypes types)
     {
-        var own = query.GetType().GenericTypeArguments;
-        var arguments = DeclareArguments(query.Arguments, own[0], types);
-        return $"{CamelCase(query.Name)}({arguments}): {DeclareResult(query.Result, own[1], types)};";
+        var listener = $"(event: {TypeOf(types.OfDefinition(declared))}, confirmed: Promise<boolean>) => void";
+        return $"{CamelCase("on_" + declared.Name)}(listener: {listener}): () => void;";
     }
 
-    private static string DeclareResult(TableSchema schema, Type result, GameTypes types) =>
-        types.Read(GameDescription.PropertiesOf(schema, result).Single().Property.PropertyType);
-
-    private static string DeclareEvent(EventDefinition declared, GameTypes types)
-    {
-        var record = declared.GetType().GenericTypeArguments[0];
-        types.Declare(record, GameDescription.PropertiesOf(declared.Schema, record), key: "");
-        var name = CamelCase("on_" + declared.Name);
-        var listener = $"(event: Game.{types.NameOf(record)}, confirmed: Promise<boolean>) => void";
-        return $"{name}(listener: {listener}): () => void;";
-    }
-
-    private static string DeclareArguments(TableSchema schema, Type arguments, GameTypes types) =>
+    private static string Parameters(ApiField[] fields) =>
         string.Join(
             ", ",
-            GameDescription
-                .PropertiesOf(schema, arguments)
-                .Select(argument => $"{CamelCase(argument.Name)}: {types.OfInput(argument.Property.PropertyType)}")
+            fields.Select(one => $"{CamelCase(one.SchemaName)}: {TypeOf(one.Type, isInput: true, one.IsKey)}")
         );
+
+    private static string ValueOf(StructType result) => TypeOf(result.Fields[0].Type);
+
+    /// <param name="type">The type in the game.</param>
+    /// <param name="isInput">Whether a page passes it in.</param>
+    /// <param name="isKey">Whether it is a key, in which a player is never missing.</param>
+    private static string TypeOf(ApiType type, bool isInput = false, bool isKey = false) =>
+        type switch
+        {
+            OptionalType optional => TypeOf(optional.Value, isInput, isKey: true) + " | null",
+            PeerType when !isKey => "string | null",
+            PeerType or StringType => "string",
+            PositionType => "{ readonly x: number; readonly y: number; readonly z: number }",
+            ListType { IsBytes: true } => "Uint8Array",
+            ListType { IsDictionary: true, Item: StructType { Fields: [var key, var value] } } =>
+                $"ReadonlyMap<{TypeOf(key.Type, isInput, isKey: true)}, {TypeOf(value.Type, isInput)}>",
+            ListType { IsSet: true } set => $"ReadonlySet<{TypeOf(set.Item, isInput, isKey: true)}>",
+            ListType list when TypeOf(list.Item, isInput) is var item =>
+                $"readonly {(item.Contains(' ') ? $"({item})" : item)}[]",
+            StructType { IsTuple: true } tuple => $"{{ {string.Join(' ', MembersOf(tuple))} }}",
+            NamedType named => "Game." + named.Name,
+            ScalarType { CSharp: "bool" } => "boolean",
+            ScalarType { CSharp: "long" or "ulong" } => isInput ? "bigint | number" : "bigint",
+            _ => "number",
+        };
+
+    private static string Declare(NamedType type)
+    {
+        switch (type)
+        {
+            case EnumType values:
+                var names = values.Clr.GetEnumNames().Select(name => $"'{name}'");
+                // A combination of flags has no name.
+                return Alias(
+                    values.Clr.IsDefined(typeof(FlagsAttribute), false) ? names.Append(TypeOf(values.Base)) : names
+                );
+            case StructType { IsUnion: true } union:
+                return Alias(union.Cases.Select(one => $"({{ readonly $type: '{one.Clr.Name}' }} & {TypeOf(one)})"));
+            // Methods' tables, tuples and entries have no name in a page.
+            case StructType record
+                when !record.IsOfMethod && record.Clr.Namespace is not ("System" or "System.Collections.Generic"):
+                return $"    interface {type.Name} {{\n{string.Concat(MembersOf(record).Select(one => $"      {one}\n"))}    }}\n";
+            default:
+                return "";
+        }
+
+        string Alias(IEnumerable<string> choices) => $"    type {type.Name} = {string.Join(" | ", choices)};\n";
+    }
+
+    private static IEnumerable<string> MembersOf(StructType record) =>
+        record.Fields.Select(one => $"readonly {CamelCase(one.SchemaName)}: {TypeOf(one.Type, isKey: one.IsKey)};");
 
     private static Type RowOf(TableDefinition table) => table.GetType().GenericTypeArguments[0];
 
@@ -199,82 +232,4 @@ public static class PageTypes
 
     private static string Indented(string text) =>
         string.Concat(text.TrimEnd('\n').Split('\n').Select(line => (line.Length == 0 ? "" : "  " + line) + "\n"));
-
-    /// <summary>The game's records, structs and enums, as pages have them.</summary>
-    private sealed class GameTypes
-    {
-        private readonly SortedDictionary<string, string> _types = new(StringComparer.Ordinal);
-        private readonly Dictionary<Type, string> _names = [];
-
-        /// <summary>The type's own name. Modules may use a name again; later types get a number, as in Kind2.</summary>
-        public string NameOf(Type type)
-        {
-            if (_names.TryGetValue(type, out var name))
-                return name;
-            name = type.Name;
-            for (var number = 2; _names.ContainsValue(name); number++)
-                name = type.Name + number;
-            return _names[type] = name;
-        }
-
-        public void Declare(Type row, IEnumerable<(string Name, PropertyInfo Property)> fields, string key) =>
-            Declare(
-                NameOf(row),
-                fields.Select(field => (field.Name, Read(field.Property.PropertyType, isKey: field.Name == key)))
-            );
-
-        /// <summary>A value in a row.</summary>
-        public string Read(Type type, bool isKey = false) => Of(type, isKey, isInput: false);
-
-        /// <summary>A value that a page passes in.</summary>
-        public string OfInput(Type type, bool isKey = false) => Of(type, isKey, isInput: true);
-
-        public override string ToString() => string.Concat(_types.Values);
-
-        private string Of(Type type, bool isKey, bool isInput)
-        {
-            if (Nullable.GetUnderlyingType(type) is { } inner)
-                return Of(inner, isKey, isInput) + " | null";
-            if (GameDescription.IsPlayer(type))
-                return isKey ? "string" : "string | null";
-            if (type == typeof(ReadOnlyMemory<byte>))
-                return "Uint8Array";
-            if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ImmutableArray<>))
-                return $"readonly {InList(Of(type.GenericTypeArguments[0], isKey: false, isInput))}[]";
-            if (type.IsEnum)
-            {
-                var values = type.GetEnumNames().Select(name => $"'{name}'");
-                // A combination of flags has no name.
-                if (type.IsDefined(typeof(FlagsAttribute)))
-                    values = values.Append(Read(Enum.GetUnderlyingType(type)));
-                _types[NameOf(type)] = $"    type {NameOf(type)} = {string.Join(" | ", values)};\n";
-                return "Game." + NameOf(type);
-            }
-
-            switch (Type.GetTypeCode(type))
-            {
-                case TypeCode.Boolean:
-                    return "boolean";
-                case TypeCode.String:
-                    return "string";
-                case TypeCode.Int64 or TypeCode.UInt64:
-                    return isInput ? "bigint | number" : "bigint";
-                case TypeCode.Object:
-                    Declare(NameOf(type), GameDescription.PartsOf(type).Select(part => (part.Name, Read(part.Type))));
-                    return "Game." + NameOf(type);
-                default:
-                    return "number";
-            }
-        }
-
-        private static string InList(string type) => type.Contains('|', StringComparison.Ordinal) ? $"({type})" : type;
-
-        private void Declare(string name, IEnumerable<(string Name, string Type)> members)
-        {
-            var text = new StringBuilder($"    interface {name} {{\n");
-            foreach (var (member, type) in members)
-                text.Append($"      readonly {CamelCase(member)}: {type};\n");
-            _types[name] = text.Append("    }\n").ToString();
-        }
-    }
 }

@@ -81,7 +81,7 @@ internal sealed class TypeGraph(IAssemblySymbol game)
     public static bool IsOfSystem(ITypeSymbol type) =>
         type.ContainingNamespace?.ToDisplayString().Split('.')[0] == "System";
 
-    private static IEnumerable<INamedTypeSymbol> TypesIn(INamespaceOrTypeSymbol scope) =>
+    public static IEnumerable<INamedTypeSymbol> TypesIn(INamespaceOrTypeSymbol scope) =>
         scope
             .GetTypeMembers()
             .SelectMany(type => TypesIn(type).Prepend(type))
