@@ -136,7 +136,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
     private static void Report(CompilationAnalysisContext context, Body[] all)
     {
         // A project without a game or module, such as a test project, is never sent to browsers.
-        if (!all.Any(body => Types(body.Owner).Any(Symbols.IsGameOrModule)))
+        if (!all.Any(body => Types(body.Owner).Any(Symbols.HasRules)))
         {
             return;
         }
@@ -148,7 +148,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
             node is not IFieldSymbol
             && (
                 !candidates.Contains(node)
-                || Symbols.IsGameOrModule(node as INamedTypeSymbol)
+                || Symbols.HasRules(node as INamedTypeSymbol)
                 || IsCalledByClients(node)
             )
         );
@@ -268,7 +268,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
 
     private static bool IsServerRule(ISymbol symbol) =>
         symbol is IMethodSymbol method
-        && Symbols.IsGameOrModule(method.ContainingType)
+        && Symbols.HasRules(method.ContainingType)
         && method.Parameters.FirstOrDefault()?.Type.Name == "ReducerContext"
         && !HasFlag(method, "Predicted")
         && !IsSimulated(method);
@@ -327,7 +327,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
     }
 
     private static bool IsTable(ISymbol symbol) =>
-        Symbols.IsGameOrModule(symbol.ContainingType)
+        Symbols.HasRules(symbol.ContainingType)
         && ((symbol as IPropertySymbol)?.Type ?? (symbol as IMethodSymbol)?.ReturnType)
             is { Name: "Table" or "OrderedMap", ContainingNamespace.Name: "Egregore" };
 

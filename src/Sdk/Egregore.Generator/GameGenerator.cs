@@ -7,7 +7,7 @@ using Microsoft.CodeAnalysis.Text;
 namespace Egregore.Generator;
 
 /// <summary>
-/// Completes a class derived from <c>Egregore.Game</c> or <c>Egregore.Module</c>: its records become tables, its
+/// Completes a class derived from <c>Egregore.GameSystem</c>, such as a game: its records become tables, its
 /// methods reducers and queries (docs/guides/game.md). An invalid declaration is reported as an error at its location.
 /// </summary>
 [Generator(LanguageNames.CSharp)]
@@ -69,7 +69,7 @@ public sealed class GameGenerator : IIncrementalGenerator
     {
         if (
             found.SemanticModel.GetDeclaredSymbol(found.Node) is not INamedTypeSymbol type
-            || !(Symbols.IsGame(type) || Symbols.IsModuleWithDeclarations(type))
+            || !(Symbols.IsGame(type) || Symbols.IsSystemWithDeclarations(type))
             // It registers its tables and reducers itself.
             || type.GetMembers("Register").Length > 0
             // A class may name its base in several of its parts.
@@ -83,12 +83,13 @@ public sealed class GameGenerator : IIncrementalGenerator
     }
 
     private static GameError? Misplaced(ISymbol symbol, string attribute) =>
-        Symbols.IsGame(symbol.ContainingType) || Symbols.IsModule(symbol.ContainingType)
+        Symbols.IsGame(symbol.ContainingType) || Symbols.IsSystem(symbol.ContainingType)
             ? null
             : new GameError(
                 GameErrorKind.OutsideOfGame,
                 SourceLocation.Of(symbol),
-                $"move {symbol.Name} into the class of a game or module: [{attribute}] has no effect elsewhere"
+                $"move {symbol.Name} into the class of a game, or one derived from GameSystem: "
+                    + $"[{attribute}] has no effect elsewhere"
             );
 
     internal static string FileNameOf(string symbol) =>

@@ -1,7 +1,7 @@
 namespace Egregore;
 
 /// <summary>
-/// Makes a partial record a table of a game or module: each value is a row. Rows are stored, sent to players and read
+/// Makes a partial record a table of a game or system: each value is a row. Rows are stored, sent to players and read
 /// by reducers through a property that the build adds to the class: <c>Coins</c> for a record <c>Coin</c>.
 /// </summary>
 /// <remarks>
@@ -97,7 +97,7 @@ public sealed class PrecisionAttribute(double step) : Attribute
 public sealed class PriorityAttribute : Attribute;
 
 /// <summary>
-/// Makes a method of a game or module convert the stored rows of a table's earlier version, as in
+/// Makes a method of a game or system convert the stored rows of a table's earlier version, as in
 /// <c>static Purse? ToCents(PeerId player, int gold)</c>. Its parameters receive the stored fields of the same names.
 /// It returns the table's current record, or null to delete the row.
 /// </summary>
@@ -126,7 +126,7 @@ public sealed class RenamedFromAttribute(params string[] names) : Attribute
 }
 
 /// <summary>
-/// On a game or module: declares tables that were removed on purpose. Their rows stay in the journal, and come back in
+/// On a game or system: declares tables that were removed on purpose. Their rows stay in the journal, and come back in
 /// a version that has the table again. Without it, the server refuses to start when a table with rows is missing.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class, Inherited = false, AllowMultiple = true)]
@@ -160,7 +160,7 @@ public sealed class KeyAttribute : Attribute
 public sealed class OwnerAttribute : Attribute;
 
 /// <summary>
-/// Makes a method of a game or module decide which players receive a row of one of its tables, as in
+/// Makes a method of a game or system decide which players receive a row of one of its tables, as in
 /// <c>bool Sees(PeerId viewer, Hand hand)</c>. A row's <see cref="OwnerAttribute">owner</see> receives it regardless.
 /// </summary>
 /// <remarks>
@@ -235,7 +235,7 @@ public sealed class GoneAttribute(params int[] fields) : Attribute
 }
 
 /// <summary>
-/// Makes a method of a game or module a reducer: players call it, and the server runs it in one transaction. Its first
+/// Makes a method of a game or system a reducer: players call it, and the server runs it in one transaction. Its first
 /// parameter is the <see cref="ReducerContext"/>; the others are what the player sends. A return value goes to the
 /// caller alone.
 /// </summary>
@@ -278,7 +278,7 @@ public sealed class ReducerAttribute : Attribute
 }
 
 /// <summary>
-/// Makes a partial record an event of a game or module: a message that a reducer sends to players with
+/// Makes a partial record an event of a game or system: a message that a reducer sends to players with
 /// <c>ctx.Emit</c>, and that is not stored. Its parameters have the types of a row's fields. A page receives a record
 /// <c>Bang</c> with <c>world.onBang(listener)</c>.
 /// </summary>
@@ -313,7 +313,7 @@ public sealed class SmoothAttribute : Attribute;
 public sealed class AllowNonFiniteAttribute : Attribute;
 
 /// <summary>
-/// Makes a method of a game or module a query: it reads rows and returns a value. A page calls it as
+/// Makes a method of a game or system a query: it reads rows and returns a value. A page calls it as
 /// <c>world.winner()</c>, and it runs at once, in the page's own .NET and on the rows that the player sees. Parameters
 /// and result have the types of a row's fields.
 /// </summary>

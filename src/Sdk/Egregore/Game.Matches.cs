@@ -30,18 +30,6 @@ public abstract partial class Game
             AllowInvites = true,
         };
 
-    /// <summary>
-    /// Runs as a reducer in a match when a player has not taken its reserved seat within the server's
-    /// 20 seconds. The seat is free again.
-    /// </summary>
-    protected virtual void OnNoShow(ReducerContext ctx, PeerId player) { }
-
-    /// <summary>
-    /// Runs as a reducer, exactly once, after a <see cref="RatedMatches">rated match</see> has ended. Store the ratings
-    /// here. The room stays open until its players leave.
-    /// </summary>
-    protected virtual void OnMatchEnd(ReducerContext ctx, MatchOutcome outcome) { }
-
     /// <summary>For generated code: registers the <c>OnMatch</c> that takes options.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     protected void RegisterMatch<TOptions>(Func<ReducerContext, TOptions, MatchRules> onMatch)
@@ -62,8 +50,8 @@ public abstract partial class Game
         Matches.RegisterTables(world);
         if (OperatingSystem.IsBrowser())
             return;
-        Matches.RegisterReducers(world, OnNoShow);
-        RatedMatches.Register(world, OnMatchEnd);
+        Matches.RegisterReducers(world, Hooks.OnNoShow);
+        RatedMatches.Register(world, Hooks.OnMatchEnd);
         world.Lifecycle<MatchWish>(MatchName, (ctx, wish) =>
         {
             var create = ctx.Db.Definition.FindReducer(CreateName)!;

@@ -18,7 +18,7 @@ public abstract partial class Game
     public virtual int SpectatorsMax => 0;
 
     /// <summary>
-    /// The grace period: how long a player keeps its seat after <see cref="OnDrop"/>, 0 to 3,600 seconds. Default null:
+    /// The grace period: how long a player keeps its seat after <c>OnDrop</c>, 0 to 3,600 seconds. Default null:
     /// 30 seconds.
     /// </summary>
     public virtual int? GraceSeconds => null;
@@ -45,58 +45,7 @@ public abstract partial class Game
     /// <summary>Runs the listing method. The caller opens the tables.</summary>
     internal Func<object?>? DescribeRoom { get; private set; }
 
-    // These transactions run only in games that use them.
-    internal bool HandlesCreate => OptionsRecord is not null || IsOverridden(new Action<ReducerContext>(OnCreate));
-
-    internal bool HandlesDrops => IsOverridden(OnDrop) || IsOverridden(OnReturn);
-
-    internal bool FiltersChat => IsOverridden(OnChat);
-
-    /// <summary>
-    /// Runs as a reducer once in the lifetime of a room or of the main world, before its first <see cref="OnJoin"/>,
-    /// call or loop. <c>ctx.Sender</c> is the player who creates it, or no player if the server does. A rejection
-    /// reaches the creator. After a restart, it <see cref="ReducerContext.IsRebuild">rebuilds</see> its non-durable
-    /// rows.
-    /// </summary>
-    /// <remarks>
-    /// To take options, declare a nested partial record, and write <c>void OnCreate(ReducerContext ctx, Rules
-    /// rules)</c> without <c>override</c>.
-    /// </remarks>
-    protected virtual void OnCreate(ReducerContext ctx) { }
-
-    /// <summary>
-    /// Runs as a reducer when a player's connection is lost: by a page reload, a closed tab, a network failure or a
-    /// server restart. Either <see cref="OnReturn"/> follows, or <see cref="OnLeave"/> after the
-    /// <see cref="GraceSeconds">grace period</see>.
-    /// </summary>
-    protected virtual void OnDrop(ReducerContext ctx) { }
-
-    /// <summary>Runs as a reducer when a dropped player has reconnected within the grace period.</summary>
-    protected virtual void OnReturn(ReducerContext ctx) { }
-
-    /// <summary>
-    /// Runs as a reducer in place of <see cref="OnJoin"/> for a spectator. A rejection refuses the spectator.
-    /// </summary>
-    protected virtual void OnSpectatorJoin(ReducerContext ctx) { }
-
-    /// <summary>Runs as a reducer when a spectator leaves or loses its connection. There is no grace period.</summary>
-    protected virtual void OnSpectatorLeave(ReducerContext ctx) { }
-
-    /// <summary>
-    /// Runs as a reducer for each chat message; <c>ctx.Sender</c> is its author. Returns the text that everybody
-    /// receives, at most 1,024 bytes, or null to drop the message silently. A rejection drops it and tells the author.
-    /// </summary>
-    /// <remarks>A game that overrides it has no chat while the server is down.</remarks>
-    protected virtual string? OnChat(ReducerContext ctx, string text) => text;
-
-    /// <summary>Whether a peer is a spectator here. For reducers, queries and visibility methods.</summary>
-    protected static bool IsSpectator(PeerId peer) => Presence.Spectators(ReducerContext.Current.Db).Contains(peer);
-
-    /// <summary>
-    /// A player's display name, from <see cref="OnJoin"/> on; otherwise the start of its id. A former player keeps it
-    /// while a row that others can see has its id, for up to 1,000 players. Players choose it, so it is untrusted text.
-    /// </summary>
-    protected static string NameOf(PeerId player) => StoredNames.NameOf(ReducerContext.Current.Db, player);
+    internal bool HandlesCreate => OptionsRecord is not null || Hooks.HandlesCreate;
 
     /// <summary>For generated code: registers the <c>OnCreate</c> that takes options.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -113,7 +62,7 @@ public abstract partial class Game
         byte[]? Create(ReducerContext ctx, TOptions options)
         {
             Rooms.MarkCreated(ctx, options.ToArray());
-            onCreate(ctx, options);
+            Hooks.OnCreate(ctx, () => onCreate(ctx, options));
             return null;
         }
     }
@@ -135,14 +84,12 @@ public abstract partial class Game
             nameof(options)
         );
 
-    private static bool IsOverridden(Delegate hook) => hook.Method.DeclaringType != typeof(Game);
-
     private void DefineRoom(WorldBuilder world)
     {
-        Presence.Register(world, SpectatorsMax > 0, OnSpectatorJoin);
-        world.Lifecycle(Presence.DropName, OnDrop);
-        world.Lifecycle(Presence.ReturnName, OnReturn);
-        world.Lifecycle<ChatText>(ChatName, (ctx, chat) => OnChat(ctx, chat.Text) is not { Length: > 0 } text ? null
+        Presence.Register(world, SpectatorsMax > 0, Hooks.OnSpectatorJoin);
+        world.Lifecycle(Presence.DropName, Hooks.OnDrop);
+        world.Lifecycle(Presence.ReturnName, Hooks.OnReturn);
+        world.Lifecycle<ChatText>(ChatName, (ctx, chat) => Hooks.OnChat(ctx, chat.Text) is not { } text ? null
             : Encoding.UTF8.GetByteCount(text) <= ProtocolLimits.ChatBytesMax ? Encoding.UTF8.GetBytes(text)
             : throw ctx.Reject("The message is too long."));
         if (OptionsRecord is not null)
@@ -150,7 +97,7 @@ public abstract partial class Game
         world.Lifecycle(CreateName, ctx =>
         {
             Rooms.MarkCreated(ctx, []);
-            OnCreate(ctx);
+            Hooks.OnCreate(ctx);
         });
     }
 }

@@ -23,22 +23,5 @@ public abstract partial class Game
     /// </summary>
     public virtual bool AllowsSaveFiles => false;
 
-    /// <summary>
-    /// Runs as a reducer in place of <c>OnCreate</c> when a room starts from a save, before anybody joins. The saved
-    /// rows are already loaded, and scheduled calls keep their remaining time. <c>ctx.Sender</c> is the player who
-    /// loads it, or no player for an operator. A rejection refuses the load. The room can change shared rows only after
-    /// <see cref="Saves.AllowSharedChanges"/>.
-    /// </summary>
-    protected virtual void OnLoad(ReducerContext ctx, SavedRoom save) { }
-
-    /// <summary>
-    /// Runs as a reducer when a world that had players opens again after a restart, a failover or a deploy. Scheduled
-    /// calls that were due within ten minutes of the outage's start have been postponed by its length, except in a game
-    /// with zones. Use it to postpone the deadlines in your rows as well.
-    /// </summary>
-    /// <param name="ctx">The reducer's context. It has no sender.</param>
-    /// <param name="durationMs">The outage's length in milliseconds. After a crash, it is up to 20 s too long.</param>
-    protected virtual void OnOutage(ReducerContext ctx, long durationMs) { }
-
-    internal bool HandlesOutage => _handlesOutage ??= IsOverridden((Action<ReducerContext, long>)OnOutage);
+    internal bool HandlesOutage => _handlesOutage ??= Hooks.HandlesOutage;
 }

@@ -6,9 +6,10 @@ namespace Egregore;
 
 /// <summary>
 /// A game: derive a partial class from it, and declare its <see cref="TableAttribute">tables</see> and
-/// <see cref="ReducerAttribute">reducers</see> in it. The same class runs on the server and on players' machines.
+/// <see cref="ReducerAttribute">reducers</see> in it, or in its <see cref="Systems"/>. The same classes run on the
+/// server and on players' machines.
 /// </summary>
-public abstract partial class Game
+public abstract partial class Game : GameSystem
 {
     private IMotion? _motion;
     private IReadOnlyList<Module>? _modules;
@@ -75,8 +76,8 @@ public abstract partial class Game
 
     /// <summary>How clients stay in sync with the server. Default: <see cref="Netcode.Replicated"/>.</summary>
     /// <remarks>
-    /// With <see cref="Netcode.Rollback"/>, browsers get the code of <see cref="OnTick"/>, <see cref="OnEnter"/> and
-    /// <see cref="OnExit"/>, and run it as they run predicted reducers.
+    /// With <see cref="Netcode.Rollback"/>, browsers get the code of every system's <c>OnTick</c>, <c>OnEnter</c> and
+    /// <c>OnExit</c>, and run it as they run predicted reducers.
     /// </remarks>
     protected virtual Netcode Netcode => Netcode.Replicated;
 
@@ -96,7 +97,7 @@ public abstract partial class Game
     protected virtual IMotion Motion => new Still();
 
     /// <summary>
-    /// The triggers for <see cref="OnEnter"/> and <see cref="OnExit"/>, at most 1,024. Read once for each world.
+    /// The triggers for <c>OnEnter</c> and <c>OnExit</c>, at most 1,024. Read once for each world.
     /// Default: none.
     /// </summary>
     protected virtual IReadOnlyList<Area> Areas => [];
@@ -112,6 +113,25 @@ public abstract partial class Game
     protected virtual VisibilityRule? Visibility => null;
 
     internal VisibilityRule? ActiveVisibility => Visibility;
+
+    /// <summary>
+    /// The other classes of the game's rules. Read once for each world, on the server and on every client. Every world
+    /// must list the same classes. Default: none.
+    /// </summary>
+    /// <remarks>
+    /// A hook runs in one transaction: first in the modules, then in these systems in order, and then in the game,
+    /// unless the list has <c>this</c> in another place. <c>OnLeave</c> and <c>OnSpectatorLeave</c> run in reverse.
+    /// </remarks>
+    /// <example>
+    /// <code>protected override IReadOnlyList&lt;GameSystem&gt; Systems => [new Movement(), new Scoring()];</code>
+    /// </example>
+    protected virtual IReadOnlyList<GameSystem> Systems => [];
+
+    /// <summary>The instances of <see cref="Systems"/>, and the game itself. Set when the game is defined.</summary>
+    internal GameSystem[] ActiveSystems { get; private set; } = [];
+
+    /// <summary>The hooks of the modules, the systems and the game. Set when the game is defined.</summary>
+    internal Sequence Hooks { get; private set; } = null!;
 
     /// <summary>
     /// The optional features that the game uses, such as chat or a leaderboard. Read once for each world, on the
@@ -138,113 +158,62 @@ public abstract partial class Game
     /// </summary>
     protected virtual int? TeamOf(PeerId player) => null;
 
-    /// <summary>
-    /// Runs as a reducer when a player joins; <c>ctx.Sender</c> is the player. A rejection refuses the player. After a
-    /// page reload or a reconnect, <see cref="OnReturn"/> runs instead. After a restart, it
-    /// <see cref="ReducerContext.IsRebuild">rebuilds</see> the non-durable rows of each player who still has a seat.
-    /// </summary>
-    protected virtual void OnJoin(ReducerContext ctx) { }
-
-    /// <summary>
-    /// Runs as a reducer when a player gives up its seat: at once if it leaves or is kicked, and otherwise when the
-    /// grace period after <see cref="OnDrop"/> is over.
-    /// </summary>
-    protected virtual void OnLeave(ReducerContext ctx) { }
-
-    /// <summary>
-    /// Runs as a reducer once in each tick of the <see cref="Motion"/>, after every player has taken its
-    /// step. <c>ctx.PositionOf</c>, <c>ctx.State</c> and <c>ctx.Input</c> show all players at that tick, so a hit box
-    /// that lasts two ticks is tested exactly twice. It has no sender. With <see cref="Netcode.Rollback"/>, clients
-    /// run it too.
-    /// </summary>
-    protected virtual void OnTick(ReducerContext ctx) { }
-
-    /// <summary>
-    /// Runs as a reducer on the server when a player has entered one of the <see cref="Areas"/>, or has joined inside
-    /// it. <c>ctx.Sender</c> is the player. Crossings run in the order in which they happened; see
-    /// <see cref="ReducerContext.CrossedAtMs"/> for their exact times.
-    /// </summary>
-    protected virtual void OnEnter(ReducerContext ctx, Area area) { }
-
-    /// <summary>
-    /// Runs as a reducer on the server when a player has moved out of one of the <see cref="Areas"/>. It does not run
-    /// for a player who leaves the game.
-    /// </summary>
-    protected virtual void OnExit(ReducerContext ctx, Area area) { }
-
-    /// <summary>
-    /// Runs as a reducer within two seconds after the anti-cheat has sanctioned a player, and when a sanctioned player
-    /// joins. <c>ctx.Sender</c> is the player. Use <c>ctx.Kick</c> or <c>ctx.Ban</c> to go further than the engine.
-    /// </summary>
-    protected virtual void OnSanction(ReducerContext ctx, Sanction sanction) { }
-
     internal void Define(WorldBuilder world)
     {
         Options = world.Options;
-        Register(world);
+        ActiveSystems = Arrange(Systems);
+        Hooks = new Sequence([.. ActiveModules, .. ActiveSystems]);
+        foreach (var system in ActiveSystems)
+            system.Declare(world);
+        world.Owner = "the game";
         StoredPositions.Register(world, StoredPositionsMax);
         StoredNames.Register(world);
         Rooms.Register(world);
         // The trimmer evaluates this condition, and removes the server-only code from a published browser client.
         if (!OperatingSystem.IsBrowser())
             KeyedCalls.Register(world);
-        Sanctions.Register(world, OnSanction);
+        Sanctions.Register(world, Hooks.OnSanction);
         DefineRoom(world);
         DefineMatches(world);
         if (!OperatingSystem.IsBrowser())
         {
-            Saves.Register(world, this, OnLoad);
-            Outages.Register(world, OnOutage);
+            Saves.Register(world, this, Hooks.OnLoad);
+            Outages.Register(world, Hooks.OnOutage);
         }
 
-        AreaHooks.Register(world, Areas, (ctx, area, isExit) =>
-        {
-            if (isExit)
-                OnExit(ctx, area);
-            else
-                OnEnter(ctx, area);
-        });
+        AreaHooks.Register(world, Areas, Hooks.OnCross);
         if (Netcode == Netcode.Rollback)
         {
             DefineRollback(world);
         }
-        else if (!OperatingSystem.IsBrowser() && IsOverridden(OnTick))
+        else if (!OperatingSystem.IsBrowser() && Hooks.HandlesTick)
         {
             if ((_motion ??= Motion) is Still)
                 throw new InvalidOperationException("OnTick needs a Motion. Without one, use [Reducer(EveryMs = 50)].");
-            world.Lifecycle(Simulation.TickName, OnTick);
+            world.Lifecycle(Simulation.TickName, Hooks.OnTick);
         }
 
         world.Zones(ZoneCells);
         world.SmoothDelayMs = SmoothDelayMs;
         world.HidesPositions = new(() => Visibility is not null);
-        if (!OperatingSystem.IsBrowser() && IsOverridden(TeamOf))
+        if (!OperatingSystem.IsBrowser() && ((Delegate)TeamOf).Method.DeclaringType != typeof(Game))
             world.TeamOf = TeamOf;
         world.Budget = Budget.Validated();
         world.Modules = ActiveModules;
         foreach (var module in ActiveModules)
-            module.Define(world);
+            module.Declare(world);
         LeaderboardViews.Register(world);
         world.OnConnect(ctx =>
         {
             Matches.Arrive(ctx);
-            foreach (var module in ActiveModules)
-                module.Joined(ctx);
-            OnJoin(ctx);
+            Hooks.OnJoin(ctx);
         });
         world.OnDisconnect(ctx =>
         {
             if (IsSpectator(ctx.Sender))
-            {
-                OnSpectatorLeave(ctx);
-            }
+                Hooks.OnSpectatorLeave(ctx);
             else
-            {
-                OnLeave(ctx);
-                foreach (var module in ActiveModules)
-                    module.Left(ctx);
-            }
-
+                Hooks.OnLeave(ctx);
             Presence.Forget(ctx);
         });
         world.Motion(_motion ??= Motion);
@@ -268,13 +237,42 @@ public abstract partial class Game
         if (problem is not null)
             throw new InvalidOperationException($"Netcode.Rollback {problem}.");
         world.IsRollback = true;
-        world.Lifecycle(Simulation.TickName, OnTick);
+        world.Lifecycle(Simulation.TickName, Hooks.OnTick);
         if (!OperatingSystem.IsBrowser())
             world.SystemTable(MatchJournal.TableName, static (MatchPart part) => part.Index);
     }
 
     /// <summary>Registers tables and reducers. The source generator writes it.</summary>
-    protected abstract void Register(WorldBuilder world);
+    protected abstract override void Register(WorldBuilder world);
+
+    internal override void Declare(WorldBuilder world)
+    {
+        world.Owner = "the game";
+        Register(world);
+    }
+
+    /// <summary>Checks the list, and appends the game unless it has listed itself.</summary>
+    private GameSystem[] Arrange(IReadOnlyList<GameSystem>? listed)
+    {
+        List<GameSystem> systems = [];
+        foreach (var system in listed ?? throw new ArgumentException("Game.Systems is null: return [] instead."))
+        {
+            var problem = system switch
+            {
+                null => "null: create the system, or remove the entry",
+                Module => "a module: move it to Game.Modules",
+                Game when system != this => "another game: move the shared rules into a GameSystem",
+                _ when systems.Contains(system) => "listed twice: remove one entry",
+                _ => null,
+            };
+            if (problem is not null)
+                throw new ArgumentException($"Game.Systems[{systems.Count}] is {problem}.");
+            systems.Add(system!);
+        }
+        if (!systems.Contains(this))
+            systems.Add(this);
+        return [.. systems];
+    }
 
     /// <summary>A class name in lower case, with hyphens between its words.</summary>
     internal static string Lower(string name, string suffix = "")

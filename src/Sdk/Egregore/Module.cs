@@ -10,13 +10,13 @@ namespace Egregore;
 /// <remarks>
 /// A module has up to four parts:
 /// <list type="bullet">
-/// <item>tables and reducers, declared in a partial class as in a <see cref="Game"/>;</item>
+/// <item>tables, reducers and hooks, as in any <see cref="GameSystem"/>;</item>
 /// <item>a part that runs on every client (<see cref="CreateClient"/>);</item>
 /// <item>a part that runs with each world on the server (<see cref="CreateWorld"/>);</item>
 /// <item>services, routes, pages and commands of the host (<see cref="ServerModuleAttribute"/>).</item>
 /// </list>
 /// </remarks>
-public abstract class Module
+public abstract class Module : GameSystem
 {
     private const int NameLengthMax = 32;
 
@@ -48,15 +48,6 @@ public abstract class Module
     /// <summary>Creates the part that <c>egregore lend</c> runs for a server. Default: there is none.</summary>
     /// <param name="define">Returns the game's definition for a world's seed.</param>
     public virtual IGameKernel? CreateKernel(Func<ulong, WorldDefinition> define) => null;
-
-    /// <summary>Runs when a player joins, before the game's <c>OnJoin</c> and in the same transaction.</summary>
-    protected virtual void OnJoin(ReducerContext ctx) { }
-
-    /// <summary>Runs when a player has left permanently, after the game's <c>OnLeave</c>.</summary>
-    protected virtual void OnLeave(ReducerContext ctx) { }
-
-    /// <summary>Registers tables and reducers. The source generator writes it.</summary>
-    protected virtual void Register(WorldBuilder world) { }
 
     /// <summary>Whether this module pays the authors of assets, so that authorship is worth stealing.</summary>
     public virtual bool PaysAuthors => false;
@@ -101,17 +92,13 @@ public abstract class Module
         return modules;
     }
 
-    internal void Define(WorldBuilder world)
+    internal override void Declare(WorldBuilder world)
     {
         world.Owner = $"the module {Name}";
         if (this is IAccountRules)
             StoredAccounts.Register(world);
         Register(world);
     }
-
-    internal void Joined(ReducerContext ctx) => OnJoin(ctx);
-
-    internal void Left(ReducerContext ctx) => OnLeave(ctx);
 
     private static bool IsName(string? name) =>
         name is { Length: > 0 and <= NameLengthMax }

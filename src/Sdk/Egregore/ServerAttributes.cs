@@ -1,7 +1,7 @@
 namespace Egregore;
 
 /// <summary>
-/// Makes a method of a game or module an effect: asynchronous work on the server, such as an HTTP request, as in
+/// Makes a method of a game or system an effect: asynchronous work on the server, such as an HTTP request, as in
 /// <c>async Task Announce(EffectContext ctx, PeerId winner)</c>. A reducer starts it with
 /// <c>ctx.Start(Calls.Announce(winner))</c>. Its parameters have the types of a row's fields.
 /// </summary>

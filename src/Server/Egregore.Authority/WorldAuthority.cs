@@ -92,7 +92,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         };
         var zone = ZoneId.TryParse(Name, out var named) ? named : default;
         Room = new RoomState(Game, Transactor, isZone: zone != default);
-        Chat = new ChatHost(options, Sessions, Transactor, services.Sanctions, Game.FiltersChat, _time);
+        Chat = new ChatHost(options, Sessions, Transactor, services.Sanctions, Game.Hooks.FiltersChat, _time);
         if (setup.Room is { } room)
         {
             var idleSeconds = Game.RoomIdleSeconds;

@@ -140,6 +140,33 @@ public sealed partial class Database
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull => (Table<TRow, TKey>)Resolve(LocalTable<TRow, TKey>());
 
+    /// <summary>For generated code: returns the table with these row and key types, usually without a search.</summary>
+    /// <param name="lastOrdinal">
+    /// Where it was found last. Worlds of different games share this variable across threads, so it is only a hint.
+    /// </param>
+    /// <exception cref="InvalidOperationException">The game has not listed the table's system.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Table<TRow, TKey> Table<TRow, TKey>(ref int lastOrdinal)
+        where TRow : class, IFlatTable<TRow>
+        where TKey : notnull, IComparable<TKey>
+    {
+        var ordinal = lastOrdinal;
+        if (ordinal >= _tables.Length || _tables[ordinal] is not Table<TRow, TKey> table)
+        {
+            table = (Table<TRow, TKey>?)_byRow.GetValueOrDefault(typeof(Table<TRow, TKey>))
+                ?? throw NotListed(typeof(TRow));
+            lastOrdinal = table.Definition.Ordinal;
+        }
+        var resolved = Resolve(table);
+        return resolved == table ? table : (Table<TRow, TKey>)resolved;
+    }
+
+    private static InvalidOperationException NotListed(Type row) =>
+        new(
+            $"The game has no table of {row.Name}: list {row.DeclaringType?.Name} in Game.Systems, or in Game.Modules "
+                + "if it is a module."
+        );
+
     /// <summary>Returns a table by its name, or null.</summary>
     public Table? Find(string name) => _byName.TryGetValue(name, out var table) ? Resolve(table) : null;
 

@@ -78,6 +78,43 @@ public sealed class DeterministicRandom
         return checked(min + Next(checked(exclusiveMax - min)));
     }
 
+    /// <summary>Returns a random integer from 0 to <see cref="int.MaxValue"/> - 1.</summary>
+    public int Next() => Next(int.MaxValue);
+
+    /// <summary>Returns a random integer from 0 to <paramref name="exclusiveMax"/> - 1.</summary>
+    public long NextInt64(long exclusiveMax = long.MaxValue) => NextInt64(0, exclusiveMax);
+
+    /// <summary>Returns a random integer from <paramref name="min"/> to <paramref name="exclusiveMax"/> - 1.</summary>
+    public long NextInt64(long min, long exclusiveMax)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(exclusiveMax, min);
+        var range = (ulong)(exclusiveMax - min);
+        ulong offset;
+        do
+        {
+            offset = NextUInt64() >> BitOperations.LeadingZeroCount(range);
+        } while (offset >= range);
+        return min + (long)offset;
+    }
+
+    /// <summary>Returns a random number that is at least 0 and below 1. It is exact on every machine.</summary>
+    public double NextDouble() => (long)(NextUInt64() >> 11) * (1.0 / (1L << 53));
+
+    /// <inheritdoc cref="NextDouble"/>
+    public float NextSingle() => (int)(NextUInt64() >> 40) * (1f / (1 << 24));
+
+    /// <summary>Fills a buffer with random bytes.</summary>
+    public void NextBytes(Span<byte> buffer)
+    {
+        foreach (ref var value in buffer)
+            value = (byte)(NextUInt64() >> 56);
+    }
+
+#pragma warning disable RS0030 // It draws only from this generator.
+    /// <summary>Lets code that takes a <see cref="Random"/> draw from this generator.</summary>
+    public static implicit operator Random(DeterministicRandom source) => new RandomAdapter(source);
+#pragma warning restore RS0030
+
     /// <summary>
     /// Returns true with the probability <paramref name="numerator"/> / <paramref name="denominator"/>.
     /// </summary>

@@ -55,7 +55,8 @@ public sealed partial class ReducerContext
     {
         var definition = Db.Definition.EventOf<TEvent>()
             ?? throw new InvalidOperationException(
-                $"{typeof(TEvent).Name} is not an event of this game or its modules: declare it with [Event]."
+                $"{typeof(TEvent).Name} is not an event of this game or its modules: declare it with [Event], "
+                    + "and list its system in Game.Systems."
             );
         if (Events is null)
         {

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Runtime.CompilerServices;
 using Egregore.Wire;
 using Egregore.World;
@@ -14,7 +15,7 @@ namespace Egregore;
 /// during it. Players can choose their ids, so do not let the order of such keys decide anything. A stored table holds
 /// a copy of each row, as a restart would decode it. Not thread-safe.
 /// </remarks>
-public sealed class Table<TRow, TKey> : Table
+public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
     where TRow : class, IFlatTable<TRow>
     where TKey : notnull
 {
@@ -169,6 +170,20 @@ public sealed class Table<TRow, TKey> : Table
         Write(key, before, null);
         return true;
     }
+
+    /// <summary>Deletes all rows. Each counts as one of the call's row changes.</summary>
+    public void Clear()
+    {
+        foreach (var row in Rows)
+            Delete(_key(row));
+    }
+
+    /// <summary>Enumerates <see cref="Rows"/>.</summary>
+    public OrderedMap<TKey, TRow>.Enumerator GetEnumerator() => Rows.GetEnumerator();
+
+    IEnumerator<TRow> IEnumerable<TRow>.GetEnumerator() => GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
     /// <summary>The rows whose indexed value equals <paramref name="value"/>, in ascending key order.</summary>
     /// <exception cref="ArgumentException">The table has no index with that name and type.</exception>

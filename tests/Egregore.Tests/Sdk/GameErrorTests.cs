@@ -13,6 +13,8 @@ public sealed class GameErrorTests
     [InlineData("EGGAME002", "[Table]", "[Table] partial record |Coin([Key] int Id);")]
     [InlineData("EGGAME002", "[Reducer]", "class Rules { [Reducer] void |Take(ReducerContext ctx) { } }")]
     [InlineData("EGGAME002", "[Table]", "abstract partial class G : Game { [Table] partial record |A([Key] int Id); }")]
+    [InlineData("EGGAME009", "cannot have", "partial class As : GameSystem { [Table] partial record |A([Key] int I); }")]
+    [InlineData("EGGAME040", "only the game", "partial class S : GameSystem { void |OnMatch(ReducerContext ctx) { } }")]
     [InlineData("EGGAME002", "the tables of A", "partial class A : Game { } partial class |B : A { }")]
     [InlineData("EGGAME009", "the build adds Calls", "public partial class G : Game { int |Calls; }")]
     [InlineData("EGGAME011", "new G()", "public partial class |G(int size) : Game { }")]
@@ -127,12 +129,11 @@ public sealed class GameErrorTests
     }
 
     [Theory]
-    [InlineData("EGGAME007", "not static", "[Reducer] static void |Take(ReducerContext ctx) { }")]
-    [InlineData("EGGAME007", "not static", "[Reducer] void |Take<T>(ReducerContext ctx) { }")]
+    [InlineData("EGGAME007", "not generic", "[Reducer] void |Take<T>(ReducerContext ctx) { }")]
     [InlineData("EGGAME007", "async", "[Reducer] async void |Take(ReducerContext ctx) { }")]
     [InlineData("EGGAME005", "cannot be stored or sent", "[Reducer] object |Take(ReducerContext ctx) => 1;")]
     [InlineData("EGGAME014", "declare it as void", "[Reducer(EveryMs = 10)] int |Tick(ReducerContext ctx) => 1;")]
-    [InlineData("EGGAME007", "not static", "[Reducer] void |Take(ReducerContext ctx, ref int id) { }")]
+    [InlineData("EGGAME007", "not generic", "[Reducer] void |Take(ReducerContext ctx, ref int id) { }")]
     [InlineData("EGGAME008", "ReducerContext ctx", "[Reducer] void |Take(int id) { }")]
     [InlineData("EGGAME008", "ReducerContext ctx", "[Reducer] void |Take() { }")]
     [InlineData(
@@ -173,8 +174,7 @@ public sealed class GameErrorTests
     [InlineData("EGGAME003", "X would not be sent", "[Event] public partial record A() { public int |X; }")]
     [InlineData("EGGAME005", "cannot be stored or sent", "[Event] public partial record A(object |X);")]
     [InlineData("EGGAME013", "its result type", "[Query] void |Best() { }")]
-    [InlineData("EGGAME013", "not static", "[Query] static int |Best() => 1;")]
-    [InlineData("EGGAME013", "not static", "[Query] T |Best<T>() => default!;")]
+    [InlineData("EGGAME013", "not generic", "[Query] T |Best<T>() => default!;")]
     [InlineData("EGGAME013", "without ref", "[Query] int |Best(out int id) => id = 1;")]
     [InlineData("EGGAME013", "async", "[Query] async System.Threading.Tasks.Task<int> |Best() => 1;")]
     [InlineData("EGGAME005", "decimal", "[Query] decimal |Best() => 1;")]

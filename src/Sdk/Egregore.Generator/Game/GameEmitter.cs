@@ -24,6 +24,14 @@ internal static partial class GameEmitter
         {
             EmitProperties(code, table);
         }
+        // In a class of their own, they are read without running the game's static initializers.
+        code.Line();
+        code.Open("private static class TableOrdinals");
+        foreach (var table in game.Tables)
+        {
+            code.Line($"public static int {table.Property};");
+        }
+        code.Close();
         EmitRegister(code, game, tables);
         if (game.Effects.Count > 0)
         {
@@ -141,20 +149,18 @@ internal static partial class GameEmitter
     {
         var types = $"<{table.CSharp}, {table.KeyType}>";
         code.Line();
-        code.Line($"private {World}TableDefinition{types} _tableOf{table.Property} = null!;");
-        code.Line();
         code.Line(
             $"/// <summary>Rows of <see cref=\"{table.Record}\"/>; open while a reducer or query runs.</summary>"
         );
-        code.Line($"private {Sdk}Table{types} {table.Property} =>");
-        code.Line($"    {Sdk}ReducerContext.Current.Table(_tableOf{table.Property});");
+        code.Line($"{table.Access} static {Sdk}Table{types} {table.Property} =>");
+        code.Line($"    {Sdk}ReducerContext.Current.Db.Table{types}(ref TableOrdinals.{table.Property});");
         foreach (var index in table.Indexes)
         {
             code.Line();
             code.Line($"/// <summary>Rows with this <c>{index.Member}</c>, in ascending key order.</summary>");
             code.Line(
-                $"private {Sdk}OrderedMap<{table.KeyType}, {table.CSharp}> {table.Property}By{index.Member}("
-                    + $"{index.Type} value) =>"
+                $"{table.Access} static {Sdk}OrderedMap<{table.KeyType}, {table.CSharp}> "
+                    + $"{table.Property}By{index.Member}({index.Type} value) =>"
             );
             code.Line($"    {table.Property}.Where({CodeWriter.Quote(index.Name)}, value);");
         }
@@ -163,7 +169,7 @@ internal static partial class GameEmitter
             var (parameter, group) = ranking.Per.Length == 0 ? ("", "\"\"") : ($"({ranking.PerType} per)", Text("per"));
             code.Line();
             code.Line($"/// <summary>Rows ranked by <c>{ranking.Member}</c>, best first.</summary>");
-            code.Line($"private {Sdk}Ranking{types} {table.Property}By{ranking.Member}{parameter} =>");
+            code.Line($"{table.Access} static {Sdk}Ranking{types} {table.Property}By{ranking.Member}{parameter} =>");
             code.Line($"    {table.Property}.RankedBy({CodeWriter.Quote(ranking.Name)}, {group});");
         }
     }
@@ -185,7 +191,7 @@ internal static partial class GameEmitter
         code.Line();
         code.Line("/// <inheritdoc/>");
         code.Open($"protected override void Register({World}WorldBuilder world)");
-        if (game.IsModule)
+        if (game.IsSystem)
         {
             code.Line("base.Register(world);");
         }
@@ -203,7 +209,7 @@ internal static partial class GameEmitter
                 : table.Owner == $"row.@{table.Key}" ? ".OwnedByKey()"
                 : $".OwnedBy(static row => {table.Owner})";
             code.Line(
-                $"_tableOf{table.Property} = world.Table<{table.CSharp}, {table.KeyType}>("
+                $"var _tableOf{table.Property} = world.Table<{table.CSharp}, {table.KeyType}>("
                     + $"{CodeWriter.Quote(table.Name)}, {table.KeyCode}){indexes}"
                     + $"{(table.Cell.Length > 0 ? $".Cell(static row => row.{table.Cell})" : "")}"
                     + (

@@ -6,10 +6,10 @@ namespace Egregore.Generator.Game;
 /// <summary>The diagnostics of a game's declarations. docs/guides/game.md lists them.</summary>
 internal sealed class GameErrorKind(string id, string title)
 {
-    public static readonly GameErrorKind NotPartial = new("EGGAME001", "A game or module is not partial");
+    public static readonly GameErrorKind NotPartial = new("EGGAME001", "A game or system is not partial");
     public static readonly GameErrorKind OutsideOfGame = new(
         "EGGAME002",
-        "A table or reducer outside of a game or module"
+        "A table or reducer outside of a game or system"
     );
     public static readonly GameErrorKind NoRecord = new("EGGAME003", "A table that is not a partial positional record");
     public static readonly GameErrorKind Key = new("EGGAME004", "A table without a valid key");

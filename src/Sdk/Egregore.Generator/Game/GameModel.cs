@@ -21,8 +21,8 @@ internal sealed record GameModel(
     ValueList<QueryModel> Queries
 )
 {
-    /// <summary>Whether it is a module, which may inherit tables and reducers.</summary>
-    public bool IsModule { get; init; }
+    /// <summary>Whether it is a system, which may inherit tables and reducers.</summary>
+    public bool IsSystem { get; init; }
 
     /// <summary>Its events; those with an error are not in the schema.</summary>
     public ValueList<EventModel> Events { get; init; } = new([]);
@@ -112,6 +112,9 @@ internal sealed record TableModel(
     ValueList<IndexModel> Indexes
 )
 {
+    /// <summary>The record's access modifier, which the generated properties share.</summary>
+    public string Access { get; init; } = "private";
+
     /// <summary>Whether players may see rows that were stored while the table was private.</summary>
     public bool WasPrivate { get; init; }
 

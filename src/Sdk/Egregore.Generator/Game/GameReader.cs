@@ -4,7 +4,7 @@ using static Egregore.Generator.Game.Symbols;
 namespace Egregore.Generator.Game;
 
 /// <summary>
-/// Reads the class of a game or module into a <see cref="GameModel"/>. Each kind of declaration has its own reader. An
+/// Reads the class of a game or system into a <see cref="GameModel"/>. Each kind of declaration has its own reader. An
 /// invalid declaration is reported and left out, so that the rest still compiles.
 /// </summary>
 internal static class GameReader
@@ -35,13 +35,13 @@ internal static class GameReader
                 return null;
             }
         }
-        var isModule = IsModule(game);
+        var isSystem = IsSystem(game);
         var canBeCreated =
             !game.IsGenericType
             && game.InstanceConstructors.Any(constructor =>
                 constructor.Parameters.IsEmpty && constructor.DeclaredAccessibility == Accessibility.Public
             );
-        if (!isModule && !canBeCreated)
+        if (!isSystem && !canBeCreated)
         {
             context.Fail(
                 GameErrorKind.Constructor,
@@ -49,7 +49,7 @@ internal static class GameReader
                 $"the server creates the game with 'new {game.Name}()': give it a public constructor without parameters"
             );
         }
-        if (!isModule && game.IsGenericType)
+        if (!isSystem && game.IsGenericType)
         {
             return null;
         }
@@ -135,7 +135,7 @@ internal static class GameReader
             new(reducers.Queries)
         )
         {
-            IsModule = IsModule(game),
+            IsSystem = IsSystem(game),
             Room = roomStatements,
             Records = new(room.Records),
             Migrations = migrations,

@@ -89,6 +89,10 @@ internal static class ManagedFields
         }
         var row = method.Parameters[1].Type;
         var at = tables.FindIndex(table => table.CSharp == GameTypes.CSharp(row));
+        if (Find(row, "Table") is not null && row.ContainingType is { } owner && !SymbolEqualityComparer.Default.Equals(owner, context.Game))
+        {
+            return $"move {method.Name} into {owner.Name}, which declares {row.Name}. It can call other classes";
+        }
         if (at < 0 || tables[at].Managed?.Manager != GameTypes.CSharp(TypeIn(Managed(field)!, 0)))
         {
             return $"{row.Name} is not a table of {context.Game.Name} with a {field.Name} field";

@@ -198,7 +198,7 @@ internal static class Nondeterminism
     public static bool IsLongLived(IOperation operation, Compilation compilation) =>
         operation is IMemberReferenceOperation { Member: { ContainingType: { } type } member }
         && SymbolEqualityComparer.Default.Equals(member.ContainingAssembly, compilation.Assembly)
-        && (member.IsStatic || Symbols.IsGameOrModule(type) || IsMotion(type) || IsStateless(type))
+        && (member.IsStatic || IsMotion(type) || IsStateless(type))
         && (member is IFieldSymbol || (member is IPropertySymbol property && Symbols.IsAutomatic(property)));
 
     private static bool IsAssignable(ISymbol member) =>

@@ -21,7 +21,7 @@ internal sealed class ReducerReader(DeclarationContext context, EffectReader eff
                 GameErrorKind.Reducer,
                 method,
                 $"declare the reducer as 'void {method.Name}(ReducerContext ctx, ...)' or with a return type, not "
-                    + "static, generic or async, and without ref and out"
+                    + "generic or async, and without ref and out"
             );
             return;
         }
@@ -76,7 +76,7 @@ internal sealed class ReducerReader(DeclarationContext context, EffectReader eff
             context.Fail(
                 GameErrorKind.Query,
                 method,
-                $"declare the query as 'int {method.Name}(...)', with its result type, not static, generic or "
+                $"declare the query as 'int {method.Name}(...)', with its result type, not generic or "
                     + "async, and without ref and out"
             );
             return;
@@ -102,7 +102,7 @@ internal sealed class ReducerReader(DeclarationContext context, EffectReader eff
     }
 
     private static bool IsPlain(IMethodSymbol method) =>
-        method is { IsStatic: false, IsGenericMethod: false, IsAsync: false, RefKind: RefKind.None }
+        method is { IsGenericMethod: false, IsAsync: false, RefKind: RefKind.None }
         && !HasRefParameters(method);
 
     /// <summary>A loop's period in milliseconds; 0 if the reducer is not a loop, or has an error.</summary>

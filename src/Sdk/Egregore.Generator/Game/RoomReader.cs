@@ -10,12 +10,25 @@ internal sealed class RoomReader(DeclarationContext context)
     /// <summary>The records of the options and the listing, unless they are tables or events.</summary>
     public List<RecordModel> Records { get; } = [];
 
+    /// <summary>Whether it looks like a hook that the engine calls only in the game's class.</summary>
+    public static bool IsOnlyForGames(ISymbol member) =>
+        member is IMethodSymbol { Name: "OnMatch" } or IMethodSymbol { Name: "OnCreate", Parameters.Length: 2 }
+        && TakesContext((IMethodSymbol)member);
+
     /// <summary>Returns the statements that register them.</summary>
     public ValueList<string> Read()
     {
         var methods = context.Methods.ToArray();
         var creators = methods.Where(method => method.Name == "OnCreate" && IsGame(context.Game)).ToArray();
         var listers = methods.Where(method => Find(method, "RoomListing") is not null).ToArray();
+        foreach (var method in methods.Where(method => IsOnlyForGames(method) && !IsGame(context.Game)))
+        {
+            context.Fail(
+                GameErrorKind.Room,
+                method,
+                $"only the game can have this {method.Name}: move it there, or rename it and call it from the game's"
+            );
+        }
         if (creators.Length > 1)
         {
             context.Fail(GameErrorKind.Room, creators[1], "a game can have only one OnCreate, with or without options");

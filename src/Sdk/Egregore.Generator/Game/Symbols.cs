@@ -10,7 +10,7 @@ internal static class Symbols
 {
     public const string PlayerType = "Egregore.PeerId";
 
-    /// <summary>The attributes that declare something in a game or module.</summary>
+    /// <summary>The attributes that declare something in a game or system.</summary>
     public static readonly string[] DeclaringAttributes =
     [
         "Table",
@@ -27,20 +27,29 @@ internal static class Symbols
     /// <summary>Whether a class is a game that the server can instantiate.</summary>
     public static bool IsGame(INamedTypeSymbol? type) => DerivesFrom(type, "Game") && !type!.IsAbstract;
 
+    /// <summary>Whether a class is a system or a module, but not a game.</summary>
+    public static bool IsSystem(INamedTypeSymbol? type) => HasRules(type) && !DerivesFrom(type, "Game");
+
     public static bool IsModule(INamedTypeSymbol? type) => DerivesFrom(type, "Module");
 
     /// <summary>
-    /// A module without tables, reducers and queries needs no generated code, and need not be partial.
+    /// A system without tables, reducers and queries needs no generated code, and need not be partial.
     /// </summary>
-    public static bool IsModuleWithDeclarations(INamedTypeSymbol type) =>
-        IsModule(type)
+    public static bool IsSystemWithDeclarations(INamedTypeSymbol type) =>
+        IsSystem(type)
         && (
             Find(type, "RemovedTable") is not null
             || type.GetMembers()
-                .Any(member => DeclaringAttributes.Any(attribute => Find(member, attribute) is not null))
+                .Any(member =>
+                    DeclaringAttributes.Any(attribute => Find(member, attribute) is not null)
+                    || ManagedFields.HandlerAttributeOf(member) is not null
+                    || RoomReader.IsOnlyForGames(member)
+                )
         );
 
-    public static bool IsGameOrModule(INamedTypeSymbol? type) => DerivesFrom(type, "Game") || IsModule(type);
+    /// <summary>Whether a class is a game, a system or a module, other than the engine's base classes.</summary>
+    public static bool HasRules(INamedTypeSymbol? type) =>
+        DerivesFrom(type, "GameSystem") && type!.ContainingAssembly.Name != "Egregore.Game";
 
     private static bool DerivesFrom(INamedTypeSymbol? type, string name) =>
         type?.BaseType is { } parent

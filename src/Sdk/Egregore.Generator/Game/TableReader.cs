@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 using static Egregore.Generator.Game.Symbols;
 
 namespace Egregore.Generator.Game;
@@ -8,7 +9,7 @@ namespace Egregore.Generator.Game;
 internal sealed class TableReader(DeclarationContext context)
 {
     /// <summary>The members that the build adds to every game.</summary>
-    public static readonly string[] GeneratedMembers = ["Calls", "Schema"];
+    public static readonly string[] GeneratedMembers = ["Calls", "Schema", "TableOrdinals"];
 
     private readonly HashSet<string> _members = [.. GeneratedMembers];
 
@@ -66,6 +67,7 @@ internal sealed class TableReader(DeclarationContext context)
                 new ValueList<IndexModel>(indexes!)
             )
             {
+                Access = SyntaxFacts.GetText(record.DeclaredAccessibility),
                 Owner = VisibilityReader.OwnerOf(context, record, fields, attribute),
                 WasPrivate = Argument(attribute, "WasPrivate") is true,
                 IsDurable = Argument(attribute, "Durable") is not false,
@@ -194,14 +196,15 @@ internal sealed class TableReader(DeclarationContext context)
                 _members.Add(name);
             }
         }
-        if (_members.Add(name))
+        if (name != context.Game.Name && _members.Add(name))
         {
             return true;
         }
+        var clash = name == context.Game.Name ? "cannot have" : "already has";
         context.Fail(
             GameErrorKind.DuplicateName,
             symbol,
-            $"{context.Game.Name} already has a member {name}: name the table's property with [Table(Name = \"...\")]"
+            $"{context.Game.Name} {clash} a member {name}: name the table's property with [Table(Name = \"...\")]"
         );
         return false;
     }

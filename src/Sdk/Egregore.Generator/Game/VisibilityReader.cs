@@ -110,7 +110,8 @@ internal static class VisibilityReader
         }
         if (Find(row, "Table") is null || !SymbolEqualityComparer.Default.Equals(row.ContainingType, context.Game))
         {
-            return $"{row.Name} is not a table of {context.Game.Name}: use one of its [Table] records";
+            return $"{row.Name} is not a table of {context.Game.Name}: use one of its [Table] records, or move "
+                + $"{method.Name} into the class that declares the table";
         }
         var at = tables.FindIndex(table => table.Record == row.Name);
         // The table has an error of its own.

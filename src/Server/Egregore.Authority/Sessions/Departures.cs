@@ -16,7 +16,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options,
 
     private readonly Transactor _transactor = world.Transactor;
     private readonly SessionTable _sessions = world.Sessions;
-    private readonly bool _handlesDrops = world.Game.HandlesDrops;
+    private readonly bool _handlesDrops = world.Game.Hooks.HandlesDrops;
 
     // The reasons for kicks of dropped players, whose clients have not been notified yet. At most SessionsMax.
     private readonly OrderedDictionary<PeerId, string> _pendingKickReasons = [];

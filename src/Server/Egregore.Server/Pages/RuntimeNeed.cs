@@ -33,7 +33,8 @@ internal static class RuntimeNeed
 
     /// <summary>Whether .NET in a browser can join before it has created the module.</summary>
     public static bool CanWait(Module module) =>
-        !Overrides(module, "Register", typeof(WorldBuilder)) && !StartsWithPage(module);
+        !Overrides(module, "Register", typeof(WorldBuilder)) && !StartsWithPage(module)
+        && new GameSystem.Sequence([module]) is { HandlesTick: false, HandlesAreas: false };
 
     private static bool StartsWithPage(Module module) =>
         !IsOnDemand(module.GetType().Assembly) && Overrides(module, nameof(Module.CreateClient));
@@ -41,6 +42,6 @@ internal static class RuntimeNeed
     private static bool Overrides(Module module, string method, params Type[] parameters)
     {
         const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
-        return module.GetType().GetMethod(method, Instance, parameters)!.DeclaringType != typeof(Module);
+        return module.GetType().GetMethod(method, Instance, parameters)!.DeclaringType!.IsSubclassOf(typeof(Module));
     }
 }
