@@ -63,7 +63,7 @@ internal static class Outbox
             TaskResultBytesMax + BytesMax
         );
         var owner = world.Owner;
-        new FailedEffects().Define(world);
+        new FailedEffects().Declare(world);
         world.Owner = owner;
     }
 
