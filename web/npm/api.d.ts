@@ -745,12 +745,12 @@ export interface Events {}
 export interface Input {}
 
 /** A live table: the rows that the server has, with the player's own predicted changes on top. */
-export interface Table<Row, Key> extends Iterable<Row> {
+export interface Table<Row, Key>
+  extends
+    Iterable<Row>,
+    Pick<readonly Row[], 'find' | 'filter' | 'map' | 'flatMap' | 'forEach' | 'some' | 'every' | 'reduce'> {
   readonly size: number;
   get(key: Key): Row | undefined;
-  /** The first row that passes the test. */
-  find(test: (row: Row) => unknown): Row | undefined;
-  filter(test: (row: Row) => unknown): Row[];
   /**
    * Calls back with each existing row, then with the new and the old row of each change. `before` is undefined for an
    * insert, and `now` is undefined for a delete.

@@ -115,6 +115,8 @@ describe('a table', () => {
     expect(table.get(2)).toBe(table.get(2n));
     expect(table.find((row) => row['of'] === 'a')).toEqual({ id: 1n, of: 'a' });
     expect(table.filter((row) => row['of'] === 'b')).toEqual([]);
+    expect(table.map((row) => row['of'])).toEqual(['c', 'a']);
+    expect(table.reduce((count) => count + 1, 0)).toBe(2);
     table.change({ id: 2n }, false);
     expect(table.get(2n)).toBeUndefined();
   });

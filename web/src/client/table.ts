@@ -28,15 +28,15 @@ export class Table implements Iterable<Row> {
     return this.rows.get(comparable(key));
   }
 
-  /** The first row that passes the test. */
-  find(test: (row: Row) => unknown): Row | undefined {
-    for (const row of this) if (test(row)) return row;
-    return undefined;
-  }
-
-  filter(test: (row: Row) => unknown): Row[] {
-    return [...this].filter(test);
-  }
+  // The methods of an array that only read.
+  declare find: Row[]['find'];
+  declare filter: Row[]['filter'];
+  declare map: Row[]['map'];
+  declare flatMap: Row[]['flatMap'];
+  declare forEach: Row[]['forEach'];
+  declare some: Row[]['some'];
+  declare every: Row[]['every'];
+  declare reduce: Row[]['reduce'];
 
   /** Calls back with each existing row, then with each change. Returns a function that unsubscribes. */
   onChange(listener: ChangeListener): () => void {
@@ -91,4 +91,10 @@ export function call(run: () => void): void {
 /** Node has no `reportError`. */
 export function logError(error: unknown): void {
   (globalThis.reportError ?? console.error)(error);
+}
+
+for (const name of ['find', 'filter', 'map', 'flatMap', 'forEach', 'some', 'every', 'reduce'] as const) {
+  Table.prototype[name] = function (this: Table, ...args: unknown[]) {
+    return ([...this][name] as (...args: unknown[]) => never)(...args);
+  };
 }
