@@ -135,7 +135,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
 
     private static void Report(CompilationAnalysisContext context, Body[] all)
     {
-        // A project without a game or module, such as a test project, is never sent to browsers.
+        // A project without a game or system, such as a test project, is never sent to browsers.
         if (!all.Any(body => Types(body.Owner).Any(Symbols.HasRules)))
         {
             return;
@@ -143,6 +143,8 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
         var bodies = all.ToLookup(body => body.Node, SymbolEqualityComparer.Default);
         var entry = context.Compilation.GetEntryPoint(context.CancellationToken);
         var nodes = bodies.Select(group => group.Key!).ToArray();
+        // Such a game reaches its systems by creating them.
+        var rollback = Reach(nodes.Where(MayRollBack), static _ => true);
         var candidates = Reach(nodes.Where(node => IsSecret(node) || IsServerRule(node)), static _ => true);
         var roots = nodes.Where(node =>
             node is not IFieldSymbol
@@ -150,6 +152,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
                 !candidates.Contains(node)
                 || Symbols.HasRules(node as INamedTypeSymbol)
                 || IsCalledByClients(node)
+                || IsSimulated(node)
             )
         );
         var sent = Reach(roots, node => !IsSecret(node));
@@ -218,6 +221,8 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
             }
         }
 
+        bool IsSimulated(ISymbol node) => IsSimulatedHook(node) && rollback.Contains(node.ContainingType);
+
         bool IsSecret(ISymbol node) => IsServerOnly(node) || SymbolEqualityComparer.Default.Equals(node, entry);
 
         void Warn(DiagnosticDescriptor rule, Location location, params object[] arguments) =>
@@ -238,6 +243,10 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
                 foreach (var next in bodies[node].SelectMany(body => body.Uses).Select(use => use.Member).Concat(types))
                 {
                     pending.Push(next);
+                }
+                if (node is INamedTypeSymbol { BaseType: { } parent })
+                {
+                    pending.Push(parent.OriginalDefinition);
                 }
             }
             return reached;
@@ -266,21 +275,23 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
         Types(symbol).Append(symbol).Any(one => Symbols.Find(one, "ServerOnly") is not null)
         || (symbol is IMethodSymbol method && method.Parameters.Any(one => one.Type.Name == "EffectContext"));
 
+    /// <summary>Whether it is a rule that stays on the server, unless a rollback game simulates it.</summary>
     private static bool IsServerRule(ISymbol symbol) =>
         symbol is IMethodSymbol method
         && Symbols.HasRules(method.ContainingType)
         && method.Parameters.FirstOrDefault()?.Type.Name == "ReducerContext"
-        && !HasFlag(method, "Predicted")
-        && !IsSimulated(method);
+        && !HasFlag(method, "Predicted");
 
-    /// <summary>Whether it is a hook that clients run, because its game's netcode may be rollback.</summary>
-    private static bool IsSimulated(ISymbol symbol) =>
-        (
-            symbol is IMethodSymbol { IsOverride: true, Name: "OnTick" or "OnEnter" or "OnExit" }
-            || (symbol is IMethodSymbol && ManagedFields.HandlerAttributeOf(symbol) is not null)
-        )
-        && symbol
-            .ContainingType.GetMembers("Netcode")
+    /// <summary>Whether it is a hook that the clients of a rollback game run.</summary>
+    private static bool IsSimulatedHook(ISymbol symbol) =>
+        symbol is IMethodSymbol { IsOverride: true, Name: "OnTick" or "OnEnter" or "OnExit" }
+        || (symbol is IMethodSymbol && ManagedFields.HandlerAttributeOf(symbol) is not null);
+
+    /// <summary>Whether it is a game whose <c>Netcode</c> is not just the constant <c>Replicated</c>.</summary>
+    private static bool MayRollBack(ISymbol symbol) =>
+        symbol is INamedTypeSymbol game
+        && Symbols.HasRules(game)
+        && game.GetMembers("Netcode")
             .SelectMany(member => member.DeclaringSyntaxReferences)
             .Any(reference => !Regex.IsMatch(reference.GetSyntax().ToString(), @"=>\s*[\w.]*\bReplicated;$"));
 
@@ -332,7 +343,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
             is { Name: "Table" or "OrderedMap", ContainingNamespace.Name: "Egregore" };
 
     private static bool IsCalledByClients(ISymbol symbol) =>
-        HasFlag(symbol, "Predicted") || IsSimulated(symbol) || Symbols.Find(symbol, "Query") is not null;
+        HasFlag(symbol, "Predicted") || Symbols.Find(symbol, "Query") is not null;
 
     private static bool IsInternal(ISymbol symbol) => HasFlag(symbol, "Internal") || HasFlag(symbol, "Webhook");
 
@@ -368,12 +379,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
         public ISymbol Node =>
             (HasInitializer && Owner is not IFieldSymbol { IsConst: true })
             || Owner is IMethodSymbol { MethodKind: MethodKind.Constructor or MethodKind.StaticConstructor }
-            || (
-                (Owner.IsOverride || Owner.IsVirtual)
-                && !IsServerRule(Owner)
-                && !IsSimulated(Owner)
-                && !IsServerOnly(Owner)
-            )
+            || ((Owner.IsOverride || Owner.IsVirtual) && !IsServerRule(Owner) && !IsServerOnly(Owner))
                 ? Owner.ContainingType
                 : Owner;
 

@@ -12,7 +12,7 @@ namespace Egregore.Generator;
 /// (docs/guides/game.md). Rules may use the engine, the members in <see cref="AllowedApis"/>, and no state outside the
 /// tables. The rules are the methods that take a <c>ReducerContext</c>, visibility and migration methods, a row's
 /// computed indexes, a motion's methods, those that take a module's context, and all code of the same project that they
-/// reach.
+/// reach. In a class library, all public code counts too, since any game's rules may call it.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
@@ -66,7 +66,10 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             // A function that takes a module's context is a rule, even if the method that declares it is not.
             var function = (operation as IAnonymousFunctionOperation)?.Symbol
                 ?? (operation as ILocalFunctionOperation)?.Symbol;
-            if (function is not null && Nondeterminism.ContextOf(function) is not null)
+            if (
+                function is not null
+                && (Nondeterminism.ContextOf(function) is not null || IsCallbackOfSystem(function))
+            )
             {
                 Read(function, [.. operation.ChildOperations], compilation, bodies, mutations);
                 continue;
@@ -152,7 +155,10 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             .ToLookup(pair => pair.Other, pair => (ISymbol)pair.Method, SymbolEqualityComparer.Default);
         var reached = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
         var reported = new HashSet<(string, SyntaxTree?, int)>();
-        var roots = owners.Where(IsRule).OrderBy(rule => rule.ToDisplayString(), StringComparer.Ordinal);
+        var isLibrary = RuleLibraries.IsLibrary(context.Compilation);
+        var roots = owners
+            .Where(member => IsRule(member) || (isLibrary && RuleLibraries.IsEntry(member)))
+            .OrderBy(rule => rule.ToDisplayString(), StringComparer.Ordinal);
         var pending = new Queue<(ISymbol Member, ISymbol Root)>(roots.Select(root => (root, root)));
         while (pending.Count > 0)
         {
@@ -216,12 +222,28 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             || Nondeterminism.ContextOf(method) is not null
             || RuleAttributes.Any(name => Symbols.Find(method.AssociatedSymbol ?? method, name) is not null)
             || (method.IsOverride && Nondeterminism.IsMotion(method.ContainingType))
+            || IsCallbackOfSystem(method)
+        );
+
+    /// <summary>
+    /// Whether it is code that a system's rules may call without naming it: a lambda in the list of systems, or an
+    /// override of another system's method.
+    /// </summary>
+    private static bool IsCallbackOfSystem(IMethodSymbol method) =>
+        !RuleLibraries.IsForEffects(method)
+        && (
+            method.ContainingSymbol is IMethodSymbol { IsOverride: true, Name: "get_Systems" }
+            || (
+                method.OverriddenMethod?.ContainingType is var parent
+                && Symbols.IsSystem(parent)
+                && !Symbols.IsModule(parent)
+            )
         );
 
     private static string NameOf(ISymbol rule) =>
-        Nondeterminism.ContextOf(rule) is var (subject, _)
-            ? $"{subject} in {rule.ContainingType.Name}"
-            : ((rule as IMethodSymbol)?.AssociatedSymbol ?? rule).Name;
+        Nondeterminism.ContextOf(rule) is var (subject, _) ? $"{subject} in {rule.ContainingType.Name}"
+        : rule.Name is "" or ".ctor" ? rule.ContainingType.Name
+        : ((rule as IMethodSymbol)?.AssociatedSymbol ?? rule).Name;
 
     private static ISymbol Definition(ISymbol symbol) =>
         ((symbol as IMethodSymbol)?.PartialDefinitionPart ?? symbol).OriginalDefinition;

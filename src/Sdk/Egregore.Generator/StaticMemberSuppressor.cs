@@ -9,7 +9,11 @@ namespace Egregore.Generator;
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class StaticMemberSuppressor : DiagnosticSuppressor
 {
-    private static readonly SuppressionDescriptor Rule = new("EGSUP001", "CA1822", "A system's state is in its tables.");
+    private static readonly SuppressionDescriptor Rule = new(
+        "EGSUP001",
+        "CA1822",
+        "A system's state is in its tables."
+    );
 
     /// <inheritdoc/>
     public override ImmutableArray<SuppressionDescriptor> SupportedSuppressions => [Rule];

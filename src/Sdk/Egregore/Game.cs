@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using Egregore.World;
 using Egregore.World.Rollback;
@@ -127,11 +128,12 @@ public abstract partial class Game : GameSystem
     /// </example>
     protected virtual IReadOnlyList<GameSystem> Systems => [];
 
-    /// <summary>The instances of <see cref="Systems"/>, and the game itself. Set when the game is defined.</summary>
-    internal GameSystem[] ActiveSystems { get; private set; } = [];
+    /// <summary>For modules: the instances of <see cref="Systems"/> in this world, and the game itself.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public IReadOnlyList<GameSystem> ActiveSystems => field ??= Arrange(Systems);
 
-    /// <summary>The hooks of the modules, the systems and the game. Set when the game is defined.</summary>
-    internal Sequence Hooks { get; private set; } = null!;
+    /// <summary>The hooks of the modules, the systems and the game.</summary>
+    internal Sequence Hooks => field ??= new([.. ActiveModules, .. ActiveSystems]);
 
     /// <summary>
     /// The optional features that the game uses, such as chat or a leaderboard. Read once for each world, on the
@@ -161,8 +163,6 @@ public abstract partial class Game : GameSystem
     internal void Define(WorldBuilder world)
     {
         Options = world.Options;
-        ActiveSystems = Arrange(Systems);
-        Hooks = new Sequence([.. ActiveModules, .. ActiveSystems]);
         foreach (var system in ActiveSystems)
             system.Declare(world);
         world.Owner = "the game";
@@ -252,7 +252,7 @@ public abstract partial class Game : GameSystem
     }
 
     /// <summary>Checks the list, and appends the game unless it has listed itself.</summary>
-    private GameSystem[] Arrange(IReadOnlyList<GameSystem>? listed)
+    private List<GameSystem> Arrange(IReadOnlyList<GameSystem>? listed)
     {
         List<GameSystem> systems = [];
         foreach (var system in listed ?? throw new ArgumentException("Game.Systems is null: return [] instead."))
@@ -271,7 +271,7 @@ public abstract partial class Game : GameSystem
         }
         if (!systems.Contains(this))
             systems.Add(this);
-        return [.. systems];
+        return systems;
     }
 
     /// <summary>A class name in lower case, with hyphens between its words.</summary>

@@ -72,15 +72,18 @@ public abstract partial class GameSystem
 
         public void OnSpectatorLeave(ReducerContext ctx) => InReverse(system => system.OnSpectatorLeave(ctx));
 
-        public void OnSanction(ReducerContext ctx, Sanction sanction) => InOrder(system => system.OnSanction(ctx, sanction));
+        public void OnSanction(ReducerContext ctx, Sanction sanction) =>
+            InOrder(system => system.OnSanction(ctx, sanction));
 
         public void OnNoShow(ReducerContext ctx, PeerId player) => InOrder(system => system.OnNoShow(ctx, player));
 
-        public void OnMatchEnd(ReducerContext ctx, MatchOutcome outcome) => InOrder(system => system.OnMatchEnd(ctx, outcome));
+        public void OnMatchEnd(ReducerContext ctx, MatchOutcome outcome) =>
+            InOrder(system => system.OnMatchEnd(ctx, outcome));
 
         public void OnLoad(ReducerContext ctx, SavedRoom save) => InOrder(system => system.OnLoad(ctx, save));
 
-        public void OnOutage(ReducerContext ctx, long durationMs) => InOrder(system => system.OnOutage(ctx, durationMs));
+        public void OnOutage(ReducerContext ctx, long durationMs) =>
+            InOrder(system => system.OnOutage(ctx, durationMs));
 
         private void InOrder(Action<GameSystem> hook) => Array.ForEach(systems, hook);
 

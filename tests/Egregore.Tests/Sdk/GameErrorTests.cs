@@ -13,7 +13,11 @@ public sealed class GameErrorTests
     [InlineData("EGGAME002", "[Table]", "[Table] partial record |Coin([Key] int Id);")]
     [InlineData("EGGAME002", "[Reducer]", "class Rules { [Reducer] void |Take(ReducerContext ctx) { } }")]
     [InlineData("EGGAME002", "[Table]", "abstract partial class G : Game { [Table] partial record |A([Key] int Id); }")]
-    [InlineData("EGGAME009", "cannot have", "partial class As : GameSystem { [Table] partial record |A([Key] int I); }")]
+    [InlineData(
+        "EGGAME009",
+        "cannot have",
+        "partial class As : GameSystem { [Table] partial record |A([Key] int I); }"
+    )]
     [InlineData("EGGAME040", "only the game", "partial class S : GameSystem { void |OnMatch(ReducerContext ctx) { } }")]
     [InlineData("EGGAME002", "the tables of A", "partial class A : Game { } partial class |B : A { }")]
     [InlineData("EGGAME009", "the build adds Calls", "public partial class G : Game { int |Calls; }")]

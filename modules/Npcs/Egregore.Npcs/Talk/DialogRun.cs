@@ -53,7 +53,9 @@ internal sealed class DialogRun(ReducerContext context, Game game, DialogScript 
 #pragma warning disable EGGAME108 // The methods take a ReducerContext, so the game's build checks them.
         var missing = Enumerable.Repeat(Type.Missing, method.GetParameters().Length - 1 - arguments.Length);
         return method.Invoke(
-            method.DeclaringType == typeof(DialogRun) ? this : game,
+            method.DeclaringType == typeof(DialogRun)
+                ? this
+                : game.ActiveSystems.First(method.DeclaringType!.IsInstanceOfType),
             BindingFlags.DoNotWrapExceptions,
             binder: null,
             [context, .. arguments, .. missing],

@@ -20,7 +20,7 @@ internal sealed class DialogScript
 
     // All rooms of a game share one script.
     private static readonly ConditionalWeakTable<Type, DialogScript> ByGame = [];
-    private static readonly Dictionary<string, MethodInfo> BuiltIn = MethodsOf(typeof(DialogRun), []);
+    private static readonly Dictionary<string, MethodInfo> BuiltIn = MethodsOf([typeof(DialogRun)], []);
     private static readonly Dictionary<string, MethodInfo> BuiltInFunctions = BuiltIn
         .Where(one => one.Value.ReturnType != typeof(void))
         .ToDictionary();
@@ -48,16 +48,17 @@ internal sealed class DialogScript
 
     /// <summary>The given texts, or else the game's embedded <c>.yarn</c> files.</summary>
     /// <exception cref="YarnException">A script or a method is invalid.</exception>
-    public static DialogScript OfGame(Type game, string[] texts)
+    public static DialogScript OfGame(Game game, string[] texts)
     {
-        if (ByGame.TryGetValue(game, out var script) && script.Texts.AsSpan().SequenceEqual(texts))
+        if (ByGame.TryGetValue(game.GetType(), out var script) && script.Texts.AsSpan().SequenceEqual(texts))
             return script;
+        Type[] classes = [.. game.ActiveSystems.SelectMany(system => Lineage(system.GetType())).Distinct()];
         var sources =
             texts.Length > 0
                 ? texts.Select((text, i) => ($"script {i + 1}", text))
-                : Lineage(game).Select(type => type.Assembly).Distinct().SelectMany(FilesOf);
-        script = new DialogScript(sources, MethodsOf(game, new(BuiltIn))) { Texts = texts };
-        ByGame.AddOrUpdate(game, script);
+                : classes.Select(type => type.Assembly).Distinct().SelectMany(FilesOf);
+        script = new DialogScript(sources, MethodsOf(classes, new(BuiltIn))) { Texts = texts };
+        ByGame.AddOrUpdate(game.GetType(), script);
         return script;
     }
 
@@ -96,7 +97,7 @@ internal sealed class DialogScript
 
     /// <summary>A class and its base classes: a test may derive from a game, in another assembly.</summary>
     private static IEnumerable<Type> Lineage(Type type) =>
-        type == typeof(Game) || type == typeof(object) ? [] : Lineage(type.BaseType!).Append(type);
+        type == typeof(Game) || type == typeof(GameSystem) ? [] : Lineage(type.BaseType!).Append(type);
 
     private static IEnumerable<(string, string)> FilesOf(Assembly assembly)
     {
@@ -134,19 +135,20 @@ internal sealed class DialogScript
         return file;
     }
 
-    /// <summary>Adds the marked methods of a class. They replace existing methods of the same name.</summary>
-    private static Dictionary<string, MethodInfo> MethodsOf(Type type, Dictionary<string, MethodInfo> methods)
+    /// <summary>Adds the marked methods of classes. They replace existing methods of the same name.</summary>
+    private static Dictionary<string, MethodInfo> MethodsOf(Type[] classes, Dictionary<string, MethodInfo> methods)
     {
         const BindingFlags All =
             BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;
         var names = new HashSet<string>();
-        var declared = Lineage(type).SelectMany(one => one.GetMethods(All | BindingFlags.DeclaredOnly));
+        var declared = classes.SelectMany(one => one.GetMethods(All | BindingFlags.DeclaredOnly));
         foreach (var method in declared.Where(method => method.GetBaseDefinition() == method))
         {
             var isCommand = method.IsDefined(typeof(YarnCommandAttribute));
             if (!isCommand && !method.IsDefined(typeof(YarnFunctionAttribute)))
                 continue;
             var name = JsonNamingPolicy.SnakeCaseLower.ConvertName(method.Name);
+            var type = method.DeclaringType!;
             var error =
                 method.GetParameters().FirstOrDefault()?.ParameterType != typeof(ReducerContext)
                     ? "needs a ReducerContext as its first parameter"

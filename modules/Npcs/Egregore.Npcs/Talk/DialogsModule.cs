@@ -147,7 +147,7 @@ public sealed partial class DialogsModule(Game game, params string[] scripts) : 
             ?? throw new ArgumentException("DialogsModule needs NPCs: add an NpcsModule to the game's Modules.");
         try
         {
-            var script = DialogScript.OfGame(game.GetType(), scripts);
+            var script = DialogScript.OfGame(game, scripts);
             _ = script.Expose(ScriptMethods);
             if (script.FirstTitle is null && ScriptOf is null)
                 throw new YarnException("DialogsModule has no dialog: add a .yarn file to the game's project.");
@@ -249,7 +249,7 @@ public sealed partial class DialogsModule(Game game, params string[] scripts) : 
     private DialogRun RunWith(ReducerContext ctx, PeerId id)
     {
         var npc = ctx.FindNpc(id)!;
-        var script = DialogScript.OfGame(game.GetType(), scripts);
+        var script = DialogScript.OfGame(game, scripts);
         if (ScriptOf?.Invoke(ctx, id) is { } own)
             script = DialogScript.OfNpc(npc.Name, own, script.Expose(ScriptMethods));
         return new DialogRun(ctx, game, script, npc);

@@ -89,7 +89,11 @@ internal static class ManagedFields
         }
         var row = method.Parameters[1].Type;
         var at = tables.FindIndex(table => table.CSharp == GameTypes.CSharp(row));
-        if (Find(row, "Table") is not null && row.ContainingType is { } owner && !SymbolEqualityComparer.Default.Equals(owner, context.Game))
+        if (
+            Find(row, "Table") is not null
+            && row.ContainingType is { } owner
+            && !SymbolEqualityComparer.Default.Equals(owner, context.Game)
+        )
         {
             return $"move {method.Name} into {owner.Name}, which declares {row.Name}. It can call other classes";
         }

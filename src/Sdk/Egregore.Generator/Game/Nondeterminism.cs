@@ -114,7 +114,8 @@ internal static class Nondeterminism
             IMethodSymbol { IsAsync: true } when isOwn => Threads,
             IMethodSymbol { IsExtern: true } when isOwn => InputOutput,
             { Name: nameof(GetHashCode) } => IsStableHash(member, isOwn) ? null : Randomness,
-            _ when isOwn => IsLongLived(operation, compilation) && IsAssignable(member) ? State : null,
+            _ when IsAssignable(member) && IsLongLived(operation, compilation) => State,
+            _ when isOwn => null,
             IMethodSymbol { Name: ".ctor", ContainingType.Name: "Random", Parameters.IsEmpty: true } => Randomness,
             IMethodSymbol { Name: ".ctor", ContainingType.Name: "StreamReader" } reader
                 when reader.Parameters[0].Name == "path" => InputOutput,
@@ -194,12 +195,21 @@ internal static class Nondeterminism
             ?? (HostDifferences.Replace(member) is null ? Unlisted : Host);
     }
 
-    /// <summary>Whether it is a field or auto-property of this project that outlives a transaction.</summary>
+    /// <summary>Whether it is a field or auto-property of the rules that outlives a transaction.</summary>
     public static bool IsLongLived(IOperation operation, Compilation compilation) =>
         operation is IMemberReferenceOperation { Member: { ContainingType: { } type } member }
-        && SymbolEqualityComparer.Default.Equals(member.ContainingAssembly, compilation.Assembly)
+        && (
+            SymbolEqualityComparer.Default.Equals(member.ContainingAssembly, compilation.Assembly)
+            || RuleLibraries.IsMarked(member.ContainingAssembly)
+        )
         && (member.IsStatic || IsMotion(type) || IsStateless(type))
-        && (member is IFieldSymbol || (member is IPropertySymbol property && Symbols.IsAutomatic(property)));
+        && (member is IFieldSymbol || (member is IPropertySymbol property && HasField(property)));
+
+    /// <summary>Another assembly does not show its private fields.</summary>
+    private static bool HasField(IPropertySymbol property) =>
+        Symbols.IsAutomatic(property)
+        || property.GetMethod?.GetAttributes().Any(one => one.AttributeClass?.Name == "CompilerGeneratedAttribute")
+            == true;
 
     private static bool IsAssignable(ISymbol member) =>
         member is IFieldSymbol { IsReadOnly: false, IsConst: false } or IPropertySymbol { SetMethod.IsInitOnly: false };

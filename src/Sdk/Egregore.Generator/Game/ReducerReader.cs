@@ -102,8 +102,7 @@ internal sealed class ReducerReader(DeclarationContext context, EffectReader eff
     }
 
     private static bool IsPlain(IMethodSymbol method) =>
-        method is { IsGenericMethod: false, IsAsync: false, RefKind: RefKind.None }
-        && !HasRefParameters(method);
+        method is { IsGenericMethod: false, IsAsync: false, RefKind: RefKind.None } && !HasRefParameters(method);
 
     /// <summary>A loop's period in milliseconds; 0 if the reducer is not a loop, or has an error.</summary>
     private int PeriodOf(IMethodSymbol method, AttributeData attribute)

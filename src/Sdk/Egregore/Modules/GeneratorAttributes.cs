@@ -49,3 +49,11 @@ public sealed class DeterministicContextAttribute(string subject, string advice 
 /// </summary>
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class StatelessAttribute : Attribute;
+
+/// <summary>
+/// The package <c>Egregore</c> adds it to each class library, so that rules may call that library. Unless the library
+/// has a game or a module, its build checks all of its public code for determinism.
+/// </summary>
+[AttributeUsage(AttributeTargets.Assembly)]
+[System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
+public sealed class RulesAttribute : Attribute;

@@ -21,11 +21,23 @@ internal sealed class SchemaCommand : Command
 
     private int Run(ParseResult result)
     {
-        var game = GameLibrary.Load(GameLibrary.Find(result.GetValue(_game))).GetType();
-        var schema =
-            game.GetField("Schema")?.GetValue(null) as string
-            ?? throw new EgregoreEnvironmentException($"{game.Name} registers its tables by hand and has no schema");
+        var game = GameLibrary.Load(GameLibrary.Find(result.GetValue(_game)));
+        var schema = SchemaOf(game.GetType())
+            ?? throw new EgregoreEnvironmentException(
+                $"{game.GetType().Name} registers its tables by hand and has no schema"
+            );
         Console.Write(schema);
+        foreach (var system in game.ActiveSystems.Where(system => system != game))
+        {
+            // Each class declares all the types that it uses, so each needs a namespace.
+            for (var type = system.GetType(); type is not null; type = type.BaseType)
+            {
+                if (SchemaOf(type) is { } own)
+                    Console.Write($"namespace {type.Name.Split('`')[0]};\n\n{own}");
+            }
+        }
         return ExitCodes.Success;
+
+        static string? SchemaOf(Type type) => type.GetField("Schema")?.GetValue(null) as string;
     }
 }

@@ -21,25 +21,16 @@ internal sealed class BrowserAssembly
     ];
 
     // A process may start many servers, and stripping takes a few tenths of a second.
-    private static readonly ConditionalWeakTable<Assembly, BrowserAssembly> Games = [];
+    private static readonly ConditionalWeakTable<Assembly, Dictionary<Assembly, BrowserAssembly>> Games = [];
     private static readonly ConditionalWeakTable<Assembly, BrowserAssembly> Libraries = [];
 
     private readonly AssemblyName[] _references;
 
-    private BrowserAssembly(Assembly assembly, bool isGame)
+    private BrowserAssembly(Assembly assembly, byte[] bytes, HashSet<string>? used = null)
     {
         Name = Path.GetFileName(assembly.Location);
-        Bytes = File.ReadAllBytes(assembly.Location);
-        _references = assembly.GetReferencedAssemblies();
-        // The engine's modules keep their server parts in assemblies of their own, except for effects.
-        var sign = Name.StartsWith("Egregore.", StringComparison.Ordinal) ? "Egregore.Effects" : NotSent[0];
-        var hasRules = _references.Any(one => one.Name == sign);
-        if (isGame || hasRules)
-        {
-            (Bytes, var used) = ServerCodeStripper.Strip(Bytes, Path.GetDirectoryName(assembly.Location)!, isGame);
-            _references = [.. _references.Where(reference => used.Contains(reference.Name!))];
-        }
-
+        Bytes = bytes;
+        _references = [.. assembly.GetReferencedAssemblies().Where(one => used?.Contains(one.Name!) ?? true)];
         Hash = Convert.ToHexStringLower(SHA256.HashData(Bytes).AsSpan(0, 8));
     }
 
@@ -57,8 +48,34 @@ internal sealed class BrowserAssembly
         return [.. Collect(game, follows, assembly => Of(assembly)._references).Select(Of)];
 
         BrowserAssembly Of(Assembly assembly) =>
-            (assembly == game ? Games : Libraries).GetValue(assembly, _ => new(assembly, assembly == game));
+            Games.GetValue(game, StripRules).GetValueOrDefault(assembly) ?? Libraries.GetValue(assembly, OfLibrary);
     }
+
+    /// <summary>Strips the game together with each library that uses the engine, directly or through another.</summary>
+    private static Dictionary<Assembly, BrowserAssembly> StripRules(Assembly game)
+    {
+        var libraries = CollectOriginals(game).FindAll(one => !IsOfEngine(one.GetName()));
+        List<Assembly> rules = [game];
+        while (libraries.Except(rules).FirstOrDefault(one => one.GetReferencedAssemblies().Any(HasRules)) is { } next)
+            rules.Add(next);
+        return Strip(rules, isGame: true);
+
+        bool HasRules(AssemblyName name) => IsOfEngine(name) || rules.Exists(one => one.GetName().Name == name.Name);
+    }
+
+    /// <summary>The engine's modules keep their server parts in assemblies of their own, except for effects.</summary>
+    private static BrowserAssembly OfLibrary(Assembly library) =>
+        library.GetReferencedAssemblies().Any(one => one.Name == "Egregore.Effects")
+            ? Strip([library], isGame: false)[library]
+            : new(library, File.ReadAllBytes(library.Location));
+
+    private static Dictionary<Assembly, BrowserAssembly> Strip(List<Assembly> assemblies, bool isGame) =>
+        ServerCodeStripper
+            .Strip([.. assemblies.Select(one => one.Location)], isGame)
+            .Zip(assemblies, (copy, assembly) => (assembly, new BrowserAssembly(assembly, copy.Image, copy.References)))
+            .ToDictionary();
+
+    private static bool IsOfEngine(AssemblyName name) => name.Name!.StartsWith("Egregore.", StringComparison.Ordinal);
 
     /// <summary>
     /// The unstripped assemblies that the server runs, including libraries that only server code uses.

@@ -33,7 +33,8 @@ internal static class RuntimeNeed
 
     /// <summary>Whether .NET in a browser can join before it has created the module.</summary>
     public static bool CanWait(Module module) =>
-        !Overrides(module, "Register", typeof(WorldBuilder)) && !StartsWithPage(module)
+        !Overrides(module, "Register", typeof(WorldBuilder))
+        && !StartsWithPage(module)
         && new GameSystem.Sequence([module]) is { HandlesTick: false, HandlesAreas: false };
 
     private static bool StartsWithPage(Module module) =>

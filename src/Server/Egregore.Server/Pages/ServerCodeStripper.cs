@@ -4,17 +4,18 @@ using Mono.Cecil.Cil;
 
 namespace Egregore.Server.Pages;
 
-/// <summary>Removes the code that only the server runs from a copy of an assembly.</summary>
+/// <summary>Removes the code that only the server runs from copies of assemblies.</summary>
 /// <remarks>
 /// It is a mark and sweep over types, fields, methods and method bodies. The candidates are the server's methods and
-/// all that they reach. A candidate stays if the rest of the assembly reaches it too. A server method that must stay
+/// all that they reach. A candidate stays if the rest of the code reaches it too. A server method that must stay
 /// declared gets a body that throws. The analyzer's EGGAME201 to EGGAME204 follow the same rules.
 /// </remarks>
 internal sealed class ServerCodeStripper
 {
     private const string RegisterEffects = "RegisterEffects";
 
-    private readonly ModuleDefinition _module;
+    private readonly ModuleDefinition[] _modules;
+    private readonly HashSet<string> _names;
     private readonly bool _isGame;
     private readonly TypeDefinition[] _types;
 
@@ -28,23 +29,33 @@ internal sealed class ServerCodeStripper
     /// <summary>The members that are not candidates. Each stays if its type does.</summary>
     private ILookup<TypeDefinition?, IMemberDefinition>? _others;
 
-    private ServerCodeStripper(ModuleDefinition module, bool isGame)
+    private ServerCodeStripper(ModuleDefinition[] modules, bool isGame)
     {
-        (_module, _isGame, _types) = (module, isGame, [.. module.GetTypes()]);
+        (_modules, _isGame, _types) = (modules, isGame, [.. modules.SelectMany(module => module.GetTypes())]);
+        _names = [.. modules.Select(module => module.Assembly.Name.Name)];
         var methods = _types.SelectMany(type => type.Methods).Where(method => method.HasBody).ToArray();
         _secret = [.. methods.Where(IsSecret)];
         _rules = [.. methods.Where(method => !_secret.Contains(method) && IsServerRule(method))];
         _overrides = _rules.Where(rule => rule.IsVirtual).ToLookup(rule => rule.Name);
     }
 
-    /// <param name="image">The assembly.</param>
-    /// <param name="folder">Where its references are.</param>
-    /// <param name="isGame">False for a library, whose public members other assemblies may use.</param>
-    /// <returns>The copy, without symbols, and the names of the assemblies that it still uses.</returns>
-    public static (byte[] Image, HashSet<string> References) Strip(byte[] image, string folder, bool isGame)
+    /// <param name="paths">
+    /// A game's assembly followed by its libraries of rules, which count as one program. Or else one engine module.
+    /// </param>
+    /// <param name="isGame">False for an engine module, whose public members other assemblies may use.</param>
+    /// <returns>Each copy, without symbols, and the names of the assemblies that it still uses.</returns>
+    public static (byte[] Image, HashSet<string> References)[] Strip(string[] paths, bool isGame)
+    {
+        var folder = Path.GetDirectoryName(paths[0])!;
+        using var resolver = new Resolver(folder);
+        var modules = Array.ConvertAll(paths, path => resolver.Read(File.ReadAllBytes(path)));
+        new ServerCodeStripper(modules, isGame).Sweep();
+        return Array.ConvertAll(modules, module => DropUnusedReferences(Write(module), folder));
+    }
+
+    private static (byte[], HashSet<string>) DropUnusedReferences(byte[] image, string folder)
     {
         HashSet<string> used = [];
-        image = Rewrite(image, folder, module => new ServerCodeStripper(module, isGame).Sweep());
         // Writing has dropped the unused references to types, but not those to assemblies.
         image = Rewrite(image, folder, module =>
         {
@@ -58,11 +69,14 @@ internal sealed class ServerCodeStripper
     /// <summary>Changes a copy of an assembly whose references are in <paramref name="folder"/>.</summary>
     public static byte[] Rewrite(byte[] bytes, string folder, Action<ModuleDefinition> change)
     {
-        using var resolver = new DefaultAssemblyResolver();
-        resolver.AddSearchDirectory(folder);
-        resolver.AddSearchDirectory(AppContext.BaseDirectory);
-        using var module = ModuleDefinition.ReadModule(new MemoryStream(bytes), new() { AssemblyResolver = resolver });
+        using var resolver = new Resolver(folder);
+        var module = resolver.Read(bytes);
         change(module);
+        return Write(module);
+    }
+
+    private static byte[] Write(ModuleDefinition module)
+    {
         // ReadyToRun code is not written.
         module.Attributes = (module.Attributes | ModuleAttributes.ILOnly) & ~ModuleAttributes.ILLibrary;
         using var output = new MemoryStream();
@@ -81,8 +95,8 @@ internal sealed class ServerCodeStripper
         var live = Reach([
             .. _others[null],
             .. members.Where(IsUsedFromOutside),
-            .. Attributes(_module),
-            .. Attributes(_module.Assembly),
+            .. _modules.SelectMany(Attributes),
+            .. _modules.SelectMany(module => Attributes(module.Assembly)),
         ]);
         foreach (var method in server.Where(method => !live.Contains(method.Body)))
             ReplaceBody(method);
@@ -98,9 +112,12 @@ internal sealed class ServerCodeStripper
             RemoveWhere(type.Events, one => IfLive(one.AddMethod) is null || IfLive(one.RemoveMethod) is null);
         }
 
-        RemoveWhere(_module.Types, type => !live.Contains(type));
-        RemoveWhere(_module.Resources, resource => resource.Name.StartsWith("server/", StringComparison.Ordinal));
-        (_module.EntryPoint, _module.Kind) = (null, ModuleKind.Dll);
+        foreach (var module in _modules)
+        {
+            RemoveWhere(module.Types, type => !live.Contains(type));
+            RemoveWhere(module.Resources, resource => resource.Name.StartsWith("server/", StringComparison.Ordinal));
+            (module.EntryPoint, module.Kind) = (null, ModuleKind.Dll);
+        }
 
         MethodDefinition? IfLive(MethodDefinition? method) =>
             method is not null && live.Contains(method) ? method : null;
@@ -161,12 +178,13 @@ internal sealed class ServerCodeStripper
             ],
             FieldDefinition field => [field.DeclaringType, field.FieldType, .. Attributes(field)],
             GenericInstanceMethod generic => [generic.ElementMethod, .. generic.GenericArguments],
-            MethodReference method => [.. Signature(method), ResolveInModule(method)],
-            FieldReference field => [field.DeclaringType, IsInModule(field.DeclaringType) ? field.Resolve() : null],
+            MethodReference method => [.. Signature(method), ResolveOwn(method)],
+            FieldReference field => [field.DeclaringType, IsOwn(field.DeclaringType) ? field.Resolve() : null],
             CallSite site => [site.ReturnType, .. site.Parameters.Select(parameter => parameter.ParameterType)],
             GenericInstanceType generic => [generic.ElementType, .. generic.GenericArguments],
             FunctionPointerType pointer => [pointer.ReturnType, .. pointer.Parameters.Select(one => one.ParameterType)],
             TypeSpecification type => [type.ElementType, (type as IModifierType)?.ModifierType],
+            TypeReference type when IsOwn(type) => [type.Resolve()],
             _ => [],
         };
 
@@ -175,13 +193,13 @@ internal sealed class ServerCodeStripper
             .Instructions.Select(instruction => instruction.Operand)
             .OfType<MethodReference>()
             .SelectMany(called =>
-                ResolveInModule(called) is { } own && _rules.Contains(own)
+                ResolveOwn(called) is { } own && _rules.Contains(own)
                     ? _overrides[called.Name].Append(own)
                     : _overrides[called.Name]
             );
 
-    private bool IsSecret(MethodDefinition method) =>
-        method == _module.EntryPoint
+    private static bool IsSecret(MethodDefinition method) =>
+        method == method.Module.EntryPoint
         || HasServerOnly(method)
         || IsServerOnly(method.DeclaringType)
         || method.Parameters.Any(parameter => parameter.ParameterType.FullName == typeof(EffectContext).FullName)
@@ -191,14 +209,18 @@ internal sealed class ServerCodeStripper
 
     private bool IsServerRule(MethodDefinition method) =>
         method.Parameters.FirstOrDefault()?.ParameterType.FullName == typeof(ReducerContext).FullName
-        && IsGenerated(method.DeclaringType)
+        && (IsGenerated(method.DeclaringType) || HasOnlyHooks(method.DeclaringType))
         && !IsRegistration(method)
         && !IsReducer(method, nameof(ReducerAttribute.Predicted))
-        && !(IsSimulated(method) && _types.Where(IsGame).Any(MayRollBack))
+        && !(IsSimulated(method) && (!_isGame || _modules[0].GetTypes().Where(IsGame).Any(MayRollBack)))
         // A predicted reducer of another assembly could call any other virtual or visible method.
         && (
             method.IsVirtual
-                ? !method.IsNewSlot && method.DeclaringType.BaseType.FullName is "Egregore.Game" or "Egregore.Module"
+                ? !method.IsNewSlot
+                    && OuterBaseOf(method.DeclaringType)
+                        is "Egregore.Game"
+                            or "Egregore.GameSystem"
+                            or "Egregore.Module"
                 : !IsUsedFromOutside(method)
         );
 
@@ -251,12 +273,17 @@ internal sealed class ServerCodeStripper
             && (flag is null || attribute.Properties.Any(one => one.Name == flag && one.Argument.Value is true))
         );
 
-    private static bool IsGame(TypeDefinition type) =>
-        IsGenerated(type)
-        || type.BaseType?.FullName == typeof(Game).FullName
-        || (type.BaseType?.GetElementType() is TypeDefinition parent && IsGame(parent));
+    private bool IsGame(TypeDefinition type) => IsGenerated(type) || OuterBaseOf(type) == typeof(Game).FullName;
 
-    /// <summary>Whether it is a game or module that the source generator has completed.</summary>
+    /// <summary>Whether it is a system or module that has nothing to register, and so no generated code.</summary>
+    private bool HasOnlyHooks(TypeDefinition type) =>
+        OuterBaseOf(type) is "Egregore.GameSystem" or "Egregore.Module" && !type.Methods.Any(IsRegistration);
+
+    /// <summary>The name of the nearest base class outside the stripped assemblies.</summary>
+    private string? OuterBaseOf(TypeDefinition type) =>
+        type.BaseType is { } parent && IsOwn(parent) ? OuterBaseOf(parent.Resolve()) : type.BaseType?.FullName;
+
+    /// <summary>Whether it is a game or system that the source generator has completed.</summary>
     private static bool IsGenerated(TypeDefinition type) =>
         type.NestedTypes.Any(nested => nested.Name == "Calls") && type.Methods.Any(method => method.Name == "Register");
 
@@ -271,10 +298,12 @@ internal sealed class ServerCodeStripper
             attribute.AttributeType.FullName == typeof(ServerOnlyAttribute).FullName
         );
 
-    private static bool IsInModule(TypeReference type) => type is not ArrayType && type.GetElementType().IsDefinition;
+    private bool IsOwn(TypeReference type) =>
+        type is not (ArrayType or GenericParameter)
+        && (type.GetElementType().IsDefinition || _names.Contains(type.Scope.Name));
 
-    private static MethodDefinition? ResolveInModule(MethodReference method) =>
-        IsInModule(method.DeclaringType) ? method.Resolve() : null;
+    private MethodDefinition? ResolveOwn(MethodReference method) =>
+        IsOwn(method.DeclaringType) ? method.Resolve() : null;
 
     private static IEnumerable<object> Attributes(ICustomAttributeProvider owner) =>
         owner.CustomAttributes.Select(attribute => attribute.Constructor);
@@ -309,13 +338,40 @@ internal sealed class ServerCodeStripper
             return;
         }
 
-        var types = _module.TypeSystem;
-        var exception = new TypeReference("System", nameof(InvalidOperationException), _module, types.CoreLibrary);
+        var types = method.Module.TypeSystem;
+        var exception = new TypeReference(
+            "System",
+            nameof(InvalidOperationException),
+            method.Module,
+            types.CoreLibrary
+        );
         code.Emit(OpCodes.Ldstr, $"{method.DeclaringType.Name}.{method.Name} runs only on the server.");
         code.Emit(
             OpCodes.Newobj,
             new MethodReference(".ctor", types.Void, exception) { HasThis = true, Parameters = { new(types.String) } }
         );
         code.Emit(OpCodes.Throw);
+    }
+
+    /// <summary>Resolves a reference to one of the copies if there is one, and otherwise to a file.</summary>
+    private sealed class Resolver : DefaultAssemblyResolver
+    {
+        private readonly Dictionary<string, AssemblyDefinition> _copies = [];
+
+        public Resolver(string folder)
+        {
+            AddSearchDirectory(folder);
+            AddSearchDirectory(AppContext.BaseDirectory);
+        }
+
+        public ModuleDefinition Read(byte[] image)
+        {
+            var module = ModuleDefinition.ReadModule(new MemoryStream(image), new() { AssemblyResolver = this });
+            _copies[module.Assembly.Name.Name] = module.Assembly;
+            return module;
+        }
+
+        public override AssemblyDefinition Resolve(AssemblyNameReference name) =>
+            _copies.GetValueOrDefault(name.Name) ?? base.Resolve(name);
     }
 }
