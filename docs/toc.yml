@@ -11,6 +11,8 @@
       href: start/first-game.md
     - name: Write a game
       href: guides/game.md
+    - name: Structure a larger game
+      href: guides/structure.md
     - name: Edit and debug
       href: guides/edit-loop.md
     - name: Run a game loop

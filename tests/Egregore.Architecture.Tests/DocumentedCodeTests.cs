@@ -83,6 +83,7 @@ public sealed partial class DocumentedCodeTests
     [InlineData("docs/guides/rooms.md")]
     [InlineData("docs/guides/server-side.md")]
     [InlineData("docs/guides/shared-tables.md")]
+    [InlineData("docs/guides/structure.md")]
     [InlineData("docs/guides/tasks.md")]
     public async Task The_tests_in_a_guide_pass(string page)
     {
