@@ -36,7 +36,8 @@ public sealed class StructureGuideTests(BrowserFixture browser) : IClassFixture<
         await maker.RunAsync("add", "MyGame", "reference", "Inventories");
         await maker.ChangeAsync("../Inventories/Class1.cs", _ => inventory);
         await maker.ChangeAsync("MyGame.cs", _ => Rules);
-        await maker.ChangeAsync("wwwroot/index.html", _ => $"<!doctype html><script type=module>{Page}</script>");
+        await maker.ChangeAsync("wwwroot/index.html", _ => "<!doctype html><script type=module src=page.js></script>");
+        await File.WriteAllTextAsync(Path.Combine(maker.Game, "wwwroot/page.js"), Page);
 
         using (var dev = maker.Start("run", "--", "dev", "--url", maker.Address))
         {

@@ -94,7 +94,7 @@ export function logError(error: unknown): void {
 }
 
 for (const name of ['find', 'filter', 'map', 'flatMap', 'forEach', 'some', 'every', 'reduce'] as const) {
-  Table.prototype[name] = function (this: Table, ...args: unknown[]) {
+  (Table.prototype[name] as unknown) = function (this: Table, ...args: unknown[]) {
     return ([...this][name] as (...args: unknown[]) => never)(...args);
   };
 }
