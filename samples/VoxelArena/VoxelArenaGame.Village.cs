@@ -176,14 +176,12 @@ public partial class VoxelArenaGame
             Villages.Put(village with { Damaged = village.Damaged & ~(1 << index) });
     }
 
-#pragma warning disable CA1822 // A reducer cannot be static.
     [Reducer]
     private void Hammer(ReducerContext ctx)
     {
         RequireNpc(ctx, "smith");
         EmitSound(ctx, CueKind.Hammer, ctx.Sender);
     }
-#pragma warning restore CA1822
 
     /// <summary>
     /// Players can trap an NPC with a wall or a pit. It then leaps to where it belongs, or on top of what has been

@@ -1,9 +1,6 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace Egregore.Games;
 
 /// <summary>A game with secrets and a timer, which players save. Tests also serve it.</summary>
-[SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
 public sealed partial class Cellar : Game
 {
     public partial record Rules(int TeamSize = 0);

@@ -3,8 +3,6 @@ using Egregore.Authority.Effects;
 using Egregore.Testing;
 using Egregore.World;
 
-#pragma warning disable CA1822 // A reducer cannot be static.
-
 namespace Egregore.Authority.Tests;
 
 /// <summary>An effect runs after its commit until it has ended, and its outcome is applied exactly once.</summary>

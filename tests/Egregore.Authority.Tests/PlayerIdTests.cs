@@ -144,7 +144,6 @@ public sealed partial class PlayerIdTests
         private void Score(ReducerContext ctx, int points) => Results.Put(new(ctx.Sender, points));
     }
 
-#pragma warning disable CA1822 // A reducer cannot be static.
     internal sealed partial class Race : Game
     {
         [Table(Scope = Scope.Account)]

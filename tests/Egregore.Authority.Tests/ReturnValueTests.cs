@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics.CodeAnalysis;
 using Egregore.Testing;
 using Egregore.World;
 using Egregore.World.Journal;
@@ -123,7 +122,6 @@ public sealed partial class ReturnValueTests
         return call;
     }
 
-    [SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
     public sealed partial class Cards : Game
     {
         public const long Secret = 0x1357_9BDF_2468_ACE1;
@@ -175,7 +173,6 @@ public sealed partial class ReturnValueTests
         }
     }
 
-    [SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
     public sealed partial class Older : Game
     {
         [Reducer]

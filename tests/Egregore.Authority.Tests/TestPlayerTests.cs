@@ -4,8 +4,6 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Tests;
 
-#pragma warning disable CA1822 // A reducer cannot be static.
-
 /// <summary>What a game developer's test can do as a player, besides reducer calls and movement.</summary>
 public sealed partial class TestPlayerTests
 {

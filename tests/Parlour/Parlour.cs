@@ -1,9 +1,6 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace Egregore.Games;
 
 /// <summary>A game that uses every feature of rooms, and notes each call of a hook.</summary>
-[SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
 public sealed partial class Parlour : Game
 {
     public enum Pace

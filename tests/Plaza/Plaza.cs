@@ -1,10 +1,8 @@
-using System.Diagnostics.CodeAnalysis;
 using Egregore.Voice;
 
 namespace Egregore.Games;
 
 /// <summary>Voices carry 20 units. A border between zones runs along x = 256.</summary>
-[SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
 public sealed partial class Plaza : Game
 {
     /// <summary>Only other ghosts see a ghost.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics.CodeAnalysis;
 using Egregore.Accounts;
 using Egregore.Modules;
 
@@ -110,7 +109,6 @@ public sealed partial class PaymentsModule : Module
 
     /// <summary>Returns the result of <see cref="PaymentRules.MayUse"/> for the calling player.</summary>
     [Reducer]
-    [SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
     private bool MayUseAsset(ReducerContext ctx, string asset) => ctx.MayUse(ctx.Sender, asset);
 
     /// <summary>Gives a player an item, once for each order. Tests can call it in place of a purchase.</summary>

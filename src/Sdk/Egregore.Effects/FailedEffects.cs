@@ -2,8 +2,6 @@ using System.Collections.Immutable;
 using Egregore.Effects;
 using Egregore.World;
 
-#pragma warning disable CA1822 // A reducer cannot be static.
-
 namespace Egregore;
 
 /// <summary>

@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using Egregore.Testing;
 
-#pragma warning disable CA1822 // A reducer cannot be static.
-
 namespace Egregore.Authority.Tests.Crowds;
 
 /// <summary>Spatial queries, click-to-move and doors.</summary>

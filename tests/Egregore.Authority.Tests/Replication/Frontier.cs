@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
 
-#pragma warning disable CA1822 // A reducer cannot be static.
-
 namespace Egregore.Authority.Tests.Replication;
 
 /// <summary>A game with a table for each way of replicating rows.</summary>

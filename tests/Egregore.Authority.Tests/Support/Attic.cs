@@ -2,8 +2,6 @@ using System.Collections.Immutable;
 using Egregore.Npcs;
 using Egregore.Physics;
 
-#pragma warning disable CA1822 // A reducer cannot be static.
-
 namespace Egregore.Authority.Tests.Support;
 
 /// <summary>

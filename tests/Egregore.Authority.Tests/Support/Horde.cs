@@ -1,7 +1,5 @@
 namespace Egregore.Authority.Tests.Support;
 
-#pragma warning disable CA1822 // A reducer cannot be static.
-
 /// <summary>Monsters that a loop moves along the x axis, and players who shoot them.</summary>
 internal sealed partial class Horde : Game
 {

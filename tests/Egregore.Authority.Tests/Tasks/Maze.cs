@@ -1,8 +1,6 @@
 using Egregore.Modules;
 using Egregore.Tasks;
 
-#pragma warning disable CA1822 // A reducer cannot be static.
-
 namespace Egregore.Authority.Tests.Tasks;
 
 /// <summary>A game that computes paths, fields and a kernel of its own.</summary>

@@ -4,8 +4,6 @@ using Egregore.Tasks;
 using Egregore.Testing;
 using Egregore.World;
 
-#pragma warning disable CA1822 // A reducer cannot be static.
-
 namespace Egregore.Authority.Tests.Tasks;
 
 /// <summary>A task that is still pending when its zone splits, or when a new version of the game starts.</summary>

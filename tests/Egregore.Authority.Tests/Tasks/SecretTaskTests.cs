@@ -5,8 +5,6 @@ using Egregore.Wire;
 using Egregore.Work;
 using Egregore.World;
 
-#pragma warning disable CA1822 // A reducer cannot be static.
-
 namespace Egregore.Authority.Tests.Tasks;
 
 /// <summary>A task that may contain hidden data reaches no player's machine.</summary>

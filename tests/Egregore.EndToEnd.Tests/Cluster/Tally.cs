@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Egregore.World;
 
 namespace Egregore.Cluster.Tests;
@@ -37,7 +36,6 @@ public sealed partial class Tally : Game
     private int CallsOf(ReducerContext ctx, int player) => Marks.Find(player)?.Calls ?? 0;
 
     [Reducer(Internal = true)]
-    [SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
     private void Report(ReducerContext ctx, int player) => ctx.Start(Calls.Post(player));
 
     [Effect(OnSuccess = nameof(Reported))]

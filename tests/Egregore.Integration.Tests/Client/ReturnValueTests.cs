@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace Egregore.Client.Tests;
 
 /// <summary>Return values of reducers, for a native client and for the host.</summary>
@@ -19,7 +17,6 @@ public sealed partial class ReturnValueTests
         Assert.Equal("Hello, host", await server.Worlds.CallAsync(Greeter.Calls.Greet("host")));
     }
 
-    [SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
     public sealed partial class Greeter : Game
     {
         [Reducer]

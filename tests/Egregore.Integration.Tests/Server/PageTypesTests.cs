@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using Egregore.Server.Pages;
 using Egregore.Server.Tests.Support;
@@ -55,7 +54,6 @@ public sealed partial class PageTypesTests
         Assert.Null(game.Reducers.Single(call => call.Name == "pass").Result);
     }
 
-    [SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
     public sealed partial class Dice : Game
     {
         [Reducer]

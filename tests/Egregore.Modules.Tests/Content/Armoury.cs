@@ -5,8 +5,6 @@ using Egregore.Wire;
 
 namespace Egregore.Content.Tests;
 
-#pragma warning disable CA1822 // Reducers cannot be static.
-
 public enum Element
 {
     Fire,

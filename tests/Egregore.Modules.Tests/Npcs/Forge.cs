@@ -5,8 +5,6 @@ using Egregore.Work;
 using Microsoft.Extensions.DependencyInjection;
 using static Egregore.Npcs.NpcsModule;
 
-#pragma warning disable CA1822 // A reducer cannot be static.
-
 namespace Egregore.Npcs.Tests;
 
 /// <summary>A game with a mine behind a wall, a closed cell, and the NPC kinds that a test supplies.</summary>

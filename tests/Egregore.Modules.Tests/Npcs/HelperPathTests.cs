@@ -2,8 +2,6 @@ using Egregore.Tasks;
 using Egregore.Testing;
 using static Egregore.Npcs.NpcsModule;
 
-#pragma warning disable CA1822 // A reducer cannot be static.
-
 namespace Egregore.Npcs.Tests;
 
 /// <summary>Helpers find long paths, with the real coordinator and kernel.</summary>

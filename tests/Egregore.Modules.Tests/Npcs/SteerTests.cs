@@ -1,8 +1,6 @@
 using Egregore.Testing;
 using Egregore.Wire;
 
-#pragma warning disable CA1822 // A reducer cannot be static.
-
 namespace Egregore.Npcs.Tests;
 
 /// <summary><c>ctx.Steer</c>.</summary>

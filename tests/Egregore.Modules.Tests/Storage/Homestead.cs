@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Egregore.Content;
 using Egregore.Npcs;
 using Egregore.Payments;
@@ -6,7 +5,6 @@ using Egregore.Payments;
 namespace Egregore.Storage.Tests;
 
 /// <summary>The game that has written <c>data-0.1.0.zip</c>. Do not change its tables or its rules.</summary>
-[SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
 public sealed partial class Homestead : Game
 {
     public enum Crop : byte

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
@@ -148,7 +147,6 @@ public sealed class LimitTests
 }
 
 /// <summary>A game that writes, reads and schedules as much as it is told.</summary>
-[SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
 public sealed partial class Notebook : Game
 {
     [Table]

@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using System.Net.Http.Json;
 
-#pragma warning disable CA1822 // A reducer cannot be static.
-
 namespace Egregore.Server.Tests.Support;
 
 /// <summary>A game with a server side. Each text that begins with <c>hush-</c> must stay on the server.</summary>

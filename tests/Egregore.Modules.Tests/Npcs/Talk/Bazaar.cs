@@ -1,6 +1,3 @@
-// A reducer cannot be static.
-#pragma warning disable CA1822
-
 using Egregore.Testing;
 using Egregore.World;
 using static Egregore.Npcs.DialogsModule;

@@ -3,8 +3,6 @@ using Egregore.Wire;
 
 namespace Egregore.Peer.Tests.Support;
 
-#pragma warning disable CA1822 // A reducer cannot be static.
-
 /// <summary>An open field, on which the server can move players and report their positions.</summary>
 internal sealed partial class Field : Game
 {

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Egregore.Wire;
 
 namespace Egregore.Scenarios.Honesty;
@@ -23,7 +22,6 @@ internal sealed partial class Mud : Game
 
     /// <summary>Reads the caller's position.</summary>
     [Reducer]
-    [SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
     private void Mark(ReducerContext ctx) => _ = ctx.Here;
 
     private sealed class Wading : Motion<Spot, TopDownInput>

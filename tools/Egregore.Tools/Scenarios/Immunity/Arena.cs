@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Egregore.Voxels;
 using Egregore.Wire;
 
@@ -13,7 +12,6 @@ internal sealed partial class Arena : Game
 
     /// <summary>A real game computes both arguments on the server. Here the simulator picks them at random.</summary>
     [Reducer]
-    [SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
     private void Shoot(ReducerContext ctx, int visibleMs, bool couldKnow)
     {
         ctx.NoteHit(visibleMs);

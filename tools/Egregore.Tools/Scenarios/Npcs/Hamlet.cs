@@ -1,8 +1,6 @@
 using Egregore.Npcs;
 using Egregore.Wire;
 
-#pragma warning disable CA1822 // A reducer cannot be static.
-
 namespace Egregore.Scenarios.Npcs;
 
 /// <summary>
