@@ -1,3 +1,4 @@
+using System.Numerics;
 using Egregore.Modules;
 
 namespace Egregore;
@@ -11,7 +12,7 @@ namespace Egregore;
 /// public readonly record struct Pad(Aim Aim, bool Fire);
 ///
 /// player.Move(new Pad(Aim.Of(0, 1), Fire: true)); // a page: world.move({ aim: 16384, fire: true })
-/// var (x, y) = pad.Aim.Direction;                 // in the rules
+/// var shot = 20 * pad.Aim.Direction;              // in the rules
 /// </code>
 /// </example>
 /// <param name="Angle">65,536 for a turn, clockwise from the right.</param>
@@ -20,10 +21,13 @@ public readonly record struct Aim([field: Analog(AnalogKind.Aim)] ushort Angle)
     private const double PerRadian = 65_536 / Math.Tau;
 
     /// <summary>The direction, with a length of 1. It is the same on every machine.</summary>
-    public (float X, float Y) Direction =>
-        ((float)DeterministicMath.Cos(Angle / PerRadian), (float)DeterministicMath.Sin(Angle / PerRadian));
+    public Vector2 Direction =>
+        new((float)DeterministicMath.Cos(Angle / PerRadian), (float)DeterministicMath.Sin(Angle / PerRadian));
 
     /// <summary>The aim along a vector of any length. It is the same on every machine.</summary>
     public static Aim Of(double x, double y) =>
         new((ushort)DeterministicMath.ToInt(Math.Round(DeterministicMath.Atan2(y, x) * PerRadian)));
+
+    /// <inheritdoc cref="Of(double, double)"/>
+    public static Aim Of(Vector2 direction) => Of(direction.X, direction.Y);
 }

@@ -1,3 +1,4 @@
+using System.Numerics;
 using Egregore.Modules;
 
 namespace Egregore;
@@ -11,7 +12,7 @@ namespace Egregore;
 /// public readonly record struct Pad(Stick Move, bool Jump);
 ///
 /// player.Move(new Pad(Stick.Of(0.7, -0.7), Jump: true)); // a page: world.move({ moveX: 90, moveY: -90, jump: true })
-/// var (x, y) = pad.Move.Direction;                       // in the rules
+/// var velocity = 8 * pad.Move.Direction;                 // in the rules
 /// </code>
 /// </example>
 /// <param name="X">-127 to 127; positive is right.</param>
@@ -19,12 +20,12 @@ namespace Egregore;
 public readonly record struct Stick([field: Analog(AnalogKind.Stick)] sbyte X, sbyte Y)
 {
     /// <summary>The tilt, with a length of 0 to 1 whatever a client sends. It is the same on every machine.</summary>
-    public (float X, float Y) Direction
+    public Vector2 Direction
     {
         get
         {
             var full = Math.Max(MathF.Sqrt((X * X) + (Y * Y)), sbyte.MaxValue);
-            return (X / full, Y / full);
+            return new(X / full, Y / full);
         }
     }
 
@@ -36,4 +37,7 @@ public readonly record struct Stick([field: Analog(AnalogKind.Stick)] sbyte X, s
 
         static sbyte Round(double axis) => (sbyte)DeterministicMath.ToInt(Math.Round(axis));
     }
+
+    /// <inheritdoc cref="Of(double, double)"/>
+    public static Stick Of(Vector2 tilt) => Of(tilt.X, tilt.Y);
 }

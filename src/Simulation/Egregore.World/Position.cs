@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
+using System.Numerics;
 using System.Text.Json.Serialization;
 
 namespace Egregore;
@@ -9,6 +10,7 @@ namespace Egregore;
 /// Coordinates are fixed-point numbers: multiples of 1/256 unit, within 8,388,608 units of the origin. A <c>double</c>
 /// holds each of them exactly, so adding, multiplying and comparing them gives the same result on every machine. Only
 /// the members with <c>Raw</c> in their name count in 1/256 unit.
+/// A <see cref="Vector2"/> or a <see cref="Vector3"/> converts to a position, so every method accepts those too.
 /// </remarks>
 public readonly record struct Position
 {
@@ -47,6 +49,32 @@ public readonly record struct Position
     /// <summary>The z coordinate in 1/256 unit, for the integer arithmetic of a motion's step.</summary>
     [JsonIgnore]
     public int RawZ { get; private init; }
+
+    /// <summary>The point of a 2D game as a vector.</summary>
+    [JsonIgnore]
+    public Vector2 XY => new((float)X, (float)Y);
+
+    /// <summary>The point of a 3D game without its height.</summary>
+    [JsonIgnore]
+    public Vector2 XZ => new((float)X, (float)Z);
+
+    /// <summary>Rounds as <see cref="At"/> does. Z is 0.</summary>
+    public static implicit operator Position(Vector2 point) => At(point.X, point.Y);
+
+    /// <summary>Rounds as <see cref="At"/> does.</summary>
+    public static implicit operator Position(Vector3 point) => At(point.X, point.Y, point.Z);
+
+    /// <summary>The result is exact within 65,536 units of the origin.</summary>
+    public static implicit operator Vector3(Position at) => new((float)at.X, (float)at.Y, (float)at.Z);
+
+    /// <summary>The vector from one point to another. It is as precise far from the origin as near it.</summary>
+    public static Vector3 operator -(Position to, Position from) =>
+        new((float)(to.X - from.X), (float)(to.Y - from.Y), (float)(to.Z - from.Z));
+
+    // Both types convert to each other, so a mixed difference would be ambiguous without these two.
+    public static Vector3 operator -(Position to, Vector3 from) => (Vector3)to - from;
+
+    public static Vector3 operator -(Vector3 to, Position from) => to - (Vector3)from;
 
     /// <summary>
     /// The position at coordinates in units. Each is rounded to the nearest 1/256 unit and clamped to the range; NaN

@@ -37,7 +37,7 @@ internal static class ReplicationReader
         if (Argument(table, "Range") is int range)
         {
             code.Append($".WithinRange({range})");
-            Check(record, hasCell, $"the Range of {record.Name} needs a [Cell] on a field of type Position or Cell");
+            Check(record, hasCell, $"the Range of {record.Name} needs a [Cell] on a vector, a Position or a Cell");
             Check(record, range is >= 1 and <= 256, $"the Range of {record.Name} is {range}: use 1 to 256");
         }
 

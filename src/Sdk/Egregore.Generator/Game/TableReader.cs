@@ -158,7 +158,7 @@ internal sealed class TableReader(DeclarationContext context)
         {
             return "";
         }
-        if (cells.Length == 1 && TypeOf(cells[0]).ToDisplayString() is "Egregore.Cell" or "Egregore.Position")
+        if (cells.Length == 1 && TypeOf(cells[0]).ToDisplayString() is "Egregore.Cell" or "Egregore.Position" or "System.Numerics.Vector2" or "System.Numerics.Vector3")
         {
             return cells[0].Name;
         }
@@ -166,7 +166,7 @@ internal sealed class TableReader(DeclarationContext context)
             GameErrorKind.Key,
             cells[cells.Length - 1],
             $"a row of {record.Name} must have exactly one cell: write [Cell] before one field or property of type "
-                + "Position or Cell"
+                + "Vector2, Vector3, Position or Cell"
         );
         return "";
     }
