@@ -79,7 +79,7 @@ internal sealed class NearPlayers(Transactor transactor, BodyIndex index, Walls 
                     (player.Box.MinY >> 4) - at.RawY,
                     (body.Z >> 4) - at.RawZ
                 );
-                body = body with { Footing = (idOf(footing), BodyRecord.Vector(rotation.Inverse().Rotate(arm))) };
+                body = body with { Footing = (idOf(footing), Vector3.Transform(arm, Quaternion.Conjugate(rotation))) };
             }
 
             var seconds = Math.Max(0, atMs - nowMs) / 1000.0;

@@ -101,7 +101,7 @@ internal static class RapierIslands
                 Relative(body.Y, task.Bounds.MinY),
                 Relative(body.Z, task.Bounds.MinZ)
             ),
-            Rotation = new(body.Rotation.X, body.Rotation.Y, body.Rotation.Z, body.Rotation.W),
+            Rotation = body.Rotation,
             Velocity = body.Velocity,
             Spin = body.Spin,
             Density = Math.Max(1e-6f, body.Density * body.Half.Z / half.Z),

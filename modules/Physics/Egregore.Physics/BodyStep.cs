@@ -1,3 +1,4 @@
+using System.Numerics;
 using Egregore.World;
 
 namespace Egregore.Physics;
@@ -125,7 +126,7 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
         tracked.Kind.Write(ctx, tracked.Row, body with { MovedAtMs = ctx.WorldTimeMs }, _around.IsLost(body.At));
 
     /// <summary>A kinematic body in a new pose.</summary>
-    private static RigidBody Moved(in RigidBody body, Vec centre, Rotation rotation)
+    private static RigidBody Moved(in RigidBody body, Vec centre, Quaternion rotation)
     {
         var isStill = new Vec(body.Velocity).IsZero && new Vec(body.Spin).IsZero;
         return body.With(body.At, rotation, body.Velocity, body.Spin, isStill).WithCentre(centre);

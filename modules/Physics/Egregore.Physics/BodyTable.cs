@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Numerics;
 using Egregore.Physics.Journal;
 using Egregore.Wire;
 using Egregore.World;
@@ -152,7 +153,7 @@ public abstract class BodyTable : ITableExtension
     /// <summary>A body after a move.</summary>
     public static RigidBody Moved(in RigidBody body, in BodyMove move, long atMs)
     {
-        var rotation = new Rotation(
+        var rotation = new Quaternion(
             move.RotationX / RotationOne,
             move.RotationY / RotationOne,
             move.RotationZ / RotationOne,

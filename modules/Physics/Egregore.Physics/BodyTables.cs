@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Numerics;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -35,12 +36,12 @@ internal readonly struct Pose(in RigidBody body)
 {
     public Position At { get; } = body.At;
 
-    public Rotation Rotation { get; } = body.Rotation;
+    public Quaternion Rotation { get; } = body.Rotation;
 
     public long SinceMs { get; } = body.MovedAtMs;
 
     /// <summary>Physics keeps a quaternion's sign from frame to frame, so its parts can be interpolated.</summary>
-    public (Position At, Rotation Rotation) Towards(in Pose to, double fraction)
+    public (Position At, Quaternion Rotation) Towards(in Pose to, double fraction)
     {
         var (a, b) = (Rotation, to.Rotation);
         return (

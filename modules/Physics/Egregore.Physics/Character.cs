@@ -182,7 +182,7 @@ public sealed class Character : Motion<CharacterState, CharacterInput>, ICollidi
             Kind = KernelBodyKinds.Capsule,
             Half = new((float)Radius, (float)((Height - CharacterMove.Skin) / 2), (float)Radius),
             At = new Vec(feet.X, feet.Y + ((Height + CharacterMove.Skin) / 2), feet.Z).ToFloats(),
-            Rotation = Rotation.Identity,
+            Rotation = Quaternion.Identity,
             Density = 1,
             Groups = (KernelBody.Players << 16) | KernelBody.Layers,
         };

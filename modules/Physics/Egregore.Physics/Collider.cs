@@ -1,3 +1,4 @@
+using System.Numerics;
 using Egregore.World;
 
 namespace Egregore.Physics;
@@ -20,12 +21,12 @@ internal readonly struct Collider
     public Collider(in RigidBody body)
         : this(body, body.At, body.Rotation) { }
 
-    public Collider(in RigidBody body, Position at, Rotation rotation)
+    public Collider(in RigidBody body, Position at, Quaternion rotation)
     {
         (_shape, _centre) = (body.Shape == BodyShape.Mesh ? BodyShape.Box : body.Shape, new Vec(at));
         _half = new Vec(body.Size.X / 2, body.Size.Y / 2, body.Size.Z / 2);
         (double x, double y, double z, double w) = (rotation.X, rotation.Y, rotation.Z, rotation.W);
-        var s = rotation.LengthSquared > 0 ? 2 / rotation.LengthSquared : 0;
+        var s = rotation.Norm() > 0 ? 2 / rotation.Norm() : 0;
         _u = new Vec(1 - (s * ((y * y) + (z * z))), s * ((x * y) + (z * w)), s * ((x * z) - (y * w)));
         _v = new Vec(s * ((x * y) - (z * w)), 1 - (s * ((x * x) + (z * z))), s * ((y * z) + (x * w)));
         _w = new Vec(s * ((x * z) + (y * w)), s * ((y * z) - (x * w)), 1 - (s * ((x * x) + (y * y))));

@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace Egregore.Physics;
 
 /// <summary>Joins upright boxes that share a whole face, because a sliding body would trip on the seam.</summary>
@@ -24,7 +26,7 @@ internal static class FlushBoxes
 
                 solids.Remove(box);
                 row.Bounds = row.Bounds.With(box.Bounds);
-                row.Shape.Rotation = Rotation.Identity;
+                row.Shape.Rotation = Quaternion.Identity;
                 row.Shape.At = ((row.Bounds.Min + row.Bounds.Max) * 0.5).ToFloats();
                 row.Shape.Half = ((row.Bounds.Max - row.Bounds.Min) * 0.5).ToFloats();
             }

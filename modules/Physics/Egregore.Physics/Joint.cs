@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Numerics;
 using Egregore.Modules;
 using Egregore.Wire;
 using Egregore.World;
@@ -52,9 +53,9 @@ public readonly record struct Joint(
     int Tag,
     int OtherTag,
     Position Anchor,
-    Rotation Frame,
+    Quaternion Frame,
     Position OtherAnchor,
-    Rotation OtherFrame,
+    Quaternion OtherFrame,
     float Min,
     float Max,
     float MotorSpeed,
@@ -106,8 +107,8 @@ public readonly record struct Joint(
     internal string? FindProblem() =>
         Tag == 0 || Tag == OtherTag ? "each of its bodies needs a Tag of its own"
         : Kind > JointKind.Rope
-        || Frame.LengthSquared is not (> 0.99 and < 1.01)
-        || OtherFrame.LengthSquared is not (> 0.99 and < 1.01)
+        || Frame.Norm() is not (> 0.99 and < 1.01)
+        || OtherFrame.Norm() is not (> 0.99 and < 1.01)
         || Math.Max(new Vec(Anchor).Length, new Vec(OtherAnchor).Length) > 2 * RigidBody.CoordinateMax
             ? "create it with Joint.Hinge or the like"
         : !(Min >= -ValueMax && Min <= Max && Max <= ValueMax && Math.Abs(MotorSpeed) <= ValueMax)
@@ -130,7 +131,7 @@ public readonly record struct Joint(
             throw new ArgumentException("A joint needs bodies with a Tag other than 0, and an axis other than 0.");
         var along = new Vec(axis).Normalized();
         var frame = along.X == -1 ? new(0, 1, 0, 0) : Rotation.Of(Vec.Axis(0).Cross(along), 1 + along.X);
-        var (back, otherBack) = (body.Rotation.Inverse(), other?.Rotation.Inverse() ?? Rotation.Identity);
+        var (back, otherBack) = (body.Rotation.Inverse(), other?.Rotation.Inverse() ?? Quaternion.Identity);
         return default(Joint) with
         {
             Kind = kind,

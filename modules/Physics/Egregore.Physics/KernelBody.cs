@@ -43,7 +43,7 @@ public record struct KernelBody
     public KernelBodyKinds Kind;
     public Vector3 Half;
     public Vector3 At;
-    public Rotation Rotation;
+    public Quaternion Rotation;
     public Vector3 Velocity;
     public Vector3 Spin;
     public float Density;
@@ -89,7 +89,7 @@ public record struct KernelBody
             Kind = kind | (body.IsDynamic ? 0 : KernelBodyKinds.Kinematic),
             Half = half.ToFloats(),
             At = at.ToFloats(),
-            Rotation = Rotation.Of(turn.Axis, turn.W),
+            Rotation = Physics.Rotation.Of(turn.Axis(), turn.W),
             Velocity = velocity.Limited(SpeedMax).ToFloats(),
             Spin = spin.Limited(SpeedMax).ToFloats(),
             Density = (float)Math.Max(1e-6, body.Mass / VolumeOf(half, isRound: kind != 0)),
@@ -114,7 +114,7 @@ public record struct KernelBody
             Kind = KernelBodyKinds.Immovable,
             Half = (isFlat ? new(half.X, half.Y, HalfDepth) : half).ToFloats(),
             At = ((box.Min + box.Max) * 0.5).ToFloats(),
-            Rotation = Rotation.Identity,
+            Rotation = Quaternion.Identity,
             Density = 1,
             Groups = (Players << 16) | Layers,
         };

@@ -1,3 +1,4 @@
+using System.Numerics;
 using Egregore.Modules;
 
 namespace Egregore.Physics;
@@ -15,7 +16,7 @@ namespace Egregore.Physics;
 [ManagedField(typeof(BodyTables), nameof(At), nameof(Rotation))]
 public readonly record struct RigidBody(
     Position At,
-    Rotation Rotation,
+    Quaternion Rotation,
     Position Velocity,
     Position Spin,
     Position Size,
@@ -60,7 +61,7 @@ public readonly record struct RigidBody(
     } = At;
 
     /// <summary>The orientation. Pages interpolate it. Setting it wakes the body.</summary>
-    public Rotation Rotation
+    public Quaternion Rotation
     {
         get;
         init => (field, IsAsleep) = (value, false);
@@ -273,7 +274,7 @@ public readonly record struct RigidBody(
             return $"it is at {At}; each coordinate must be within {CoordinateMax} of 0";
         if (Layer >= LayerCount)
             return $"its Layer is {Layer}; it must be 0 to {LayerCount - 1}";
-        if (Rotation.LengthSquared is not (> 0.8 and < 1.2))
+        if (Rotation.Norm() is not (> 0.8 and < 1.2))
             return "its Rotation is not a quaternion of length 1";
         return Check(nameof(Mass), Mass, 0.01f, 1_000)
             ?? Check(nameof(Friction), Friction, 0, 10)
@@ -288,7 +289,7 @@ public readonly record struct RigidBody(
     }
 
     /// <summary>The body with another pose and motion, and the same <see cref="Revision"/>.</summary>
-    internal RigidBody With(Position at, Rotation rotation, Position velocity, Position spin, bool isAsleep) =>
+    internal RigidBody With(Position at, Quaternion rotation, Position velocity, Position spin, bool isAsleep) =>
         this with
         {
             At = at,
@@ -322,7 +323,7 @@ public readonly record struct RigidBody(
         {
             Shape = shape,
             At = at,
-            Rotation = Rotation.Identity,
+            Rotation = Quaternion.Identity,
             Size = size,
             Mass = 1,
             Friction = 0.8f,

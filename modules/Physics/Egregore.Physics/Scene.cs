@@ -222,7 +222,7 @@ public sealed class Scene
 
     internal readonly record struct BodyResult(
         Vector3 At,
-        Rotation Rotation,
+        Quaternion Rotation,
         Vector3 Velocity,
         Vector3 Spin,
         int State
@@ -254,9 +254,9 @@ public sealed class Scene
         int Other,
         int LockedAxes,
         Vector3 Anchor,
-        Rotation Frame,
+        Quaternion Frame,
         Vector3 OtherAnchor,
-        Rotation OtherFrame,
+        Quaternion OtherFrame,
         Vector2 Limits,
         Vector3 Motor
     )

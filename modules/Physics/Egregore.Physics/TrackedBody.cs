@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Numerics;
 using Egregore.World;
 
 namespace Egregore.Physics;
@@ -126,7 +127,7 @@ public sealed class TrackedBody(Table table, object row, Surroundings surroundin
         _solid.Shape.Velocity = ((new Vec(at) - new Vec(from)) * (1 / seconds))
             .Limited(Character.ForcedSpeedMax)
             .ToFloats();
-        _solid.Shape.Spin = (turned == rotation ? default : turn.Axis * ((turn.W < 0 ? -2 : 2) / seconds)).ToFloats();
+        _solid.Shape.Spin = (turned == rotation ? default : turn.Axis() * ((turn.W < 0 ? -2 : 2) / seconds)).ToFloats();
         _isSolidStale = true;
         return _solid;
     }
@@ -140,7 +141,7 @@ public sealed class TrackedBody(Table table, object row, Surroundings surroundin
             : timeMs >= _solidSinceMs;
 
     /// <summary>Its pose at a recent server time.</summary>
-    public (Position At, Rotation Rotation) PoseAt(long timeMs)
+    public (Position At, Quaternion Rotation) PoseAt(long timeMs)
     {
         if (_poses.Count == 0 || timeMs >= Body.MovedAtMs)
             return (Body.At, Body.Rotation);

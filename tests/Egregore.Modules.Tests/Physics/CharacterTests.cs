@@ -123,7 +123,7 @@ public sealed class CharacterTests
     {
         var slope = RigidBody.Box(Position.At(3, 0), 60, 0.2, 10) with
         {
-            Rotation = Rotation.FromAxis(Position.At(0, 0, 1), double.DegreesToRadians(degrees)),
+            Rotation = About(Position.At(0, 0, 1), double.DegreesToRadians(degrees)),
         };
         var walker = new Walker(new() { Level = new([Floor, slope]) }, default);
 
@@ -149,13 +149,13 @@ public sealed class CharacterTests
     [InlineData(120, 10)]
     public void A_leaning_wall_neither_lifts_a_jump_nor_presses_it_into_the_floor(int degrees, int tickRateHz)
     {
-        var lean = Rotation.FromAxis(Position.At(0, 0, 1), double.DegreesToRadians(degrees));
+        var lean = About(Position.At(0, 0, 1), double.DegreesToRadians(degrees));
         var walls =
             from side in Enumerable.Range(0, 3)
             let angle = side * Math.Tau / 3
             select RigidBody.Box(Position.At(9 * Math.Cos(angle), 0, -9 * Math.Sin(angle)), 60, 0.1, 90) with
             {
-                Rotation = lean.Then(Rotation.FromAxis(Position.At(0, 1), angle)),
+                Rotation = About(Position.At(0, 1), angle) * lean,
             };
         var character = new Character
         {
@@ -268,7 +268,7 @@ public sealed class CharacterTests
             .Select(_ =>
                 RigidBody.Box(Position.At(Next(7), 0, Next(7)), 1.5, 1.5, 0.5) with
                 {
-                    Rotation = Rotation.FromAxis(Position.At(Next(1), Next(1), Next(1)), Next(3)),
+                    Rotation = About(Position.At(Next(1), Next(1), Next(1)), Next(3)),
                 }
             );
         var level = new Level([.. walls, .. clutter], room, bumps);
@@ -562,6 +562,9 @@ public sealed class CharacterTests
 
         Assert.Contains("Character: Height is 0.5; it must be 0.9 to 8", error.Message, StringComparison.Ordinal);
     }
+
+    private static Quaternion About(Vector3 axis, double radians) =>
+        Quaternion.CreateFromAxisAngle(Vector3.Normalize(axis), (float)radians);
 
     private static long Mispredictions(TestPlayer player) =>
         player.Corrections + (player.ClientCore.Rollback?.Rollbacks ?? 0);

@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Text.Json;
 using Egregore.Kernels.Tests;
 using Egregore.Sandbox.Tests;
@@ -128,7 +129,7 @@ public sealed class RapierJudgeTests(ITestOutputHelper output)
     private static Setup OnSlope(double tolerance, int degrees)
     {
         var tilt = Rotation.FromAngle((ushort)(degrees * 65_536 / 360));
-        var crate = Crate with { At = tilt.Rotate(Position.At(8, 1)), Rotation = tilt, Friction = 0.5f };
+        var crate = Crate with { At = Vector3.Transform(new(8, 1, 0), tilt), Rotation = tilt, Friction = 0.5f };
         return new(tolerance, crate) { Solids = [Floor, RigidBody.Box(default, 20, 1, 8) with { Rotation = tilt }] };
     }
 

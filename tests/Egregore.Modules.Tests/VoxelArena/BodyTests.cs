@@ -1,3 +1,4 @@
+using System.Numerics;
 using Egregore;
 using Egregore.Physics;
 using Egregore.Voxels;
@@ -27,7 +28,7 @@ public sealed class BodyTests : IDisposable
             crate.Rigid.At
         );
         Assert.Equal(Position.At(0, 2, -12), crate.Rigid.Velocity);
-        Assert.Equal(Rotation.Identity, crate.Rigid.Rotation);
+        Assert.Equal(Quaternion.Identity, crate.Rigid.Rotation);
 
         _world.Now += 250;
         Assert.Equal("", _world.Throw(yaw: 0x4000, pitch: 127));
