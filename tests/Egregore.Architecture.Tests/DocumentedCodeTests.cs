@@ -134,7 +134,7 @@ public sealed partial class DocumentedCodeTests
             // A game's build writes these classes from its maps and levels.
             .Append("""public static class TiledMaps { public static TileMap Dungeon { get; } = new("."); }""")
             .Append("public static class Levels { public static Egregore.Physics.Level Keep { get; } = new([]); }")
-            .Select(source => CSharpSyntaxTree.ParseText(source, path: page))
+            .Select(source => CSharpSyntaxTree.ParseText(source, new(preprocessorSymbols: ["EGREGORE_WOVEN"]), page))
             .ToArray();
         var isProgram = files.Any(file => file.GetCompilationUnitRoot().Members.Any(SyntaxKind.GlobalStatement));
         var options = new CSharpCompilationOptions(

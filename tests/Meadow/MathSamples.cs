@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Numerics;
+using Egregore.Substitutes;
 
 namespace Egregore.Games;
 
@@ -34,11 +35,11 @@ public static class MathSamples
             Hash("Exp", (x, y) => DeterministicMath.Exp(x * y)),
             Hash("Log", (x, _) => DeterministicMath.Log(x)),
             Hash("Pow", DeterministicMath.Pow),
-            Hash("Lerp", (x, y) => DeterministicMath.Lerp(x, y, 0.3)),
-            Hash("SinF", (x, _) => DeterministicMathF.Sin((float)x)),
-            Hash("PowF", (x, y) => DeterministicMathF.Pow((float)x, (float)y)),
-            Hash("LerpF", (x, y) => DeterministicMathF.Lerp((float)x, (float)y, 0.3f)),
-            HashVectors("Lerp3", (a, b) => DeterministicMath.Lerp(a, b, 0.3f)),
+            Hash("Lerp", (x, y) => Numbers.Lerp(x, y, 0.3)),
+            Hash("SinF", (x, _) => Numbers.Sin((float)x)),
+            Hash("PowF", (x, y) => Numbers.Pow((float)x, (float)y)),
+            Hash("LerpF", (x, y) => Numbers.Lerp((float)x, (float)y, 0.3f)),
+            HashVectors("Lerp3", (a, b) => Vectors.Lerp(a, b, 0.3f)),
             Hash("ToInt", (x, _) => DeterministicMath.ToInt(x)),
             Hash("ToLong", (x, _) => DeterministicMath.ToLong(x))
         );

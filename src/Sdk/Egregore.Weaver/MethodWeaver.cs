@@ -38,7 +38,7 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
         _body.OptimizeMacros();
     }
 
-    private static Instruction[] TargetsOf(Instruction branch) =>
+    public static Instruction[] TargetsOf(Instruction branch) =>
         branch.Operand switch
         {
             Instruction one => [one],
@@ -299,7 +299,7 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
     }
 
     /// <summary>A type of a call's signature, which is written in terms of the callee's type parameters.</summary>
-    private static TypeReference TypeOf(TypeReference type, MethodReference call)
+    public static TypeReference TypeOf(TypeReference type, MethodReference call)
     {
         if (type is GenericParameter parameter)
         {

@@ -2,7 +2,8 @@ using Egregore.Weaver;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
 
-// Arguments: the assembly to rewrite in place, and a file that lists the paths of its references.
+// Arguments: the assembly to rewrite in place, a file that lists the paths of its references, and optionally "false"
+// to leave out the step budget.
 const string Marker = "<StepBudget>";
 var path = args[0];
 try
@@ -27,11 +28,19 @@ try
         return 0;
     }
     var graph = new CallGraph(module);
-    foreach (var method in graph.Methods.Where(method => !CallGraph.IsEngineCode(method)))
+    if (args is not [_, _, "false" or "False"])
     {
-        new MethodWeaver(method, new Counter(module, counter), graph).Weave();
+        foreach (var method in graph.Methods.Where(method => !CallGraph.IsEngineCode(method)))
+        {
+            new MethodWeaver(method, new Counter(module, counter), graph).Weave();
+        }
+        module.Types.Add(new TypeDefinition("", Marker, TypeAttributes.Abstract, module.TypeSystem.Object));
     }
-    module.Types.Add(new TypeDefinition("", Marker, TypeAttributes.Abstract, module.TypeSystem.Object));
+    if (references.Find("Egregore.Game") is { } engine)
+    {
+        var redirects = new Redirects(module, engine.MainModule);
+        Array.ForEach(graph.Methods, method => redirects.Weave(method.Body));
+    }
     module.Write(path, new WriterParameters { WriteSymbols = module.HasSymbols, DeterministicMvid = true });
     return 0;
 }

@@ -1,10 +1,10 @@
-using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Egregore;
 
 /// <summary>
-/// Mathematical functions that return the same bits on every machine. Use them in rules instead of
-/// <see cref="Math"/>, whose results depend on the processor and the C library.
+/// Mathematical functions that return the same bits on every machine. The results of <see cref="Math"/> depend on the
+/// processor and the C library, so a game's build redirects its calls and casts here.
 /// </summary>
 /// <remarks>
 /// They use only operations whose result IEEE 754 defines exactly. Each reduces its argument to a small interval
@@ -80,22 +80,15 @@ public static class DeterministicMath
         return double.IsNegative(x) && Math.Abs(power % 2) == 1 ? -size : size;
     }
 
-    /// <summary>Interpolates linearly. An amount of 0 gives <c>from</c>, and 1 gives <c>to</c>.</summary>
-    public static double Lerp(double from, double to, double amount) => (from * (1 - amount)) + (to * amount);
-
-    /// <inheritdoc cref="Lerp(double, double, double)"/>
-    public static Vector2 Lerp(Vector2 from, Vector2 to, float amount) => (from * (1 - amount)) + (to * amount);
-
-    /// <inheritdoc cref="Lerp(double, double, double)"/>
-    public static Vector3 Lerp(Vector3 from, Vector3 to, float amount) => (from * (1 - amount)) + (to * amount);
-
-    /// <inheritdoc cref="Lerp(double, double, double)"/>
-    public static Vector4 Lerp(Vector4 from, Vector4 to, float amount) => (from * (1 - amount)) + (to * amount);
-
     /// <summary>
     /// Rounds towards zero, as a cast does. NaN becomes 0, and a value out of range becomes the nearest <c>int</c>.
     /// </summary>
-    public static int ToInt(double x) => double.IsNaN(x) ? 0 : (int)Math.Clamp(x, int.MinValue, int.MaxValue);
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static int ToInt(double x) =>
+        x is > int.MinValue and < int.MaxValue ? (int)x
+        : x > 0 ? int.MaxValue
+        : x < 0 ? int.MinValue
+        : 0;
 
     /// <summary>
     /// Rounds towards zero, as a cast does. NaN becomes 0, and a value out of range becomes the nearest <c>long</c>.

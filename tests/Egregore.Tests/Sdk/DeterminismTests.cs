@@ -1,6 +1,7 @@
 using System.Globalization;
 using Egregore.Generator;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Egregore.Tests;
@@ -92,43 +93,65 @@ public sealed class DeterminismTests
     }
 
     [Theory]
-    [InlineData("Math.Sin(d)", "use DeterministicMath.Sin")]
-    [InlineData("Math.Atan2(d, 1)", "use DeterministicMath.Atan2")]
-    [InlineData("MathF.Exp(f)", "use DeterministicMathF.Exp")]
-    [InlineData("double.Pow(d, 2)", "use DeterministicMath.Pow")]
-    [InlineData("float.Lerp(f, 1, f)", "use DeterministicMathF.Lerp")]
-    [InlineData("Math.Acos(d)", "write DeterministicMath.Atan2(")]
-    [InlineData("Math.Cbrt(d)", "compute it with")]
+    [InlineData("Math.Sin(d)")]
+    [InlineData("Math.Atan2(d, 1)")]
+    [InlineData("MathF.Exp(f)")]
+    [InlineData("double.Pow(d, 2)")]
+    [InlineData("float.Lerp(f, 1, f)")]
+    [InlineData("Math.Acos(d)")]
+    [InlineData("Math.Cbrt(d)")]
+    [InlineData("Vector3.Lerp(v, v, f)")]
+    [InlineData("Vector3.Reflect(v, v)")]
+    [InlineData("Vector3.Transform(v, Quaternion.Identity)")]
+    [InlineData("Quaternion.Identity * Quaternion.Identity")]
+    [InlineData("new[] { d }.Select(Math.Cos)")]
+    [InlineData("(int)d")]
+    [InlineData("(byte)Math.Clamp(f, 0, 9)")]
+    [InlineData("(int?)(double?)d")]
+    [InlineData("(DayOfWeek)f")]
+    [InlineData("(int)(s.Length * 1.5)")]
+    [InlineData("(int)(p.X / p.Y)")]
+    [InlineData("(int)(p.X / 0.0)")]
+    [InlineData("(uint)p.X")]
+    [InlineData("0; foreach (int i in new[] { d }) { }")]
+    [InlineData("MathF.CopySign(1, f)")]
+    [InlineData("s.CompareTo(s)")]
+    [InlineData("s.StartsWith(s)")]
+    [InlineData("s.ToUpper()")]
+    [InlineData("new SortedSet<string>()")]
+    [InlineData("ImmutableSortedDictionary<string, int>.Empty")]
+    [InlineData("map.OrderBy(pair => pair.Key).First()")]
+    [InlineData("map.ToImmutableSortedDictionary()")]
+    [InlineData("Math.SinCos(d)")]
+    public async Task What_the_weaver_redirects_is_allowed_only_in_a_woven_project(string expression)
+    {
+        var code = WithValues($"_ = {expression};");
+        Assert.Empty(await AnalyzeAsync(code));
+        Assert.Equal("EGGAME107", Assert.Single(await AnalyzeAsync(code, isWoven: false)).Id);
+    }
+
+    [Theory]
     [InlineData("MathF.ReciprocalSqrtEstimate(f)", "compute it with")]
-    [InlineData("Vector3.Lerp(v, v, f)", "use DeterministicMath.Lerp")]
-    [InlineData("Vector3.Reflect(v, v)", "write v - 2 * Dot")]
-    [InlineData("Vector3.Transform(v, Quaternion.Identity)", "compute it with")]
-    [InlineData("Quaternion.Identity * Quaternion.Identity", "compute it with")]
     [InlineData("Vector<float>.Count", "compute it with")]
-    [InlineData("new[] { d }.Select(Math.Cos)", "use DeterministicMath.Cos")]
-    [InlineData("(int)d", "use DeterministicMath.ToInt")]
-    [InlineData("(byte)Math.Clamp(f, 0, 9)", "use DeterministicMath.ToInt")]
-    [InlineData("(int?)(double?)d", "use DeterministicMath.ToInt")]
-    [InlineData("(DayOfWeek)f", "use DeterministicMath.ToInt")]
-    [InlineData("(int)(s.Length * 1.5)", "use DeterministicMath.ToInt")]
-    [InlineData("(int)(p.X / p.Y)", "use DeterministicMath.ToInt")]
-    [InlineData("(int)(p.X / 0.0)", "use DeterministicMath.ToInt")]
-    [InlineData("(uint)p.X", "use DeterministicMath.ToInt")]
-    [InlineData("0; foreach (int i in new[] { d }) { }", "use DeterministicMath.ToInt")]
-    [InlineData("int.CreateSaturating(d)", "use DeterministicMath.ToInt")]
-    [InlineData("MathF.CopySign(1, f)", "DeterministicMath.Canonical")]
+    [InlineData("int.CreateSaturating(d)", "use a cast")]
     [InlineData("double.IsNegative(d)", "DeterministicMath.Canonical")]
     [InlineData("BitConverter.GetBytes(d)", "DeterministicMath.Canonical")]
     [InlineData("new[] { f }.Select(BitConverter.SingleToInt32Bits)", "DeterministicMath.Canonical")]
     [InlineData("System.Runtime.InteropServices.MemoryMarshal.AsBytes([v])", "DeterministicMath.Canonical")]
     [InlineData("(nint)s.Length", "use int or long")]
-    [InlineData("s.CompareTo(s)", "pass StringComparison.Ordinal")]
-    [InlineData("s.StartsWith(s)", "pass StringComparison.Ordinal")]
     [InlineData("s.Equals(s, StringComparison.CurrentCultureIgnoreCase)", "pass StringComparison.Ordinal")]
-    [InlineData("s.ToUpper()", "use ToUpperInvariant")]
-    [InlineData("new[] { s }.OrderBy(name => (1, name))", "pass StringComparer.Ordinal")]
-    [InlineData("new SortedSet<string>()", "pass StringComparer.Ordinal")]
-    [InlineData("ImmutableHashSet.Create(s).First()", "use Dictionary, HashSet")]
+    [InlineData("new[] { s }.OrderBy(name => (1, name))", "OrderBy and ThenBy")]
+    [InlineData("ImmutableHashSet.Create(s).First()", "sort it first")]
+    [InlineData("0; foreach (var pair in map) { }", "sort it first")]
+    [InlineData("map.Keys.ToList()", "sort it first")]
+    [InlineData("map.Values.Sum(n => n * f)", "sort it first")]
+    [InlineData("map.OrderBy(pair => pair.Value).First()", "sort it first")]
+    [InlineData("map.MaxBy(pair => pair.Value)", "sort it first")]
+    [InlineData("map.Count(pair => ctx.Random.Chance(1, pair.Value))", "sort it first")]
+    [InlineData("map.ToBuilder().First()", "sort it first")]
+    [InlineData("(IReadOnlyDictionary<string, int>)map", "sort it first")]
+    [InlineData("ImmutableSortedSet<(string, int)>.Empty", "pass a comparer")]
+    [InlineData("Vector3.Transform(v, default(Matrix4x4))", "compute it with")]
     public async Task Machine_dependent_code_is_refused_with_a_replacement(string expression, string advice)
     {
         var error = Assert.Single(await AnalyzeAsync(WithValues($"_ = {expression};")));
@@ -176,6 +199,18 @@ public sealed class DeterminismTests
                     _ = ImmutableArray.Create(1).First() + TimeSpan.FromSeconds(1).Ticks;
                     _ = (DateTimeOffset.FromUnixTimeMilliseconds(ctx.WorldTimeMs).DayOfWeek, BitOperations.PopCount(3));
                     _ = (Enum.GetValues<DayOfWeek>().Length, ((int?)1).Value, (1, 2).Item1, new { A = 1 }.A);
+                    _ = (map.Values.Sum(), map.Any(pair => pair.Value > 1), map.Keys.Order().First(), map.Values.Max());
+                    _ = map.OrderByDescending(pair => pair.Value).ThenBy(pair => pair.Key).First();
+                    _ = map.Where(pair => pair.Value > 0).ToImmutableDictionary().SetItems(map).RemoveRange(map.Keys);
+                    foreach (var (day, count) in ImmutableDictionary<DayOfWeek, int>.Empty)
+                        _ = $"{day,5}: {count:N0}".ToLower() + Enum.Parse<DayOfWeek>(s).HasFlag(day);
+                    ImmutableSortedSet<string> tags = [s];
+                    Array.Sort(tags.ToArray());
+                    tags.ToList().Sort();
+                    _ = (from tag in tags orderby tag select tag).Min() + tags.Max + s.GetType().Name;
+                    _ = Vector2.Transform(p.XY, Matrix3x2.CreateRotation(f) * Matrix3x2.CreateTranslation(1, 2));
+                    ctx.Teleport(ctx.Sender, p + (v - p) + (p - ctx.Here) - (p - v));
+                    _ = (ctx.PeersNear(p.XY * 2, 1), Math.Log10(d), Quaternion.Slerp(default, default, f).Length());
                     Func<int> next = () => throw new InvalidOperationException(nameof(next));
                     ArgumentOutOfRangeException.ThrowIfNegative(next());
                     """
@@ -185,16 +220,16 @@ public sealed class DeterminismTests
 
     [Theory]
     [InlineData(
-        "class V { Action<double, Egregore.Content.ContentCheck> _v = (x, check) => Math.Sin(x); }",
+        "class V { Action<double, Egregore.Content.ContentCheck> _v = (x, check) => Math.Sinh(x); }",
         "A validator in V"
     )]
     [InlineData(
-        "class K : Egregore.Npcs.NpcKind { K() { Fact(\"f\", npc => Math.Sin(npc.TimeMs) > 0); } }",
+        "class K : Egregore.Npcs.NpcKind { K() { Fact(\"f\", npc => Math.Sinh(npc.TimeMs) > 0); } }",
         "A mind in K"
     )]
     public async Task Validators_and_minds_must_agree_across_machines_too(string code, string subject) =>
         Assert.StartsWith(
-            $"{subject} uses Math.Sin,",
+            $"{subject} uses Math.Sinh,",
             Assert.Single(await AnalyzeAsync(code)).GetMessage(CultureInfo.InvariantCulture),
             StringComparison.Ordinal
         );
@@ -223,7 +258,7 @@ public sealed class DeterminismTests
     [Theory]
     [InlineData("EGGAME101", "s + DateTime.Now.Second")]
     [InlineData("EGGAME105", "s + _steps++")]
-    [InlineData("EGGAME107", "s + Math.Sign(Math.Sin(s))")]
+    [InlineData("EGGAME107", "s + Math.Sign(Math.Sinh(s))")]
     public async Task The_step_of_a_motion_is_checked(string id, string next)
     {
         var code = $$"""
@@ -305,7 +340,8 @@ public sealed class DeterminismTests
 
     private static string WithValues(string body) =>
         "using System.Linq; using System.Numerics; static class H { "
-        + $"static void M(ReducerContext ctx, double d, float f, string s, Vector3 v, Position p) {{ {body} }} }}";
+        + "static void M(ReducerContext ctx, double d, float f, string s, Vector3 v, Position p, "
+ + $"ImmutableDictionary<string, int> map) {{ {body} }} }}";
 
     private static string InKind(string constructor) =>
         $$"""
@@ -321,7 +357,7 @@ public sealed class DeterminismTests
     private static string InGame(string body, string members) =>
         $"public partial class G : Game {{ [Reducer] void Go(ReducerContext ctx) {{ {body} }} {members} }}";
 
-    private static async Task<IEnumerable<Diagnostic>> AnalyzeAsync(string code)
+    private static async Task<IEnumerable<Diagnostic>> AnalyzeAsync(string code, bool isWoven = true)
     {
         var source = GameCompilation
             .Of(code)
@@ -330,6 +366,8 @@ public sealed class DeterminismTests
                     MetadataReference.CreateFromFile(type.Assembly.Location)
                 )
             );
+        if (!isWoven)
+            source = source.ReplaceSyntaxTree(source.SyntaxTrees[1], CSharpSyntaxTree.ParseText(code));
         GameCompilation.Driver().RunGeneratorsAndUpdateCompilation(source, out var compilation, out _);
         Assert.DoesNotContain(compilation.GetDiagnostics(), diagnostic =>
             diagnostic.Severity == DiagnosticSeverity.Error

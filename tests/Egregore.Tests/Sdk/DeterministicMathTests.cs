@@ -1,5 +1,7 @@
 using System.Numerics;
+using System.Reflection;
 using Egregore.Games;
+using Egregore.Substitutes;
 using Xunit.Abstractions;
 
 namespace Egregore.Tests;
@@ -102,22 +104,55 @@ public sealed class DeterministicMathTests(ITestOutputHelper output)
                 Assert.Equal((double)power, DeterministicMath.Pow(x, n));
             Assert.Equal(x, DeterministicMath.Pow(x * x, 0.5));
         }
-        Assert.Equal(-1_000, DeterministicMathF.Pow(-10, 3));
+        Assert.Equal(-1_000, Numbers.Pow(-10f, 3));
     }
 
     [Fact]
-    public void Floats_and_vectors_use_the_same_formulas()
+    public void Each_substitute_agrees_with_the_method_that_it_replaces()
     {
-        Assert.Equal(MathF.Sin(2), DeterministicMathF.Sin(2), tolerance: 1e-6f);
-        Assert.Equal(MathF.Cos(2), DeterministicMathF.Cos(2), tolerance: 1e-6f);
-        Assert.Equal(MathF.Atan2(2, -1), DeterministicMathF.Atan2(2, -1), tolerance: 1e-6f);
-        Assert.Equal(MathF.Exp(2), DeterministicMathF.Exp(2), tolerance: 1e-6f);
-        Assert.Equal(MathF.Log(2), DeterministicMathF.Log(2), tolerance: 1e-6f);
-        Assert.Equal((0.1, 0.7), (DeterministicMath.Lerp(0.1, 0.7, 0), DeterministicMath.Lerp(0.1, 0.7, 1)));
-        Assert.Equal(3, DeterministicMathF.Lerp(2, 6, 0.25f));
-        Assert.Equal(new Vector2(1, 2), DeterministicMath.Lerp(default, new Vector2(4, 8), 0.25f));
-        Assert.Equal(new Vector3(3, 6, 0), DeterministicMath.Lerp(new Vector3(4, 8, 0), default, 0.25f));
-        Assert.Equal(new Vector4(0.25f), DeterministicMath.Lerp(default, Vector4.One, 0.25f));
+        var random = new Random(1);
+        Type[] owners = [typeof(double), typeof(float), typeof(Vector2), typeof(Vector3), typeof(Vector4), typeof(Quaternion), typeof(Matrix3x2)];
+        var substitutes = new[] { typeof(Numbers), typeof(Vectors), typeof(Rotations) }
+            .SelectMany(type => type.GetMethods())
+            .Where(method => method is { IsStatic: true, Name: not ("ToUInt" or "ToULong") });
+        foreach (var ours in substitutes)
+        {
+            var types = TypesOf(ours);
+            var theirs = types[0].GetElementType()?.GetMethod(ours.Name)
+                ?? owners.SelectMany(type => type.GetMethods()).Single(method => method.Name == ours.Name && TypesOf(method).SequenceEqual(types));
+            for (var i = 0; i < 200; i++)
+            {
+                var values = Array.ConvertAll(types, type => Draw(type.GetElementType() ?? type));
+                var expected = theirs.IsStatic ? theirs.Invoke(null, values) : theirs.Invoke(values[0], []);
+                var tolerance = expected is double ? 1e-12 : 1e-5;
+                foreach (var (a, b) in Parts(expected).Zip(Parts(ours.Invoke(null, values))))
+                    Assert.True(a.Equals(b) || Math.Abs(a - b) < tolerance * (1 + Math.Abs(a)), $"{ours}: {a}, {b}");
+            }
+        }
+
+        static Type[] TypesOf(MethodInfo method) => [.. method.GetParameters().Select(one => one.ParameterType)];
+
+        static IEnumerable<double> Parts(object? value) =>
+            value is IConvertible number ? [number.ToDouble(null)] : value!.GetType().GetFields().SelectMany(field => Parts(field.GetValue(value)));
+
+        object Draw(Type type)
+        {
+            if (type.IsPrimitive)
+                return Convert.ChangeType((4 * random.NextDouble()) - 2, type, null);
+            var value = Activator.CreateInstance(type, [.. type.GetFields().Select(field => Draw(field.FieldType))])!;
+            return value is Quaternion rotation ? Quaternion.Normalize(rotation) : value;
+        }
+    }
+
+    [Fact]
+    public void Whole_roots_and_logarithms_are_exact()
+    {
+        for (var n = -15; n <= 15; n++)
+        {
+            Assert.Equal(n, Numbers.Log10(Math.Pow(10, n)));
+            Assert.Equal(4 * n, Numbers.Log2(Math.ScaleB(1, 4 * n)));
+            Assert.Equal(n, Numbers.Cbrt((double)n * n * n));
+        }
     }
 
     [Theory]

@@ -17,6 +17,8 @@ internal static class GameCompilation
         global using Egregore;
         """;
 
+    private static readonly CSharpParseOptions Woven = new(preprocessorSymbols: ["EGREGORE_WOVEN"]);
+
     private static readonly PortableExecutableReference[] References =
     [
         .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!)
@@ -45,7 +47,7 @@ internal static class GameCompilation
     public static CSharpCompilation Of(string code, string assembly = "game") =>
         CSharpCompilation.Create(
             assembly,
-            [CSharpSyntaxTree.ParseText(Usings), CSharpSyntaxTree.ParseText(code, path: "Game.cs")],
+            [CSharpSyntaxTree.ParseText(Usings), CSharpSyntaxTree.ParseText(code, Woven, path: "Game.cs")],
             References,
             new CSharpCompilationOptions(
                 OutputKind.DynamicallyLinkedLibrary,

@@ -12,20 +12,16 @@ internal static class AllowedApis
 
     private const string Value = ".ctor op_* Equals CompareTo ToString TryFormat Parse TryParse Deconstruct";
 
-    /// <summary>Lerp, Reflect and Transform are missing, because they fuse a multiplication with an addition.</summary>
+    /// <summary>Lerp, Reflect and Transform are among the <see cref="Substitutions"/>.</summary>
     private const string Vector =
         Value
         + " X Y Z W this[] Zero One Unit* Create CopyTo AsVector* Abs Add Clamp Cross Distance* Divide Dot Length* Max "
-        + "Min Multiply Negate Normalize SquareRoot Subtract Sum";
+        + "Min Multiply Negate Normalize Round SquareRoot Subtract Sum Truncate";
 
     private const string Date =
         Value
         + " Add* Compare Date Day* DaysInMonth Hour IsLeapYear MaxValue Millisecond Minute MinValue Month Second "
         + "Subtract Ticks TimeOfDay UnixEpoch Year";
-
-    /// <summary>The members of a hash-ordered collection that do not expose its order.</summary>
-    private const string Lookup =
-        "Add* Clear Contains* Count Create* Empty GetValueOrDefault IsEmpty Remove* SetItem* To* TryGet* this[]";
 
     /// <summary>
     /// Groups of types or namespaces below <c>System</c>, and their members. A trailing * marks a prefix.
@@ -35,11 +31,13 @@ internal static class AllowedApis
         ("Boolean Byte SByte Int16 UInt16 Int32 UInt32 Int64 UInt64 Int128 UInt128 Decimal Char Enum", "*"),
         ("Array ArraySegment Index Range Span ReadOnlySpan Memory ReadOnlyMemory MemoryExtensions Buffer", "*"),
         ("Object ValueType Nullable Tuple ValueTuple Lazy TimeSpan DateOnly TimeOnly BitConverter Convert", "*"),
-        ("IComparable IDisposable IEquatable IFormattable FormattableString", "*"),
+        ("IComparable IDisposable IEquatable IFormattable FormattableString ICloneable EventArgs", "*"),
         ("Math MathF", Exact),
         ("Single Double", $"{Exact} {Value} Is* Create*"),
         ("Numerics.Vector2 Numerics.Vector3 Numerics.Vector4", Vector),
-        ("Numerics.Quaternion", ".ctor X Y Z W Identity Conjugate Equals op_Equality op_Inequality"),
+        ("Numerics.Quaternion", ".ctor X Y Z W Identity IsIdentity Zero Add Conjugate Dot Equals Length* Negate Normalize Subtract "
+ + "ToString op_Addition op_Equality op_Inequality op_Subtraction op_UnaryNegation"),
+        ("Numerics.Matrix3x2", ".ctor M1* M2* M3* Identity Translation CreateScale CreateTranslation"),
         ("Numerics.BigInteger", $"{Value} Abs Compare DivRem Greatest* Is* Max Min ModPow One Pow Sign To* Zero"),
         ("Numerics.BitOperations Buffers.Binary Buffers.Text Buffers.SearchValues Buffers.ArrayBufferWriter", "*"),
         ("Numerics.INumber Numerics.INumberBase", "Abs Clamp Create* Is* Max Min One Sign Zero"),
@@ -68,7 +66,7 @@ internal static class AllowedApis
                 + "Collections.Immutable.ImmutableSortedSet",
             "*"
         ),
-        ("Collections.Frozen Collections.Immutable.ImmutableDictionary Collections.Immutable.ImmutableHashSet", Lookup),
+        ("Collections.Frozen Collections.Immutable.ImmutableDictionary Collections.Immutable.ImmutableHashSet", "*"),
         (
             "Linq.Enumerable Linq.ImmutableArrayExtensions",
             "Aggregate* All Any Append AsEnumerable Average Cast Chunk Concat Contains Count* DefaultIfEmpty Distinct* "
@@ -85,7 +83,7 @@ internal static class AllowedApis
         ("Runtime.CompilerServices.DefaultInterpolatedStringHandler", "*"),
         ("Type Reflection.MemberInfo", "Assembly Name op_*"),
         ("Reflection.Assembly", "GetExecutingAssembly GetManifestResourceStream"),
-        ("Diagnostics.Debug", "Append* Assert Fail .ctor"),
+        ("Diagnostics.Debug", "Append* Assert Fail WriteLine .ctor"),
         ("GC", "KeepAlive SuppressFinalize"),
         ("Threading.Interlocked Threading.Lock Threading.Volatile", "*"),
     ];

@@ -11,8 +11,9 @@ namespace Egregore.Generator.Game;
 /// </summary>
 internal static class HostDifferences
 {
-    private const string Convert =
-        "use DeterministicMath.ToInt or ToLong, which define the result for NaN and for values out of range";
+    private const string Convert = "use a cast, such as (int)x";
+
+    private const string Sort = "sort with OrderBy and ThenBy, one string at a time, or pass a comparer that compares each string by itself";
 
     private const string Canonical =
         "the sign and bits of NaN differ, so pass DeterministicMath.Canonical(x), one number at a time";
@@ -25,9 +26,9 @@ internal static class HostDifferences
     /// <summary>Describes an operation's host-dependent part and what to write instead; null if it has none.</summary>
     public static (string Name, string Advice)? Find(IOperation operation, ISymbol? member)
     {
-        if (IsUndefinedCast(operation))
+        if (IsUndefinedCast(operation) && !Substitutions.IsWoven(operation))
         {
-            return ("a cast from floating point to an integer", Convert);
+            return ("a cast from floating point to an integer", Substitutions.NotWoven);
         }
         if (
             operation is IConversionOperation
@@ -38,9 +39,9 @@ internal static class HostDifferences
         {
             return ("a native integer", "use int or long");
         }
-        if (IsHashOrdered(operation.Type) && IsEnumerated(operation))
+        if (HashOrder.IsObserved(operation))
         {
-            return ($"the order of {operation.Type!.Name}", "use Dictionary, HashSet or a sorted collection");
+            return ($"the order of {operation.Type!.Name}", HashOrder.Advice);
         }
         if (member?.ContainingNamespace?.ToDisplayString().StartsWith("System", StringComparison.Ordinal) != true)
         {
@@ -50,7 +51,7 @@ internal static class HostDifferences
             IsUndefinedConversion(member) ? Convert
             : RevealsNaN(operation, member) ? Canonical
             : ComparesByCulture(member) ? Ordinal
-            : SortsByCulture(operation, member) ? "pass StringComparer.Ordinal"
+            : SortsByCulture(operation, member) ? (Substitutions.IsWoven(operation) ? Sort : "pass StringComparer.Ordinal")
             : member is IMethodSymbol { Name: "ToUpper" or "ToLower" } method && !HasParameter(method, "CultureInfo")
                 ? $"use {member.Name}Invariant"
             : null;
@@ -63,27 +64,11 @@ internal static class HostDifferences
     public static string? Replace(ISymbol member)
     {
         var owner = AllowedApis.OwnerOf(member);
-        var math = owner is "System.MathF" or "System.Single" ? "DeterministicMathF" : "DeterministicMath";
-        var isScalar = owner is "System.Math" or "System.MathF" or "System.Single" or "System.Double";
-        if (!isScalar && !owner.StartsWith("System.Numerics.", StringComparison.Ordinal))
+        if (owner is "System.Math" or "System.MathF" or "System.Single" or "System.Double")
         {
-            return null;
+            return member.Name.StartsWith("ConvertTo", StringComparison.Ordinal) ? Convert : "compute it with + - * / and Math's Sqrt, Pow, Exp, Log, Sin, Cos or Atan2";
         }
-        return member.Name switch
-        {
-            "Lerp" when member.ContainingType.Name.StartsWith("Vector", StringComparison.Ordinal) => $"use {math}.Lerp",
-            "Sin" or "Cos" or "Atan2" or "Exp" or "Log" or "Pow" or "Lerp" when isScalar => $"use {math}.{member.Name}",
-            "SinCos" => $"use {math}.Sin and Cos",
-            "Tan" => $"write {math}.Sin(x) / {math}.Cos(x)",
-            "Atan" => $"write {math}.Atan2(x, 1)",
-            "Asin" => $"write {math}.Atan2(x, Sqrt(1 - x * x))",
-            "Acos" => $"write {math}.Atan2(Sqrt(1 - x * x), x)",
-            "Log2" or "Log10" => $"write {math}.Log(x) / {math}.Log({member.Name.Substring(3)})",
-            "Hypot" => "write Sqrt(x * x + y * y)",
-            "Reflect" => "write v - 2 * Dot(v, normal) * normal",
-            "ConvertToInteger" or "ConvertToIntegerNative" => Convert,
-            _ => $"compute it with + - * /, Sqrt and {math}",
-        };
+        return owner.StartsWith("System.Numerics.", StringComparison.Ordinal) ? "compute it with floats, Vector2, Vector3 and Quaternion, one coordinate at a time if necessary" : null;
     }
 
     private static bool IsUndefinedCast(IOperation operation) =>
@@ -207,12 +192,9 @@ internal static class HostDifferences
     /// <summary>Whether it orders strings with the default comparer.</summary>
     private static bool SortsByCulture(IOperation operation, ISymbol member)
     {
-        if (member is not IMethodSymbol method)
-        {
-            return false;
-        }
-        var name = method.MethodKind == MethodKind.Constructor ? method.ContainingType.Name : method.Name;
-        var types = method.IsGenericMethod ? method.TypeArguments : method.ContainingType.TypeArguments;
+        var method = member as IMethodSymbol;
+        var name = member.Name == ".ctor" ? member.ContainingType.Name : member.Name;
+        var types = method is { IsGenericMethod: true } ? method.TypeArguments : member.ContainingType.TypeArguments;
         var key = name switch
         {
             "Sort" or "BinarySearch" or "SortedDictionary" or "SortedList" or "SortedSet" or "ToImmutableSortedSet" =>
@@ -220,26 +202,21 @@ internal static class HostDifferences
             "Order" or "OrderDescending" or "OrderBy" or "OrderByDescending" or "ThenBy" or "ThenByDescending" =>
                 types.LastOrDefault(),
             "MinBy" or "MaxBy" or "PriorityQueue" => types.LastOrDefault(),
-            "Min" or "Max" => method.ReturnType,
+            "Min" or "Max" => method?.ReturnType,
+            "ToImmutableSortedDictionary" => types[types.Length - 2],
+            _ when Substitutions.CreatesSorted(member) => types[0],
             _ => null,
         };
         var arguments = (operation as IInvocationOperation)?.Arguments
             ?? (operation as IObjectCreationOperation)?.Arguments
             ?? [];
         return HasText(key)
+&& !(key!.SpecialType == SpecialType.System_String && Substitutions.GetsComparer(operation, member))
+&& operation.Parent is not IInvocationOperation { TargetMethod.Name: "WithComparer" or "WithComparers" }
             && !arguments.Any(argument =>
                 argument is { ArgumentKind: ArgumentKind.Explicit, Parameter.Type.Name: "IComparer" or "Comparison" }
             );
     }
-
-    private static bool IsHashOrdered(ITypeSymbol? type) =>
-        type?.Name is "FrozenDictionary" or "FrozenSet" or "ImmutableDictionary" or "ImmutableHashSet";
-
-    private static bool IsEnumerated(IOperation value) =>
-        value.Parent
-            is ISpreadOperation
-                or IForEachLoopOperation
-                or IConversionOperation { Type.Name: "IEnumerable" or "IReadOnlyCollection" or "ICollection" };
 
     private static bool HasParameter(IMethodSymbol method, string type) =>
         method.Parameters.Any(parameter => parameter.Type.Name == type);

@@ -100,6 +100,13 @@ internal static class Nondeterminism
         {
             return new(Unlisted, "dynamic", operation);
         }
+        if (Substitutions.HasSubstitute(operation, member, compilation))
+        {
+            if (Substitutions.IsWoven(operation))
+                return null;
+            if (!AllowedApis.Contains(member!))
+                return new(Host, NameOf(member!), operation, Substitutions.NotWoven);
+        }
         if (HostDifferences.Find(operation, member) is var (name, advice))
         {
             return new(Host, name, operation, advice);

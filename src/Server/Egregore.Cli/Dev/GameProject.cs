@@ -263,10 +263,9 @@ internal sealed partial class GameProject : IAsyncDisposable
 
     private bool Weave(string library)
     {
-        if (_settings["weaver"].FirstOrDefault() is not { } weaver)
-            return true;
+        var weaver = Setting("weaver");
         _weaver ??= new GameLoadContext(weaver).LoadFromAssemblyPath(weaver).EntryPoint!;
-        return _weaver.Invoke(null, [(string[])[library, Setting("references")]]) is 0;
+        return _weaver.Invoke(null, [(string[])[library, Setting("references"), .. _settings["budget"]]]) is 0;
     }
 
     /// <summary>The first errors, each with its line of source code.</summary>

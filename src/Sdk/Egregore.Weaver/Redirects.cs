@@ -1,0 +1,128 @@
+using Egregore.Generator.Game;
+using Mono.Cecil;
+using Mono.Cecil.Cil;
+using Mono.Cecil.Rocks;
+using static Mono.Cecil.Cil.Instruction;
+
+namespace Egregore.Weaver;
+
+/// <summary>
+/// Redirects the calls and casts whose result depends on the processor or the culture to <c>Egregore.Substitutes</c>.
+/// The analyzer's <c>Substitutions</c> must allow no more than this class redirects.
+/// </summary>
+internal sealed class Redirects
+{
+    private readonly ModuleDefinition _module;
+    private readonly Dictionary<string, MethodDefinition> _byKey;
+    private readonly ILookup<string, MethodDefinition> _byName;
+
+    /// <param name="module">The assembly to rewrite.</param>
+    /// <param name="engine">Egregore.Game.</param>
+    public Redirects(ModuleDefinition module, ModuleDefinition engine)
+    {
+        _module = module;
+        _byKey = SubstituteKey.Classes.SelectMany(MethodsOf).ToDictionary(KeyOf);
+        _byName = _byKey.Values.Concat(MethodsOf("Egregore.DeterministicMath")).ToLookup(method => method.Name);
+
+        IEnumerable<MethodDefinition> MethodsOf(string type) => engine.GetType(type).Methods.Where(one => one.IsPublic);
+    }
+
+    public void Weave(MethodBody body)
+    {
+        body.SimplifyMacros();
+        foreach (var cast in FloatCasts.Find(body))
+            Replace(body, cast, [Create(OpCodes.Conv_R8), Call(FloatCasts.SubstituteOf(cast)!), Create(cast.OpCode)]);
+        foreach (var instruction in body.Instructions.ToArray())
+        {
+            if ((Substitute(instruction) ?? AddComparer(instruction) ?? ChangeComparer(instruction)) is { } code)
+                Replace(body, instruction, code);
+        }
+        body.OptimizeMacros();
+    }
+
+    private static string KeyOf(MethodReference method) =>
+        SubstituteKey.Of(method.Name, method.HasThis ? method.DeclaringType.Name : null, method.Parameters.Select(parameter => parameter.ParameterType.Name.TrimEnd('&')), method.ReturnType.Name);
+
+    /// <summary>The original object stays first, because branches, handlers and symbols refer to it.</summary>
+    private static void Replace(MethodBody body, Instruction original, Instruction[] code)
+    {
+        (original.OpCode, original.Operand) = (code[0].OpCode, code[0].Operand);
+        for (var i = code.Length - 1; i > 0; i--)
+            body.GetILProcessor().InsertAfter(original, code[i]);
+    }
+
+    private static TypeReference[] TypeArgumentsOf(MemberReference member) =>
+        [.. (member as IGenericInstance ?? member.DeclaringType as IGenericInstance)?.GenericArguments ?? []];
+
+    private static bool IsString(TypeReference type) => type.MetadataType == MetadataType.String;
+
+    private static bool IsComparer(ParameterDefinition parameter) => parameter.ParameterType.Name == "IComparer`1";
+
+    private static IEnumerable<string> ParametersOf(MethodDefinition method) => method.Parameters.Select(parameter => parameter.ParameterType.FullName);
+
+    private Instruction[]? Substitute(Instruction instruction)
+    {
+        if (instruction.Operand is not MethodReference method
+            || !SubstituteKey.Covers(method.DeclaringType.Namespace, method.DeclaringType.Name)
+            || !_byKey.TryGetValue(KeyOf(method), out var substitute))
+        {
+            return null;
+        }
+        return instruction.OpCode.Code switch
+        {
+            Code.Call or Code.Callvirt => [Create(OpCodes.Call, _module.ImportReference(substitute))],
+            Code.Ldftn when !method.HasThis => [Create(OpCodes.Ldftn, _module.ImportReference(substitute))],
+            _ => null,
+        };
+    }
+
+    /// <summary>Calls the overload that also takes a comparer of strings, as <c>OrderBy</c> has one.</summary>
+    private Instruction[]? AddComparer(Instruction instruction)
+    {
+        if (instruction is not { OpCode.FlowControl: FlowControl.Call, Operand: MethodReference call }
+            || !TypeArgumentsOf(call).Any(IsString)
+            || !call.DeclaringType.FullName.StartsWith("System.", StringComparison.Ordinal)
+            || call.Resolve() is not { } method)
+        {
+            return null;
+        }
+        var overload = method.DeclaringType.Methods.FirstOrDefault(other =>
+            other.Name == method.Name
+            && other.GenericParameters.Count == method.GenericParameters.Count
+            && other is { IsPublic: true, Parameters: [.., var last] }
+            && IsComparer(last)
+            && ParametersOf(other).SkipLast(1).SequenceEqual(ParametersOf(method))
+            && IsString(TypeArgumentsOf(MethodWeaver.TypeOf(last.ParameterType, call))[0]));
+        if (overload is null)
+            return null;
+        var target = _module.ImportReference(overload);
+        target.DeclaringType = call.DeclaringType;
+        return [Call("OrdinalComparer"), Create(instruction.OpCode, Instantiate(target, TypeArgumentsOf(call)))];
+    }
+
+    /// <summary>Makes a new immutable sorted collection of strings ordinal.</summary>
+    private Instruction[]? ChangeComparer(Instruction instruction)
+    {
+        if (instruction.Operand is not MemberReference { Name: "Empty" or "Create" or "CreateRange" } member
+            || instruction.OpCode.Code is not (Code.Call or Code.Ldsfld)
+            || !member.DeclaringType.FullName.StartsWith("System.Collections.Immutable.ImmutableSorted", StringComparison.Ordinal)
+            || TypeArgumentsOf(member) is not [{ MetadataType: MetadataType.String }, .. var value]
+            || (member is MethodReference method && method.Parameters.Any(IsComparer)))
+        {
+            return null;
+        }
+        return [instruction, Call(value.Length == 0 ? "OrdinalSet" : "OrdinalDictionary", value)];
+    }
+
+    private Instruction Call(string name, params TypeReference[] typeArguments) =>
+        Create(OpCodes.Call, Instantiate(_module.ImportReference(_byName[name].Single()), typeArguments));
+
+    private static MethodReference Instantiate(MethodReference method, TypeReference[] typeArguments)
+    {
+        if (!method.HasGenericParameters)
+            return method;
+        var instance = new GenericInstanceMethod(method);
+        Array.ForEach(typeArguments, instance.GenericArguments.Add);
+        return instance;
+    }
+}
