@@ -64,14 +64,28 @@ public sealed partial class Drift : Game
         var (a, b) = ((float)x, (float)y);
         var (u, v) = (new Vector3(a, b, a), new Vector3(b, a, 1));
         var turn = Quaternion.Slerp(Quaternion.CreateFromYawPitchRoll(a, b, 1), Quaternion.Normalize(new(v, 2)), b);
-        Vector3[] vectors = [Vector3.Normalize(u), Vector3.Min(u, v), Vector3.Max(u, v), -u, Vector3.Cross(u, v), Vector3.Reflect(Vector3.Lerp(u, v, b), v), Vector3.Transform(v, turn * turn), new(MathF.Tan(a), MathF.Acos(b), 0)];
+        Vector3[] vectors =
+        [
+            Vector3.Normalize(u),
+            Vector3.Min(u, v),
+            Vector3.Max(u, v),
+            -u,
+            Vector3.Cross(u, v),
+            Vector3.Reflect(Vector3.Lerp(u, v, b), v),
+            Vector3.Transform(v, turn * turn),
+            new(MathF.Tan(a), MathF.Acos(b), 0),
+        ];
         return new(
             id,
             [x + y, x * y, x / y, x % y, Math.Sqrt(x), Math.Min(x, y), Math.Round(x * y), Math.Pow(x, y)],
             [a - b, a * b, -(a / b), MathF.Max(a, b), MathF.CopySign(1, a / b)],
             [.. vectors.Select(vector => new Pair(vector.X, vector.Y))],
             [
-                (int)(x * y), (uint)(x + y), (byte)a, (short)b, (long)(ulong)x,
+                (int)(x * y),
+                (uint)(x + y),
+                (byte)a,
+                (short)b,
+                (long)(ulong)x,
                 (long)(x / y),
                 BitConverter.DoubleToInt64Bits(DeterministicMath.Canonical(x - y)),
                 CastOrMinusOne(x + y),

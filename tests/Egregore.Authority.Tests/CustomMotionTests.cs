@@ -65,11 +65,8 @@ public sealed partial class CustomMotionTests
     [Fact]
     public void A_refused_field_is_named_with_the_reason()
     {
-        Refuses<Flag, byte>("Flag.Drift is a Boolean", "use a byte");
-        Refuses<Real, byte>("Real.Speed is a Single", "differ between machines");
-        Refuses<Nested, byte>("Nested.At is a Position", "RawX and RawY");
-        Refuses<float, byte>("state or input is a Single", "differ between machines");
-        Refuses<Padded, byte>("Padded has gaps", "Pack = 1");
+        Refuses<Typed, byte>("Typed.Key is a Char", "use a struct of numbers");
+        Refuses<float, byte>("is a Single", "use a struct of numbers");
         Refuses<Wide, byte>("Wide.Far cannot be [Smooth]", "32 bits");
         Refuses<Named, byte>("Named.Day cannot be [Smooth]", "an integer");
 
@@ -137,13 +134,7 @@ public sealed partial class CustomMotionTests
         [Smooth] byte D
     );
 
-    private readonly record struct Flag(byte Steer, bool Drift);
-
-    private readonly record struct Real(int Lap, float Speed);
-
-    private readonly record struct Nested(int Lap, Position At);
-
-    private readonly record struct Padded(int Lap, byte Gear);
+    private readonly record struct Typed(char Key);
 
     private readonly record struct Wide([Smooth] long Far);
 

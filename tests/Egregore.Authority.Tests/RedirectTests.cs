@@ -14,7 +14,10 @@ public sealed class RedirectTests
     {
         Assert.Equal(typeof(Numbers), ((Func<double, double>)Math.Sin).Method.DeclaringType);
         Assert.Equal(["Pow", "SinCos"], SubstitutesIn((float x) => float.SinCos(MathF.Pow(x, x))));
-        Assert.Equal(["Multiply", "Transform", "Length"], SubstitutesIn((Vector3 v, Quaternion q) => Vector3.Transform(v, q * q).Length()));
+        Assert.Equal(
+            ["Multiply", "Transform", "Length"],
+            SubstitutesIn((Vector3 v, Quaternion q) => Vector3.Transform(v, q * q).Length())
+        );
         Assert.Equal(5, new Vector2(3, 4).Length());
     }
 
@@ -56,7 +59,10 @@ public sealed class RedirectTests
         ];
         Assert.All(comparers, comparer => Assert.Same(StringComparer.Ordinal, comparer));
         Assert.Equal(["OrdinalComparer"], SubstitutesIn((List<string> names) => names.Sort()));
-        Assert.Equal(["OrdinalComparer"], SubstitutesIn((string[] names) => names.OrderBy(name => name.Length).ThenBy(name => name)));
+        Assert.Equal(
+            ["OrdinalComparer"],
+            SubstitutesIn((string[] names) => names.OrderBy(name => name.Length).ThenBy(name => name))
+        );
         Assert.Single(ImmutableSortedSet.Create(StringComparer.OrdinalIgnoreCase, "a").Add("A"));
     }
 
@@ -65,11 +71,15 @@ public sealed class RedirectTests
     {
         const byte MemberReferenceTable = 0x0A;
         var code = lambda.Method.GetMethodBody()!.GetILAsByteArray()!;
-        return [.. Enumerable.Range(0, code.Length - 4)
-            .Where(at => code[at] == OpCodes.Call.Value && code[at + 4] == MemberReferenceTable)
-            .Select(at => lambda.Method.Module.ResolveMethod(BitConverter.ToInt32(code, at + 1)))
-            .OfType<MethodInfo>()
-            .Where(method => method.Module == typeof(Game).Module)
-            .Select(method => method.Name)];
+        return
+        [
+            .. Enumerable
+                .Range(0, code.Length - 4)
+                .Where(at => code[at] == OpCodes.Call.Value && code[at + 4] == MemberReferenceTable)
+                .Select(at => lambda.Method.Module.ResolveMethod(BitConverter.ToInt32(code, at + 1)))
+                .OfType<MethodInfo>()
+                .Where(method => method.Module == typeof(Game).Module)
+                .Select(method => method.Name),
+        ];
     }
 }

@@ -28,7 +28,7 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
           const timer = setInterval(() => {
             const [own, ball] = [world.discs.get(world.members.get(world.self).seat), world.discs.get(8)];
             const toward = (axis) => 127 * Math.sign(ball.at[axis] - own.at[axis]);
-            if (own) world.move({ moveX: toward('x'), moveY: toward('y'), kick: true });
+            if (own) world.move({ move: { x: toward('x'), y: toward('y') }, kick: true });
           }, 200);
           await new Promise((resolve) => setTimeout(resolve, 3000));
           clearInterval(timer);

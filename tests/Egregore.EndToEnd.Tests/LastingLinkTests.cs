@@ -23,7 +23,7 @@ public sealed class LastingLinkTests(ITestOutputHelper output) : IDisposable
         for (let minute = 1; ; minute++) {
           let [moves, direct] = [0, 0];
           for (const endMs = performance.now() + 60_000; performance.now() < endMs; moves++) {
-            world.move({ moveX: 127 * key(), moveY: 127 * key(), kick: moves % 2 === 1 });
+            world.move({ move: { x: 127 * key(), y: 127 * key() }, kick: moves % 2 === 1 });
             await wait(250);
             direct += monitor.report().links[0]?.state === 'direct';
           }

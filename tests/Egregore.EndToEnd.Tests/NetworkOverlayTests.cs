@@ -28,7 +28,7 @@ public sealed class NetworkOverlayTests(BrowserFixture browser) : IClassFixture<
         async (runtime) => {
           window.world = await (await import('/egregore.js')).join({ runtime, name: runtime, room: 'field' });
           const circle = () => ({ x: 127 * Math.cos(Date.now() / 500), y: 127 * Math.sin(Date.now() / 500) });
-          world.move(world.discs ? () => ({ moveX: Math.floor(Date.now() / 300) % 2 ? 127 : -127 }) : circle);
+          world.move(world.discs ? () => ({ move: { x: Math.floor(Date.now() / 300) % 2 ? 127 : -127 } }) : circle);
         }
         """;
 

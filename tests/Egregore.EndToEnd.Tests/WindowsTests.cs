@@ -17,7 +17,7 @@ public sealed class WindowsTests(BrowserFixture browser) : IClassFixture<Browser
           setInterval(() => {
             const [own, ball] = [world.discs.get(world.members.get(world.self)?.seat), world.discs.get(8)];
             const toward = (axis) => 127 * Math.sign(ball.at[axis] - own.at[axis]);
-            if (own) world.move({ moveX: toward('x'), moveY: toward('y'), kick: true });
+            if (own) world.move({ move: { x: toward('x'), y: toward('y') }, kick: true });
           }, 200);
         }
         """;

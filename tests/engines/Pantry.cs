@@ -59,7 +59,9 @@ public sealed partial class Pantry : Game
     public readonly record struct Cart(byte Gear, int RawX, [Smooth] int Wheel);
 
     [StructLayout(LayoutKind.Sequential, Pack = 1)]
-    public readonly record struct Pedal(byte Gear, short Push);
+    public readonly record struct Pedal(byte Gear, short Push, Grip Grip);
+
+    public readonly record struct Grip(bool IsTight, DayOfWeek Day, System.Numerics.Vector2 Lean);
 
     public override int SpectatorsMax => 1;
 

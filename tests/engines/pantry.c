@@ -67,10 +67,11 @@ static void rows_and_calls(egregore_client client) {
 
 static void motion(egregore_client client) {
   pantry_moth_list moths;
-  OK(pantry_move(client, (egregore_input){.gear = 7, .push = -300}));
+  OK(pantry_move(client, (egregore_input){.gear = 7, .push = -300, .grip_lean_y = 0.5f}));
   /* The game counts in whole steps, so only interpolation gives these values. */
   UNTIL(client, frame.players[0].position.x < -0.25 && frame.players[0].state->wheel % 1000 != 0);
   CHECK(frame.players[0].state->gear == 7 && frame.players[0].input->push == -300);
+  CHECK(frame.players[0].input->grip_lean_y == 0.5f);
   UNTIL(client, !pantry_smooth_moths(client, &moths) && moths.count && moths.items->x != (int)moths.items->x);
 }
 

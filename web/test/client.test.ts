@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it, vi } from 'vitest';
 import { camelCase, type GameDescription } from '../src/client/description';
 import type { CoreHost, Identity } from '../src/client/core';
+import { InputLatch } from '../src/client/latch';
 import { inputWriter, Players } from '../src/client/players';
 import { RowFormat } from '../src/client/rows';
 import { Table } from '../src/client/table';
@@ -217,5 +218,24 @@ describe('players', () => {
     expect([...write({ x: 1e9, jump: true })]).toEqual([127, 1]);
     expect([...write({ x: NaN })]).toEqual([0, 0]);
     expect(() => write({ y: 1 })).toThrow("This game's input fields are x, jump, not y.");
+  });
+
+  it('write and read an input with nested structs, floats, bools and enums', () => {
+    const input: typeof motion.input = [
+      { name: 'Look', offset: 0, type: { struct: [{ name: 'X', type: 'float', offset: 4 }], size: 0 } },
+      { name: 'Fire', offset: 0, type: 'bool' },
+      { name: 'Tool', offset: 1, type: { enum: { Axe: 0, Bow: 3 }, base: 'ubyte' } },
+    ];
+    const nested = { input, inputBytes: 8, state: [], stateBytes: 0 };
+    const given = { look: { x: -0.5 }, fire: true, tool: 'Bow' };
+    const latch = new InputLatch(nested);
+    latch.sample(inputWriter(nested)(given));
+    latch.sample(inputWriter(nested)({ look: { x: NaN }, fire: undefined }));
+    const players = new Players(nested, 'ada', 'Ada');
+
+    players.show([{ ...players.me, state: new DataView(latch.next().buffer) }]);
+
+    expect(players.me).toMatchObject(given);
+    expect(latch.next()).toEqual(new Uint8Array(8));
   });
 });

@@ -51,6 +51,6 @@ export function listen(stickView, kickButton, usePower, toPitch) {
       held('KeyD', 'ArrowRight') - held('KeyA', 'ArrowLeft') + (stick?.x ?? 0) + padX,
       held('KeyS', 'ArrowDown') - held('KeyW', 'ArrowUp') + (stick?.y ?? 0) + padY,
     );
-    return { moveX: 127 * x, moveY: 127 * y, kick: held('Space') || isKickPressed || gamepad?.buttons[0]?.pressed };
+    return { move: { x: 127 * x, y: 127 * y }, kick: held('Space') || isKickPressed || gamepad?.buttons[0]?.pressed };
   };
 }

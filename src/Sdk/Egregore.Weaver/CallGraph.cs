@@ -10,7 +10,14 @@ namespace Egregore.Weaver;
 internal sealed class CallGraph
 {
     /// <summary>Library types that never call a game's code.</summary>
-    private static readonly HashSet<string> Inert = ["System.Math", "System.MathF", "System.Numerics.Vector2", "System.Numerics.Vector3", "Egregore.Position"];
+    private static readonly HashSet<string> Inert =
+    [
+        "System.Math",
+        "System.MathF",
+        "System.Numerics.Vector2",
+        "System.Numerics.Vector3",
+        "Egregore.Position",
+    ];
 
     private readonly ModuleDefinition _module;
     private readonly Dictionary<MethodDefinition, HashSet<MethodDefinition>> _callees = [];

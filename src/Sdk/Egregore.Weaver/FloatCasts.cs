@@ -79,7 +79,8 @@ internal static class FloatCasts
         {
             IModifierType modified => ValuesOf(modified.ElementType, member),
             GenericParameter parameter
-                when (parameter.Type == GenericParameterType.Method ? member : member?.DeclaringType) is IGenericInstance owner => ValuesOf(owner.GenericArguments[parameter.Position]),
+                when (parameter.Type == GenericParameterType.Method ? member : member?.DeclaringType)
+                    is IGenericInstance owner => ValuesOf(owner.GenericArguments[parameter.Position]),
             { Namespace: "System", Name: "Void" } => [],
             _ => [type is { Namespace: "System", Name: "Single" or "Double" }],
         };

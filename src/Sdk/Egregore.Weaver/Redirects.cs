@@ -41,7 +41,12 @@ internal sealed class Redirects
     }
 
     private static string KeyOf(MethodReference method) =>
-        SubstituteKey.Of(method.Name, method.HasThis ? method.DeclaringType.Name : null, method.Parameters.Select(parameter => parameter.ParameterType.Name.TrimEnd('&')), method.ReturnType.Name);
+        SubstituteKey.Of(
+            method.Name,
+            method.HasThis ? method.DeclaringType.Name : null,
+            method.Parameters.Select(parameter => parameter.ParameterType.Name.TrimEnd('&')),
+            method.ReturnType.Name
+        );
 
     /// <summary>The original object stays first, because branches, handlers and symbols refer to it.</summary>
     private static void Replace(MethodBody body, Instruction original, Instruction[] code)
@@ -58,13 +63,16 @@ internal sealed class Redirects
 
     private static bool IsComparer(ParameterDefinition parameter) => parameter.ParameterType.Name == "IComparer`1";
 
-    private static IEnumerable<string> ParametersOf(MethodDefinition method) => method.Parameters.Select(parameter => parameter.ParameterType.FullName);
+    private static IEnumerable<string> ParametersOf(MethodDefinition method) =>
+        method.Parameters.Select(parameter => parameter.ParameterType.FullName);
 
     private Instruction[]? Substitute(Instruction instruction)
     {
-        if (instruction.Operand is not MethodReference method
+        if (
+            instruction.Operand is not MethodReference method
             || !SubstituteKey.Covers(method.DeclaringType.Namespace, method.DeclaringType.Name)
-            || !_byKey.TryGetValue(KeyOf(method), out var substitute))
+            || !_byKey.TryGetValue(KeyOf(method), out var substitute)
+        )
         {
             return null;
         }
@@ -79,10 +87,12 @@ internal sealed class Redirects
     /// <summary>Calls the overload that also takes a comparer of strings, as <c>OrderBy</c> has one.</summary>
     private Instruction[]? AddComparer(Instruction instruction)
     {
-        if (instruction is not { OpCode.FlowControl: FlowControl.Call, Operand: MethodReference call }
+        if (
+            instruction is not { OpCode.FlowControl: FlowControl.Call, Operand: MethodReference call }
             || !TypeArgumentsOf(call).Any(IsString)
             || !call.DeclaringType.FullName.StartsWith("System.", StringComparison.Ordinal)
-            || call.Resolve() is not { } method)
+            || call.Resolve() is not { } method
+        )
         {
             return null;
         }
@@ -92,7 +102,8 @@ internal sealed class Redirects
             && other is { IsPublic: true, Parameters: [.., var last] }
             && IsComparer(last)
             && ParametersOf(other).SkipLast(1).SequenceEqual(ParametersOf(method))
-            && IsString(TypeArgumentsOf(MethodWeaver.TypeOf(last.ParameterType, call))[0]));
+            && IsString(TypeArgumentsOf(MethodWeaver.TypeOf(last.ParameterType, call))[0])
+        );
         if (overload is null)
             return null;
         var target = _module.ImportReference(overload);
@@ -103,11 +114,16 @@ internal sealed class Redirects
     /// <summary>Makes a new immutable sorted collection of strings ordinal.</summary>
     private Instruction[]? ChangeComparer(Instruction instruction)
     {
-        if (instruction.Operand is not MemberReference { Name: "Empty" or "Create" or "CreateRange" } member
+        if (
+            instruction.Operand is not MemberReference { Name: "Empty" or "Create" or "CreateRange" } member
             || instruction.OpCode.Code is not (Code.Call or Code.Ldsfld)
-            || !member.DeclaringType.FullName.StartsWith("System.Collections.Immutable.ImmutableSorted", StringComparison.Ordinal)
+            || !member.DeclaringType.FullName.StartsWith(
+                "System.Collections.Immutable.ImmutableSorted",
+                StringComparison.Ordinal
+            )
             || TypeArgumentsOf(member) is not [{ MetadataType: MetadataType.String }, .. var value]
-            || (member is MethodReference method && method.Parameters.Any(IsComparer)))
+            || (member is MethodReference method && method.Parameters.Any(IsComparer))
+        )
         {
             return null;
         }

@@ -8,7 +8,7 @@ namespace Egregore;
 /// <see cref="ReducerContext.Inputs{TInput}"/>. All players have the position 0, 0.
 /// </summary>
 /// <typeparam name="TInput">
-/// A player's input for one tick: <see cref="Stick"/>, <see cref="Aim"/>, bools, integers and enums, without padding.
+/// A player's input for one tick: <see cref="Stick"/>, <see cref="Aim"/>, numbers, bools, enums and structs.
 /// </typeparam>
 public sealed class Controls<[DynamicallyAccessedMembers(MotionLayout.Members)] TInput> : Motion<byte, TInput>
     where TInput : unmanaged

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Egregore.Modules;
 using Egregore.Wire;
 using Egregore.World;
@@ -80,9 +81,9 @@ internal interface IValidatedMotion
     void Prepare(StepBudget budget);
 }
 
-/// <summary>An integer field of a motion's state or input.</summary>
-/// <param name="Name">The field's name in the game's struct.</param>
-/// <param name="Type">The FlatBuffers type: byte, ubyte, short, ushort, int, uint, long or ulong.</param>
+/// <summary>A number in a motion's state or input.</summary>
+/// <param name="Name">The field's name in the game's struct, or its path, such as <c>Move.X</c>.</param>
+/// <param name="Type">The FlatBuffers type of a number, such as ubyte or float.</param>
 /// <param name="Offset">The field's offset in bytes.</param>
 public sealed record MotionField(string Name, string Type, int Offset)
 {
@@ -93,7 +94,18 @@ public sealed record MotionField(string Name, string Type, int Offset)
     public AnalogKind Analog { get; init; }
 
     /// <summary>Whether the game's struct has a <c>bool</c> for this ubyte.</summary>
-    internal bool IsBool { get; init; }
+    internal bool IsBool => Source?.FieldType == typeof(bool);
+
+    /// <summary>Its type, if that is an enum without flags.</summary>
+    internal Type? Choice => !IsFlags && Source?.FieldType is { IsEnum: true } type ? type : null;
+
+    /// <summary>Null if the motion lists its fields by hand.</summary>
+    internal FieldInfo? Source { get; init; }
+
+    /// <summary>The name for exports and stored layouts, such as <c>MoveX</c>.</summary>
+    internal string FlatName => string.Concat(Name.Split('.'));
+
+    internal bool IsFloat => Type is "float" or "double";
 
     internal bool IsSigned => Type[0] != 'u';
 
@@ -102,7 +114,7 @@ public sealed record MotionField(string Name, string Type, int Offset)
         {
             "byte" or "ubyte" => 1,
             "short" or "ushort" => 2,
-            "int" or "uint" => 4,
+            "int" or "uint" or "float" => 4,
             _ => 8,
         };
 }

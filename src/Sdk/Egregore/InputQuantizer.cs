@@ -28,6 +28,11 @@ internal sealed class InputQuantizer(IMotion motion)
     private const int LookStep = Turn / 2_048;
 
     private readonly MotionField[] _fields = [.. motion.InputFields];
+    private readonly MotionNormalizer? _normalizer = MotionNormalizer.Of(
+        motion.InputFields,
+        motion.InputSizeBytes,
+        isInput: true
+    );
     private byte[] _held = new byte[motion.InputSizeBytes];
     private byte[] _next = new byte[motion.InputSizeBytes];
 
@@ -35,12 +40,11 @@ internal sealed class InputQuantizer(IMotion motion)
     public ReadOnlySpan<byte> Apply(ReadOnlySpan<byte> sample)
     {
         sample[.._next.Length].CopyTo(_next);
+        _normalizer?.Apply(_next);
         var hasChanged = false;
         foreach (var field in _fields)
         {
             var (at, size) = (field.Offset, field.SizeBytes);
-            if (field.IsBool)
-                _next[at] = Math.Min(_next[at], (byte)1);
             if (field.Analog is AnalogKind.Axis or AnalogKind.Stick)
                 RoundStick(at, hasY: field.Analog == AnalogKind.Stick);
             if (!IsAngle(field))

@@ -8,12 +8,12 @@ using Egregore.World.Interest;
 namespace Egregore;
 
 /// <summary>
-/// Movement rules over two structs of integers. They must be deterministic: use only integer arithmetic and the
-/// arguments, so that clients predict what the server computes. Override one of the two <c>Step</c> methods.
+/// Movement rules over two structs. They must depend only on their arguments, so that clients predict what the server
+/// computes. Override one of the two <c>Step</c> methods.
 /// </summary>
-/// <typeparam name="TState">A player's position and velocity: integers and enums, without padding.</typeparam>
+/// <typeparam name="TState">A player's position and velocity: numbers, bools, enums and structs.</typeparam>
 /// <typeparam name="TInput">
-/// A player's input for one tick: <see cref="Stick"/>, <see cref="Aim"/>, bools, integers and enums, without padding.
+/// A player's input for one tick: <see cref="Stick"/>, <see cref="Aim"/>, numbers, bools, enums and structs.
 /// </typeparam>
 public abstract class Motion<
     [DynamicallyAccessedMembers(MotionLayout.Members)] TState,
@@ -28,7 +28,8 @@ public abstract class Motion<
     private static readonly int StateBytes = Unsafe.SizeOf<TState>();
 
     private readonly SmoothField[] _smoothFields;
-    private readonly MotionField[] _bools;
+    private readonly MotionNormalizer? _states;
+    private readonly MotionNormalizer? _inputs;
     private readonly StepThrottle _throttle = new();
     private int _fingerprint = -1;
 
@@ -36,19 +37,20 @@ public abstract class Motion<
     private StepMeter? _meter;
 
     /// <exception cref="ArgumentException">
-    /// The state or the input has padding, or a field of an unsupported type.
+    /// The state or the input has a field of an unsupported type.
     /// </exception>
     protected Motion()
     {
         _smoothFields = SmoothField.Of(typeof(TState), StateFields);
-        _bools = [.. InputFields.Where(field => field.IsBool)];
+        _states = MotionNormalizer.Of(StateFields, StateBytes, isInput: false);
+        _inputs = MotionNormalizer.Of(InputFields, InputSizeBytes, isInput: true);
     }
 
     /// <inheritdoc/>
     public IReadOnlyList<MotionField> StateFields { get; } = MotionLayout.FieldsOf<TState>();
 
     /// <inheritdoc/>
-    public IReadOnlyList<MotionField> InputFields { get; } = MotionLayout.FieldsOf<TInput>(isInput: true);
+    public IReadOnlyList<MotionField> InputFields { get; } = MotionLayout.FieldsOf<TInput>();
 
     /// <inheritdoc/>
     public int InputSizeBytes => Unsafe.SizeOf<TInput>();
@@ -150,7 +152,7 @@ public abstract class Motion<
     void IMotion.Start(PeerId peer, Span<byte> state)
     {
         state.Clear();
-        MemoryMarshal.Write(state, Start(peer));
+        Write(state, Start(peer));
     }
 
     /// <inheritdoc/>
@@ -158,32 +160,32 @@ public abstract class Motion<
     {
         using var scope = BeginScope(step);
         var held = ReadInput(input);
-        MemoryMarshal.Write(next, Step(Read(state), held, step));
-        MemoryMarshal.Write(next[StateBytes..], held);
+        Write(next, Step(Read(state), held, step));
+        WriteInput(next[StateBytes..], held);
     }
 
     /// <inheritdoc/>
     void IMotionRules.Release(ReadOnlySpan<byte> state, Span<byte> input)
     {
         using var scope = BeginScope();
-        MemoryMarshal.Write(input, Release(Read(state)));
+        WriteInput(input, Release(Read(state)));
     }
 
     /// <inheritdoc/>
     void IMotionRules.Conceal(Span<byte> state)
     {
         using var scope = BeginScope();
-        MemoryMarshal.Write(state, Conceal(Read(state)));
+        Write(state, Conceal(Read(state)));
         if (FollowsOrders)
-            MemoryMarshal.Write(state[StateBytes..], Release(Read(state)));
+            WriteInput(state[StateBytes..], Release(Read(state)));
     }
 
     /// <inheritdoc/>
     void IMotion.Steer(ReadOnlySpan<byte> state, Position target, Span<byte> input)
     {
         using var scope = BeginScope();
-        var last = MemoryMarshal.Read<TInput>(state[StateBytes..]);
-        MemoryMarshal.Write(input, IsOnCourse(Read(state), last, target) ? last : Steer(Read(state), target));
+        var last = ReadInput(state[StateBytes..]);
+        WriteInput(input, IsOnCourse(Read(state), last, target) ? last : Steer(Read(state), target));
     }
 
     /// <inheritdoc/>
@@ -221,11 +223,13 @@ public abstract class Motion<
 
     /// <inheritdoc/>
     void IMotionRules.Teleport(Span<byte> state, Position destination) =>
-        MemoryMarshal.Write(state, Teleport(Read(state), destination));
+        Write(state, Teleport(Read(state), destination));
 
     /// <inheritdoc/>
-    void IMotionRules.Push(Span<byte> state, Position velocity) =>
-        MemoryMarshal.Write(state, Push(Read(state), velocity));
+    void IMotionRules.Push(Span<byte> state, Position velocity) => Write(state, Push(Read(state), velocity));
+
+    /// <inheritdoc/>
+    void IMotionRules.Normalize(Span<byte> state) => _states?.Apply(state);
 
     /// <inheritdoc/>
     long IMotionStore.Restore(PeerId peer, Database world, Span<byte> state) =>
@@ -235,15 +239,29 @@ public abstract class Motion<
     void IMotionStore.Keep(Transactor transactor, PeerId peer, ReadOnlySpan<byte> state, long timeMs) =>
         StoredPositions.Keep(this, transactor, peer, state, timeMs);
 
-    private static TState Read(ReadOnlySpan<byte> state) => MemoryMarshal.Read<TState>(state);
-
-    /// <summary>A client can send any byte for a bool, and runtimes agree only on what 0 and 1 mean.</summary>
-    private TInput ReadInput(ReadOnlySpan<byte> bytes)
+    private static T Read<T>(ReadOnlySpan<byte> bytes, MotionNormalizer? normalizer)
+        where T : unmanaged
     {
-        var input = MemoryMarshal.Read<TInput>(bytes);
-        foreach (var field in _bools)
-            MemoryMarshal.AsBytes(new Span<TInput>(ref input))[field.Offset] = Math.Min(bytes[field.Offset], (byte)1);
-        return input;
+        var value = MemoryMarshal.Read<T>(bytes);
+        normalizer?.Apply(MemoryMarshal.AsBytes(new Span<T>(ref value)));
+        return value;
+    }
+
+    private TState Read(ReadOnlySpan<byte> state) =>
+        _states is null ? MemoryMarshal.Read<TState>(state) : Read<TState>(state, _states);
+
+    private TInput ReadInput(ReadOnlySpan<byte> input) => Read<TInput>(input, _inputs);
+
+    private void Write(Span<byte> bytes, in TState state)
+    {
+        MemoryMarshal.Write(bytes, state);
+        _states?.Apply(bytes);
+    }
+
+    private void WriteInput(Span<byte> bytes, in TInput input)
+    {
+        MemoryMarshal.Write(bytes, input);
+        _inputs?.Apply(bytes);
     }
 
     /// <summary>Only a world's meter has a clock, so only steps in a world are throttled, for each player.</summary>
@@ -267,14 +285,15 @@ public abstract class Motion<
     {
         using var scope = _meter is null ? default : _meter.Begin();
         var hash = 2166136261;
-        var state = Start(default);
+        Span<byte> state = stackalloc byte[StateBytes];
+        Write(state, Start(default));
         Span<byte> input = stackalloc byte[InputSizeBytes];
         for (var tick = 0; tick < TrialTicks; tick++)
         {
             for (var i = 0; tick % TrialHoldTicks == 0 && i < input.Length; i++)
                 input[i] = (byte)((hash *= 16777619) >> 24);
-            state = Step(state, ReadInput(input), default);
-            foreach (var one in MemoryMarshal.AsBytes(new ReadOnlySpan<TState>(in state)))
+            Write(state, Step(Read(state), ReadInput(input), default));
+            foreach (var one in state)
                 hash = (hash ^ one) * 16777619;
         }
 

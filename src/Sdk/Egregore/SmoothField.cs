@@ -1,9 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.InteropServices;
 
 namespace Egregore;
 
 /// <summary>A little-endian field of a motion's state that has <see cref="SmoothAttribute"/>.</summary>
-internal readonly struct SmoothField(int offset, int sizeBytes, bool wraps)
+internal readonly struct SmoothField(int offset, int sizeBytes, bool wraps, bool isFloat)
 {
     /// <summary>Finds the marked parameters of a state's constructor among its fields.</summary>
     /// <exception cref="ArgumentException">A marked parameter cannot be interpolated.</exception>
@@ -19,16 +20,20 @@ internal readonly struct SmoothField(int offset, int sizeBytes, bool wraps)
             {
                 if (!parameter.IsDefined(typeof(SmoothAttribute), inherit: false))
                     continue;
-                var field = fields.FirstOrDefault(one => one.Name == parameter.Name);
-                if (field is not { SizeBytes: <= 4 } || parameter.ParameterType.IsEnum)
+                var parts = fields.Where(one => one.Name.Split('.')[0] == parameter.Name).ToArray();
+                if (
+                    parts.Length == 0
+                    || parts.Any(one => one.SizeBytes > 4 || one.IsBool || one.Source!.FieldType.IsEnum)
+                )
                 {
                     throw new ArgumentException(
                         $"{state.Name}.{parameter.Name} cannot be [Smooth]: it must be a field of a record struct, "
-                            + "and an integer of up to 32 bits."
+                            + "and a float, an integer of up to 32 bits, or a struct of these."
                     );
                 }
 
-                found.Add(new SmoothField(field.Offset, field.SizeBytes, wraps: field.Type[0] == 'u'));
+                foreach (var part in parts)
+                    found.Add(new SmoothField(part.Offset, part.SizeBytes, wraps: !part.IsSigned, part.IsFloat));
             }
         }
 
@@ -38,6 +43,13 @@ internal readonly struct SmoothField(int offset, int sizeBytes, bool wraps)
     /// <inheritdoc cref="IMotion.Interpolate"/>
     public void Interpolate(ReadOnlySpan<byte> previous, double fraction, Span<byte> state)
     {
+        if (isFloat)
+        {
+            var (a, b) = (MemoryMarshal.Read<float>(previous[offset..]), MemoryMarshal.Read<float>(state[offset..]));
+            MemoryMarshal.Write(state[offset..], float.IsFinite(b - a) ? (float)(a + ((b - a) * fraction)) : b);
+            return;
+        }
+
         var from = Read(previous);
         var change = Read(state) - from;
         var value = from + (long)Math.Round((wraps ? SignExtend(change) : change) * fraction);

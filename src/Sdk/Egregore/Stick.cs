@@ -11,8 +11,8 @@ namespace Egregore;
 /// <code>
 /// public readonly record struct Pad(Stick Move, bool Jump);
 ///
-/// player.Move(new Pad(Stick.Of(0.7, -0.7), Jump: true)); // a page: world.move({ moveX: 90, moveY: -90, jump: true })
-/// var velocity = 8 * pad.Move.Direction;                 // in the rules
+/// player.Move(new Pad(Stick.Of(0.7, -0.7), Jump: false)); // a page: world.move({ move: { x: 90, y: -90 } })
+/// var velocity = 8 * pad.Move.Direction;                  // in the rules
 /// </code>
 /// </example>
 /// <param name="X">-127 to 127; positive is right.</param>

@@ -91,7 +91,7 @@ public static class StoredPositions
         for (var i = 0; i < fields; i++)
         {
             // The built-in states were first stored without this prefix.
-            var (name, type, _) = motion.StateFields[i];
+            var (name, type) = (motion.StateFields[i].FlatName, motion.StateFields[i].Type);
             foreach (var letter in (name.StartsWith("Raw", StringComparison.Ordinal) ? name[3..] : name) + type)
                 hash = (hash ^ letter) * 16777619;
         }

@@ -87,6 +87,9 @@ public interface IMotionRules
     /// </summary>
     void Conceal(Span<byte> state) { }
 
+    /// <summary>Clears the bits of a changed state that differ between machines, such as its padding.</summary>
+    void Normalize(Span<byte> state) { }
+
     /// <summary>
     /// Whether the motion opens its own, short scopes of the step budget. Other motions get a whole budget, because a
     /// step may have to generate terrain.

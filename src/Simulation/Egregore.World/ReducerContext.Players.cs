@@ -270,6 +270,7 @@ public sealed partial class ReducerContext
         }
         var state = move.State.AsSpan(0, SizeOf<TState>());
         MemoryMarshal.Write(state, change(MemoryMarshal.Read<TState>(state)));
+        _states.Rules.Normalize(state);
     }
 
     /// <summary>

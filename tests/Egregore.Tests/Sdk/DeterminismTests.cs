@@ -341,7 +341,7 @@ public sealed class DeterminismTests
     private static string WithValues(string body) =>
         "using System.Linq; using System.Numerics; static class H { "
         + "static void M(ReducerContext ctx, double d, float f, string s, Vector3 v, Position p, "
- + $"ImmutableDictionary<string, int> map) {{ {body} }} }}";
+        + $"ImmutableDictionary<string, int> map) {{ {body} }} }}";
 
     private static string InKind(string constructor) =>
         $$"""

@@ -111,7 +111,16 @@ public sealed class DeterministicMathTests(ITestOutputHelper output)
     public void Each_substitute_agrees_with_the_method_that_it_replaces()
     {
         var random = new Random(1);
-        Type[] owners = [typeof(double), typeof(float), typeof(Vector2), typeof(Vector3), typeof(Vector4), typeof(Quaternion), typeof(Matrix3x2)];
+        Type[] owners =
+        [
+            typeof(double),
+            typeof(float),
+            typeof(Vector2),
+            typeof(Vector3),
+            typeof(Vector4),
+            typeof(Quaternion),
+            typeof(Matrix3x2),
+        ];
         var substitutes = new[] { typeof(Numbers), typeof(Vectors), typeof(Rotations) }
             .SelectMany(type => type.GetMethods())
             .Where(method => method is { IsStatic: true, Name: not ("ToUInt" or "ToULong") });
@@ -119,7 +128,9 @@ public sealed class DeterministicMathTests(ITestOutputHelper output)
         {
             var types = TypesOf(ours);
             var theirs = types[0].GetElementType()?.GetMethod(ours.Name)
-                ?? owners.SelectMany(type => type.GetMethods()).Single(method => method.Name == ours.Name && TypesOf(method).SequenceEqual(types));
+                ?? owners
+                    .SelectMany(type => type.GetMethods())
+                    .Single(method => method.Name == ours.Name && TypesOf(method).SequenceEqual(types));
             for (var i = 0; i < 200; i++)
             {
                 var values = Array.ConvertAll(types, type => Draw(type.GetElementType() ?? type));
@@ -133,7 +144,9 @@ public sealed class DeterministicMathTests(ITestOutputHelper output)
         static Type[] TypesOf(MethodInfo method) => [.. method.GetParameters().Select(one => one.ParameterType)];
 
         static IEnumerable<double> Parts(object? value) =>
-            value is IConvertible number ? [number.ToDouble(null)] : value!.GetType().GetFields().SelectMany(field => Parts(field.GetValue(value)));
+            value is IConvertible number
+                ? [number.ToDouble(null)]
+                : value!.GetType().GetFields().SelectMany(field => Parts(field.GetValue(value)));
 
         object Draw(Type type)
         {

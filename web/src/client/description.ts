@@ -42,6 +42,7 @@ export interface GameDescription {
 
 export interface MotionDescription {
   inputBytes: number;
+  /** Here and in the state, a nested struct has the offset 0, so its fields count from the outermost one. */
   input: FixedField[];
   /** The size of a motion state in bytes. The input that led to it follows the state. */
   stateBytes: number;

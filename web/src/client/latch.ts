@@ -1,8 +1,16 @@
-import type { MotionDescription } from './description';
+import type { FixedField, MotionDescription, Scalar } from './description';
+import { fixedValue } from './values';
 
 /** Further taps would take effect too long after they were made. */
 const PENDING_MAX = 16;
-const BYTES: Record<string, number> = { byte: 1, short: 2, int: 4, long: 8 };
+
+/** The numbers of a field, which may be a struct or an enum. */
+const numbersOf = ({ type, ...field }: FixedField): (FixedField & { type: Scalar })[] =>
+  typeof type === 'string'
+    ? [{ ...field, type: type as Scalar }]
+    : 'struct' in type
+      ? type.struct.flatMap(numbersOf)
+      : [{ ...field, type: type.base }];
 
 /**
  * Turns inputs that change at any time into one input for each step, without losing a press. A field is pressed while
@@ -15,9 +23,9 @@ export class InputLatch {
 
   constructor({ input, inputBytes }: MotionDescription) {
     [this.#newest, this.#pressed] = [new Uint8Array(inputBytes), new Uint8Array(inputBytes)];
-    this.#lanes = input.flatMap(({ type, offset, isFlags }) => {
-      const bytes = Array.from({ length: BYTES[`${type}`.replace('u', '')]! }, (_, i) => offset + i);
-      const lane = { bytes, mask: 255, isAxis: `${type}`[0] !== 'u', isDown: false, wasDown: false, pending: 0 };
+    this.#lanes = input.flatMap(numbersOf).flatMap(({ type, offset, isFlags }) => {
+      const bytes = Array.from({ length: fixedValue(type).size }, (_, i) => offset + i);
+      const lane = { bytes, mask: 255, isAxis: !/^u|bool/.test(type), isDown: false, wasDown: false, pending: 0 };
       const bitsOf = (at: number) => [1, 2, 4, 8, 16, 32, 64, 128].map((mask) => ({ ...lane, bytes: [at], mask }));
       return isFlags ? bytes.flatMap(bitsOf) : lane;
     });

@@ -83,21 +83,25 @@ export async function playerId(key: Uint8Array): Promise<string> {
 
 /** Returns a function that serializes an input. Values are clamped to their fields, and omitted fields are 0. */
 export function inputWriter(motion: MotionDescription): (input: Record<string, unknown>) => Uint8Array {
-  const fields = new Map(
-    motion.input.map(({ name, type, offset }) => [camelCase(name), { type, offset, value: fixedValue(type) }]),
-  );
   return (input) => {
     const view = new DataView(new ArrayBuffer(motion.inputBytes));
-    for (const [name, given] of Object.entries(input)) {
-      const field = fields.get(name);
-      if (!field)
-        throw new TypeError(
-          fields.size === 0
-            ? 'Players of this game do not move.'
-            : `This game's input fields are ${[...fields.keys()].join(', ')}, not ${name}.`,
-        );
-      field.value.write(view, field.offset, clamped(field.type, given), name);
-    }
+    const write = (fields: readonly FixedField[], values: object) => {
+      const names = fields.map(({ name }) => camelCase(name));
+      for (const [name, given] of Object.entries(values)) {
+        const field = fields[names.indexOf(name)];
+        if (!field)
+          throw new TypeError(
+            names.length
+              ? `This game's input fields are ${names.join(', ')}, not ${name}.`
+              : 'Players of this game do not move.',
+          );
+        const { type, offset } = field;
+        if (!given) continue;
+        if (typeof type === 'object' && 'struct' in type) write(type.struct, given);
+        else fixedValue(type).write(view, offset, type === 'bool' || clamped(type, given), name);
+      }
+    };
+    write(motion.input, input);
     return new Uint8Array(view.buffer);
   };
 }

@@ -35,8 +35,11 @@ internal static class AllowedApis
         ("Math MathF", Exact),
         ("Single Double", $"{Exact} {Value} Is* Create*"),
         ("Numerics.Vector2 Numerics.Vector3 Numerics.Vector4", Vector),
-        ("Numerics.Quaternion", ".ctor X Y Z W Identity IsIdentity Zero Add Conjugate Dot Equals Length* Negate Normalize Subtract "
- + "ToString op_Addition op_Equality op_Inequality op_Subtraction op_UnaryNegation"),
+        (
+            "Numerics.Quaternion",
+            ".ctor X Y Z W Identity IsIdentity Zero Add Conjugate Dot Equals Length* Negate Normalize Subtract "
+                + "ToString op_Addition op_Equality op_Inequality op_Subtraction op_UnaryNegation"
+        ),
         ("Numerics.Matrix3x2", ".ctor M1* M2* M3* Identity Translation CreateScale CreateTranslation"),
         ("Numerics.BigInteger", $"{Value} Abs Compare DivRem Greatest* Is* Max Min ModPow One Pow Sign To* Zero"),
         ("Numerics.BitOperations Buffers.Binary Buffers.Text Buffers.SearchValues Buffers.ArrayBufferWriter", "*"),

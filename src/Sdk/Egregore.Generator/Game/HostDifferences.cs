@@ -13,7 +13,8 @@ internal static class HostDifferences
 {
     private const string Convert = "use a cast, such as (int)x";
 
-    private const string Sort = "sort with OrderBy and ThenBy, one string at a time, or pass a comparer that compares each string by itself";
+    private const string Sort =
+        "sort with OrderBy and ThenBy, one string at a time, or pass a comparer that compares each string by itself";
 
     private const string Canonical =
         "the sign and bits of NaN differ, so pass DeterministicMath.Canonical(x), one number at a time";
@@ -51,7 +52,8 @@ internal static class HostDifferences
             IsUndefinedConversion(member) ? Convert
             : RevealsNaN(operation, member) ? Canonical
             : ComparesByCulture(member) ? Ordinal
-            : SortsByCulture(operation, member) ? (Substitutions.IsWoven(operation) ? Sort : "pass StringComparer.Ordinal")
+            : SortsByCulture(operation, member)
+                ? (Substitutions.IsWoven(operation) ? Sort : "pass StringComparer.Ordinal")
             : member is IMethodSymbol { Name: "ToUpper" or "ToLower" } method && !HasParameter(method, "CultureInfo")
                 ? $"use {member.Name}Invariant"
             : null;
@@ -66,9 +68,13 @@ internal static class HostDifferences
         var owner = AllowedApis.OwnerOf(member);
         if (owner is "System.Math" or "System.MathF" or "System.Single" or "System.Double")
         {
-            return member.Name.StartsWith("ConvertTo", StringComparison.Ordinal) ? Convert : "compute it with + - * / and Math's Sqrt, Pow, Exp, Log, Sin, Cos or Atan2";
+            return member.Name.StartsWith("ConvertTo", StringComparison.Ordinal)
+                ? Convert
+                : "compute it with + - * / and Math's Sqrt, Pow, Exp, Log, Sin, Cos or Atan2";
         }
-        return owner.StartsWith("System.Numerics.", StringComparison.Ordinal) ? "compute it with floats, Vector2, Vector3 and Quaternion, one coordinate at a time if necessary" : null;
+        return owner.StartsWith("System.Numerics.", StringComparison.Ordinal)
+            ? "compute it with floats, Vector2, Vector3 and Quaternion, one coordinate at a time if necessary"
+            : null;
     }
 
     private static bool IsUndefinedCast(IOperation operation) =>
@@ -211,8 +217,8 @@ internal static class HostDifferences
             ?? (operation as IObjectCreationOperation)?.Arguments
             ?? [];
         return HasText(key)
-&& !(key!.SpecialType == SpecialType.System_String && Substitutions.GetsComparer(operation, member))
-&& operation.Parent is not IInvocationOperation { TargetMethod.Name: "WithComparer" or "WithComparers" }
+            && !(key!.SpecialType == SpecialType.System_String && Substitutions.GetsComparer(operation, member))
+            && operation.Parent is not IInvocationOperation { TargetMethod.Name: "WithComparer" or "WithComparers" }
             && !arguments.Any(argument =>
                 argument is { ArgumentKind: ArgumentKind.Explicit, Parameter.Type.Name: "IComparer" or "Comparison" }
             );

@@ -13,8 +13,11 @@ internal static class SubstituteKey
 
     /// <summary>Whether the methods of a type can have substitutes.</summary>
     public static bool Covers(string space, string type) =>
-        (space, type) is ("System", "Math" or "MathF" or "Single" or "Double" or "String")
-            or ("System.Numerics", "Vector2" or "Vector3" or "Vector4" or "Quaternion" or "Matrix3x2");
+        (space, type)
+            is
+                ("System", "Math" or "MathF" or "Single" or "Double" or "String")
+                or
+                ("System.Numerics", "Vector2" or "Vector3" or "Vector4" or "Quaternion" or "Matrix3x2");
 
     /// <param name="method">The method's name.</param>
     /// <param name="instance">The name of its type; null if it is static.</param>

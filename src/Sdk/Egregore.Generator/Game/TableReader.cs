@@ -158,7 +158,14 @@ internal sealed class TableReader(DeclarationContext context)
         {
             return "";
         }
-        if (cells.Length == 1 && TypeOf(cells[0]).ToDisplayString() is "Egregore.Cell" or "Egregore.Position" or "System.Numerics.Vector2" or "System.Numerics.Vector3")
+        if (
+            cells.Length == 1
+            && TypeOf(cells[0]).ToDisplayString()
+                is "Egregore.Cell"
+                    or "Egregore.Position"
+                    or "System.Numerics.Vector2"
+                    or "System.Numerics.Vector3"
+        )
         {
             return cells[0].Name;
         }

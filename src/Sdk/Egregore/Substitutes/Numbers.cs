@@ -42,11 +42,11 @@ public static class Numbers
     public static double Log10(double x) => ExactLog(x, 10);
 
     public static double Cbrt(double x)
-{
-var root = Math.CopySign(Pow(Math.Abs(x), 1.0 / 3), x);
-// One step of Newton's method makes up for the rounded third.
-return double.IsNormal(root) ? root - ((root - (x / (root * root))) / 3) : root;
-}
+    {
+        var root = Math.CopySign(Pow(Math.Abs(x), 1.0 / 3), x);
+        // One step of Newton's method makes up for the rounded third.
+        return double.IsNormal(root) ? root - ((root - (x / (root * root))) / 3) : root;
+    }
 
     public static double Hypot(double x, double y) => Math.Sqrt((x * x) + (y * y));
 
@@ -94,12 +94,15 @@ return double.IsNormal(root) ? root - ((root - (x / (root * root))) / 3) : root;
 
     public static uint ToUInt(double x) => (uint)Math.Clamp(DeterministicMath.ToLong(x), 0, uint.MaxValue);
 
-    public static ulong ToULong(double x) => x >= ulong.MaxValue ? ulong.MaxValue : x > 0 ? (ulong)x : 0;
+    public static ulong ToULong(double x) =>
+        x >= ulong.MaxValue ? ulong.MaxValue
+        : x > 0 ? (ulong)x
+        : 0;
 
     /// <summary>A power of the radix gives an integer, so that <c>(int)Math.Log10(1000)</c> is 3.</summary>
     private static double ExactLog(double x, double radix)
-{
-var log = Log(x, radix);
-return Pow(radix, Math.Round(log)) == x ? Math.Round(log) : log;
-}
+    {
+        var log = Log(x, radix);
+        return Pow(radix, Math.Round(log)) == x ? Math.Round(log) : log;
+    }
 }

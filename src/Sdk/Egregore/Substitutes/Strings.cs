@@ -17,7 +17,8 @@ public static class Strings
 
     public static int IndexOf(string text, string part) => text.IndexOf(part, StringComparison.Ordinal);
 
-    public static int IndexOf(string text, string part, int start) => text.IndexOf(part, start, StringComparison.Ordinal);
+    public static int IndexOf(string text, string part, int start) =>
+        text.IndexOf(part, start, StringComparison.Ordinal);
 
     public static int LastIndexOf(string text, string part) => text.LastIndexOf(part, StringComparison.Ordinal);
 
@@ -27,7 +28,9 @@ public static class Strings
 
     public static IComparer<string> OrdinalComparer() => StringComparer.Ordinal;
 
-    public static ImmutableSortedSet<string> OrdinalSet(ImmutableSortedSet<string> set) => set.WithComparer(StringComparer.Ordinal);
+    public static ImmutableSortedSet<string> OrdinalSet(ImmutableSortedSet<string> set) =>
+        set.WithComparer(StringComparer.Ordinal);
 
-    public static ImmutableSortedDictionary<string, T> OrdinalDictionary<T>(ImmutableSortedDictionary<string, T> map) => map.WithComparers(StringComparer.Ordinal);
+    public static ImmutableSortedDictionary<string, T> OrdinalDictionary<T>(ImmutableSortedDictionary<string, T> map) =>
+        map.WithComparers(StringComparer.Ordinal);
 }

@@ -46,12 +46,19 @@ public static class Vectors
 
     public static Vector2 Normalize(Vector2 a) => Divide(a, Length(a));
 
-    public static Vector2 Lerp(Vector2 from, Vector2 to, float amount) => Add(Multiply(from, 1 - amount), Multiply(to, amount));
+    public static Vector2 Lerp(Vector2 from, Vector2 to, float amount) =>
+        Add(Multiply(from, 1 - amount), Multiply(to, amount));
 
     public static Vector2 Reflect(Vector2 a, Vector2 normal) => Subtract(a, Multiply(normal, 2 * Dot(a, normal)));
 
     [MethodImpl(AggressiveInlining)]
-    public static Vector3 Create(float x, float y, float z) => new() { X = x, Y = y, Z = z };
+    public static Vector3 Create(float x, float y, float z) =>
+        new()
+        {
+            X = x,
+            Y = y,
+            Z = z,
+        };
 
     [MethodImpl(AggressiveInlining)]
     public static Vector3 Add(Vector3 a, Vector3 b) => Create(a.X + b.X, a.Y + b.Y, a.Z + b.Z);
@@ -83,11 +90,13 @@ public static class Vectors
 
     public static Vector3 Normalize(Vector3 a) => Divide(a, Length(a));
 
-    public static Vector3 Lerp(Vector3 from, Vector3 to, float amount) => Add(Multiply(from, 1 - amount), Multiply(to, amount));
+    public static Vector3 Lerp(Vector3 from, Vector3 to, float amount) =>
+        Add(Multiply(from, 1 - amount), Multiply(to, amount));
 
     public static Vector3 Reflect(Vector3 a, Vector3 normal) => Subtract(a, Multiply(normal, 2 * Dot(a, normal)));
 
-    public static Vector3 Cross(Vector3 a, Vector3 b) => Create((a.Y * b.Z) - (a.Z * b.Y), (a.Z * b.X) - (a.X * b.Z), (a.X * b.Y) - (a.Y * b.X));
+    public static Vector3 Cross(Vector3 a, Vector3 b) =>
+        Create((a.Y * b.Z) - (a.Z * b.Y), (a.Z * b.X) - (a.X * b.Z), (a.X * b.Y) - (a.Y * b.X));
 
     public static Vector4 Lerp(Vector4 from, Vector4 to, float amount) => (from * (1 - amount)) + (to * amount);
 }

@@ -23,6 +23,7 @@ internal sealed class GameApi
 
         var motion = (IMotion)world.Motion!;
         var numbers = NumbersOf(motion);
+        MotionTypes = [.. numbers.SelectMany(TypesIn).Distinct()];
         InputBytes = motion.InputSizeBytes;
         State = Describe(motion.StateFields, numbers.ElementAtOrDefault(0));
         Input = Describe(motion.InputFields, numbers.ElementAtOrDefault(1));
@@ -51,6 +52,16 @@ internal sealed class GameApi
 
     public int InputBytes { get; }
 
+    /// <summary>The structs and enums inside the motion's state and input, whose fields the client reads.</summary>
+    public Type[] MotionTypes { get; }
+
+    private static IEnumerable<Type> TypesIn(Type type) =>
+        MotionLayout
+            .PartsOf(type)
+            .Select(part => part.FieldType)
+            .Where(part => !part.IsPrimitive)
+            .SelectMany(part => TypesIn(part).Append(part));
+
     private static Type[] TypesOf(object definition) => definition.GetType().GenericTypeArguments;
 
     private static bool IsOfEngine(object definition) => TypesOf(definition)[0].Assembly == typeof(Game).Assembly;
@@ -67,7 +78,7 @@ internal sealed class GameApi
     private ApiField[] Describe(IReadOnlyList<MotionField> fields, Type? type) =>
         type is { IsPrimitive: true }
             ? [new("Value", _types.Of(type))]
-            : [.. fields.Select(field => new ApiField(field.Name, ApiTypes.Scalars[field.Type], field.Offset))];
+            : [.. fields.Select(field => new ApiField(field.FlatName, ApiTypes.Scalars[field.Type], field.Offset))];
 
     private ApiTable Describe(TableDefinition table, int index)
     {

@@ -92,9 +92,9 @@ internal sealed record GameDescription(
             motion.IsFlat,
             new MotionDescription(
                 motion.InputSizeBytes,
-                motion.InputFields,
+                [.. MotionPart.Of(motion.InputFields).Select(part => part.Describe(TypeOf))],
                 motion.StateSizeBytes - motion.InputSizeBytes,
-                motion.StateFields
+                [.. MotionPart.Of(motion.StateFields).Select(part => part.Describe(TypeOf))]
             ),
             [.. world.Tables.Where(table => !table.IsHidden).Select(DescribeTable)],
             [.. world.Reducers.Where(reducer => !reducer.IsInternal).Select(DescribeReducer)],
@@ -205,12 +205,12 @@ internal sealed record GameDescription(
     }
 }
 
-/// <summary>An input and a state: whole numbers at their offsets, little-endian.</summary>
+/// <summary>An input and a state: values at their offsets, little-endian.</summary>
 internal sealed record MotionDescription(
     int InputBytes,
-    IReadOnlyList<MotionField> Input,
+    IReadOnlyList<MotionPartDescription> Input,
     int StateBytes,
-    IReadOnlyList<MotionField> State
+    IReadOnlyList<MotionPartDescription> State
 );
 
 /// <summary>A table that players see, with the names of the fields that pages interpolate.</summary>

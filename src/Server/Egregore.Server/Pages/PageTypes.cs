@@ -34,14 +34,15 @@ public static class PageTypes
             "Player",
             [
                 .. motion.IsFlat ? Array.Empty<string>() : ["readonly z: number;"],
-                .. motion
-                    .StateFields.Concat(motion.InputFields)
+                .. MotionPart
+                    .Of(motion.StateFields)
+                    .Concat(MotionPart.Of(motion.InputFields))
                     .DistinctBy(field => CamelCase(field.Name))
                     .Where(field =>
                         CamelCase(field.Name)
                             is not ("id" or "name" or "x" or "y" or "z" or "way" or "latencyMs" or "isStale")
                     )
-                    .Select(field => $"readonly {CamelCase(field.Name)}: {NumberOf(field.Type)};"),
+                    .Select(field => field.Declare(isInput: false, type => types.Read(type))),
             ]
         );
         // An empty interface would accept anything.
@@ -51,9 +52,9 @@ public static class PageTypes
                 ? ["readonly [field: string]: never;"]
                 :
                 [
-                    .. motion.InputFields.Select(field =>
-                        $"{CamelCase(field.Name)}?: {(field.IsBool ? "boolean" : "number")};"
-                    ),
+                    .. MotionPart
+                        .Of(motion.InputFields)
+                        .Select(field => field.Declare(isInput: true, type => types.Read(type))),
                 ]
         );
         Interface(
@@ -210,8 +211,6 @@ public static class PageTypes
         record.Fields.Select(one => $"readonly {CamelCase(one.SchemaName)}: {TypeOf(one.Type, isKey: one.IsKey)};");
 
     private static Type RowOf(TableDefinition table) => table.GetType().GenericTypeArguments[0];
-
-    private static string NumberOf(string scalar) => scalar is "long" or "ulong" ? "bigint" : "number";
 
     /// <summary>Matches web/src/client/description.ts.</summary>
     internal static string CamelCase(string name)
