@@ -92,7 +92,7 @@ public sealed partial class ReturnValueTests
     {
         var ada = _world.Join("Ada");
         var error = Assert.Throws<ReducerRejectedException>(() => ada.Call(Cards.Calls.Deal(1_024)));
-        Assert.Matches(@"^the return value of deal takes \d+ bytes; the limit is 4096$", error.Message);
+        Assert.Matches(@"^the return value of deal takes \d+ bytes; the limit is 4096\. Allow it with", error.Message);
         Assert.Empty(_world.Rows<Cards.Drawn>());
         Assert.Equal(1_000, ada.Call(Cards.Calls.Deal(1_000)).Length);
     }

@@ -232,8 +232,6 @@ public sealed class ClientCore
         Chat.SendWaiting();
         Network?.Tick(Player.HasBegun ? Player.Position : default);
         Server.Listen();
-        // Not in Call: the caller must know the request's number before it is settled.
-        Cache.RejectTooLarge();
         Pacer.SendPaced();
         if (Server.PingIfDue())
             SendReports();

@@ -82,11 +82,11 @@ public static class EnvelopeCodec
     }
 
     /// <summary>
-    /// Verifies an envelope within <see cref="VerifyLimits.Default"/>. The payload stays raw bytes: its reader has to
+    /// Verifies an envelope of up to 64 KiB. The payload stays raw bytes: its reader has to
     /// verify it.
     /// </summary>
     public static VerifyError TryRead(ReadOnlySpan<byte> bytes, out EnvelopeView view) =>
-        TryRead(bytes, VerifyLimits.Default, out view);
+        TryRead(bytes, VerifyLimits.OfSize(ProtocolLimits.MessageBytesMax), out view);
 
     /// <summary>Verifies an envelope within <paramref name="limits"/>.</summary>
     public static VerifyError TryRead(ReadOnlySpan<byte> bytes, VerifyLimits limits, out EnvelopeView view)

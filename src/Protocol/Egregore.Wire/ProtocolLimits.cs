@@ -32,6 +32,9 @@ public static class ProtocolLimits
     /// <summary>Longest body of a <see cref="ModuleMessage"/>, in bytes.</summary>
     public const int ModuleBytesMax = 60_000;
 
+    /// <summary>Longest <see cref="Piece"/> of a large call, in bytes.</summary>
+    public const int PieceBytesMax = 16 * 1024;
+
     /// <summary>Longest chat message, in bytes of UTF-8.</summary>
     public const int ChatBytesMax = 1_024;
 

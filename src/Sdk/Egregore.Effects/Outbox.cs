@@ -49,9 +49,6 @@ internal static class Outbox
     /// <summary>Leaves room in a row for the error.</summary>
     public const int BytesMax = 12 * 1024;
 
-    /// <summary>Holds the largest output of a kernel, even if it cannot be compressed.</summary>
-    public const int TaskResultBytesMax = 2 << 20;
-
     private const int RenewMs = 60_000;
 
     public static void Register(WorldBuilder world)
@@ -59,9 +56,7 @@ internal static class Outbox
         if (world.HasReducer(EffectCalls.Reducer))
             return;
         world.SystemReducer<PendingEffect>(EffectCalls.Reducer, OnDue);
-        world.SystemReducer<EffectUpdate>(EndReducer, OnEnd).ArgumentLimits = VerifyLimits.OfSize(
-            TaskResultBytesMax + BytesMax
-        );
+        world.SystemReducer<EffectUpdate>(EndReducer, OnEnd);
         var owner = world.Owner;
         new FailedEffects().Declare(world);
         world.Owner = owner;

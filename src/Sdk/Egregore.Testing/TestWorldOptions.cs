@@ -76,6 +76,13 @@ public sealed record TestNetwork
         init => field = InRange(value, 10_000_000, nameof(DownKilobitsPerSecond));
     }
 
+    /// <summary>Like <see cref="DownKilobitsPerSecond"/>, from the player to the server.</summary>
+    public double UpKilobitsPerSecond
+    {
+        get;
+        init => field = InRange(value, 10_000_000, nameof(UpKilobitsPerSecond));
+    }
+
     /// <summary>
     /// Whether direct links succeed. If false, the server relays, as behind a strict firewall. Default true.
     /// </summary>

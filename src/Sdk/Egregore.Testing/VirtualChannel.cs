@@ -1,7 +1,7 @@
 namespace Egregore.Testing;
 
 /// <summary>One direction of a connection or of a direct link.</summary>
-internal sealed class VirtualChannel(VirtualClock clock, SeededRandom random)
+internal sealed class VirtualChannel(VirtualClock clock, SeededRandom random, bool isToServer = false)
 {
     // TCP's and SCTP's minimum retransmission timeout, as Linux and browsers set it.
     private const double RetransmitMsMin = 200;
@@ -11,9 +11,9 @@ internal sealed class VirtualChannel(VirtualClock clock, SeededRandom random)
     private long _drainedUs;
 
     /// <summary>Delivers in order and without loss. Returns the number of transmissions.</summary>
-    public int SendReliable(TestNetwork network, Action arrive, long downBytes = 0)
+    public int SendReliable(TestNetwork network, Action arrive, long bytes = 0)
     {
-        var (delayMs, transmissions) = (DelayMs(network, downBytes), 1);
+        var (delayMs, transmissions) = (DelayMs(network, bytes), 1);
         for (; IsLost(network); transmissions++)
             delayMs += Math.Max(RetransmitMsMin, 2 * network.LatencyMs);
         _lastUs = Math.Max(_lastUs, clock.NowUs + (long)(delayMs * 1_000));
@@ -22,18 +22,18 @@ internal sealed class VirtualChannel(VirtualClock clock, SeededRandom random)
     }
 
     /// <summary>Delivers in any order, or not at all.</summary>
-    public void SendUnreliable(TestNetwork network, Action arrive, long downBytes = 0)
+    public void SendUnreliable(TestNetwork network, Action arrive, long bytes = 0)
     {
         if (!IsLost(network))
-            clock.After(DelayMs(network, downBytes), arrive);
+            clock.After(DelayMs(network, bytes), arrive);
     }
 
     /// <param name="network">The player's.</param>
-    /// <param name="downBytes">The IP bytes of a packet from the server; 0 for any other.</param>
-    private double DelayMs(TestNetwork network, long downBytes)
+    /// <param name="bytes">The IP bytes of a packet from or to the server; 0 for any other.</param>
+    private double DelayMs(TestNetwork network, long bytes)
     {
-        var kilobits = downBytes == 0 ? 0 : network.DownKilobitsPerSecond;
-        _busyUntilUs = kilobits == 0 ? 0 : Math.Max(_busyUntilUs, clock.NowUs) + (long)(downBytes * 8_000 / kilobits);
+        var kilobits = bytes == 0 ? 0 : isToServer ? network.UpKilobitsPerSecond : network.DownKilobitsPerSecond;
+        _busyUntilUs = kilobits == 0 ? 0 : Math.Max(_busyUntilUs, clock.NowUs) + (long)(bytes * 8_000 / kilobits);
         var queuedMs = Math.Max(0, _busyUntilUs - clock.NowUs) / 1_000.0;
         return queuedMs + LastMilesMs(network) + network.LatencyMs + (network.JitterMs * random.NextDouble());
     }

@@ -43,7 +43,7 @@ internal sealed class VirtualConnection : Connection
         : base(address, host.Limits, host.NowMs)
     {
         (_host, _client) = (host, client);
-        (_up, _down) = (new VirtualChannel(clock, random), new VirtualChannel(clock, random));
+        (_up, _down) = (new VirtualChannel(clock, random, isToServer: true), new VirtualChannel(clock, random));
         Datagrams = new VirtualDatagrams(this);
         host.OnOpened(this);
     }
@@ -68,17 +68,19 @@ internal sealed class VirtualConnection : Connection
     public TestTraffic Traffic { get; init; } = new();
 
     /// <summary>Sends one message from the client.</summary>
-    public void SendToServer(byte[] message) =>
-        Traffic.ToServerBytes +=
-            TestTraffic.OverTls(FrameBytes(message.Length) + MaskBytes)
-            * _up.SendReliable(_client.Network, () => Receive(message));
+    public void SendToServer(byte[] message)
+    {
+        var bytes = TestTraffic.OverTls(FrameBytes(message.Length) + MaskBytes);
+        Traffic.ToServerBytes += bytes * _up.SendReliable(_client.Network, () => Receive(message), bytes);
+    }
 
     /// <summary>Sends one datagram from the client.</summary>
     public void SendDatagram(byte[] message)
     {
-        Traffic.ToServerBytes += TestTraffic.OverDataChannel(message.Length);
+        var bytes = TestTraffic.OverDataChannel(message.Length);
+        Traffic.ToServerBytes += bytes;
         if (_client.Network.Datagrams)
-            _up.SendUnreliable(_client.Network, () => ((VirtualDatagrams)Datagrams!).Arrive(message));
+            _up.SendUnreliable(_client.Network, () => ((VirtualDatagrams)Datagrams!).Arrive(message), bytes);
     }
 
     /// <summary>Closes the client's end, after the messages that it has sent.</summary>

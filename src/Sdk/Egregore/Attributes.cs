@@ -55,6 +55,12 @@ public sealed class TableAttribute : Attribute
     /// otherwise compete for the client's budget, and some may arrive later. Default false.
     /// </summary>
     public bool Atomic { get; init; }
+
+    /// <summary>
+    /// The largest encoded row, up to 1,048,576 bytes. Default 16,384. Each change stores the whole row, so keep fields
+    /// that change often in another table.
+    /// </summary>
+    public int BytesMax { get; init; } = World.WorldLimits.RowBytesMax;
 }
 
 /// <summary>
@@ -255,6 +261,12 @@ public sealed class ReducerAttribute : Attribute
 
     /// <summary>Whether spectators may call it too. Default false.</summary>
     public bool Spectators { get; init; }
+
+    /// <summary>
+    /// The largest encoded arguments, and the largest return value, up to 1,048,576 bytes. Default 4,096. Larger
+    /// arguments than that travel in pieces, between the player's inputs. The player's later calls wait for them.
+    /// </summary>
+    public int BytesMax { get; init; } = World.WorldLimits.ArgumentBytesMax;
 
     /// <summary>
     /// The role that a player's account needs for this call, such as <c>moderator</c>. Other players' calls are

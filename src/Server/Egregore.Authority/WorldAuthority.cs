@@ -108,6 +108,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Admission = new Admission(this, options, services, isMatch: setup.Room?.IsMatch == true);
         Departures = new Departures(this, options, services.Sanctions);
         Commands = new CommandRunner(this, _queue, services.Budgets, _time);
+        Uploads = new Uploads(this, options);
         Requests = new HostRequests(this, CommandsMax);
         if (setup.ReachableSinceMs is { } sinceMs)
             Transactor.Sessions.AwaitResume(sinceMs);
@@ -215,6 +216,8 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
 
     public CommandRunner Commands { get; }
 
+    public Uploads Uploads { get; }
+
     public HostRequests Requests { get; }
 
     public SessionTable Sessions { get; }
@@ -276,6 +279,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
                 Sender.HasBacklog
                 || Transactor.Replicator.HasBacklog
                 || _queue.HasPostponed
+                || Uploads.IsBusy
                 || Effects is { IsBusy: true };
             if (IsSlow && !isBusy)
                 return RestUntil(_options.TickRateHz, NextDeadlineMs());
@@ -351,6 +355,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Zone?.Tick(nowMs);
         Moderation?.Tick(nowMs);
         Shared?.Leaderboards?.Tick(nowMs);
+        Uploads.Tick(NowMs);
         SendUpdates(nowMs);
         if (IsDue(Math.Max(1, _options.TickRateHz / 4)))
         {
@@ -558,7 +563,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         {
             if (world.Sessions.Find(session) is not { } found)
                 return;
-            if (kind == Kind.Delta && payload.Length > SessionSender.PartBytesMax)
+            if (kind is Kind.Delta or Kind.CallResult && payload.Length > SessionSender.PartBytesMax)
                 world.Sender.SendInParts(found, kind, payload);
             else
                 world.Sender.SendOrDefer(found, kind, payload);

@@ -22,9 +22,6 @@ internal readonly ref struct ReadingScope(ReducerContext? outer)
     public void Dispose() => ReducerContext.Enter(outer);
 }
 
-/// <summary>The bounds of one transaction.</summary>
-internal readonly record struct TransactionLimits(int RowChangesMax, int RowSizeBytesMax);
-
 /// <summary>
 /// All tables of one world, in memory: on the server, in a client's cache or in a replay. Not thread-safe.
 /// </summary>
@@ -35,7 +32,7 @@ public sealed partial class Database
     private readonly Dictionary<uint, Table> _byId = [];
     private readonly Dictionary<Type, Table> _byRow = [];
     private readonly List<RowChange> _log = [];
-    private TransactionLimits _limits;
+    private int _changesMax;
     private ReducerContext? _reading;
     private bool _isInTransaction;
 
@@ -253,13 +250,10 @@ public sealed partial class Database
 
     internal Table? FindDurable(uint id) => Find(id) is { Definition.IsDurable: true } table ? table : null;
 
-    /// <summary>Opens a transaction within the <see cref="WorldLimits"/>.</summary>
-    internal void Begin() => Begin(new TransactionLimits(WorldLimits.RowChangesMax, WorldLimits.RowBytesMax));
-
     /// <summary>Opens a transaction. Its writes are logged until it ends.</summary>
-    internal void Begin(in TransactionLimits limits)
+    internal void Begin(int changesMax = WorldLimits.RowChangesMax)
     {
-        _limits = limits;
+        _changesMax = changesMax;
         _log.Clear();
         _isInTransaction = true;
     }
@@ -267,8 +261,7 @@ public sealed partial class Database
     /// <summary>
     /// Raises the open transaction's limit to allow for the engine's own changes, which the engine bounds separately.
     /// </summary>
-    internal void AllowChanges(int count) =>
-        _limits = _limits with { RowChangesMax = (int)Math.Min(int.MaxValue, (long)_limits.RowChangesMax + count) };
+    internal void AllowChanges(int count) => _changesMax = (int)Math.Min(int.MaxValue, (long)_changesMax + count);
 
     /// <summary>
     /// Ends the transaction and keeps its writes; <see cref="Changes"/> holds them until the next one begins.
@@ -307,7 +300,7 @@ public sealed partial class Database
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void CheckWrite(Table table, int sizeBytes)
     {
-        if (!_isInTransaction || _log.Count >= _limits.RowChangesMax || sizeBytes > _limits.RowSizeBytesMax)
+        if (!_isInTransaction || _log.Count >= _changesMax || sizeBytes > table.Definition.BytesMax)
             RefuseWrite(table, sizeBytes);
     }
 
@@ -317,12 +310,15 @@ public sealed partial class Database
         {
             throw new InvalidOperationException($"Table {table.Definition.Name} can be written only by reducers.");
         }
-        if (_log.Count >= _limits.RowChangesMax)
+        if (_log.Count >= _changesMax)
         {
-            throw new ReducerRejectedException($"more than {_limits.RowChangesMax} row changes in one transaction");
+            throw new ReducerRejectedException($"more than {_changesMax} row changes in one transaction");
         }
+        var (name, bytesMax) = (table.Definition.Name, table.Definition.BytesMax);
         throw new ReducerRejectedException(
-            $"{table.Definition.Name}: a row takes {sizeBytes} bytes; the limit is {_limits.RowSizeBytesMax}"
+            table.Definition == Definition.Scheduled
+                ? $"a scheduled call takes {sizeBytes} bytes; the limit is {bytesMax}. Pass the key of a row instead."
+                : $"{name}: a row takes {WorldLimits.Excess(sizeBytes, bytesMax, "Table")}"
         );
     }
 

@@ -52,8 +52,8 @@ public abstract class ReducerDefinition
 
     internal byte[] NameUtf8 { get; }
 
-    /// <summary>The bounds within which its arguments are read.</summary>
-    internal VerifyLimits ArgumentLimits { get; set; } = VerifyLimits.Default;
+    /// <summary>The bound of the encoded arguments that a player sends, and of the return value.</summary>
+    internal int BytesMax { get; private set; } = WorldLimits.ArgumentBytesMax;
 
     /// <summary>The role that a calling player needs; null if no role is required.</summary>
     internal string? Role { get; private set; }
@@ -69,6 +69,13 @@ public abstract class ReducerDefinition
     public ReducerDefinition Predicted()
     {
         IsPredicted = true;
+        return this;
+    }
+
+    /// <summary>Bounds its encoded arguments and its return value, each to at most 1 MiB.</summary>
+    public ReducerDefinition WithBytesMax(int bytes)
+    {
+        BytesMax = WorldLimits.CheckBytesMax(bytes, Name);
         return this;
     }
 
@@ -158,7 +165,7 @@ public sealed class ReducerDefinition<TArgs> : ReducerDefinition
     public override TableSchema Arguments => TArgs.Schema;
 
     internal override object? ReadArguments(ReadOnlySpan<byte> bytes) =>
-        TArgs.TryRead(bytes, ArgumentLimits, out var arguments) == VerifyError.None ? arguments : null;
+        TArgs.TryRead(bytes, out var arguments) == VerifyError.None ? arguments : null;
 
     internal override ReadOnlySpan<byte> Reencode(ReadOnlySpan<byte> arguments) =>
         ((TArgs)ReadArguments(arguments)!).ToArray() is var own && own.Length < arguments.Length ? own : arguments;

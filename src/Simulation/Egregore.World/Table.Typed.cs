@@ -596,7 +596,7 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
     private TRow AsStored(TRow row)
     {
         var size = row.SizeMax;
-        Database.CheckWrite(this, size);
+        Database.CheckWrite(this, size > Definition.BytesMax ? CountedSize(row) : size);
         if (RuntimeHelpers.IsReferenceOrContainsReferences<TKey>() && !Typed.Codec.IsValid(_key(row)))
         {
             throw new ReducerRejectedException($"{Typed.Name}: a key must not contain half of a surrogate pair");

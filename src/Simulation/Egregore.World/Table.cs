@@ -12,6 +12,8 @@ namespace Egregore.World;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class Table
 {
+    private const int MeasuredBytesMax = 16 * WorldLimits.ValueBytesMax;
+
     private protected Table(TableDefinition definition, Database database)
     {
         Definition = definition;
@@ -82,6 +84,15 @@ public abstract class Table
 
     /// <summary>The maximum number of bytes that <see cref="WriteRow"/> needs.</summary>
     public abstract int RowSizeMax(object row);
+
+    /// <summary>
+    /// The size that counts against the table's bound. Where a game has set that, it is the encoded size, as for a
+    /// call: the estimate for a list of records is much larger.
+    /// </summary>
+    internal int CountedSize(object row) =>
+        RowSizeMax(row) is var size && (Definition.BytesMax == WorldLimits.RowBytesMax || size > MeasuredBytesMax)
+            ? size
+            : WriteRow(row, new byte[size]);
 
     /// <summary>Encodes a row, and returns its length.</summary>
     public abstract int WriteRow(object row, Span<byte> destination);

@@ -39,6 +39,9 @@ public abstract class TableDefinition
     /// <summary>Whether players may not know everything in it: some rows or some fields.</summary>
     public bool HasSecrets => IsPrivate || HasPrivateFields;
 
+    /// <summary>The bound of a row that the game writes.</summary>
+    internal int BytesMax { get; private protected set; } = WorldLimits.RowBytesMax;
+
     internal bool HasPrivateFields { get; private protected set; }
 
     internal abstract bool HasRule { get; }
@@ -350,6 +353,14 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         Range = units is >= 1 and <= WorldLimits.RangeMax
             ? units
             : throw new ArgumentException($"The Range of {Name} is {units}; it must be 1 to {WorldLimits.RangeMax}.");
+        return this;
+    }
+
+    /// <summary>Bounds an encoded row, to at most 1 MiB.</summary>
+    public TableDefinition<TRow, TKey> WithBytesMax(int bytes)
+    {
+        Open();
+        BytesMax = WorldLimits.CheckBytesMax(bytes, Name);
         return this;
     }
 

@@ -6,13 +6,16 @@ namespace Egregore.World;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class WorldLimits
 {
-    /// <summary>The maximum size of the encoded arguments of a player's reducer call, in bytes.</summary>
+    /// <summary>The largest <c>BytesMax</c> of a reducer or a table.</summary>
+    public const int ValueBytesMax = 1 << 20;
+
+    /// <summary>The default bound of a call's encoded arguments, and of its return value, in bytes.</summary>
     public const int ArgumentBytesMax = 4_096;
 
     /// <summary>The maximum number of row changes in one transaction.</summary>
     public const int RowChangesMax = 65_536;
 
-    /// <summary>The maximum size of a row, in bytes, counted as its <c>SizeMax</c>.</summary>
+    /// <summary>The default bound of a row, in bytes, counted as its <c>SizeMax</c>.</summary>
     public const int RowBytesMax = 16 * 1_024;
 
     /// <summary>
@@ -33,4 +36,18 @@ public static class WorldLimits
 
     /// <summary>The range of a table with cells that names none, in units.</summary>
     public const int RangeDefault = 96;
+
+    /// <summary>The end of an error about a value's size, which names the attribute that would allow it.</summary>
+    internal static string Excess(long bytes, int bytesMax, string attribute) =>
+        $"{bytes} bytes; the limit is {bytesMax}. "
+        + (
+            bytes > ValueBytesMax
+                ? $"BytesMax can be at most {ValueBytesMax}, so split the value."
+                : $"Allow it with [{attribute}(BytesMax = {bytes})] or more."
+        );
+
+    internal static int CheckBytesMax(int bytes, string name) =>
+        bytes is >= 1 and <= ValueBytesMax
+            ? bytes
+            : throw new ArgumentException($"BytesMax of {name} is {bytes}; it must be 1 to {ValueBytesMax}.");
 }

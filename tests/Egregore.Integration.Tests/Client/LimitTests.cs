@@ -47,7 +47,7 @@ public sealed class LimitTests
         Assert.Equal(
             fits
                 ? null
-                : $"The arguments of nothing take {bytes} bytes; the limit is 4096. Send the data in several calls.",
+                : $"The arguments of nothing take {bytes} bytes; the limit is 4096. " + $"Allow it with [Reducer(BytesMax = {bytes})] or more.",
             call.Exception?.InnerException!.Message
         );
         Assert.Equal(0, welcomes);

@@ -43,6 +43,7 @@ const NAMES: Record<string, Kind[]> = {
   Confirmations: [Kind.Confirmation],
   Keyframes: [Kind.Keyframe],
   Replays: [Kind.Replay],
+  'Large calls': [Kind.Piece],
   'Call results': [Kind.CallResult],
   Acknowledgements: [Kind.DeltaAck, Kind.SnapshotAck],
   'Message headers': [Kind.Delta, Kind.Batch],

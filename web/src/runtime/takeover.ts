@@ -47,7 +47,7 @@ export function writeTakeover(thin: ThinCore, identity: Identity): [session: Uin
   });
   const messages = [...repeatRows(thin), ...repeatPlayers(thin)];
   for (const { result } of calls)
-    if (result) messages.push(wire.envelope(Kind.CallResult, wire.CallResult.write(result)));
+    if (result) messages.push(...inParts(Kind.CallResult, wire.CallResult.write(result)));
   if (thin.iceServers) messages.push(thin.iceServers);
   return [session, concat(messages.flatMap((message) => [lengthOf(message), message]))];
 }
@@ -83,9 +83,13 @@ function* repeatRows({ cache }: ThinCore): Iterable<Uint8Array> {
       varint(0);
     }
   }
+  yield* inParts(Kind.Delta, Uint8Array.from(bytes));
+}
+
+function* inParts(kind: Kind, bytes: Uint8Array): Iterable<Uint8Array> {
   for (let at = 0; at < bytes.length; at += PART_BYTES) {
-    const kind = at + PART_BYTES < bytes.length ? Kind.None : Kind.Delta;
-    yield wire.envelope(Kind.Part, Uint8Array.from([kind].concat(bytes.slice(at, at + PART_BYTES))));
+    const head = Uint8Array.of(at + PART_BYTES < bytes.length ? Kind.None : kind);
+    yield wire.envelope(Kind.Part, concat([head, bytes.subarray(at, at + PART_BYTES)]));
   }
 }
 

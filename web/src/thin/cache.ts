@@ -37,7 +37,7 @@ export class RowCache {
     [this.#parts, this.#partBytes, this.#isStale, this.transaction] = [[], 0, true, 0n];
   }
 
-  /** Collects a piece of a long delta. Returns the delta once it is complete. */
+  /** Collects a part of a long message. Returns the message once it is complete. */
   onPart(payload: Uint8Array): Uint8Array | undefined {
     this.#parts.push(payload.slice(1));
     if ((this.#partBytes += payload.length) > DELTA_MIB_MAX << 20) return this.#giveUp();

@@ -1,7 +1,7 @@
 import type { CoreHost } from '../client/core';
 import type { GameDescription } from '../client/description';
 import { RefusalCode } from '../wire/egregore_generated';
-import type { CallResult, Read, Welcome } from '../wire/messages';
+import type { CallRequest, CallResult, Read, Welcome } from '../wire/messages';
 import { Bucket } from './bucket';
 
 const PENDING_MAX = 256;
@@ -60,25 +60,20 @@ export class Calls {
   }
 
   /** Yields the calls that may be sent now, in a live session, and marks them as sent. */
-  *due(): Iterable<Call> {
+  *due(): Iterable<Partial<Read<typeof CallRequest>>> {
     const { callsPerSecond, argumentBytesMax } = this.#limits!;
     let inFlight = 0;
     for (const call of this.pending.values()) {
       const { length } = call.arguments;
-      if (call.result || length > argumentBytesMax || inFlight++ >= callsPerSecond || call.isInFlight) continue;
-      if (!this.charge(length)) return;
-      call.wasSent = call.isInFlight = true;
-      yield call;
-    }
-  }
-
-  /** Settles the calls that the server would reject as too large, also during an outage. */
-  rejectTooLarge(): void {
-    const limit = this.#limits?.argumentBytesMax ?? Infinity;
-    for (const call of this.pending.values()) {
-      if (call.arguments.length <= limit) continue;
-      const text = `The arguments of ${call.reducer} take ${call.arguments.length} bytes; the limit is ${limit}.`;
-      this.#settle(call, RefusalCode.TooLarge, `${text} Send the data in several calls.`);
+      // The server asks for large arguments in pieces. Calls run in order, so later ones wait.
+      const isLarge = length > argumentBytesMax;
+      if (call.result || inFlight++ >= callsPerSecond) continue;
+      if (!call.isInFlight) {
+        if (!this.charge(isLarge ? 0 : length)) return;
+        call.wasSent = call.isInFlight = true;
+        yield isLarge ? { ...call, arguments: new Uint8Array(), size: length } : call;
+      }
+      if (isLarge) return;
     }
   }
 

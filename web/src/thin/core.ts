@@ -77,9 +77,9 @@ export class ThinCore implements Core {
     // Whatever else another player sends is for the mesh.
     else if (sender) return;
     else if (kind === Kind.Welcome) this.#onWelcome(payload);
-    else if (kind === Kind.Delta) this.#onDelta(payload);
-    else if (kind === Kind.Part) this.#onDelta(cache.onPart(payload));
-    else if (kind === Kind.CallResult) calls.onResult(wire.CallResult.read(payload));
+    else if (kind === Kind.Delta || kind === Kind.CallResult) this.#onWhole(kind, payload);
+    else if (kind === Kind.Part) this.#onWhole(payload[0]!, cache.onPart(payload));
+    else if (kind === Kind.Piece) this.#sendPiece(wire.Piece.read(payload));
     else if (kind === Kind.Event || kind === Kind.Module) this.#onNamed(kind, payload);
     else if (kind === Kind.OwnState) visible.onOwnState(payload);
     else if (kind === Kind.Neighbours) visible.onNeighbours(payload);
@@ -106,7 +106,6 @@ export class ThinCore implements Core {
     const { clock, visible } = this;
     const [timeMs, oneWayMs] = clock.advance(nowMs);
     if (visible.own) this.inputs.advance(nowMs + clock.offsetMs + clock.leadMs, input);
-    this.calls.rejectTooLarge();
     this.#flush();
     return {
       timeMs,
@@ -175,8 +174,16 @@ export class ThinCore implements Core {
     this.#sentCamera = this.iceServers = undefined;
   }
 
-  #onDelta(delta: Uint8Array | undefined): void {
-    const ack = delta && this.cache.onDelta(delta);
+  #sendPiece({ request, start, end }: wire.Read<typeof wire.Piece>): void {
+    const bytes = this.calls.pending.get(request)?.arguments.subarray(start, end);
+    if (bytes) this.#send(Kind.Piece, wire.Piece.write({ request, start, bytes }));
+  }
+
+  /** Handles a result or a delta, unless parts of it are still missing. */
+  #onWhole(kind: Kind, payload: Uint8Array | undefined): void {
+    if (!payload) return;
+    if (kind === Kind.CallResult) return this.calls.onResult(wire.CallResult.read(payload));
+    const ack = this.cache.onDelta(payload);
     if (ack) this.#send(Kind.DeltaAck, new Uint8Array(Uint32Array.of(ack).buffer));
   }
 

@@ -102,7 +102,10 @@ export const CallRequest = message({
   arguments: bytes,
   state: null,
   tick: 'uint',
+  seen: null,
+  size: 'uint',
 });
+export const Piece = message({ request: 'uint', start: 'int', end: 'int', bytes });
 export const CallResult = message({
   request: 'uint',
   transaction: 'ulong',

@@ -39,6 +39,16 @@ internal sealed class RequestPacer(ClientContext context, ServerSession server)
         }
     }
 
+    /// <summary>Sends the piece of a large call that the server has asked for. The server sets the pace.</summary>
+    public void SendPiece(PieceView asked)
+    {
+        var (arguments, start, end) = (context.Cache.ArgumentsOf(asked.Request), asked.Start, asked.End);
+        if (start < 0 || start >= end || end > arguments.Length || end - start > ProtocolLimits.PieceBytesMax)
+            return;
+        var piece = new Piece { Request = asked.Request, Start = start, Bytes = arguments[start..end] };
+        server.Send(Kind.Piece, piece.ToArray());
+    }
+
     /// <summary>Charges a module's message to the allowance of reducer calls. Waiting calls go first.</summary>
     public bool TryCharge(int bytes)
     {

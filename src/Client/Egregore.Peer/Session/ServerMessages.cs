@@ -88,6 +88,9 @@ internal sealed class ServerMessages(ClientCore client)
                 return true;
             case Kind.Part when payload is [var innerKind and not (byte)Kind.Part, .. var piece]:
                 return ReceivePart((Kind)innerKind, piece);
+            case Kind.Piece when PieceView.TryRead(payload, out var asked) == Ok:
+                client.Pacer.SendPiece(asked);
+                return true;
             case Kind.Welcome when Welcome.TryRead(payload, out var welcome) == Ok:
                 client.OnWelcome(welcome!);
                 return true;

@@ -75,8 +75,11 @@ public enum VerifyError : byte
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct VerifyLimits(int SizeBytesMax, int DepthMax, int TablesMax)
 {
-    /// <summary>64 KiB, 64 levels, 4096 tables.</summary>
-    public static VerifyLimits Default => new(64 * 1024, 64, 4096);
+    /// <summary>
+    /// Limits only the depth. Whoever accepts a buffer bounds its length, and reading takes time and memory in
+    /// proportion to that; see <see cref="VerifyError.OverlapExceeded"/>.
+    /// </summary>
+    public static VerifyLimits Default => OfSize(int.MaxValue);
 
     /// <summary>
     /// The default limits with a different size. The table limit scales with the size: one table per 16 bytes, and at

@@ -272,6 +272,7 @@ internal static partial class GameEmitter
                 $"world.{register}({CodeWriter.Quote(reducer.Name)}, (ctx, args) => {body}{checks})"
                     + (reducer.Role is { } role ? $".ForRole({CodeWriter.Quote(role)})" : "")
                     + (reducer.EveryMs > 0 ? $".Every({reducer.EveryMs})" : "")
+                    + reducer.Size
                     + (reducer.IsForSpectators ? ".ForSpectators()" : "")
                     + (reducer.IsWebhook ? ".Webhook()" : "")
                     + $"{(reducer.IsPredicted ? ".Predicted()" : "")}{(reducer.IsInternal ? ".Internal()" : "")};"

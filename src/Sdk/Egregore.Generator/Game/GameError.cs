@@ -35,6 +35,7 @@ internal sealed class GameErrorKind(string id, string title)
         "EGGAME031",
         "A method that cannot receive the outcome of an effect or a task"
     );
+    public static readonly GameErrorKind Size = new("EGGAME035", "A BytesMax that is out of range");
     public static readonly GameErrorKind Room = new("EGGAME040", "A method that cannot create or describe a room");
     public static readonly GameErrorKind Scope = new("EGGAME073", "A table that cannot be shared");
     public static readonly GameErrorKind Ranked = new("EGGAME074", "A field that cannot be ranked");

@@ -206,6 +206,9 @@ internal sealed record ReducerModel(
     /// <summary>The period of a loop, in milliseconds; 0 for other reducers.</summary>
     public int EveryMs { get; init; }
 
+    /// <summary>The call that sets its <c>BytesMax</c>, as code; empty for the default.</summary>
+    public string Size { get; init; } = "";
+
     /// <summary>Whether spectators may call it.</summary>
     public bool IsForSpectators { get; init; }
 

@@ -60,6 +60,7 @@ internal sealed class ReducerReader(DeclarationContext context, EffectReader eff
             )
             {
                 EveryMs = PeriodOf(method, attribute),
+                Size = SizeReader.Of(context, method, attribute),
                 IsForSpectators = Argument(attribute, "Spectators") is true,
                 IsWebhook = Argument(attribute, "Webhook") is true,
                 Role = RoleOf(method, attribute),

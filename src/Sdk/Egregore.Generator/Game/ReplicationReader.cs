@@ -32,6 +32,7 @@ internal static class ReplicationReader
     public static string Of(DeclarationContext context, INamedTypeSymbol record, ISymbol[] members, AttributeData table)
     {
         var code = new StringBuilder(Argument(table, "Atomic") is true ? ".Atomic()" : "");
+        code.Append(SizeReader.Of(context, record, table));
         var isValid = true;
         var hasCell = With("Cell").Any() || members.Any(member => ManagedFields.Managed(TypeOf(member)) is not null);
         if (Argument(table, "Range") is int range)

@@ -43,10 +43,18 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
     /// <summary>Receives a reducer call. In a game with ticks, it waits for its tick.</summary>
     public void OnCall(Session session, ReadOnlySpan<byte> payload, bool isExcess, long nowMs)
     {
+        if (!isExcess && world.Uploads.TryBegin(session, payload, nowMs))
+            return;
         if (world.Motion is { Ticks.HasTicks: true } && !session.IsSpectator)
             world.Motion.Ticks.ReceiveCall(session, payload, isExcess, _receivedMs);
         else
             RunCall(session, payload, isExcess, nowMs);
+    }
+
+    public void OnPiece(Session session, ReadOnlySpan<byte> payload, long nowMs)
+    {
+        if (world.Uploads.Receive(session, payload, _receivedMs) is { } call)
+            OnCall(session, call.ToArray(), isExcess: false, nowMs);
     }
 
     /// <summary>Runs or refuses a call whose tick has come.</summary>

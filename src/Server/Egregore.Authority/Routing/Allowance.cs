@@ -32,6 +32,9 @@ internal sealed class Allowance(AuthorityOptions limits, long nowMs)
     /// <summary>Each join costs the server and every neighbour. For the world's loop only.</summary>
     public TokenBucket Joins = new(1, JoinBurst, nowMs);
 
+    /// <summary>The half of <see cref="Bytes"/> that large calls may use. For the world's loop only.</summary>
+    public TokenBucket Pieces = new(limits.BytesPerSecond / 2, 2 * limits.BytesPerSecond, nowMs);
+
     /// <summary>When it may next be introduced to distant players. For the world's loop only.</summary>
     public long IntroductionsDueMs { get; set; }
 

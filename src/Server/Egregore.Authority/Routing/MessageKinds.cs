@@ -111,6 +111,12 @@ internal static class MessageKinds
                 world.Commands.OnCall(session, payload, isExcess: true, nowMs),
             IsForSpectators = true,
         },
+        new(Kind.Piece, "piece of a call")
+        {
+            IsValid = (_, payload) => PieceView.TryRead(payload, out _) == VerifyError.None,
+            OnLoop = (world, session, payload, nowMs) => world.Commands.OnPiece(session, payload, nowMs),
+            IsForSpectators = true,
+        },
         new(Kind.DeltaAck, "acknowledgement")
         {
             IsValid = (_, payload) => payload.Length == sizeof(uint),

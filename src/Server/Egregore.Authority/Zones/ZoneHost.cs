@@ -32,6 +32,7 @@ internal sealed partial class ZoneHost
 
     /// <summary>A player who was brought here for a call has this long to send it, or is sent back.</summary>
     private const int AwaitCallMs = 2_000;
+    private const int AwaitLargeCallMs = 120_000;
 
     // A game that writes in two zones when a player joins would redirect the player back and forth forever.
     private const int JoinRedirectsMax = 4;
@@ -44,6 +45,7 @@ internal sealed partial class ZoneHost
     private readonly ZoneMap _map;
     private readonly MotionHost _motion;
     private readonly SessionTable _sessions;
+    private readonly Uploads _uploads;
     private readonly ModuleSet _modules;
     private readonly LinkHost _links;
     private readonly AuthorityServices _services;
@@ -85,6 +87,7 @@ internal sealed partial class ZoneHost
         _map = _partition.Map;
         _motion = world.Motion!;
         _sessions = world.Sessions;
+        _uploads = world.Uploads;
         _modules = world.Modules;
         _links = world.Links;
         _services = services;
@@ -148,7 +151,7 @@ internal sealed partial class ZoneHost
             _partition.CellOf(session.LastState) is { } cell
             && _map.Outside(_map.Here, cell) > HysteresisCells
             && !MustStay(session.Peer)
-            && !(_partition.Players.AwaitsCall(session.Id) && _nowMs - session.OpenedMs < AwaitCallMs)
+            && !(_partition.Players.AwaitsCall(session.Id) && _nowMs - session.OpenedMs < AwaitMsOf(session))
             && Begin(session, _map.Of(cell))
         );
 
@@ -294,6 +297,8 @@ internal sealed partial class ZoneHost
 
     /// <summary>A player's cell; null if it is not in the world.</summary>
     private Cell? CellOf(Session session) => session.Handle == 0 ? null : _partition.CellOf(session.LastState);
+
+    private int AwaitMsOf(Session session) => _uploads.Has(session) ? AwaitLargeCallMs : AwaitCallMs;
 
     private bool MustStay(PeerId peer) => _stays.ContainsKey(peer);
 

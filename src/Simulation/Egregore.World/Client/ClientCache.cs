@@ -73,7 +73,7 @@ public sealed class ClientCache
     /// <summary>Called with the number of each delta that the server wants acknowledged.</summary>
     public Action<uint>? Acknowledge { get; set; }
 
-    /// <summary>The maximum argument size that the server accepts, in bytes. A larger call is never sent.</summary>
+    /// <summary>Longer arguments are not sent with their call. The server asks for them in pieces.</summary>
     public int ArgumentBytesMax { get; set; } = int.MaxValue;
 
     /// <summary>The number of calls whose result or rows have not arrived yet.</summary>
@@ -203,8 +203,7 @@ public sealed class ClientCache
     {
         var definition = Db.Definition.FindReducer(call.Reducer);
         var arguments = definition?.ReadArguments(call.Arguments.Span);
-        // Arguments that are too long to be read are rejected like any others over the limit.
-        if (definition is null || (arguments is null && call.Arguments.Length <= ushort.MaxValue))
+        if (definition is null || arguments is null)
         {
             throw new ArgumentException($"No reducer {call.Reducer} accepts these arguments.", nameof(call));
         }
@@ -213,7 +212,7 @@ public sealed class ClientCache
 
     private CallRequest? Begin(
         ReducerDefinition definition,
-        object? arguments,
+        object arguments,
         ReadOnlyMemory<byte> bytes,
         long worldTimeMs,
         uint tick,
@@ -296,22 +295,25 @@ public sealed class ClientCache
     {
         foreach (var action in _pending)
         {
-            if (action.Transaction != 0 || IsTooLarge(action))
+            if (action.Transaction != 0)
             {
                 continue;
             }
+            var size = action.Request.Arguments.Length;
+            var isLarge = size > ArgumentBytesMax;
             if (!action.IsInFlight)
             {
                 var left = rate;
-                if (!left.TryTake(1, nowMs) || !bytes.TryTake(action.Request.Arguments.Length, nowMs))
+                if (!left.TryTake(1, nowMs) || !bytes.TryTake(isLarge ? 0 : size, nowMs))
                 {
                     break;
                 }
                 rate = left;
                 action.IsInFlight = action.WasSent = true;
-                return action.Request;
+                return isLarge ? action.Request with { Arguments = default, Size = (uint)size } : action.Request;
             }
-            if (--inFlightMax == 0)
+            // Calls run in order, so later ones wait for a large one.
+            if (--inFlightMax == 0 || isLarge)
             {
                 break;
             }
@@ -322,29 +324,9 @@ public sealed class ClientCache
     /// <summary>Queues the unanswered calls again. No call runs twice.</summary>
     public void SendAgain() => _pending.ForEach(static action => action.IsInFlight = false);
 
-    /// <summary>Settles the calls whose arguments exceed <see cref="ArgumentBytesMax"/> as refused.</summary>
-    public void RejectTooLarge()
-    {
-        for (var i = 0; i < _pending.Count; i++)
-        {
-            if (_pending[i] is { Transaction: 0, Request: var call } action && IsTooLarge(action))
-            {
-                Settle(
-                    i--,
-                    new CallResult
-                    {
-                        Request = call.Request,
-                        Code = RefusalCode.TooLarge,
-                        Text =
-                            $"The arguments of {call.Reducer} take {call.Arguments.Length} bytes; the limit is "
-                            + $"{ArgumentBytesMax}. Send the data in several calls.",
-                    }
-                );
-            }
-        }
-    }
-
-    private bool IsTooLarge(PendingCall action) => action.Request.Arguments.Length > ArgumentBytesMax;
+    /// <summary>The encoded arguments of a call; empty once it is settled.</summary>
+    public ReadOnlyMemory<byte> ArgumentsOf(uint request) =>
+        _pending.Find(action => action.Request.Request == request)?.Request.Arguments ?? default;
 
     private void ForgetPending()
     {

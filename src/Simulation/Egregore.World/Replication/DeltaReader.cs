@@ -25,9 +25,6 @@ internal readonly record struct DeltaHeader(bool IsReset, uint Ack, ulong Transa
 /// <summary>Applies the deltas of one connection to a client's tables. Each builds on all earlier ones.</summary>
 internal sealed class DeltaReader(Database db, int rowsMax)
 {
-    // Far more than a tail can take, since a row has at most 16 KiB.
-    private const int TailBytesMax = 1 << 20;
-
     private readonly Dictionary<int, Section> _sections = [];
     private readonly List<Held> _changed = [];
     private byte[] _row = new byte[256];
@@ -39,7 +36,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
     /// <returns>None, or why the tables are unchanged. Only a reset can follow then.</returns>
     public RefusalCode Apply(ref PartReader reader, bool isReset, bool skipsSimulated)
     {
-        db.Begin(new TransactionLimits(int.MaxValue, int.MaxValue));
+        db.Begin(changesMax: int.MaxValue);
         if (isReset)
             Reset(skipsSimulated);
         var (isValid, rows) = (true, 0);
@@ -184,7 +181,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
 
     private static bool TryReadTail(ref PartReader reader, ref byte[] tail)
     {
-        Array.Resize(ref tail, Math.Min(reader.Count(), TailBytesMax));
+        Array.Resize(ref tail, Math.Min(reader.Count(), 2 * WorldLimits.ValueBytesMax));
         for (long at = 0, gap; (gap = reader.Count()) > 0; )
         {
             var run = reader.Raw((uint)reader.Count());

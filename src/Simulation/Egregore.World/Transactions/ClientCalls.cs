@@ -13,10 +13,14 @@ namespace Egregore.World;
 public sealed class ClientCalls
 {
     private const string TooManySteps = "your calls take too many steps; wait a moment";
+    private const string TooManyBytes = "your calls return too many bytes; wait a moment";
+
+    /// <summary>What an answer takes beside its return value.</summary>
+    private const int AnswerBytesMax = 1_024;
 
     private readonly Transactor _transactor;
     private readonly ITransactorOutput _output;
-    private readonly byte[] _answer = new byte[1024 + Transactor.ReturnValueBytesMax];
+    private readonly byte[] _answer = new byte[AnswerBytesMax + WorldLimits.ArgumentBytesMax];
 
     internal ClientCalls(Transactor transactor, ITransactorOutput output) =>
         (_transactor, _output) = (transactor, output);
@@ -45,10 +49,12 @@ public sealed class ClientCalls
             return true;
         var reducer = FindReducer(view.ReducerUtf8);
         // These refusals depend only on the request, so they are sent at once and are not remembered.
-        if (Check(reducer, view.Arguments, out var arguments) is var (code, text))
+        if (Check(reducer, view.Arguments, view.Size, out var arguments) is var (code, text))
             Refuse(session, view.Request, code, text);
         else if (state.Throttle.IsClosed(_transactor.WorldTimeMs))
             Decline(session, view.Request, RefusalCode.RateLimited, TooManySteps);
+        else if (reducer is { Result: not null, BytesMax: > WorldLimits.ArgumentBytesMax } && !TryLoad(state, 0))
+            Decline(session, view.Request, RefusalCode.RateLimited, TooManyBytes);
         else
             return TryRun(state, view, reducer!, arguments!);
         return true;
@@ -82,7 +88,7 @@ public sealed class ClientCalls
     internal CallOutcome RunAsPlayer(ReducerCall call, PeerId sender, long nowMs)
     {
         var reducer = _transactor.Definition.FindReducer(call.Reducer);
-        return Check(reducer, call.Arguments.Span, out var arguments) is var (code, text)
+        return Check(reducer, call.Arguments.Span, announcedBytes: 0, out var arguments) is var (code, text)
             ? new(code, text, 0)
             : _transactor.Run(reducer!, arguments!, call.Arguments.Span, sender, nowMs);
     }
@@ -130,6 +136,8 @@ public sealed class ClientCalls
             Value = outcome.Value,
         };
         state.Remember(answer);
+        if (answer.IsLarge)
+            TryLoad(state, answer.Value.Length);
         if (group is not null)
         {
             group.Answers.Add(new PendingAnswer(state, RecordKind.Action, previous, answer));
@@ -146,6 +154,15 @@ public sealed class ClientCalls
         state.Throttle.Charge(_transactor.WorldTimeMs, Math.Max(_transactor.PenaltyMs, stepsMs));
     }
 
+    /// <summary>Charges a large return value to the player's budget for loading rows, unless that is in debt.</summary>
+    private bool TryLoad(SessionState state, int bytes)
+    {
+        if (state.Viewer.Budget?.Loads.TryTake(0, _transactor.HostTimeMs) == false)
+            return false;
+        state.Viewer.Budget?.Loads.Charge(bytes);
+        return true;
+    }
+
     /// <summary>Answers a request again, unless it is new.</summary>
     private bool TryRepeat(SessionState state, uint request)
     {
@@ -159,7 +176,7 @@ public sealed class ClientCalls
         else if (known.IsGiven)
         {
             state.Viewer.IsAnswered = true;
-            Send(state.Id, known);
+            Send(state.Id, !known.IsLarge || TryLoad(state, known.Value.Length) ? known : known with { Value = default });
         }
         return true;
     }
@@ -173,13 +190,16 @@ public sealed class ClientCalls
     }
 
     /// <summary>Decodes a call's arguments. Returns why it may not run, or null.</summary>
-    private (RefusalCode, string)? Check(ReducerDefinition? reducer, ReadOnlySpan<byte> bytes, out object? arguments)
+    private (RefusalCode, string)? Check(ReducerDefinition? reducer, ReadOnlySpan<byte> bytes, uint announcedBytes, out object? arguments)
     {
         arguments = null;
         if (reducer is null || reducer.IsInternal)
             return (RefusalCode.UnknownReducer, "no such reducer");
-        if (bytes.Length > WorldLimits.ArgumentBytesMax)
-            return (RefusalCode.TooLarge, $"arguments must not exceed {WorldLimits.ArgumentBytesMax} bytes");
+        if (Math.Max(bytes.Length, announcedBytes) is var size && size > reducer.BytesMax)
+        {
+            var excess = WorldLimits.Excess(size, reducer.BytesMax, "Reducer");
+            return (RefusalCode.TooLarge, $"The arguments of {reducer.Name} take {excess}");
+        }
         if (_transactor.Journal.IsBehind)
             return (RefusalCode.Overloaded, "the journal cannot keep up");
         arguments = reducer.ReadArguments(bytes);
@@ -190,13 +210,14 @@ public sealed class ClientCalls
     private void Refuse(ulong session, uint request, RefusalCode code, string text) =>
         Send(session, new Answer(request, 0, code, text, IsGiven: true));
 
-    /// <summary>Encodes a <c>CallResult</c> without allocating.</summary>
+    /// <summary>Encodes a <c>CallResult</c>. It allocates only for a large value.</summary>
     private void Send(ulong session, in Answer answer)
     {
         // An answer without a value has no slot for one.
         var slots = answer.Value.IsEmpty ? 4 : 5;
         var text = answer.Text.Length > 200 ? answer.Text[..200] : answer.Text;
-        var writer = new FlatWriter(_answer);
+        var bytes = answer.IsLarge ? new byte[AnswerBytesMax + answer.Value.Length] : _answer;
+        var writer = new FlatWriter(bytes);
         var table = writer.BeginTable(slots, true);
         writer.Add(table, slots, 1, answer.Transaction);
         writer.Add(table, slots, 0, answer.Request);
@@ -209,6 +230,6 @@ public sealed class ClientCalls
             writer.String(textAt, text);
         if (!answer.Value.IsEmpty)
             writer.Bytes(valueAt, answer.Value.Span);
-        _output.Send(session, Kind.CallResult, _answer.AsSpan(0, writer.Length));
+        _output.Send(session, Kind.CallResult, bytes.AsSpan(0, writer.Length));
     }
 }

@@ -6,6 +6,9 @@ namespace Egregore.World;
 /// <summary>A session as the journal knows it: its peer, its last request number, and its last answers.</summary>
 internal sealed class SessionState(ulong id, PeerId peer)
 {
+    /// <summary>Beyond this total, the oldest large return values are forgotten.</summary>
+    private const int LargeBytesMax = 2 * WorldLimits.ValueBytesMax;
+
     private readonly List<Answer> _answers = [];
     private int _first;
 
@@ -89,6 +92,11 @@ internal sealed class SessionState(ulong id, PeerId peer)
     public void Remember(in Answer answer)
     {
         _answers.Add(answer);
+        for (int i = _answers.Count - 1, bytes = 0; answer.IsLarge && i >= _first; i--)
+        {
+            if (_answers[i].IsLarge && (bytes += _answers[i].Value.Length) > LargeBytesMax)
+                _answers[i] = _answers[i] with { Value = default };
+        }
         if (AnswerCount > WorldLimits.AnswersMax)
         {
             // Releases its return value.
@@ -131,6 +139,8 @@ internal readonly record struct Answer(uint Request, ulong Transaction, RefusalC
 {
     /// <summary>The reducer's return value. It stays in memory: journals, snapshots and handoffs omit it.</summary>
     public ReadOnlyMemory<byte> Value { get; init; }
+
+    public bool IsLarge => Value.Length > WorldLimits.ArgumentBytesMax;
 }
 
 /// <summary>An answer that waits for its group, or a lifecycle step that is reverted if its group fails.</summary>

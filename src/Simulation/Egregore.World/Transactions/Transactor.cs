@@ -18,9 +18,6 @@ namespace Egregore.World;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Transactor
 {
-    /// <summary>The longest encoded return value of a reducer. Each remembered answer may hold one.</summary>
-    internal const int ReturnValueBytesMax = 4096;
-
     /// <summary>The maximum encoded size of all events of one transaction.</summary>
     internal const int EventBytesMax = 32 * 1024;
 
@@ -209,11 +206,11 @@ public sealed class Transactor
                 }
             );
             Db.Shared?.ThrowIfIncomplete();
-            if (value.Length > ReturnValueBytesMax)
+            if (call.Reducer is { } reducer && value.Length > reducer.BytesMax)
             {
                 throw new ReducerRejectedException(
-                    $"the return value of {call.Reducer!.Name} takes {value.Length} bytes; the limit is "
-                        + $"{ReturnValueBytesMax}"
+                    $"the return value of {reducer.Name} takes "
+                        + WorldLimits.Excess(value.Length, reducer.BytesMax, "Reducer")
                 );
             }
             Db.Reads = null;

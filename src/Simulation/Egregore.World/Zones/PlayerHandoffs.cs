@@ -14,6 +14,9 @@ public sealed class PlayerHandoffs
     /// <summary>The maximum size of a player's handoff.</summary>
     private const int HandoffBytesMax = 48 * 1024;
 
+    /// <summary>The same for a player with a row of a table that allows large ones.</summary>
+    private const int LargeHandoffBytesMax = 4 << 20;
+
     private readonly Transactor _transactor;
     private readonly ZoneMap _map;
 
@@ -56,7 +59,8 @@ public sealed class PlayerHandoffs
         handoff.UInt32(state.RedirectedBy);
         state.Write(handoff);
         BorderWatch.Write(handoff, rows);
-        if (handoff.Length > HandoffBytesMax)
+        var isLarge = Array.Exists(rows, row => row.Table.Definition.BytesMax > WorldLimits.RowBytesMax);
+        if (handoff.Length > (isLarge ? LargeHandoffBytesMax : HandoffBytesMax))
             return 0;
         var outcome = _transactor.Execute(
             new(RecordKind.Departed)

@@ -11,7 +11,6 @@ namespace Egregore.World.Zones;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RegionTransfers
 {
-    // A row is read with the bounds of a message, 64 KiB.
     private const int PieceBytes = 48 * 1024;
 
     private readonly Transactor _transactor;

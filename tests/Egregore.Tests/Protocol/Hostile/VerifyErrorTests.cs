@@ -32,7 +32,7 @@ public sealed class VerifyErrorTests
     {
         Assert.Equal(VerifyError.TooSmall, Read([]));
         Assert.Equal(VerifyError.TooSmall, Read(Leaf[..7]));
-        Assert.Equal(VerifyError.TooLarge, Read(new byte[64 * 1024 + 1]));
+        Assert.Equal(VerifyError.TooLarge, EnvelopeCodec.TryRead(new byte[64 * 1024 + 1], out _));
         Assert.Equal(VerifyError.TooLarge, LeafView.TryRead(Leaf, new VerifyLimits(27, 16, 16), out _));
         Assert.Equal(VerifyError.None, LeafView.TryRead(Leaf, new VerifyLimits(28, 1, 1), out _));
     }

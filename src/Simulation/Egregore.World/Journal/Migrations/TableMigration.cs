@@ -123,9 +123,9 @@ internal sealed class TableMigration
             ? RunHook(bytes, table.Database)
             : table.ReadRow(_converter is null ? bytes : _converter.Convert(bytes))
                 ?? throw new MigrationException(Table.Name, "a stored row does not fit the types of its fields");
-        if (row is not null && Converts && table.RowSizeMax(row) is var size && size > WorldLimits.RowBytesMax)
+        if (row is not null && Converts && table.CountedSize(row) is var size && size > table.Definition.BytesMax)
         {
-            throw Failure(bytes, $"would take {size} bytes; the limit is {WorldLimits.RowBytesMax}");
+            throw Failure(bytes, $"would take {size} bytes; the limit is {table.Definition.BytesMax}");
         }
         (Converted, Deleted) = row is null ? (Converted, Deleted + 1) : (Converted + 1, Deleted);
         return row;

@@ -9,7 +9,7 @@ namespace Egregore.World.Journal;
 /// </summary>
 internal sealed class WorldMigration
 {
-    private const int HandoffBytesMax = 60 * 1024;
+    private const int HandoffBytesMax = 6 << 20;
 
     private readonly SnapshotHeader _stored;
     private readonly WorldDefinition _definition;
