@@ -41,12 +41,11 @@ public sealed class GameGenerator : IIncrementalGenerator
         context.RegisterSourceOutput(
             context
                 .SyntaxProvider.CreateSyntaxProvider(
-                    (node, _) => node is MethodDeclarationSyntax { AttributeLists.Count: > 0 },
-                    (found, cancel) =>
-                        found.SemanticModel.GetDeclaredSymbol(found.Node, cancel) is { } method
-                        && ManagedFields.HandlerAttributeOf(method) is { } attribute
-                            ? Misplaced(method, attribute.Name.Replace("Attribute", ""))
-                            : null
+                    (node, _) =>
+                        node
+                            is MethodDeclarationSyntax
+                                and ({ AttributeLists.Count: > 0 } or { Identifier.Text: "Register" }),
+                    (found, cancel) => CheckMethod(found.SemanticModel.GetDeclaredSymbol(found.Node, cancel)!)
                 )
                 .Where(error => error is not null),
             (output, error) => Report(output, error!)
@@ -70,7 +69,7 @@ public sealed class GameGenerator : IIncrementalGenerator
         if (
             found.SemanticModel.GetDeclaredSymbol(found.Node) is not INamedTypeSymbol type
             || !(Symbols.IsGame(type) || Symbols.IsSystemWithDeclarations(type))
-            // It registers its tables and reducers itself.
+            // CheckMethod reports it. The engine's own tests suppress that error.
             || type.GetMembers("Register").Length > 0
             // A class may name its base in several of its parts.
             || type.DeclaringSyntaxReferences.Select(part => part.GetSyntax())
@@ -80,6 +79,23 @@ public sealed class GameGenerator : IIncrementalGenerator
             return default;
         }
         return GameReader.Read(type);
+    }
+
+    private static GameError? CheckMethod(ISymbol method)
+    {
+        var type = method.ContainingType;
+        var isGenerated = Symbols.IsGame(type) || Symbols.IsSystemWithDeclarations(type);
+        if (method.Name == "Register" && (isGenerated || (method.IsOverride && Symbols.HasRules(type))))
+        {
+            var advice = method.IsOverride
+                ? "remove it, and declare each table as a [Table] record, and each reducer as a [Reducer] method. A "
+                    + "record with the same fields takes over the rows of a .fbs table"
+                : "choose another name";
+            return new(GameErrorKind.Register, SourceLocation.Of(method), $"the build writes Register: {advice}");
+        }
+        return ManagedFields.HandlerAttributeOf(method) is { } attribute
+            ? Misplaced(method, attribute.Name.Replace("Attribute", ""))
+            : null;
     }
 
     private static GameError? Misplaced(ISymbol symbol, string attribute) =>

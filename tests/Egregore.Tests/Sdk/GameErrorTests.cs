@@ -352,6 +352,11 @@ public sealed class GameErrorTests
     public void A_reducer_cannot_take_a_result(string code) =>
         Check("EGGAME031", "only ctx.Compute runs it", "using Egregore.Tasks; " + InGame(code));
 
+    [Theory]
+    [InlineData("as a [Table] record", "protected override void |Register(Egregore.World.WorldBuilder world) { }")]
+    [InlineData("choose another name", "[Reducer] void |Register(ReducerContext ctx) { }")]
+    public void Only_the_build_registers_tables(string says, string code) => Check("EGGAME041", says, InGame(code));
+
     private static string InGame(string code) => $"public partial class G : Game {{ {code} }}";
 
     private static void Check(string id, string message, string code)

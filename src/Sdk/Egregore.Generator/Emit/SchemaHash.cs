@@ -5,6 +5,7 @@ namespace Egregore.Generator.Emit;
 
 /// <summary>
 /// 64-bit FNV-1a over a table's fields, and over every declaration they refer to, each once in order of first mention.
+/// It is a fingerprint, which recorded matches store. Only <c>LayoutComparison</c> decides what is compatible.
 /// </summary>
 internal static class SchemaHash
 {
@@ -41,13 +42,6 @@ internal static class SchemaHash
             case EnumDeclaration value:
                 text.Append("enum ").Append(value.FullName).Append(':').Append(value.Underlying.Name).Append('\n');
                 break;
-            case UnionDeclaration union:
-                text.Append("union ").Append(union.FullName).Append('\n');
-                foreach (var member in union.Members)
-                {
-                    text.Append(member.Tag).Append(' ').Append(member.Type.Text).Append('\n');
-                }
-                break;
         }
         foreach (var field in fields)
         {
@@ -69,13 +63,6 @@ internal static class SchemaHash
             if (type.Declaration is not null)
             {
                 Describe(type.Declaration, text, seen);
-            }
-        }
-        if (declaration is UnionDeclaration members)
-        {
-            foreach (var member in members.Members)
-            {
-                Describe(member.Table, text, seen);
             }
         }
     }

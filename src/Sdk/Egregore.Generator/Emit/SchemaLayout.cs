@@ -13,7 +13,7 @@ internal static class SchemaLayout
         var hasTypes = table.Fields.Exists(field => DeclarationOf(field) is not null);
         if (
             table.Namespace == "Egregore.Wire"
-            || !(hasTypes || table.Fields.Exists(field => field.IsKey || RenamedFrom(field).Length > 0))
+            || !(hasTypes || table.Fields.Exists(field => field.IsKey || field.RenamedFrom.Length > 0))
         )
         {
             return "";
@@ -24,7 +24,7 @@ internal static class SchemaLayout
         {
             foreach (var used in Write(text, declarations[i]))
             {
-                if (used is not null && !declarations.Contains(used))
+                if (used is not (null or UnionDeclaration) && !declarations.Contains(used))
                 {
                     declarations.Add(used);
                 }
@@ -47,13 +47,6 @@ internal static class SchemaLayout
                     text.Append($"{number}|{value.Name}||||{Plain(value.RenamedFrom)};");
                 }
                 return [];
-            case UnionDeclaration union:
-                text.Append($"union|{union.FullName}|;");
-                foreach (var member in union.Members)
-                {
-                    text.Append($"{member.Tag}|{member.Name}|{member.Table.FullName}|||;");
-                }
-                return union.Members.Select(member => member.Table);
             default:
                 var table = declaration as TableDeclaration;
                 var fields = table?.Fields ?? ((StructDeclaration)declaration).Fields;
@@ -66,16 +59,13 @@ internal static class SchemaLayout
                         .Append(field.IsRequired ? "r" : "")
                         .Append(field.IsDeprecated ? "d" : "")
                         .Append(field.IsValue ? "v" : "")
-                        .Append($"|{RenamedFrom(field)};");
+                        .Append($"|{Plain(field.RenamedFrom)};");
                 }
                 return fields.Select(DeclarationOf);
         }
     }
 
     private static Declaration? DeclarationOf(Field field) => (field.Type.Element ?? field.Type).Declaration;
-
-    private static string RenamedFrom(Field field) =>
-        Plain(field.Attributes.TryGetValue("renamed_from", out var names) ? names.Value ?? "" : field.RenamedFrom);
 
     private static string Plain(string names) => new([.. names.Where(c => char.IsLetterOrDigit(c) || c == ',')]);
 }
