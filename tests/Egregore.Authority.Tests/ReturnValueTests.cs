@@ -100,8 +100,11 @@ public sealed partial class ReturnValueTests
     [Fact]
     public void A_native_client_with_another_return_type_is_detected()
     {
-        var server = new SchemaDigest(WorldDefinition.Of(new Cards()));
-        Assert.Equal("return value of peek", server.FindMismatch(SchemaDigest.Of(WorldDefinition.Of(new Older()))));
+        var server = new GameLayouts(WorldDefinition.Of(new Cards()));
+        Assert.Equal(
+            "return value of peek",
+            server.FindMismatch(new GameLayouts(WorldDefinition.Of(new Older())).Bytes.Span)
+        );
     }
 
     private static List<byte[]> Record(TestPlayer player)

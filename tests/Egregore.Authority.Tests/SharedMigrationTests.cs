@@ -54,6 +54,41 @@ public sealed partial class SharedMigrationTests
         Assert.Equal("101 from 200", world.Call(Indexed.Calls.Describe()));
     }
 
+    [Fact]
+    public void An_index_is_rebuilt_when_its_record_gets_a_field()
+    {
+        var isNew = false;
+        var world = new TestWorld(() => isNew ? new WithFloors() : new WithStreets());
+        world.Call(WithStreets.Calls.Build());
+
+        isNew = true;
+        world.Restart();
+
+        Assert.Equal(1, world.Call(WithFloors.Calls.CountHouses()));
+    }
+
+    public sealed partial class WithStreets : Game
+    {
+        public record Address(string Street);
+
+        [Table(Scope = Scope.Game)]
+        public partial record House([Key] int Town, [Key] int Id, [Index] Address Address);
+
+        [Reducer]
+        private void Build(ReducerContext ctx) => Houses.Put(new(1, 2, new("Elm")));
+    }
+
+    public sealed partial class WithFloors : Game
+    {
+        public record Address(string Street, int Floor = 1);
+
+        [Table(Scope = Scope.Game)]
+        public partial record House([Key] int Town, [Key] int Id, [Index] Address Address);
+
+        [Reducer]
+        private int CountHouses(ReducerContext ctx) => HousesByAddress(new("Elm")).Count;
+    }
+
     public sealed partial class Unindexed : Game
     {
         [Table(Scope = Scope.Game)]

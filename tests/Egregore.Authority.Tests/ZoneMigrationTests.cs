@@ -102,6 +102,23 @@ public sealed partial class ZoneMigrationTests
         Assert.Equal([new(_ada.Id, 1)], _world.Rows<Frontier.Purse>());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Players_pass_between_compatible_versions_in_both_directions(bool isEastNewer)
+    {
+        var isNewer = !isEastNewer;
+        var world = new TestWorld(() => isNewer ? new RenamedFrontier() : new Frontier());
+        var bob = world.Join("Bob");
+        isNewer = isEastNewer;
+        var east = world.World(East);
+
+        bob.Move(new TopDownInput(127, 0));
+
+        world.AdvanceUntil(() => east.Sessions.Find(bob.Id)?.Connection is not null);
+        Assert.IsNotType(world.World(null).Game.GetType(), east.Game);
+    }
+
     private static void Earn(TestPlayer player)
     {
         player.Call(Frontier.Calls.Plant(1, 0));
@@ -109,6 +126,25 @@ public sealed partial class ZoneMigrationTests
     }
 
     private void WalkEast() => _ada.Move(new TopDownInput(127, 0));
+
+    internal sealed partial class RenamedFrontier : Game
+    {
+        [Table]
+        public partial record Purse([Key] PeerId Owner, [RenamedFrom("Coins")] int Gold, int Gems);
+
+        public override string Name => "frontier";
+
+        public override int ZoneCells => 32;
+
+        protected override IMotion Motion =>
+            new TopDown
+            {
+                Speed = 60,
+                Width = 512,
+                Height = 16,
+                RewindMs = 250,
+            };
+    }
 
     internal sealed partial class NewFrontier : Game
     {

@@ -56,7 +56,7 @@ internal sealed class Bot : IAsyncDisposable
         _port = port;
         _host = new NativeHost(room, login, _key, new DirectLinks(port, RtcCertificate.Generate(), _ => { }));
         var sockets = new Equivocator(_host, _motion.InputSizeBytes, () => IsCheating && Cheat == Cheat.Lie);
-        var options = new ClientCoreOptions { Schemas = SchemaDigest.Of(world) };
+        var options = new ClientCoreOptions { Schemas = new GameLayouts(world).Bytes };
         Core = new ClientCore(_key.PublicKey, name, world, options, (ulong)Random.Shared.NextInt64(), sockets, NowMs);
         Core.IceServersReceived += _host.UseIce;
         _host.ClientCore = Core;

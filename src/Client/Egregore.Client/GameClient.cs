@@ -78,7 +78,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
             new ClientCoreOptions
             {
                 Cache = options.Cache,
-                Schemas = SchemaDigest.Of(world),
+                Schemas = new GameLayouts(world).Bytes,
                 IsSpectator = options.Spectate,
                 RoomOptions = roomOptions,
             },

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Egregore.World.Client;
 
 namespace Egregore.Peer;
@@ -10,10 +9,10 @@ public sealed class ClientCoreOptions
     public ClientCacheOptions Cache { get; init; } = new();
 
     /// <summary>
-    /// The game's <see cref="World.Journal.SchemaDigest"/>, by which the server refuses an outdated program. Default
+    /// The game's <see cref="World.Journal.GameLayouts"/>, by which the server refuses an outdated program. Default
     /// empty, for pages: they load their rules from the server.
     /// </summary>
-    public ImmutableArray<ulong> Schemas { get; init; } = [];
+    public ReadOnlyMemory<byte> Schemas { get; init; }
 
     /// <summary>Whether to join as a spectator, without a seat, a position or links. Default false.</summary>
     public bool IsSpectator { get; init; }

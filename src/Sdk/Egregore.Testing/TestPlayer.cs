@@ -24,7 +24,7 @@ public sealed partial class TestPlayer
         FrameMs = 1_000.0 / _motion.TickRateHz;
         var options = new ClientCoreOptions
         {
-            Schemas = SchemaDigest.Of(definition),
+            Schemas = new GameLayouts(definition).Bytes,
             IsSpectator = entry.IsSpectator,
             RoomOptions = game.EncodeOptions(entry.Options),
         };

@@ -60,7 +60,7 @@ internal sealed partial class VirtualServer : IZoneTransport
             new Tickets(test.Clock, test.Random, new LoginKeys(test.Clock, test.Random)),
             reputation,
             new TrustSigner(test.ServerKey, reputation),
-            new SchemaDigest(definition),
+            new GameLayouts(definition),
             AuthorityServices.SlotsFor(options),
             this,
             new GameServices(

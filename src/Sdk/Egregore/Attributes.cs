@@ -120,11 +120,17 @@ public sealed class MigrationAttribute : Attribute
 }
 
 /// <summary>
-/// Declares the earlier names of a table, a field, a reducer's parameter, a struct's field or an enum member. A
+/// Declares the earlier names of a table, a field, a reducer's parameter, a union's case or an enum member. A
 /// member's position (or value) must stay the same. Without it, the server refuses to start after a rename, because it
 /// cannot tell a rename from a replacement. Keep it while any room or backup has the old name.
 /// </summary>
-[AttributeUsage(AttributeTargets.Class | AttributeTargets.Parameter | AttributeTargets.Field)]
+[AttributeUsage(
+    AttributeTargets.Class
+        | AttributeTargets.Struct
+        | AttributeTargets.Parameter
+        | AttributeTargets.Property
+        | AttributeTargets.Field
+)]
 public sealed class RenamedFromAttribute(params string[] names) : Attribute
 {
     /// <summary>The earlier names, as they were written in C#.</summary>
@@ -230,10 +236,10 @@ public sealed class RankedAttribute : Attribute
 public sealed class CellAttribute : Attribute;
 
 /// <summary>
-/// Reserves the numbers of fields that were removed from a table or a reducer, so that stored rows and calls stay
+/// Reserves the numbers of fields that were removed from a record or a reducer, so that stored rows and calls stay
 /// readable. Fields are numbered from 0, counting both current and removed fields.
 /// </summary>
-[AttributeUsage(AttributeTargets.Class | AttributeTargets.Method, Inherited = false)]
+[AttributeUsage(AttributeTargets.Class | AttributeTargets.Struct | AttributeTargets.Method, Inherited = false)]
 public sealed class GoneAttribute(params int[] fields) : Attribute
 {
     /// <summary>The numbers of the removed fields.</summary>

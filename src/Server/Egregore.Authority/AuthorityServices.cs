@@ -30,7 +30,7 @@ internal sealed record AuthorityServices(
     Tickets Tickets,
     ReputationService Reputation,
     TrustSigner Trust,
-    SchemaDigest Schemas,
+    GameLayouts Schemas,
     AddressSlots Slots,
     IZoneTransport Zones,
     GameServices Game,

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using Egregore.World;
 using Egregore.World.Journal;
 
@@ -32,7 +31,7 @@ internal sealed class CarriedRows
             .. TablesOf(world)
                 .Select(table => new CarriedTable(
                     table.Definition.Name,
-                    SchemaDigest.OfTable(table.Definition),
+                    LayoutOf(table).Bytes,
                     [.. table.Objects.Select(row => Encode(table, row))]
                 )),
         ];
@@ -53,7 +52,7 @@ internal sealed class CarriedRows
         {
             if (Array.Find(saved, one => one.Name == table.Definition.Name) is not { } carried)
                 continue;
-            if (SchemaDigest.ForTable(table.Definition).FindMismatch(carried.Digest) is { } changed)
+            if (LayoutOf(table).FindMismatch(carried.Layout.Span) is { } changed)
             {
                 world.Log.LogNotCarried(carried.Name, carried.Rows.Length, changed);
                 continue;
@@ -69,6 +68,8 @@ internal sealed class CarriedRows
         }
     }
 
+    private static GameLayouts LayoutOf(Table table) => new([table.Definition], [], []);
+
     /// <summary>The tables of the engine's modules describe objects in memory, so they start afresh.</summary>
     private static IEnumerable<Table> TablesOf(WorldAuthority world) =>
         world
@@ -83,5 +84,5 @@ internal sealed class CarriedRows
                 )
             );
 
-    private sealed record CarriedTable(string Name, ImmutableArray<ulong> Digest, byte[][] Rows);
+    private sealed record CarriedTable(string Name, ReadOnlyMemory<byte> Layout, byte[][] Rows);
 }

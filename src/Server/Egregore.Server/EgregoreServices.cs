@@ -100,7 +100,7 @@ public static class EgregoreServices
             SigningKey.Load(options),
             s.GetRequiredService<ReputationService>()
         ));
-        services.TryAddSingleton<SchemaDigest>();
+        services.TryAddSingleton<GameLayouts>();
         services.TryAddSingleton<UdpServer>();
         services.TryAddSingleton<SocketEndpoint>();
         services.TryAddSingleton<GameFiles>();

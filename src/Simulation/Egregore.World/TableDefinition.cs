@@ -27,6 +27,8 @@ public abstract class TableDefinition
     /// <summary>The schema of its rows.</summary>
     public TableSchema Schema { get; }
 
+    internal Journal.TypeLayout Layout => field ??= Journal.TypeLayout.Of(Schema);
+
     /// <summary>Whether rows have a cell.</summary>
     public abstract bool HasCells { get; }
 

@@ -63,7 +63,10 @@ public sealed class ServerCodeTests
 
         var game = (Game)Activator.CreateInstance(type)!;
         var (page, own) = (WorldDefinition.Of(game), WorldDefinition.Of(new Vault()));
-        Assert.Equal(World.Journal.SchemaDigest.Of(own).ToArray(), World.Journal.SchemaDigest.Of(page).ToArray());
+        Assert.Equal(
+            new World.Journal.GameLayouts(own).Bytes.ToArray(),
+            new World.Journal.GameLayouts(page).Bytes.ToArray()
+        );
         Assert.Null(type.GetMethod("Notify", Declared));
         var failures = new Failures();
         var transactor = new Transactor(page, new TransactorOptions(), failures);

@@ -79,8 +79,8 @@ public sealed partial class ModuleTests : IDisposable
         var changed = Compile(Shop.Replace("int Price", "float Price", StringComparison.Ordinal));
         var refusal = Assert.Throws<SchemaRefusedException>(() => new GameRun(changed, store));
         Assert.Contains("Price", refusal.Message, StringComparison.OrdinalIgnoreCase);
-        var digest = SchemaDigest.Of(WorldDefinition.Of(changed));
-        Assert.Equal("table offers", new SchemaDigest(run.Db.Definition).FindMismatch(digest));
+        var layouts = new GameLayouts(WorldDefinition.Of(changed));
+        Assert.Equal("table offers", new GameLayouts(run.Db.Definition).FindMismatch(layouts.Bytes.Span));
     }
 
     [Theory]

@@ -115,15 +115,15 @@ public sealed class SchemaChangeTests : IDisposable
     [Theory]
     [InlineData("int Gold, int Gems -> int Gems, int Gold", "table purses")]
     [InlineData("int hand -> float hand", "reducer wave")]
-    [InlineData("Stick, Sword -> Stick, Dagger, Sword", "type Kind")]
-    [InlineData("int X, int Y -> int X, int Y, int Z", "type Spot")]
+    [InlineData("Stick, Sword -> Stick, Dagger, Sword", "table items")]
+    [InlineData("int X, int Y -> int X, int Y, int Z", "table items")]
     [InlineData("int hand -> int hand, int times && Crown } -> Crown, Dagger } && int Gems -> int Gems, int L", null)]
     [InlineData("int Gold -> [RenamedFrom(\"Gold\")] int Coins && int crop, int height -> int height, int crop", null)]
     public void An_older_native_client_is_refused_only_if_it_would_misread_values(string edit, string? mismatch) =>
         Assert.Equal(
             mismatch,
-            new SchemaDigest(WorldDefinition.Of(Compile(edit))).FindMismatch(
-                SchemaDigest.Of(WorldDefinition.Of(FirstGame()))
+            new GameLayouts(WorldDefinition.Of(Compile(edit))).FindMismatch(
+                new GameLayouts(WorldDefinition.Of(FirstGame())).Bytes.Span
             )
         );
 

@@ -62,11 +62,47 @@ public sealed class SchemaPlanTests
             WorldRecovery.Open(LaterGame(Items.Changed), world.Store, new Output())
         );
         Assert.Contains(
-            "item: field count (id 2) was int and is now long",
+            "item: field Count (id 2) was int and is now short",
             exception.Message,
             StringComparison.Ordinal
         );
         Assert.Equal(before, world.Restart().Transactor.Db.StateHash());
+    }
+
+    [Fact]
+    public void Records_take_over_the_rows_and_calls_of_a_schema_file()
+    {
+        var world = Played();
+        world.Transactor.Run(
+            "later",
+            new Later
+            {
+                Id = 1,
+                At = world.Now + 5_000,
+                Times = 1,
+            },
+            default,
+            world.Now
+        );
+        world.Persist();
+        var game = Egregore.Tests.GameCompilation.Load(
+            """
+            [RemovedTable("Secret")]
+            public partial class G : Game
+            {
+                [Table(Name = "Block")] public partial record Cube([Key] long Key, byte Kind, int X, int Z);
+                [Table, RenamedFrom("Item")]
+                public partial record Item([Key] ulong Id, ulong Owner, long Count, string Name);
+                [Reducer] private void Ring(ReducerContext ctx, ulong id, long at, long times) { }
+            }
+            """
+        );
+
+        var db = WorldRecovery.Open(WorldDefinition.Of(game), world.Store, new Output()).Transactor.Db;
+
+        Assert.Equal("Cube { Key = 5, Kind = 2, X = 0, Z = 0 }", $"{db.Find("block")!.Objects.Single()}");
+        Assert.Contains("Count = 3", $"{db.Find("items")!.Objects.Single()}", StringComparison.Ordinal);
+        Assert.Equal(1, db.Find("$scheduled")!.Count);
     }
 
     private static World Played()

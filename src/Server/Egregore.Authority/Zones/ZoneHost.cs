@@ -4,6 +4,7 @@ using Egregore.Authority.Movement;
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Journal;
 using Egregore.World.Zones;
 
 namespace Egregore.Authority.Zones;
@@ -38,7 +39,7 @@ internal sealed partial class ZoneHost
     private const int JoinRedirectsMax = 4;
     private const int JoinsCountedMs = 10_000;
     private const int SideCellsLowerBound = 4;
-    private const int MessageBytesMax = ZoneRegions.BytesMax + 1024;
+    private const int MessageBytesMax = ZoneRegions.BytesMax + GameLayouts.BytesMax + 1024;
 
     private readonly Transactor _transactor;
     private readonly ZonePartition _partition;
@@ -464,7 +465,12 @@ internal sealed partial class ZoneHost
 
         _partition.Regions.ApplyOwnerships(message.Ownerships.Select(ZoneMessenger.Read), nowMs);
         // During a rolling upgrade, one of the two zones may have migrated its rows.
-        var fits = _messenger.Fits(message);
+        if (_messenger.Fits(message) is not { } fits)
+        {
+            done.Fail("it has yet to compare the two zones' tables");
+            return;
+        }
+
         OnNeighbourMessage(from, fits ? message : message with { News = null }, nowMs);
         if (message.Land is { } region)
             _regions.Accept(region, fits, done, nowMs);

@@ -22,9 +22,22 @@ internal sealed class ZoneMessenger(
     /// <summary>A handoff that was not confirmed is sent again after this time.</summary>
     public const int RetryMs = 500;
 
+    private const int VersionsMax = 16;
+
     private readonly ConcurrentQueue<Action<long>> _waiting = new();
-    private readonly SchemaDigest _schemas = SchemaDigest.ForZone(game);
-    private readonly ImmutableArray<ulong> _tables = SchemaDigest.OfZone(game, hasCalls: false);
+    private readonly GameLayouts _tables = new(game.Tables, [], []);
+
+    // For each version of the game that has sent its tables, by their hash: whether its rows fit.
+    private readonly Dictionary<uint, bool> _versions = [];
+
+    // The zones that have not taken our last rows, perhaps because they do not know this version.
+    private readonly HashSet<ZoneId> _uninformed = [];
+    private uint? _tablesHash;
+
+    private uint TablesHash => _tablesHash ??= JournalFormat.Crc32C(_tables.Bytes.Span);
+
+    /// <summary>A region also has scheduled calls.</summary>
+    private GameLayouts RegionLayouts => field ??= new(game.Tables, [.. game.Reducers], []);
 
     public ImmutableArray<ZoneOwnership> Ownerships => [.. partition.Regions.Ownerships.Select(Write)];
 
@@ -34,11 +47,19 @@ internal sealed class ZoneMessenger(
     public static Ownership Read(ZoneOwnership ownership) =>
         new(new ZoneId(ownership.X, ownership.Z, ownership.Depth), ownership.Number);
 
-    /// <summary>Whether the rows in a message mean the same here as in its sender.</summary>
-    public bool Fits(ZoneMessage message) =>
-        message.Schemas.IsEmpty
-        || message.Schemas.AsSpan().SequenceEqual(_tables.AsSpan())
-        || _schemas.FindMismatch(message.Schemas) is null;
+    /// <summary>Whether a message's rows mean the same here as in its sender; null if that is not known yet.</summary>
+    public bool? Fits(ZoneMessage message)
+    {
+        if (message.Land is not null)
+            return RegionLayouts.FindMismatch(message.Schemas.Span) is null;
+        if (message is { Handoff: null, News: null } || message.TablesHash == TablesHash)
+            return true;
+        if (message.Schemas.IsEmpty)
+            return _versions.TryGetValue(message.TablesHash, out var fits) ? fits : null;
+        if (_versions.Count == VersionsMax)
+            _versions.Clear();
+        return _versions[message.TablesHash] = _tables.FindMismatch(message.Schemas.Span) is null;
+    }
 
     /// <summary>Runs something in the loop's next iteration. Any thread.</summary>
     public void Later(Action<long> action)
@@ -58,18 +79,18 @@ internal sealed class ZoneMessenger(
     public void Post(ZoneId zone, ZoneMessage message, Action<ZoneReply, long> done, Action<string, long> missed)
     {
         var here = partition.Map.Here;
+        var hasRows = message is not { Handoff: null, News: null };
         var own = message with
         {
             FromX = here.X,
             FromZ = here.Z,
             FromDepth = here.Depth,
             Ownerships = Ownerships,
-            Schemas = message switch
-            {
-                { Land: not null } => SchemaDigest.OfZone(game, hasCalls: true),
-                { Handoff: not null } or { News: not null } => _tables,
-                _ => [],
-            },
+            TablesHash = hasRows ? TablesHash : 0,
+            Schemas =
+                message.Land is not null ? RegionLayouts.Bytes
+                : hasRows && _uninformed.Remove(zone) ? _tables.Bytes
+                : default,
         };
         transport.Send(zone, own.ToArray(), (bytes, failure) => Later(nowMs => End(bytes, failure, nowMs)));
 
@@ -77,6 +98,8 @@ internal sealed class ZoneMessenger(
         {
             if (failure is not null || ZoneReply.TryRead(bytes, out var reply) != VerifyError.None)
             {
+                if (hasRows)
+                    _uninformed.Add(zone);
                 missed(failure ?? "not a zone's reply", nowMs);
                 return;
             }

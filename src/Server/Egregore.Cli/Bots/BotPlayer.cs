@@ -52,7 +52,7 @@ internal sealed class BotPlayer : IAsyncDisposable
             key.PublicKey,
             name,
             world,
-            new ClientCoreOptions { Schemas = SchemaDigest.Of(world) },
+            new ClientCoreOptions { Schemas = new GameLayouts(world).Bytes },
             seed,
             modification?.WrapHost(host, _input.Length) ?? host,
             nowMs

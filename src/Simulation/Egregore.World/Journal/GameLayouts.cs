@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Text;
 using Egregore.Wire;
@@ -6,127 +5,133 @@ using Egregore.Wire;
 namespace Egregore.World.Journal;
 
 /// <summary>
-/// Detects a native client that was built with different tables, reducers or enums from the server's. Values travel by
-/// position, so such a client would send and read them with a different meaning.
+/// The layouts of a game's tables, reducers and events. A native client or a zone sends them, because it may run
+/// another version of the game, which would give the same bytes another meaning. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A digest has one entry for each field and enum member: the hash of its owner and position in the high 32 bits, and
-/// the hash of its name, type and default in the low 32. Positions that only one side has are compatible.
+/// Each part is <c>name | u32 hash | version | count | entries of its layout</c>. An entry is a number, which its text
+/// follows the first time, so a type that many parts use is sent once.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SchemaDigest
+public sealed class GameLayouts
 {
-    /// <summary>
-    /// The maximum number of entries in a digest, at 8 bytes each. Tables' versions and reducers come first.
-    /// </summary>
-    private const int EntriesMax = 4_096;
+    /// <summary>Further parts are left out.</summary>
+    internal const int BytesMax = 48 * 1024;
 
-    private readonly HashSet<ulong> _accepted = [];
-    private readonly Dictionary<uint, string> _owners = [];
+    /// <summary>Further parts have no entries, so the other side accepts them only if they are unchanged.</summary>
+    private const int DetailBytesMax = 32 * 1024;
 
-    /// <summary>Prepares the server's side of the comparison.</summary>
-    public SchemaDigest(WorldDefinition world)
-        : this(MembersOf(world)) { }
+    // How much larger than ours a received layout may be. This bounds the work that a hostile client can cause.
+    private const int ExtraEntriesMax = 256;
+    private const int ExtraCharsMax = 8 * 1024;
 
-    private SchemaDigest(IEnumerable<(string Owner, MemberLayout Member)> members)
-    {
-        foreach (var (owner, member) in members)
-        {
-            _owners[(uint)(Entry(owner, member, member.Name) >> 32)] = owner;
-            _accepted.UnionWith(member.RenamedFrom.Append(member.Name).Select(name => Entry(owner, member, name)));
-        }
-    }
+    private readonly Dictionary<string, Part> _parts = new(StringComparer.Ordinal);
 
-    /// <summary>The digest that a client sends in <see cref="Hello.Schemas"/>.</summary>
-    public static ImmutableArray<ulong> Of(WorldDefinition world) => EntriesOf(MembersOf(world));
+    /// <summary>The layouts of what clients send and receive.</summary>
+    public GameLayouts(WorldDefinition world)
+        : this(
+            world.Tables.Where(table => !table.IsHidden),
+            [.. world.Reducers.Where(reducer => !reducer.IsInternal)],
+            world.Events
+        ) { }
 
-    /// <summary>Prepares a zone to compare itself with neighbours, which may run another version of the game.</summary>
-    internal static SchemaDigest ForZone(WorldDefinition world) => new(StoredMembersOf(world, hasCalls: true));
-
-    /// <summary>The digest that a zone sends with rows, and for a region also with scheduled calls.</summary>
-    internal static ImmutableArray<ulong> OfZone(WorldDefinition world, bool hasCalls) =>
-        EntriesOf(StoredMembersOf(world, hasCalls));
-
-    /// <summary>Prepares to compare a table with the <see cref="OfTable"/> of an earlier version.</summary>
-    internal static SchemaDigest ForTable(TableDefinition table) => new(MembersOf([table], [], []));
-
-    internal static ImmutableArray<ulong> OfTable(TableDefinition table) => EntriesOf(MembersOf([table], [], []));
-
-    /// <summary>What the client declares differently, such as <c>reducer offer</c>; null if nothing differs.</summary>
-    public string? FindMismatch(ImmutableArray<ulong> digest) =>
-        digest
-            .Where(entry => !_accepted.Contains(entry))
-            .Select(entry => _owners.GetValueOrDefault((uint)(entry >> 32)))
-            .FirstOrDefault(owner => owner is not null);
-
-    private static ImmutableArray<ulong> EntriesOf(IEnumerable<(string Owner, MemberLayout Member)> members) =>
-        [.. members.Select(one => Entry(one.Owner, one.Member, one.Member.Name)).Distinct().Take(EntriesMax)];
-
-    /// <summary>
-    /// The stored members, without their names. Each zone has checked the names against its own journal.
-    /// </summary>
-    private static IEnumerable<(string Owner, MemberLayout Member)> StoredMembersOf(
-        WorldDefinition world,
-        bool hasCalls
-    ) =>
-        MembersOf(
-                world.Tables,
-                world
-                    .Reducers.Where(reducer => hasCalls && reducer.Arguments is not null)
-                    .Select(reducer => ($"reducer {reducer.Name}", reducer.Arguments!)),
-                []
-            )
-            .Select(one => (one.Owner, one.Member with { Name = "", RenamedFrom = [] }));
-
-    private static IEnumerable<(string Owner, MemberLayout Member)> MembersOf(WorldDefinition world)
-    {
-        var reducers = world
-            .Reducers.Where(reducer => reducer is { IsInternal: false, Arguments: not null })
-            .Select(reducer => ($"reducer {reducer.Name}", reducer.Arguments!));
-        var results = world
-            .Reducers.Where(reducer => reducer is { IsInternal: false, Result: not null })
-            .Select(reducer => ($"return value of {reducer.Name}", reducer.Result!));
-        var events = world.Events.Select(declared => ($"event {declared.Name}", declared.Schema));
-        return MembersOf(world.Tables.Where(table => !table.IsHidden), reducers.Concat(results), events);
-    }
-
-    private static IEnumerable<(string Owner, MemberLayout Member)> MembersOf(
+    internal GameLayouts(
         IEnumerable<TableDefinition> tables,
-        IEnumerable<(string, TableSchema)> calls,
-        IEnumerable<(string, TableSchema)> events
+        ReducerDefinition[] reducers,
+        IEnumerable<EventDefinition> events
     )
     {
-        foreach (var table in tables)
+        var (writer, numbers) = (new PartWriter(), new Dictionary<string, int>(StringComparer.Ordinal));
+        var length = 0;
+        foreach (var reducer in reducers)
         {
-            yield return ($"table {table.Name}", new MemberLayout(Int128.MinValue, "", $"{table.Version}", "", "", []));
+            Add($"reducer {reducer.Name}", reducer.Arguments);
+            Add($"return value of {reducer.Name}", reducer.IsInternal ? null : reducer.Result);
         }
-        var rows = tables.Select(table => ($"table {table.Name}", table.Schema));
-        foreach (var (name, schema) in calls.Concat(rows).Concat(events))
+        foreach (var table in tables)
+            Add($"table {table.Name}", table.Schema, table.Version);
+        foreach (var declared in events)
+            Add($"event {declared.Name}", declared.Schema);
+        Bytes = writer.Written[..length];
+
+        void Add(string name, TableSchema? schema, int version = 1)
         {
-            var root = TypeLayout.Of(schema);
-            foreach (var type in root.Types.Values.Where(type => type.Name != root.Name).Prepend(root))
-            {
-                var owner = type.Name == root.Name ? name : $"type {type.Name}";
-                // The sizes of structs and enums cannot change.
-                var size =
-                    type.Kind == "struct" ? $"{type.Members.Count}"
-                    : type.IsEnum ? type.Note
-                    : "";
-                if (size.Length > 0)
-                {
-                    yield return (owner, new MemberLayout(Int128.MinValue, "", size, "", "", []));
-                }
-                foreach (var member in type.Members.Where(member => !member.IsGone))
-                {
-                    yield return (owner, member);
-                }
-            }
+            if (schema is null)
+                return;
+            (_parts[name] = new Part(TypeLayout.EntriesOf(schema), (ulong)version)).Write(name, writer, numbers);
+            length = writer.Length <= BytesMax ? writer.Length : length;
         }
     }
 
-    private static ulong Entry(string owner, MemberLayout member, string name) =>
-        ((ulong)Hash(FormattableString.Invariant($"{owner}|{member.Number}")) << 32)
-        | Hash($"{name.Replace("_", "", StringComparison.Ordinal).ToUpperInvariant()}|{member.Type}|{member.Default}");
+    /// <summary>What a client sends in <see cref="Hello.Schemas"/>.</summary>
+    public ReadOnlyMemory<byte> Bytes { get; }
 
-    private static uint Hash(string text) => JournalFormat.Crc32C(Encoding.UTF8.GetBytes(text));
+    /// <summary>
+    /// The first part whose bytes the two sides cannot exchange, such as <c>reducer offer</c>; null if there is none.
+    /// Parts that only one side has are compatible.
+    /// </summary>
+    /// <param name="bytes">The other side's <see cref="Bytes"/>, which may be hostile.</param>
+    public string? FindMismatch(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.SequenceEqual(Bytes.Span))
+            return null;
+        var reader = new PartReader(bytes);
+        var (texts, seen) = (new List<string>(), new HashSet<string>(StringComparer.Ordinal));
+        while (!reader.IsEnd)
+        {
+            var (name, hash, version) = (reader.Text(), reader.UInt32(), reader.Varint());
+            if (ReadEntries(ref reader, texts) is not { } entries || !seen.Add(name))
+                return "the schema";
+            if (_parts.TryGetValue(name, out var own) && !own.Accepts(hash, version, entries))
+                return name;
+        }
+        return null;
+    }
+
+    private static List<string>? ReadEntries(ref PartReader reader, List<string> texts)
+    {
+        List<string> entries = [];
+        for (var left = reader.Varint(); left > 0 && !reader.Failed; left--)
+        {
+            var number = reader.Varint();
+            if (number > (ulong)texts.Count)
+                return null;
+            if ((int)number == texts.Count)
+                texts.Add(reader.Text());
+            entries.Add(texts[(int)number]);
+        }
+        return reader.Failed ? null : entries;
+    }
+
+    private sealed class Part(string[] entries, ulong version)
+    {
+        private readonly uint _hash = JournalFormat.Crc32C(Encoding.UTF8.GetBytes(string.Join(';', entries)));
+
+        public bool Accepts(uint otherHash, ulong otherVersion, List<string> others) =>
+            otherVersion == version && (otherHash == _hash || CanExchange(others));
+
+        public void Write(string name, PartWriter writer, Dictionary<string, int> numbers)
+        {
+            var sent = writer.Length + CharsOf(entries) <= DetailBytesMax ? entries : [];
+            writer.Text(name);
+            writer.UInt32(_hash);
+            writer.Varint(version);
+            writer.Varint((ulong)sent.Length);
+            foreach (var entry in sent)
+            {
+                var isNew = numbers.TryAdd(entry, numbers.Count);
+                writer.Varint((ulong)numbers[entry]);
+                if (isNew)
+                    writer.Text(entry);
+            }
+        }
+
+        private static long CharsOf(IEnumerable<string> texts) => texts.Sum(text => (long)text.Length);
+
+        private bool CanExchange(List<string> others) =>
+            others.Count <= entries.Length + ExtraEntriesMax
+            && CharsOf(others) <= CharsOf(entries) + ExtraCharsMax
+            && TypeLayout.Parse(others) is { } other
+            && LayoutComparison.CanExchange(other, TypeLayout.Parse(entries)!);
+    }
 }

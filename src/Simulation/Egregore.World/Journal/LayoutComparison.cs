@@ -1,184 +1,208 @@
-using System.Globalization;
-using Egregore.Wire;
+using static Egregore.World.Journal.SchemaWording;
 
 namespace Egregore.World.Journal;
 
 /// <summary>
-/// Checks that stored bytes of one table, or of one reducer's arguments, mean the same to this version of the game.
-/// Bytes are stored by position and by number, so a name has to stay with its position unless a rename is declared.
+/// Decides whether bytes in one layout mean the same in another, can be converted to it, or must be refused. Bytes are
+/// stored by position and by number, so a name has to stay with its position unless a rename is declared. Only the
+/// cases of a union are matched by name.
 /// </summary>
-internal sealed class LayoutComparison
+/// <param name="table">The table or reducer that the steps name.</param>
+internal sealed class LayoutComparison(string table)
 {
     private readonly List<SchemaStep> _steps = [];
-    private readonly HashSet<(string Was, string Now)> _compared = [];
-    private readonly string _table;
 
-    /// <summary>Whether a <see cref="RowConverter"/> can read the old layout and write the new one.</summary>
-    private readonly Func<bool> _canConvert;
+    // Types can contain themselves, so each pair is compared once, and without recursion.
+    private readonly HashSet<(string Was, string Now)> _queued = [];
+    private readonly Queue<(TypeLayout Old, TypeLayout Now, string Member)> _pending = [];
 
     /// <summary>The field whose types are being compared.</summary>
     private string _member = "";
 
-    private LayoutComparison(string table, TypeLayout old, TypeLayout now) =>
-        (_table, _canConvert) = (table, () => RowShape.Of(old) is not null && RowShape.Of(now) is not null);
+    /// <summary>Whether the values go to a migration, which can take a changed enum as a number.</summary>
+    private bool IsParameter { get; init; }
+
+    /// <summary>Whether only the verdict matters. Listing all faults of a hostile layout would be costly.</summary>
+    private bool IsBrief { get; init; }
+
+    private bool IsDecided => IsBrief && _steps.Count > 0;
+
+    /// <summary>Whether stored keys may contain nested records, and so change with their fields.</summary>
+    private bool HasRecordKeys { get; set; }
+
+    public static List<SchemaStep> OfRows(TypeLayout old, TableDefinition table)
+    {
+        // A table that loads on demand also stores the keys of its indexes.
+        var comparison = new LayoutComparison(table.Name) { HasRecordKeys = table.LoadsOnDemand };
+        return comparison.Begin(old, table.Layout, isCall: false).Finish();
+    }
+
+    public static List<SchemaStep> OfCalls(string reducer, TypeLayout old, TypeLayout now) =>
+        new LayoutComparison(reducer).Begin(old, now, isCall: true).Finish().FindAll(ChangesBytes);
 
     /// <summary>Whether these steps can be applied, by re-encoding each row.</summary>
     public static bool Widens(List<SchemaStep> steps) =>
         steps.Exists(step => step.Kind == SchemaStepKind.WidenField)
         && !steps.Exists(step => step.Kind == SchemaStepKind.Refuse);
 
+    /// <summary>Whether stored bytes cannot be read as they are after this step.</summary>
+    public static bool ChangesBytes(SchemaStep step) => step.Kind is SchemaStepKind.Refuse or SchemaStepKind.WidenField;
+
+    /// <summary>Whether two running versions can read each other's bytes. Either one may be the newer.</summary>
+    public static bool CanExchange(TypeLayout one, TypeLayout other)
+    {
+        return Reads(one, other) || Reads(other, one);
+
+        static bool Reads(TypeLayout old, TypeLayout now) =>
+            new LayoutComparison("") { IsBrief = true }
+                .Begin(old, now, isCall: false)
+                .Finish()
+                is [];
+    }
+
     /// <summary>Why a migration's parameter cannot take the values of a stored field; null if it can.</summary>
     public static string? FindReadProblem(TypeLayout old, MemberLayout was, TypeLayout now, MemberLayout parameter)
     {
-        var comparison = new LayoutComparison("", old, now);
-        // A numeric parameter can receive an enum, even if the enum's members have changed.
-        var item = was.Type.Trim('[', ']');
-        var type =
-            old.Types.GetValueOrDefault(item) is { IsEnum: true } stored
-            && !now.Types.ContainsKey(parameter.Type.Trim('[', ']'))
-                ? was.Type.Replace(item, stored.Note, StringComparison.Ordinal)
-                : was.Type;
-        if (
-            !comparison.CompareTypes(old, type, now, parameter.Type, new SchemaWording(IsCSharp: true))
-            || (IsNullable(old, was) && !IsNullable(now, parameter))
-        )
-        {
+        var comparison = new LayoutComparison("") { IsParameter = true };
+        if (!comparison.CompareValues(old, was, now, parameter))
             return "cannot hold all stored values";
-        }
-        return comparison._steps.Find(step => step.Kind == SchemaStepKind.Refuse) is { } refusal
+        return comparison.Finish().Find(step => step.Kind == SchemaStepKind.Refuse) is { } refusal
             ? $"has a type that changed; declare a copy of the old one for it ({refusal.Text})"
             : null;
     }
 
-    private static bool IsNullable(TypeLayout owner, MemberLayout field) =>
-        field.Default == "null" || (owner.Types.GetValueOrDefault(field.Type)?.Kind == "struct" && !field.IsNeverNull);
-
-    public static List<SchemaStep> Run(string table, TableSchema stored, TableSchema current, bool isCall)
+    private LayoutComparison Begin(TypeLayout old, TypeLayout now, bool isCall)
     {
-        var (old, now) = (TypeLayout.Of(stored), TypeLayout.Of(current));
-        var comparison = new LayoutComparison(table, old, now);
-        comparison.CompareTables(old, now, SchemaWording.Of(current.Name) with { IsCall = isCall }, "");
-        return comparison._steps;
+        _queued.Add((old.Name, now.Name));
+        CompareRecords(old, now, "", isCall);
+        var (was, key) = (old.Members.FindAll(field => field.IsKey), now.Members.FindAll(field => field.IsKey));
+        if (was.Count > 0 && key.Count > 0 && !was.Select(Number).SequenceEqual(key.Select(Number)))
+        {
+            Refuse(
+                $"the key was {Text(was)} and is now {Text(key)}, so rows could overwrite each other. Put [Key] back. "
+                    + "To find rows by another field, give it an [Index]; for another key, convert the rows"
+            );
+        }
+        HasRecordKeys |= key.Exists(field => now.TypeOf(field)?.Kind == "table");
+        return this;
+
+        static string Text(List<MemberLayout> fields) =>
+            string.Join(", ", fields.Select(field => $"{Pascal(field.Name)} (id {field.Number})"));
     }
 
-    private void CompareTables(TypeLayout old, TypeLayout now, SchemaWording words, string prefix)
+    private List<SchemaStep> Finish()
     {
-        foreach (var was in old.Members)
+        while (!IsDecided && _pending.TryDequeue(out var next))
         {
-            var name = prefix + words.Name(was.Name);
-            var field = now.At(was.Number);
+            (var old, var now, _member) = next;
+            if (now.IsEnum)
+                CompareEnums(old, now);
+            else if (now.IsUnion)
+                CompareCases(old, now);
+            else if (old.IsStruct && now.IsStruct)
+                CompareStructs(old, now);
+            else
+                CompareRecords(old, now, Type(now.Name) + ".", isCall: false);
+        }
+        // Several fields of one struct may produce the same step.
+        return [.. _steps.Distinct()];
+    }
+
+    private void CompareRecords(TypeLayout old, TypeLayout now, string prefix, bool isCall)
+    {
+        if (old.Kind != now.Kind)
+            Widen($"{Type(now.Name)} is now stored as a {(now.IsStruct ? "struct" : "record")}");
+        else if (HasRecordKeys && prefix.Length > 0 && !old.Live.Select(Number).SequenceEqual(now.Live.Select(Number)))
+            Widen($"keys are recomputed, since {Type(now.Name)} has changed");
+        foreach (var was in old.Members.TakeWhile(_ => !IsDecided))
+        {
+            var (name, field) = (_member = prefix + Name(was), now.At(was.Number));
             if (field is { IsGone: true })
             {
                 if (!was.IsGone)
-                {
                     Add(SchemaStepKind.DeprecateField, prefix + was.Name);
-                }
             }
             else if (was.IsGone)
             {
-                Refuse($"position {was.Number} belongs to a field that was removed earlier: {words.Retire(now, was)}");
+                Refuse($"position {prefix}{was.Number} belongs to a field that was removed earlier: {Retire(was)}");
             }
-            else if (field is not null && (field.Name == was.Name || field.WasNamed(was.Name)))
+            else if (field is not null && IsSuccessor(old, was, now, field))
             {
                 if (field.Name != was.Name)
-                {
                     Add(SchemaStepKind.RenameField, $"{prefix}{was.Name} to {field.Name}");
-                }
-                CompareFields(old, was, now, field, words, name);
+                if (FindProblem(old, was, now, field) is { } problem)
+                    Refuse($"{problem}. Change it back, or {Retire(was)} and add a new field at the end");
             }
             else if (now.Named(was.Name) is { } moved)
             {
-                var order = old.Members.Where(other => !other.IsGone).Select(other => words.Name(other.Name));
                 Refuse(
                     $"field {name} moved from position {was.Number} to {moved.Number}, and values are stored by "
-                        + $"position. Keep the order ({string.Join(", ", order)}) and add new fields at the end"
+                        + $"position. Keep the order ({List(old, Name)}) and add new fields "
+                        + "at the end"
                 );
             }
             else if (field is null || old.Named(field.Name) is not null)
             {
-                Refuse($"field {name} (id {was.Number}) is missing. To remove it, {words.Retire(now, was)}");
+                Refuse($"field {name} (id {was.Number}) is missing. To remove it, {Retire(was)}");
             }
             else
             {
                 Refuse(
-                    $"field {words.Name(field.Name)} is where {name} was, and would get its values. If it is the same "
-                        + $"field, {words.Rename(words.Name(was.Name), words.Name(field.Name))}. Otherwise "
-                        + $"{words.Retire(now, was)}, and add {words.Name(field.Name)} at the end"
+                    $"field {Name(field)} is where {name} was, and would get its values. If it is the same field, "
+                        + $"{Rename(Name(was), Name(field))}. Otherwise {Retire(was)}, and add {Name(field)} at the end"
                 );
             }
         }
-        foreach (var field in now.Members.Where(field => !field.IsGone && old.At(field.Number) is null))
+        foreach (var field in now.Live.Where(field => !IsDecided && old.At(field.Number) is null))
         {
-            if (field.IsRequired)
-            {
-                Refuse($"new field {prefix}{field.Name} is required, and stored rows do not have it: make it optional");
-            }
+            if (!field.IsRequired)
+                Add(SchemaStepKind.AddField, $"{prefix}{field.Name}: {(IsBrief ? "" : Type(now, field))}");
+            else if (HasDefault(now, field, []))
+                Widen($"{prefix}{Name(field)} is new, and gets default values");
             else
-            {
-                Add(SchemaStepKind.AddField, $"{prefix}{field.Name}: {field.Type}");
-            }
+                Refuse($"stored rows have no value for the new field {prefix}{Name(field)}: make it nullable");
         }
-        if (
-            old.Members.Find(field => field.IsKey) is { } oldKey
-            && now.Members.Find(field => field.IsKey) is { } key
-            && key.Number != oldKey.Number
-        )
+
+        string Name(MemberLayout field) => isCall ? Camel(field.Name) : Pascal(field.Name);
+
+        // The attribute also lists the fields that were retired before.
+        string Retire(MemberLayout field)
         {
-            Refuse(
-                $"the key was {words.Name(oldKey.Name)} (id {oldKey.Number}) and is now {words.Name(key.Name)} (id "
-                    + $"{key.Number}), so rows could overwrite each other. Put [Key] back. To find rows by another "
-                    + "field, give it an [Index]; for another key, convert the rows"
-            );
+            if (now.IsStruct || now.IsTuple)
+                return "convert the rows in a [Migration] method";
+            var numbers = now.Members.Where(one => one.IsGone).Append(field).Select(one => one.Number).Distinct();
+            return $"write [Gone({string.Join(", ", numbers.Order())})] on the {(isCall ? "reducer" : "record")}";
         }
     }
 
-    private void CompareFields(
-        TypeLayout old,
-        MemberLayout was,
-        TypeLayout now,
-        MemberLayout field,
-        SchemaWording words,
-        string name
-    )
+    /// <summary>A tuple cannot declare a rename, so its names may change as long as none of them moves.</summary>
+    private static bool IsSuccessor(TypeLayout old, MemberLayout was, TypeLayout now, MemberLayout member) =>
+        member.Name == was.Name
+        || member.WasNamed(was.Name)
+        || (now.IsTuple && now.Named(was.Name) is null && old.Named(member.Name) is null);
+
+    /// <summary>A union has no default, and neither has a record that must contain a union or itself.</summary>
+    private static bool HasDefault(TypeLayout owner, MemberLayout field, Dictionary<string, bool> known)
     {
-        var replace = $"or {words.Retire(now, was)} and add a new field at the end";
-        var wasOptional = was.Default == "null";
-        _member = name;
-        if (!CompareTypes(old, was.Type, now, field.Type, words))
-        {
-            Refuse(
-                $"field {name} (id {was.Number}) was {words.Type(was.Type)} and is now {words.Type(field.Type)}. "
-                    + $"Change it back, {replace}"
-            );
-        }
-        else if (!IsNullable(old, was) && IsNullable(now, field) && _canConvert())
-        {
-            Add(SchemaStepKind.WidenField, $"{name} is now nullable");
-        }
-        else if (wasOptional != (field.Default == "null"))
-        {
-            Refuse(
-                $"field {name} {(wasOptional ? "is no longer nullable" : "is now nullable")}, so stored nulls and "
-                    + $"default values would be confused. Change it back, {replace}"
-            );
-        }
-        else if (field.IsNeverNull && !was.IsNeverNull && old.Types.Count > 0 && SchemaWording.Of(old.Name).IsCSharp)
-        {
-            Refuse(
-                $"field {name} is no longer nullable, so stored nulls would become zeros. Change it back, {replace}"
-            );
-        }
-        else if (!IsSameDefault(old, was, now, field))
-        {
-            Refuse(
-                $"the default of {name} was {Default(was)} and is now {Default(field)}. Default values are not stored, "
-                    + $"so existing values would change. Change it back, {replace}"
-            );
-        }
-        else if (field.IsRequired && !was.IsRequired)
-        {
-            Refuse($"field {name} is now required, and stored rows may not have it: make it optional");
-        }
+        if (!field.IsRequired || field.IsVector || owner.TypeOf(field) is not { } type)
+            return true;
+        if (known.TryAdd(type.Name, false))
+            known[type.Name] = !type.IsUnion && type.Live.All(member => HasDefault(type, member, known));
+        return known[type.Name];
+    }
+
+    private string? FindProblem(TypeLayout old, MemberLayout was, TypeLayout now, MemberLayout field)
+    {
+        if (old.IsNullable(was) && !now.IsNullable(field))
+            return $"field {_member} is no longer nullable, so stored nulls would be lost";
+        if (!CompareValues(old, was, now, field))
+            return $"field {_member} (id {was.Number}) was {Type(old, was)} and is now {Type(now, field)}";
+        // These changes convert the rows anyway, which writes the old default out.
+        var isConverted = IsParameter || old.Kind != now.Kind || now.IsNullable(field);
+        return isConverted || was.Default == field.Default || old.DefaultOf(was) == now.DefaultOf(field)
+            ? null
+            : $"the default of {_member} was {Default(was)} and is now {Default(field)}. Default values are not "
+                + "stored, so existing values would change";
 
         static string Default(MemberLayout field) =>
             field.Default.Length > 0 ? field.Default
@@ -187,174 +211,128 @@ internal sealed class LayoutComparison
             : "0";
     }
 
-    /// <summary>
-    /// Returns false if the types are different. Incompatible changes within one type are added as refusals.
-    /// </summary>
-    private bool CompareTypes(TypeLayout oldOwner, string was, TypeLayout nowOwner, string type, SchemaWording words)
+    /// <summary>Whether the new type can hold the old one's values. Declared types are compared later.</summary>
+    private bool CompareValues(TypeLayout oldOwner, MemberLayout was, TypeLayout nowOwner, MemberLayout field)
     {
-        if (was[0] == '[' && type[0] == '[')
-        {
-            return CompareTypes(oldOwner, was[1..^1], nowOwner, type[1..^1], words);
-        }
-        if (!oldOwner.Types.TryGetValue(was, out var old) || !nowOwner.Types.TryGetValue(type, out var now))
-        {
-            return SchemaWording.WithoutNamespace(was) == SchemaWording.WithoutNamespace(type)
-                || TryWiden(was, type, words);
-        }
-        if (old.Kind != now.Kind && !(old.IsEnum && now.IsEnum))
-        {
+        var (wasNullable, isNullable) = (oldOwner.IsNullable(was), nowOwner.IsNullable(field));
+        if ((wasNullable && !isNullable) || was.IsVector != field.IsVector)
             return false;
-        }
-        if (!_compared.Add((was, type)))
+        if (isNullable && !wasNullable)
+            Widen($"{_member} is now nullable");
+        var (old, now) = (oldOwner.TypeOf(was), nowOwner.TypeOf(field));
+        if (was.IsVector)
         {
-            return true;
+            if (old?.Note != now?.Note && (old is { IsWrapper: true } || now is { IsWrapper: true }))
+                Widen($"{_member} from {Type(oldOwner, was)} to {Type(nowOwner, field)}");
+            // A set would lose the duplicates of a list.
+            return (now?.Note != "item" || old?.Note == "item")
+                && CompareValues(oldOwner, oldOwner.ElementOf(was), nowOwner, nowOwner.ElementOf(field));
         }
-        words = words with { IsCall = false };
-        switch (now.Kind)
+        if (old is null)
+            return now is null && CompareNumbers(was.Type, field.Type);
+        if (now is null)
+            return IsParameter && old.IsEnum && CompareNumbers(old.Note, field.Type);
+        if (old.Note == "entry" || now.Note == "entry")
         {
-            case "table":
-                CompareTables(old, now, words, words.Type(type) + ".");
-                break;
-            case "struct":
-                CompareStructs(old, now, words);
-                break;
-            default:
-                CompareMembers(old, now, words);
-                break;
+            return old.Note == now.Note
+                && old.Members.Zip(now.Members).All(pair => CompareValues(old, pair.First, now, pair.Second));
         }
+        if (old.IsEnum != now.IsEnum || old.IsUnion != now.IsUnion)
+            return false;
+        if (_queued.Add((old.Name, now.Name)))
+            _pending.Enqueue((old, now, _member));
         return true;
     }
 
-    private bool TryWiden(string was, string type, SchemaWording words)
+    private bool CompareNumbers(string was, string type)
     {
-        if (!FieldShape.Widens(was, type) || !_canConvert())
-        {
-            return false;
-        }
-        var step = new SchemaStep(
-            SchemaStepKind.WidenField,
-            _table,
-            $"{_member} from {words.Type(was)} to {words.Type(type)}"
-        );
-        // Several fields of one struct may produce the same widening step.
-        if (!_steps.Contains(step))
-        {
-            _steps.Add(step);
-        }
+        if (!FieldShape.Widens(was, type))
+            return was == type;
+        Widen($"{_member} from {Type(was)} to {Type(type)}");
         return true;
     }
 
-    private void CompareStructs(TypeLayout old, TypeLayout now, SchemaWording words)
+    private void CompareStructs(TypeLayout old, TypeLayout now)
     {
         var pairs = old.Members.Zip(now.Members, (was, field) => (Was: was, Now: field)).ToArray();
-        var renamed = Array.FindAll(pairs, pair => pair.Was.Name != pair.Now.Name && !pair.Now.WasNamed(pair.Was.Name));
-        var added = now.Members.Skip(old.Members.Count).Select(field => words.Name(field.Name)).ToArray();
-        var hasSameBytes =
-            (old.Members.Count == now.Members.Count || (added.Length > 0 && _canConvert()))
-            && pairs.All(pair => CompareTypes(old, pair.Was.Type, now, pair.Now.Type, words));
-        if (hasSameBytes && renamed.Length == 0)
+        var renamed = Array.FindAll(pairs, pair => !IsSuccessor(old, pair.Was, now, pair.Now));
+        var added = now.Members.Skip(old.Members.Count).Select(field => Pascal(field.Name)).ToArray();
+        var fits = old.Members.Count == pairs.Length && pairs.All(pair => CompareValues(old, pair.Was, now, pair.Now));
+        if (fits && renamed.Length == 0)
         {
             if (added.Length > 0)
-                Add(SchemaStepKind.WidenField, $"{words.Type(now.Name)} gets {string.Join(", ", added)}, as zeros");
+                Widen($"{Type(now.Name)} gets {string.Join(", ", added)}, as zeros");
             return;
         }
-        var renames = renamed.Select(pair => words.Rename(words.Name(pair.Was.Name), words.Name(pair.Now.Name)));
+        var renames = renamed.Select(pair => Rename(Pascal(pair.Was.Name), Pascal(pair.Now.Name)));
+        var isRenamed = fits && renamed.All(pair => now.Named(pair.Was.Name) is null);
         Refuse(
-            $"struct {words.Type(now.Name)} was ({Fields(old)}) and is now ({Fields(now)}). A stored struct can "
-                + "only grow at its end: change it back, or add a field with a new struct at the end of the record"
-                + (
-                    hasSameBytes && renamed.All(pair => now.Named(pair.Was.Name) is null)
-                        ? $". If only names changed, {string.Join(", and ", renames)}"
-                        : ""
-                )
+            $"struct {Type(now.Name)} was ({Fields(old)}) and is now ({Fields(now)}). A stored struct can only grow at "
+                + "its end: change it back, or add a field with a new struct at the end of the record"
+                + (isRenamed ? $". If only names changed, {string.Join(", and ", renames)}" : "")
         );
 
-        string Fields(TypeLayout type) =>
-            string.Join(", ", type.Members.Select(field => $"{words.Type(field.Type)} {words.Name(field.Name)}"));
+        static string Fields(TypeLayout type) => List(type, field => $"{Type(field.Type)} {Pascal(field.Name)}");
     }
 
-    /// <summary>Compares the members of an enum or a union.</summary>
-    private void CompareMembers(TypeLayout old, TypeLayout now, SchemaWording words)
+    private void CompareCases(TypeLayout old, TypeLayout now)
     {
-        var name = words.Type(now.Name);
-        if (old.Note != now.Note && !TryWiden(old.Note, now.Note, words))
+        var hasSameNumbers = old.Kind == now.Kind && old.Members.Count == now.Members.Count;
+        foreach (var was in old.Members.TakeWhile(_ => !IsDecided))
         {
-            Refuse(
-                $"enum {name} was stored as {words.Type(old.Note)} and is now {words.Type(now.Note)}: write "
-                    + $"'enum {name} : {words.Type(old.Note)}'"
-            );
+            var (name, successor) = (_member = Pascal(was.Name), now.CaseFor(old, was));
+            hasSameNumbers &= successor?.Number == was.Number;
+            if (successor is null || !CompareValues(old, was, now, successor))
+            {
+                Refuse(
+                    $"{Type(now.Name)} no longer has the case {name}, and stored values may still be one. Keep it; if "
+                        + $"it has a new name, {Rename(name, "its record")}"
+                );
+            }
         }
+        if (!hasSameNumbers)
+            Widen($"{Type(now.Name)} now has the cases {List(now, one => Pascal(one.Name))}");
+    }
+
+    private void CompareEnums(TypeLayout old, TypeLayout now)
+    {
+        var (name, stored) = (Type(now.Name), Type(old.Note));
+        if (!CompareNumbers(old.Note, now.Note))
+            Refuse($"enum {name} was stored as {stored} and is now {Type(now.Note)}: write 'enum {name} : {stored}'");
         if (old.Kind == "flags" && now.Kind != "flags")
-        {
-            Refuse(
-                $"stored values of enum {name} can be combinations: put {(words.IsCSharp ? "[Flags]" : "(bit_flags)")} "
-                    + "back"
-            );
-        }
-        foreach (var was in old.Members.Where(member => !old.IsCombination(member)))
+            Refuse($"stored values of enum {name} can be combinations: put [Flags] back");
+        foreach (var was in old.Members.TakeWhile(_ => !IsDecided))
         {
             var member = now.At(was.Number);
-            if (member is not null && (member.Name == was.Name || member.WasNamed(was.Name)))
-            {
-                if (!now.IsEnum && !CompareTypes(old, was.Type, now, member.Type, words))
-                {
-                    Refuse($"{name}.{was.Name} was {was.Type} and is now {member.Type}: change it back");
-                }
-            }
-            else if (now.Named(was.Name) is { } moved)
-            {
-                Refuse(
-                    $"{name}.{was.Name} was {was.Number} and is now {moved.Number}, and members are stored by number. "
-                        + $"Write '{was.Name} = {was.Number}', and add new members at the end"
-                );
-            }
-            else
-            {
-                Refuse(
-                    $"{name}.{was.Name} is missing, and stored values may still be {was.Number}. Keep "
-                        + $"'{was.Name} = {was.Number}'"
-                        + (
-                            words.IsCSharp && member is not null && old.Named(member.Name) is null
-                                ? $", and give {member.Name} another number; if {member.Name} is its new name, "
-                                    + words.Rename(was.Name, member.Name)
-                                : ""
-                        )
-                );
-            }
+            if ((member is not null && IsSuccessor(old, was, now, member)) || old.IsCombination(was))
+                continue;
+            var replacement =
+                member is not null && old.Named(member.Name) is null
+                    ? $", and give {member.Name} another number; if {member.Name} is its new name, "
+                        + Rename(was.Name, member.Name)
+                    : "";
+            Refuse(
+                now.Named(was.Name) is { } moved
+                    ? $"{name}.{was.Name} was {was.Number} and is now {moved.Number}, and members are stored by "
+                        + $"number. Write '{was.Name} = {was.Number}', and add new members at the end"
+                    : $"{name}.{was.Name} is missing, and stored values may still be {was.Number}. Keep "
+                        + $"'{was.Name} = {was.Number}'{replacement}"
+            );
         }
     }
 
-    private static bool IsSameDefault(TypeLayout old, MemberLayout was, TypeLayout now, MemberLayout field) =>
-        was.Default == field.Default || ValueOfDefault(old, was) == ValueOfDefault(now, field);
+    private static Int128 Number(MemberLayout field) => field.Number;
 
-    /// <summary>
-    /// Normalizes a default value, so that <c>16</c>, <c>0x10</c> and <c>16.0</c> are the same default.
-    /// </summary>
-    public static string ValueOfDefault(TypeLayout owner, MemberLayout field)
-    {
-        var culture = CultureInfo.InvariantCulture;
-        var text = field.Default.TrimStart('+');
-        if (owner.Types.GetValueOrDefault(field.Type)?.Named(text[(text.LastIndexOf('.') + 1)..]) is { } member)
-        {
-            return member.Number.ToString(culture);
-        }
-        var digits = text.TrimStart('-');
-        var sign = text[..^digits.Length];
-        return digits switch
-        {
-            "" or "false" => "0",
-            "true" => "1",
-            "nan" => "nan",
-            "infinity" => sign + "inf",
-            ['0', 'x' or 'X', .. var hex] when ulong.TryParse(hex, NumberStyles.HexNumber, culture, out var integer) =>
-                sign + integer.ToString(culture),
-            _ when ulong.TryParse(digits, culture, out var integer) => sign + integer.ToString(culture),
-            _ when double.TryParse(text, culture, out var real) => real.ToString(culture),
-            _ => text,
-        };
-    }
+    private static string Rename(string was, string now) => $"write [RenamedFrom(\"{was}\")] before {now}";
+
+    private void Widen(string text) => Add(SchemaStepKind.WidenField, text);
 
     private void Refuse(string text) => Add(SchemaStepKind.Refuse, text);
 
-    private void Add(SchemaStepKind kind, string text) => _steps.Add(new SchemaStep(kind, _table, text));
+    private void Add(SchemaStepKind kind, string text)
+    {
+        var step = new SchemaStep(kind, table, text);
+        if (!IsBrief || ChangesBytes(step))
+            _steps.Add(step);
+    }
 }

@@ -68,26 +68,25 @@ internal sealed class SchemaComparison(
         {
             Add(SchemaStepKind.RenameTable, table.Name, $"takes over {Count(Rows(table.Id), "row")} of {old.Name}");
         }
-        var isCSharp = SchemaWording.Of(table.Schema.Name).IsCSharp;
         if (old.IsKept)
         {
             Add(SchemaStepKind.AddTable, table.Name, "was added again; its old rows are restored");
         }
-        if (old.KeyType != table.KeyType && !pair.Converts)
+        if (old.KeyType != table.KeyType && !pair.Converts && !pair.Steps.Exists(LayoutComparison.ChangesBytes))
         {
             Add(
                 SchemaStepKind.Refuse,
                 table.Name,
                 $"its key was {old.KeyType} and is now {table.KeyType}. Change it back, or convert the rows "
-                    + (isCSharp ? "in a [Migration] method" : "to a new table in a reducer")
+                    + "in a [Migration] method"
             );
         }
         // The conversion from a struct to its key is code, so it can be checked only against the stored rows.
-        var layout = TypeLayout.Of(table.Schema);
-        NeedsRows |=
-            layout.Members.Find(field => field.IsKey) is { } key
-            && layout.Types.GetValueOrDefault(key.Type)?.Kind == "struct"
-            && SchemaWording.WithoutNamespace(key.Type) != table.KeyType;
+        NeedsRows |= table.Layout.Members.Exists(field =>
+            field.IsKey
+            && table.Layout.TypeOf(field) is { IsStruct: true }
+            && SchemaWording.Type(field.Type) != table.KeyType
+        );
         _steps.AddRange(pair.Steps);
         if (pair.Summary is { } summary)
         {
@@ -100,9 +99,9 @@ internal sealed class SchemaComparison(
                 table.Name,
                 $"the table was private, and players would now see its {RowsText(table.Id, "row")}. "
                     + (
-                        !isCSharp ? "Hide it again, or call WasPrivate() on it to allow that"
-                        : old.Privacy == 1 ? "Restore its [Owner] or [Visibility], or write [Table(WasPrivate = true)]"
-                        : "Write [Table(Private = true)], or [Table(WasPrivate = true)] to allow that"
+                        old.Privacy == 1
+                            ? "Restore its [Owner] or [Visibility], or write [Table(WasPrivate = true)]"
+                            : "Write [Table(Private = true)], or [Table(WasPrivate = true)] to allow that"
                     )
             );
         }
@@ -120,7 +119,8 @@ internal sealed class SchemaComparison(
         {
             return;
         }
-        if (old.Name[0] == '$' || definition.RemovedTables.Contains(old.Name) || !HasRows(old.Id))
+        var isDeclared = definition.RemovedTables.Any(name => SchemaWording.IsSameName(name, old.Name));
+        if (old.Name[0] == '$' || isDeclared || !HasRows(old.Id))
         {
             Add(SchemaStepKind.KeepTable, old.Name, "was removed from the game; its rows are set aside");
             return;
@@ -146,12 +146,8 @@ internal sealed class SchemaComparison(
             SchemaStepKind.Refuse,
             old.Name,
             $"the table has {RowsText(old.Id, "row")}, and the game no longer has it. "
-                + (
-                    SchemaWording.Of(old.Schema.Name).IsCSharp
-                        ? $"If its record was renamed, write [RenamedFrom(\"{property}\")] on the record. To remove "
-                            + $"the table, write [RemovedTable(\"{property}\")] on the game's class"
-                        : $"Register it under this name, or call world.RemovedTable(\"{old.Name}\") to remove it"
-                )
+                + $"If its record was renamed, write [RenamedFrom(\"{property}\")] on the record. To remove the table, "
+                + $"write [RemovedTable(\"{property}\")] on the game's class"
         );
     }
 
@@ -159,20 +155,18 @@ internal sealed class SchemaComparison(
     {
         foreach (var old in stored.Reducers)
         {
-            var changes = definition.FindReducer(old.Name)?.Arguments is { } arguments
-                ? LayoutComparison
-                    .Run(old.Name, old.Schema, arguments, isCall: true)
-                    .FindAll(step => step.Kind is SchemaStepKind.Refuse or SchemaStepKind.WidenField)
-                : null;
+            var changes = migration.CallSteps.GetValueOrDefault(old.Name);
             if (changes is { Count: 0 } || Calls().Count(call => call.Reducer == old.Name) is not (> 0 and var calls))
             {
                 continue;
             }
             if (changes is null)
             {
-                var words = SchemaWording.Of(old.Schema.Name) with { IsCall = true };
-                var declaration = words.IsCSharp ? ": " + words.Reducer(old.Name, TypeLayout.Of(old.Schema)) : "";
-                RefuseCalls(old.Name, calls, Missing + declaration);
+                RefuseCalls(
+                    old.Name,
+                    calls,
+                    $"{Missing}: {SchemaWording.Reducer(old.Name, TypeLayout.Of(old.Schema))}"
+                );
             }
             foreach (var change in changes ?? [])
             {

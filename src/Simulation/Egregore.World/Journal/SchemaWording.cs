@@ -1,12 +1,10 @@
 namespace Egregore.World.Journal;
 
-/// <summary>Names, types and advice in the language of a table's declaration: C#, or a FlatBuffers schema.</summary>
-/// <param name="IsCSharp">Whether the table is a record, or a reducer's parameter list, in a game's class.</param>
-/// <param name="IsCall">Whether the fields are a reducer's parameters.</param>
-internal readonly record struct SchemaWording(bool IsCSharp, bool IsCall = false)
+/// <summary>Writes the names and types of a layout as a game declares them in C#.</summary>
+internal static class SchemaWording
 {
-    /// <summary>The schema that the build writes for a game's class has no namespace.</summary>
-    public static SchemaWording Of(string schemaName) => new(!schemaName.Contains('.'));
+    /// <summary>A type is spelled out with at most this many parts, since a hostile layout may have cycles.</summary>
+    private const int PartsMax = 32;
 
     public static string Pascal(string name) =>
         string.Concat(
@@ -14,65 +12,71 @@ internal readonly record struct SchemaWording(bool IsCSharp, bool IsCall = false
                 .Select(word => char.ToUpperInvariant(word[0]) + word[1..])
         );
 
+    public static string Camel(string name) =>
+        Pascal(name) is [var first, .. var rest] ? char.ToLowerInvariant(first) + rest : name;
+
+    /// <summary>Compares two names without their case and separators.</summary>
+    public static bool IsSameName(string one, string other) =>
+        Pascal(one).Equals(Pascal(other), StringComparison.OrdinalIgnoreCase);
+
     public static string Count(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
 
-    public static string WithoutNamespace(string type) =>
-        type[0] == '[' ? $"[{WithoutNamespace(type[1..^1])}]" : type[(type.LastIndexOf('.') + 1)..];
+    /// <summary>A number's type, or a declared type without its namespace and its unique number.</summary>
+    public static string Type(string type) =>
+        type switch
+        {
+            "byte" => "sbyte",
+            "ubyte" => "byte",
+            _ when type.LastIndexOf('_') is > 0 and var end && type[(end + 1)..].All(char.IsAsciiDigit) => type[..end],
+            _ => type[(type.LastIndexOf('.') + 1)..],
+        };
 
-    public string Name(string field) =>
-        !IsCSharp ? field
-        : IsCall ? field[0] + Pascal(field)[1..]
-        : Pascal(field);
-
-    public string Type(string type) =>
-        !IsCSharp
-            ? WithoutNamespace(type)
-            : type switch
-            {
-                "byte" => "sbyte",
-                "ubyte" => "byte",
-                "[ubyte]" => "ReadOnlyMemory<byte>",
-                ['[', .. var element, ']'] => $"ImmutableArray<{Type(element)}>",
-                _ => type,
-            };
-
-    /// <summary>How to retire a field; the attribute also lists the fields that were retired before.</summary>
-    public string Retire(TypeLayout now, MemberLayout field)
+    /// <summary>A field's type, as in <c>ImmutableDictionary&lt;string, Item?&gt;</c>.</summary>
+    public static string Type(TypeLayout owner, MemberLayout field)
     {
-        var numbers = now.Members.Where(other => other.IsGone).Select(other => other.Number).Append(field.Number);
-        return IsCSharp
-            ? $"write [Gone({string.Join(", ", numbers.Distinct().Order())})] on the {(IsCall ? "reducer" : "record")}"
-            : $"keep {field.Name} in its position and mark it (deprecated)";
+        var parts = 0;
+        return Spell(owner, field);
+
+        string Spell(TypeLayout parent, MemberLayout member)
+        {
+            var text = (member.IsVector, parent.TypeOf(member)) switch
+            {
+                _ when ++parts > PartsMax => "…",
+                (false, { IsTuple: true } tuple) =>
+                    $"({List(tuple, one => $"{Spell(tuple, one)} {Pascal(one.Name)}")})",
+                (false, _) => Type(member.Type),
+                _ when member.Type == "[ubyte]" => "ReadOnlyMemory<byte>",
+                (_, { Note: "entry" } entry) => $"ImmutableDictionary<{List(entry, one => Spell(entry, one))}>",
+                (_, { Note: "item" }) => $"ImmutableHashSet<{Spell(parent, parent.ElementOf(member))}>",
+                _ => $"ImmutableArray<{Spell(parent, parent.ElementOf(member))}>",
+            };
+            return parent.IsNullable(member) ? text + "?" : text;
+        }
     }
 
-    public string Rename(string was, string now) =>
-        IsCSharp
-            ? $"write [RenamedFrom(\"{was}\")] before {now}"
-            : $"mark {now} (renamed_from: \"{was}\") and declare 'attribute \"renamed_from\";'";
+    public static string List(TypeLayout type, Func<MemberLayout, string> text) =>
+        string.Join(", ", type.Live.Select(text));
 
     /// <summary>The declaration of a reducer that accepts the stored calls.</summary>
-    public string Reducer(string name, TypeLayout arguments)
+    public static string Reducer(string name, TypeLayout arguments)
     {
         var retired = string.Join(", ", arguments.Members.Where(field => field.IsGone).Select(field => field.Number));
-        var parameters = Parameters(arguments);
+        var parameters = "";
+        foreach (var field in arguments.Live)
+        {
+            var value = field.Default switch
+            {
+                "" or "null" when !parameters.Contains('=') => "",
+                "" or "null" => field is { Type: "string", Default: "" } ? " = \"\"" : " = default",
+                _ when arguments.TypeOf(field) is { IsEnum: true } => $" = {Type(field.Type)}.{field.Default}",
+                _ => $" = {field.Default}{(field.Type == "float" ? "f" : "")}",
+            };
+            parameters += $", {Type(arguments, field)} {Camel(field.Name)}{value}";
+        }
         return $"[Reducer(Internal = true){(retired.Length > 0 ? $", Gone({retired})" : "")}] "
-            + $"private void {Pascal(name)}(ReducerContext ctx{(parameters.Length > 0 ? ", " : "")}{parameters}) {{ }}";
+            + $"private void {Pascal(name)}(ReducerContext ctx{parameters}) {{ }}";
     }
 
-    /// <summary>The fields as a method's parameters.</summary>
-    public string Parameters(TypeLayout arguments)
-    {
-        var parameters = new List<string>();
-        foreach (var field in arguments.Members.Where(field => !field.IsGone))
-        {
-            var type = arguments.Types.GetValueOrDefault(field.Type);
-            var isNullable = field.Default == "null" || (type?.Kind == "struct" && !field.IsNeverNull);
-            var value =
-                isNullable || field.Default.Length == 0 ? ""
-                : type is { IsEnum: true } ? $" = {field.Type}.{field.Default}"
-                : $" = {field.Default}{(field.Type == "float" ? "f" : "")}";
-            parameters.Add($"{Type(field.Type)}{(isNullable ? "?" : "")} {Name(field.Name)}{value}");
-        }
-        return string.Join(", ", parameters);
-    }
+    /// <summary>The fields as a migration's parameters.</summary>
+    public static string Parameters(TypeLayout row) => List(row, field => $"{Type(row, field)} {Camel(field.Name)}");
 }

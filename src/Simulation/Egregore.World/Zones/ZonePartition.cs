@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.ComponentModel;
 using Egregore.Wire;
 
@@ -95,20 +94,9 @@ public sealed class ZonePartition
     internal static (Table Table, object Row) ReadLossless(Database db, uint tableId, ReadOnlySpan<byte> bytes) =>
         db.Find(tableId) is { } table
         && table.ReadRow(bytes) is { } row
-        && !HasNewerField(bytes, table.Definition.Schema)
+        && !Journal.StoredRecord.Read(table.Definition.Layout, bytes).IsIncomplete
             ? (table, row)
             : throw new ReducerRejectedException("the other zone runs another version of the game");
-
-    /// <summary>Whether the vtable of a verified FlatBuffer has a field beyond those of the schema.</summary>
-    private static bool HasNewerField(ReadOnlySpan<byte> row, TableSchema schema)
-    {
-        const int headSlots = 2;
-        var table = BinaryPrimitives.ReadInt32LittleEndian(row);
-        var vtable = row[(table - BinaryPrimitives.ReadInt32LittleEndian(row[table..]))..];
-        var end = BinaryPrimitives.ReadUInt16LittleEndian(vtable);
-        var known = sizeof(ushort) * (headSlots + schema.Fields.Max(field => field.Id) + 1);
-        return known < end && vtable[known..end].ContainsAnyExcept((byte)0);
-    }
 
     private void Guard(Table table, object row) =>
         Guard(HomeOf(table, row), table.CellOf(row) is { } cell && Map.OutsideSquare(Map.Here, cell) == 0);

@@ -6,7 +6,7 @@ namespace Egregore.World.Journal;
 
 /// <summary>
 /// How a number, an enum or a struct is encoded, as a stored layout describes it. Values are <see cref="Int128"/>,
-/// <see cref="double"/>, or an array of a struct's values, so one shape can write what a narrower one has read.
+/// <see cref="double"/>, or a <see cref="StoredRecord"/>, so one shape can write what a narrower one has read.
 /// </summary>
 internal sealed class FieldShape
 {
@@ -60,7 +60,7 @@ internal sealed class FieldShape
     /// <summary>The enum or struct; null for a plain number.</summary>
     private TypeLayout? Declared { get; init; }
 
-    /// <summary>Null for strings, vectors, and types that the layout does not describe.</summary>
+    /// <summary>Null for strings, vectors, tables, and types that the layout does not describe.</summary>
     public static FieldShape? Of(string type, TypeLayout owner)
     {
         if (owner.Types.GetValueOrDefault(type) is not { } declared)
@@ -90,7 +90,7 @@ internal sealed class FieldShape
                 or
                 (Encoding.Real, Encoding.Real);
 
-    /// <summary>Parses a number returned by <see cref="LayoutComparison.ValueOfDefault"/>.</summary>
+    /// <summary>Parses a number returned by <see cref="TypeLayout.DefaultOf"/>.</summary>
     public object Parse(string text)
     {
         var culture = CultureInfo.InvariantCulture;
@@ -101,20 +101,6 @@ internal sealed class FieldShape
         var real = double.Parse(text.Replace("inf", "Infinity", StringComparison.Ordinal), culture);
         return Size == sizeof(float) ? (double)(float)real : real;
     }
-
-    /// <summary>Formats a value for display, as the game's own code would print it.</summary>
-    public string Describe(object value) =>
-        (Declared?.Name.Split('.')[^1], value) switch
-        {
-            (nameof(PeerId), object[] and [Int128 high, Int128 low]) => new PeerId((ulong)high, (ulong)low).ToString(),
-            (nameof(Position), object[] and [Int128 x, Int128 y, Int128 z]) => Position
-                .FromRaw((int)x, (int)y, (int)z)
-                .ToString(),
-            (_, object[] parts) => $"({string.Join(", ", parts.Select((part, i) => _fields[i].Shape.Describe(part)))})",
-            (_, Int128 number) when Declared?.At(number) is { } member => member.Name,
-            (_, Int128 number) when _encoding == Encoding.Bool => number == 0 ? "false" : "true",
-            _ => Convert.ToString(value, CultureInfo.InvariantCulture)!,
-        };
 
     /// <summary>The numbers that a value consists of.</summary>
     /// <param name="path">The value's name, to which the names of struct members are appended with dots.</param>
@@ -153,7 +139,7 @@ internal sealed class FieldShape
                 {
                     values[i] = _fields[i].Shape.Read(bytes[_fields[i].Offset..]);
                 }
-                return values;
+                return new StoredRecord(Declared!, values);
             case Encoding.Real:
                 return Size == sizeof(float)
                     ? (double)BinaryPrimitives.ReadSingleLittleEndian(bytes)
@@ -172,9 +158,10 @@ internal sealed class FieldShape
         {
             case Encoding.Struct:
                 bytes[..Size].Clear();
-                for (var i = 0; i < ((object[])value).Length; i++)
+                for (var i = 0; i < _fields.Length; i++)
                 {
-                    _fields[i].Shape.Write(((object[])value)[i], bytes[_fields[i].Offset..]);
+                    if (((StoredRecord)value).ValueFor(Declared!, Declared!.Members[i]) is { } part)
+                        _fields[i].Shape.Write(part, bytes[_fields[i].Offset..]);
                 }
                 break;
             case Encoding.Real when Size == sizeof(float):

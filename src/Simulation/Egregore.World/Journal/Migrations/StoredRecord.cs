@@ -5,124 +5,142 @@ using Egregore.Wire;
 namespace Egregore.World.Journal;
 
 /// <summary>
-/// Reads and writes the rows of a table using only its layout, so it also handles the rows of a record that the game no
-/// longer has. A row is an array of values by field number: null, a string, a vector's items, or what
-/// <see cref="FieldShape"/> reads.
+/// A row, record, struct or union that was read with its layout alone, since the game may no longer have its type. It
+/// can be written in any layout that <see cref="LayoutComparison"/> accepts.
 /// </summary>
-internal sealed class RowShape
+/// <param name="type">Its layout.</param>
+/// <param name="values">
+/// One for each member: null, a number as in <see cref="FieldShape"/>, a string, another record, or an array of these.
+/// </param>
+internal sealed class StoredRecord(TypeLayout type, object?[] values)
 {
-    private readonly Field[] _fields;
+    private const int ShownItemsMax = 8;
+    private const int ShownCharsMax = 40;
 
-    private RowShape(Field[] fields) => _fields = fields;
+    private static readonly StoredRecord Empty = new(new TypeLayout("table", "", "", []), []);
 
-    /// <summary>One more than the highest field number.</summary>
-    public int Slots => _fields.Select(one => one.Id + 1).DefaultIfEmpty().Max();
+    /// <summary>Whether the bytes had fields that the layout lacks, at any depth.</summary>
+    public bool IsIncomplete { get; private init; }
 
-    /// <summary>Null for the tables of <c>.fbs</c> files.</summary>
-    public static RowShape? Of(TypeLayout layout)
+    /// <summary>Reads bytes that a checksum or the verifier has accepted.</summary>
+    public static StoredRecord Read(TypeLayout type, ReadOnlySpan<byte> row) => ReadTable(type, row, Follow(row, 0));
+
+    /// <summary>The value that becomes a member of another version of the type; null if there is none.</summary>
+    public object? ValueFor(TypeLayout target, MemberLayout member)
     {
-        if (!SchemaWording.Of(layout.Name).IsCSharp)
+        for (var i = 0; i < values.Length; i++)
         {
-            return null;
+            var was = type.Members[i];
+            if (values[i] is { } value && (type.IsUnion ? target.CaseFor(type, was) : was)?.Number == member.Number)
+                return value;
         }
-        var fields = new List<Field>();
-        foreach (var member in layout.Members.Where(member => !member.IsGone))
-        {
-            var type = member.Type.Trim('[', ']');
-            var shape = FieldShape.Of(type, layout);
-            if (shape is null && type != "string")
-            {
-                return null;
-            }
-            var isVector = member.Type[0] == '[';
-            // Default values are not stored.
-            var absent =
-                isVector || member.Default == "null" ? null
-                : shape is null ? Unquote(member.Default)
-                : !shape.IsStruct ? shape.Parse(LayoutComparison.ValueOfDefault(layout, member))
-                : member.IsNeverNull ? shape.Read(new byte[shape.Size])
-                : null;
-            fields.Add(new Field((int)member.Number, member.Name, shape, isVector, absent));
-        }
-        return new RowShape([.. fields]);
+        return null;
     }
 
-    /// <summary>Reads bytes that the journal's checksums have verified.</summary>
-    public object?[] Read(ReadOnlySpan<byte> row)
-    {
-        var values = new object?[Slots];
-        var table = Follow(row, 0);
-        var vtable = row[(table - BinaryPrimitives.ReadInt32LittleEndian(row[table..]))..];
-        foreach (var field in _fields)
-        {
-            var slot = 4 + (2 * field.Id);
-            var offset =
-                slot < BinaryPrimitives.ReadUInt16LittleEndian(vtable)
-                    ? BinaryPrimitives.ReadUInt16LittleEndian(vtable[slot..])
-                    : 0;
-            values[field.Id] =
-                offset == 0 ? field.Absent
-                : field.IsVector ? ReadVector(field.Shape, row, Follow(row, table + offset))
-                : ReadItem(field.Shape, row, table + offset);
-        }
-        return values;
-    }
+    /// <summary>Passes some of the fields as a method's arguments. Those without a source get their default.</summary>
+    public StoredRecord ToArguments(TypeLayout parameters, List<MemberLayout?> sources) =>
+        new(parameters, [.. sources.Select(field => field is null ? null : ValueFor(type, field))]);
 
-    /// <param name="values">The row.</param>
-    /// <param name="readBytes">The size of the row from which the values were read.</param>
-    public byte[] Write(object?[] values, int readBytes)
+    public byte[] Write(TypeLayout target)
     {
-        Field[] present = [.. _fields.Where(one => values[one.Id] is not null).OrderByDescending(one => one.Alignment)];
-        var slots = values.Length;
-        // A byte can become a long.
-        var fieldBytes = present.Sum(one =>
-            16 + (one.Shape?.Size ?? 0) + (3 * (values[one.Id] as string ?? "").Length)
-        );
-        var buffer = new byte[64 + (8 * readBytes) + (2 * slots) + fieldBytes];
+        var buffer = new byte[FlatSize.Root + SizeMax(target)];
         var writer = new FlatWriter(buffer);
-        var table = writer.BeginTable(slots, alignedTo8: present is [{ Alignment: 8 }, ..]);
-        var offsets = new List<(Field Field, int At)>();
-        foreach (var field in present)
-        {
-            if (field is { IsVector: false, Shape: { } shape })
-            {
-                shape.Write(values[field.Id]!, writer.Slot(table, slots, field.Id, shape.Size));
-            }
-            else
-            {
-                offsets.Add((field, writer.AddOffset(table, slots, field.Id)));
-            }
-        }
-        writer.EndTable(table, slots);
-        writer.Patch(0, table);
-        foreach (var (field, at) in offsets)
-        {
-            WriteReferenced(ref writer, at, field.Shape, values[field.Id]!);
-        }
+        WriteTable(ref writer, 0, target);
         return buffer[..writer.Length];
     }
 
-    /// <summary>Formats a row for display, as in <c>{ Id = 1, Name = Ada }</c>.</summary>
-    public string Describe(object?[] values)
+    /// <summary>Formats it for display, as in <c>{ Id = 1, Name = Ada }</c>.</summary>
+    public override string ToString()
     {
-        var fields = _fields.Select(field => $"{SchemaWording.Pascal(field.Name)} = {Text(field, values[field.Id])}");
-        return $"{{ {string.Join(", ", fields)} }}";
-
-        static string Text(Field field, object? value)
+        var fields = type.Members.Zip(values).Where(pair => !pair.First.IsGone);
+        var texts = fields.Select(pair => Describe(pair.First, pair.Second));
+        var named = fields
+            .Where(pair => !type.IsUnion || pair.Second is not null)
+            .Select(pair => (Name: SchemaWording.Pascal(pair.First.Name), Text: Describe(pair.First, pair.Second)));
+        return (SchemaWording.Type(type.Name), values) switch
         {
-            if (!field.IsVector || value is not object[] items)
-            {
-                return value is null ? "null" : Item(field.Shape, value);
-            }
-            var first = items.Take(8).Select(item => Item(field.Shape, item));
-            return $"[{string.Join(", ", first)}{(items.Length > 8 ? ", …" : "")}]";
-        }
-
-        static string Item(FieldShape? shape, object value) =>
-            value is not string text ? shape!.Describe(value)
-            : text.Length > 40 ? text[..40] + "…"
-            : text;
+            (nameof(PeerId), [Int128 high, Int128 low]) => new PeerId((ulong)high, (ulong)low).ToString(),
+            (nameof(Position), [Int128 x, Int128 y, Int128 z]) => Position.FromRaw((int)x, (int)y, (int)z).ToString(),
+            _ when type.IsStruct => $"({string.Join(", ", texts)})",
+            _ when type.Note == "entry" => string.Join(": ", texts),
+            _ when type.IsUnion => string.Concat(named.Select(one => $"{one.Name} {one.Text}")),
+            _ => $"{{ {string.Join(", ", named.Select(one => $"{one.Name} = {one.Text}"))} }}",
+        };
     }
+
+    private string Describe(MemberLayout field, object? value) =>
+        value switch
+        {
+            null => "null",
+            string { Length: > ShownCharsMax } text => text[..ShownCharsMax] + "…",
+            object?[] items => "["
+                + string.Join(", ", items.Take(ShownItemsMax).Select(item => Describe(type.ElementOf(field), item)))
+                + (items.Length > ShownItemsMax ? ", …]" : "]"),
+            Int128 number when type.TypeOf(field)?.At(number) is { } member => member.Name,
+            Int128 number when field.Type == "bool" => number == 0 ? "false" : "true",
+            _ => Convert.ToString(value, CultureInfo.InvariantCulture)!,
+        };
+
+    private static StoredRecord ReadTable(TypeLayout type, ReadOnlySpan<byte> row, int position)
+    {
+        var table = new FlatTableReader(row, position);
+        var values = new object?[type.Members.Count];
+        for (var i = 0; i < values.Length; i++)
+        {
+            var (field, id) = (type.Members[i], (int)type.Members[i].Number);
+            var at = position + table.Offset(id);
+            values[i] =
+                field.IsGone ? null
+                : !table.Has(id) ? DefaultOf(type, field)
+                : type.TypeOf(field) is { Kind: "union" } union ? ReadTagged(union, table.Get<byte>(id - 1), row, at)
+                : ReadValue(type, field, row, at);
+        }
+        var vtable = row[(position - BinaryPrimitives.ReadInt32LittleEndian(row[position..]))..];
+        var slots = vtable[4..BinaryPrimitives.ReadUInt16LittleEndian(vtable)];
+        var hasNewerField = slots[Math.Min(2 * type.Slots, slots.Length)..].ContainsAnyExcept((byte)0);
+        return new(type, values) { IsIncomplete = hasNewerField || Lacks(values) };
+
+        static bool Lacks(object? value) =>
+            value is StoredRecord { IsIncomplete: true } || (value is object?[] items && items.Any(Lacks));
+    }
+
+    /// <summary>Reads a FlatBuffers union, which only the tables of earlier releases can have.</summary>
+    private static StoredRecord ReadTagged(TypeLayout union, int tag, ReadOnlySpan<byte> row, int at)
+    {
+        var value = ReadValue(union, union.At(tag)!, row, at);
+        return new(union, [.. union.Members.Select(member => member.Number == tag ? value : null)]);
+    }
+
+    private static object ReadValue(TypeLayout owner, MemberLayout field, ReadOnlySpan<byte> row, int at)
+    {
+        if (FieldShape.Of(field.Type, owner) is { } shape)
+            return shape.Read(row[at..]);
+        var (start, declared) = (Follow(row, at), owner.TypeOf(field));
+        if (!field.IsVector && declared is not null)
+            return ReadTable(declared, row, start);
+        var count = BinaryPrimitives.ReadInt32LittleEndian(row[start..]);
+        if (!field.IsVector)
+            return System.Text.Encoding.UTF8.GetString(row.Slice(start + 4, count));
+        var (item, items) = (field.Item, new object?[count]);
+        var size = FieldShape.Of(item.Type, owner)?.Size ?? 4;
+        for (var i = 0; i < count; i++)
+        {
+            var value = ReadValue(owner, item, row, start + 4 + (i * size));
+            items[i] = declared is { IsWrapper: true } ? ((StoredRecord)value).Content : value;
+        }
+        return items;
+    }
+
+    private object? Content => values[0];
+
+    /// <summary>The value of a field that is absent, since default values are not stored.</summary>
+    private static object? DefaultOf(TypeLayout owner, MemberLayout field) =>
+        owner.IsNullable(field) ? null
+        : field.IsVector ? Array.Empty<object?>()
+        : field.Type == "string" ? Unquote(field.Default)
+        : FieldShape.Of(field.Type, owner) is not { } shape ? Empty
+        : shape.IsStruct ? shape.Read(new byte[shape.Size])
+        : shape.Parse(owner.DefaultOf(field));
 
     /// <summary>Reads the default of a string, which is in quotes and has only <c>\uXXXX</c> for escapes.</summary>
     private static string Unquote(string literal)
@@ -138,75 +156,75 @@ internal sealed class RowShape
 
     private static int Follow(ReadOnlySpan<byte> row, int at) => at + BinaryPrimitives.ReadInt32LittleEndian(row[at..]);
 
-    private static object ReadItem(FieldShape? shape, ReadOnlySpan<byte> row, int at)
+    private IEnumerable<(MemberLayout Field, FieldShape? Shape, object Value)> FieldsFor(TypeLayout target)
     {
-        if (shape is not null)
+        foreach (var field in target.Live)
         {
-            return shape.Read(row[at..]);
-        }
-        var text = row[Follow(row, at)..];
-        return System.Text.Encoding.UTF8.GetString(text.Slice(4, BinaryPrimitives.ReadInt32LittleEndian(text)));
-    }
-
-    private static object[] ReadVector(FieldShape? shape, ReadOnlySpan<byte> row, int at)
-    {
-        var items = new object[BinaryPrimitives.ReadInt32LittleEndian(row[at..])];
-        for (var i = 0; i < items.Length; i++)
-        {
-            items[i] = ReadItem(shape, row, at + 4 + (i * (shape?.Size ?? 4)));
-        }
-        return items;
-    }
-
-    private static void WriteReferenced(ref FlatWriter writer, int at, FieldShape? shape, object value)
-    {
-        if (value is not object[] items)
-        {
-            writer.String(at, (string)value);
-        }
-        else if (shape is null)
-        {
-            writer.Strings(at, Array.ConvertAll(items, item => (string)item));
-        }
-        else
-        {
-            var bytes = writer.Vector(at, items.Length, shape.Size, shape.Alignment);
-            for (var i = 0; i < items.Length; i++)
-            {
-                shape.Write(items[i], bytes[(i * shape.Size)..]);
-            }
+            if ((ValueFor(target, field) ?? (field.IsRequired ? DefaultOf(target, field) : null)) is { } value)
+                yield return (field, FieldShape.Of(field.Type, target), value);
         }
     }
 
-    /// <param name="Id">Its number.</param>
-    /// <param name="Name">Its name in the schema.</param>
-    /// <param name="Shape">The shape of the field or of a vector's items; null for strings.</param>
-    /// <param name="IsVector">Whether it is a vector.</param>
-    /// <param name="Absent">Its value in a row that does not have it.</param>
-    private sealed record Field(int Id, string Name, FieldShape? Shape, bool IsVector, object? Absent)
-    {
-        public int Alignment => IsVector ? 4 : Shape?.Alignment ?? 4;
-    }
-}
+    private static object Wrap(TypeLayout? element, object? item) =>
+        element is { IsWrapper: true } ? new StoredRecord(element, [item]) : item!;
 
-/// <summary>Re-encodes rows in another layout, whose fields are as wide or wider.</summary>
-/// <param name="From">The stored layout.</param>
-/// <param name="To">The new layout.</param>
-/// <param name="Source">Maps a new field's number to its stored number, or to -1 if the field gets its default.</param>
-internal sealed record RowConverter(RowShape From, RowShape To, Func<int, int> Source)
-{
-    /// <summary>Creates a converter for fields that have kept their positions.</summary>
-    public static RowConverter ByPosition(TableSchema from, TableSchema to) =>
-        new(RowShape.Of(TypeLayout.Of(from))!, RowShape.Of(TypeLayout.Of(to))!, id => id);
+    private int SizeMax(TypeLayout target) =>
+        FlatSize.Table(target.Slots, FieldsFor(target).Sum(one => SizeMax(target, one.Field, one.Value)));
 
-    public byte[] Convert(ReadOnlySpan<byte> row)
-    {
-        var stored = From.Read(row);
-        var values = new object?[To.Slots];
-        for (var id = 0; id < values.Length; id++)
+    private static int SizeMax(TypeLayout owner, MemberLayout field, object value) =>
+        FieldShape.Of(field.Type, owner)?.Size
+        ?? value switch
         {
-            values[id] = stored.ElementAtOrDefault(Source(id));
+            string text => 4 + FlatSize.Text(text),
+            object?[] items => FlatSize.Vector(1, 4)
+                + items.Sum(item => SizeMax(owner, field.Item, Wrap(owner.TypeOf(field), item))),
+            _ => 4 + ((StoredRecord)value).SizeMax(owner.TypeOf(field)!),
+        };
+
+    private void WriteTable(ref FlatWriter writer, int at, TypeLayout target)
+    {
+        var (fields, slots) = (FieldsFor(target).OrderBy(one => -(one.Shape?.Alignment ?? 4)).ToArray(), target.Slots);
+        var table = writer.BeginTable(slots, alignedTo8: fields is [{ Shape.Alignment: 8 }, ..]);
+        var references = new List<(int At, MemberLayout Field, object Value)>();
+        foreach (var (field, shape, value) in fields)
+        {
+            if (shape is null)
+                references.Add((writer.AddOffset(table, slots, (int)field.Number), field, value));
+            else
+                shape.Write(value, writer.Slot(table, slots, (int)field.Number, shape.Size));
         }
-        return To.Write(values, row.Length);
+        writer.EndTable(table, slots);
+        writer.Patch(at, table);
+        foreach (var (offset, field, value) in references)
+            WriteReferenced(ref writer, offset, target, field, value);
+    }
+
+    private static void WriteReferenced(
+        ref FlatWriter writer,
+        int at,
+        TypeLayout owner,
+        MemberLayout field,
+        object value
+    )
+    {
+        switch (value)
+        {
+            case string text:
+                writer.String(at, text);
+                break;
+            case StoredRecord record:
+                record.WriteTable(ref writer, at, owner.TypeOf(field)!);
+                break;
+            case object[] items when FieldShape.Of(field.Item.Type, owner) is { } shape:
+                var bytes = writer.Vector(at, items.Length, shape.Size, shape.Alignment);
+                for (var i = 0; i < items.Length; i++)
+                    shape.Write(items[i], bytes[(i * shape.Size)..]);
+                break;
+            case object?[] items:
+                var (first, element) = (writer.OffsetVector(at, items.Length), owner.TypeOf(field));
+                for (var i = 0; i < items.Length; i++)
+                    WriteReferenced(ref writer, first + (4 * i), owner, field.Item, Wrap(element, items[i]));
+                break;
+        }
     }
 }

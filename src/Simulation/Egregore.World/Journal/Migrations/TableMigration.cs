@@ -28,22 +28,24 @@ internal sealed class MigrationException(string table, string message) : Excepti
 internal sealed class TableMigration
 {
     private readonly MigrationHook? _hook;
-    private readonly RowConverter? _converter;
+    private readonly TypeLayout _layout;
+
+    /// <summary>Writes a stored row as a row of the table, or as the arguments of the game's method.</summary>
+    private readonly Func<StoredRecord, byte[]>? _converter;
 
     /// <summary>Why no row can be converted. It matters only if the table has rows.</summary>
     private readonly string? _problem;
 
     public TableMigration(StoredTable stored, TableDefinition table)
     {
-        (Stored, Table) = (stored, table);
+        (Stored, Table, _layout) = (stored, table, TypeLayout.Of(stored.Schema));
         if (stored.Version == table.Version)
         {
-            Steps = LayoutComparison.Run(table.Name, stored.Schema, table.Schema, isCall: false);
-            _converter = LayoutComparison.Widens(Steps) ? RowConverter.ByPosition(stored.Schema, table.Schema) : null;
+            Steps = LayoutComparison.OfRows(_layout, table);
+            _converter = LayoutComparison.Widens(Steps) ? row => row.Write(table.Layout) : null;
             return;
         }
         _hook = table.Migrations.Find(hook => hook.From == stored.Version);
-        var layout = TypeLayout.Of(stored.Schema);
         if (stored.Version > table.Version)
         {
             // This applies even without rows, because a node that runs the newer game may share the journal.
@@ -52,26 +54,22 @@ internal sealed class TableMigration
                 + "game, or restore a backup";
             Steps = [new SchemaStep(SchemaStepKind.Refuse, table.Name, _problem)];
         }
-        else if (RowShape.Of(layout) is not { } shape)
-        {
-            _problem = "its stored rows are from a .fbs file. Convert them to a new table in a reducer";
-        }
         else if (_hook is null)
         {
             _problem =
                 $"its rows have version {stored.Version}, and no method converts them. Write [Migration(From = "
                 + $"{stored.Version})] private static {table.Schema.Name}? FromVersion{stored.Version}("
-                + $"{new SchemaWording(true, true).Parameters(layout)}) => new(...);";
+                + $"{SchemaWording.Parameters(_layout)}) => new(...);";
         }
         else
         {
             var parameters = TypeLayout.Of(_hook.Parameters);
             var sources = parameters.Members.ConvertAll(parameter =>
-                layout.Named(parameter.Name)
-                ?? layout.Members.Find(field => !field.IsGone && parameter.WasNamed(field.Name))
+                _layout.Named(parameter.Name)
+                ?? _layout.Members.Find(field => !field.IsGone && parameter.WasNamed(field.Name))
             );
-            _problem = ProblemOfHook(layout, parameters, sources);
-            _converter = new RowConverter(shape, RowShape.Of(parameters)!, id => (int)(sources[id]?.Number ?? -1));
+            _problem = ProblemOfHook(parameters, sources);
+            _converter = row => row.ToArguments(parameters, sources).Write(parameters);
         }
     }
 
@@ -121,7 +119,7 @@ internal sealed class TableMigration
         }
         var row = _hook is not null
             ? RunHook(bytes, table.Database)
-            : table.ReadRow(_converter is null ? bytes : _converter.Convert(bytes))
+            : table.ReadRow(_converter is null ? bytes : _converter(Read(bytes)))
                 ?? throw new MigrationException(Table.Name, "a stored row does not fit the types of its fields");
         if (row is not null && Converts && table.CountedSize(row) is var size && size > table.Definition.BytesMax)
         {
@@ -132,9 +130,9 @@ internal sealed class TableMigration
     }
 
     public MigrationException Failure(ReadOnlySpan<byte> row, string detail) =>
-        new(Table.Name, $"{(_converter is null ? "a row" : $"the row {Describe(_converter.From, row)}")} {detail}");
+        new(Table.Name, $"{(_converter is null ? "a row" : $"the row {Read(row)}")} {detail}");
 
-    private static string Describe(RowShape shape, ReadOnlySpan<byte> row) => shape.Describe(shape.Read(row));
+    private StoredRecord Read(ReadOnlySpan<byte> row) => StoredRecord.Read(_layout, row);
 
     private object? RunHook(ReadOnlySpan<byte> bytes, Database db)
     {
@@ -143,15 +141,14 @@ internal sealed class TableMigration
             object? row;
             using (db.Meter.Begin())
             {
-                row = _hook!.Run(_converter!.Convert(bytes));
+                row = _hook!.Run(_converter!(Read(bytes)));
             }
             if (row is not null && Example.Length == 0)
             {
                 var table = db.Find(Table.Id)!;
                 var encoded = new byte[table.RowSizeMax(row)];
                 table.WriteRow(row, encoded);
-                var shape = RowShape.Of(TypeLayout.Of(Table.Schema))!;
-                Example = $"{Describe(_converter.From, bytes)} becomes {Describe(shape, encoded)}";
+                Example = $"{Read(bytes)} becomes {StoredRecord.Read(Table.Layout, encoded)}";
             }
             return row;
         }
@@ -161,20 +158,19 @@ internal sealed class TableMigration
         }
     }
 
-    private string? ProblemOfHook(TypeLayout layout, TypeLayout parameters, List<MemberLayout?> sources)
+    private string? ProblemOfHook(TypeLayout parameters, List<MemberLayout?> sources)
     {
-        var words = new SchemaWording(true, true);
         for (var id = 0; id < sources.Count; id++)
         {
             var parameter = parameters.Members[id];
             var problem =
-                sources[id] is { } field ? LayoutComparison.FindReadProblem(layout, field, parameters, parameter)
+                sources[id] is { } field ? LayoutComparison.FindReadProblem(_layout, field, parameters, parameter)
                 : _hook!.Optional.Contains(id) ? null
                 : "names no stored field. If only some worlds have the field, give the parameter a default";
             if (problem is not null)
             {
-                return $"the parameter {words.Name(parameter.Name)} of {_hook!.Method} {problem}. Version "
-                    + $"{Stored.Version} has the fields ({words.Parameters(layout)})";
+                return $"the parameter {SchemaWording.Camel(parameter.Name)} of {_hook!.Method} {problem}. Version "
+                    + $"{Stored.Version} has the fields ({SchemaWording.Parameters(_layout)})";
             }
         }
         return null;

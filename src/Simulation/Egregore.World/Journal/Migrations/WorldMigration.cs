@@ -13,7 +13,7 @@ internal sealed class WorldMigration
 
     private readonly SnapshotHeader _stored;
     private readonly WorldDefinition _definition;
-    private readonly Dictionary<string, RowConverter> _calls = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (string Name, TypeLayout Old, TypeLayout Now)> _calls = [];
     private bool _hasConvertedCalls;
 
     public WorldMigration(SnapshotHeader stored, WorldDefinition definition)
@@ -23,7 +23,7 @@ internal sealed class WorldMigration
         // Renames come first, so that a new table can take the name that another one gives up.
         foreach (var table in definition.DurableTables.Where(table => stored.Tables.All(old => old.Id != table.Id)))
         {
-            Claim(table, old => table.EarlierNames.Contains(old.Name));
+            Claim(table, old => table.EarlierNames.Any(name => SchemaWording.IsSameName(name, old.Name)));
         }
         foreach (var table in definition.DurableTables)
         {
@@ -31,14 +31,17 @@ internal sealed class WorldMigration
         }
         foreach (var old in stored.Reducers ?? [])
         {
-            if (
-                definition.FindReducer(old.Name)?.Arguments is { } arguments
-                && old.Schema.Hash != arguments.Hash
-                && LayoutComparison.Widens(LayoutComparison.Run(old.Name, old.Schema, arguments, isCall: true))
-            )
-            {
-                _calls[old.Name] = RowConverter.ByPosition(old.Schema, arguments);
-            }
+            // Earlier releases allowed hyphens, which the name of a method cannot have.
+            var reducer = definition.FindReducer(old.Name) ?? definition.FindReducer(old.Name.Replace('-', '_'));
+            if (reducer?.Arguments is not { } arguments)
+                continue;
+            var (was, now) = (TypeLayout.Of(old.Schema), TypeLayout.Of(arguments));
+            var steps = LayoutComparison.OfCalls(old.Name, was, now);
+            if (reducer.Name != old.Name)
+                steps.Add(new SchemaStep(SchemaStepKind.WidenField, old.Name, $"becomes {reducer.Name}"));
+            CallSteps[old.Name] = steps;
+            if (LayoutComparison.Widens(steps))
+                _calls[old.Name] = (reducer.Name, was, now);
         }
 
         void Claim(TableDefinition table, Predicate<StoredTable> matches)
@@ -52,6 +55,9 @@ internal sealed class WorldMigration
 
     /// <summary>The stored tables that the game still has.</summary>
     public List<TableMigration> Tables { get; } = [];
+
+    /// <summary>For each stored reducer that the game still has: the changes that affect its scheduled calls.</summary>
+    public Dictionary<string, List<SchemaStep>> CallSteps { get; } = [];
 
     /// <summary>Whether the journal's records cannot be read as they are.</summary>
     public bool IsNeeded => _hasConvertedCalls || Tables.Exists(table => table.IsNeeded);
@@ -133,18 +139,15 @@ internal sealed class WorldMigration
     private ScheduledCall Convert(ScheduledCall call)
     {
         var unwrapped = EffectCalls.Unwrap(call);
-        if (!_calls.TryGetValue(unwrapped.Reducer, out var converter))
+        if (!_calls.TryGetValue(unwrapped.Reducer, out var reducer))
         {
             return call;
         }
         _hasConvertedCalls = true;
-        var arguments = converter.Convert(unwrapped.Arguments.Span);
-        return call with
-        {
-            Arguments = EffectCalls.Read(call) is { } effect
-                ? (effect with { Arguments = arguments }).ToArray()
-                : arguments,
-        };
+        var arguments = StoredRecord.Read(reducer.Old, unwrapped.Arguments.Span).Write(reducer.Now);
+        if (EffectCalls.Read(call) is { } effect)
+            return call with { Arguments = (effect with { Arguments = arguments }).ToArray() };
+        return call with { Reducer = reducer.Name, Arguments = arguments };
     }
 
     /// <summary>Converts the rows of players and regions that have left this zone, and may not have arrived.</summary>
