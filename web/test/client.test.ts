@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it, vi } from 'vitest';
-import { camelCase, type GameDescription } from '../src/client/description';
+import { camelCase, type GameDescription, type FixedField } from '../src/client/description';
 import type { CoreHost, Identity } from '../src/client/core';
 import { InputLatch } from '../src/client/latch';
 import { inputWriter, Players } from '../src/client/players';
@@ -221,7 +221,7 @@ describe('players', () => {
   });
 
   it('write and read an input with nested structs, floats, bools and enums', () => {
-    const input: typeof motion.input = [
+    const input: FixedField[] = [
       { name: 'Look', offset: 0, type: { struct: [{ name: 'X', type: 'float', offset: 4 }], size: 0 } },
       { name: 'Fire', offset: 0, type: 'bool' },
       { name: 'Tool', offset: 1, type: { enum: { Axe: 0, Bow: 3 }, base: 'ubyte' } },

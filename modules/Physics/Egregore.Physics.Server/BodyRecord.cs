@@ -79,7 +79,7 @@ internal sealed class BodyRecord(ulong id, TrackedBody tracked, Database db, Sur
     public BodyState State(CascadeTuning tuning)
     {
         var body = tracked.Body;
-        var (x, y, z, w) = body.Rotation;
+        var (z, w) = (body.Rotation.Z, body.Rotation.W);
         var half = Vector(body.Size) / 2;
         var state = new BodyState
         {
@@ -91,7 +91,7 @@ internal sealed class BodyRecord(ulong id, TrackedBody tracked, Database db, Sur
             Y = body.At.RawY << Shift,
             Z = tuning.IsFlat ? 0 : body.At.RawZ << Shift,
             Rotation = Quaternion.Normalize(
-                !tuning.IsFlat ? new(x, y, z, w)
+                !tuning.IsFlat ? body.Rotation
                 : (z * z) + (w * w) > 0.01f ? new(0, 0, z, w)
                 : Quaternion.Identity
             ),

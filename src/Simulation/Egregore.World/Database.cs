@@ -145,7 +145,7 @@ public sealed partial class Database
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Table<TRow, TKey> Table<TRow, TKey>(ref int lastOrdinal)
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey>
+        where TKey : notnull
     {
         var ordinal = lastOrdinal;
         if (ordinal >= _tables.Length || _tables[ordinal] is not Table<TRow, TKey> table)

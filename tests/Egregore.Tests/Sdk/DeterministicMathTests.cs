@@ -130,6 +130,7 @@ public sealed class DeterministicMathTests(ITestOutputHelper output)
             var theirs = types[0].GetElementType()?.GetMethod(ours.Name)
                 ?? owners
                     .SelectMany(type => type.GetMethods())
+                    .Where(method => method.ReturnType == ours.ReturnType)
                     .Single(method => method.Name == ours.Name && TypesOf(method).SequenceEqual(types));
             for (var i = 0; i < 200; i++)
             {
