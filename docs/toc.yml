@@ -11,6 +11,10 @@
       href: start/first-game.md
     - name: Write a game
       href: guides/game.md
+    - name: Model your data
+      href: guides/types.md
+    - name: Data files
+      href: guides/data.md
     - name: Structure a larger game
       href: guides/structure.md
     - name: Edit and debug

@@ -92,6 +92,19 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
     }
 
     [Theory]
+    [InlineData("c")]
+    [InlineData("unity")]
+    [Trait("Suite", "Soak")]
+    public async Task Random_values_of_every_type_cross_the_boundary_unchanged(string target)
+    {
+        string[] program = target == "c"
+            ? [await games.BuildCAsync(await games.ExportAsync("Hoard", "c"), "tests/engines/hoard.c")]
+            : ["mono", await games.BuildMonoAsync("Hoard", "MonoHoard", "Runtime/**/*.cs")];
+        using var server = await games.ServeAsync("Hoard");
+        await TypeTests.AssertCopiesAsync(server.Address, () => games.RunAsync(program[0], [.. program[1..], server.Address]));
+    }
+
+    [Theory]
     [InlineData("c", "c99")]
     [InlineData("c++", "c++11")]
     [InlineData("c++", "c++20")]

@@ -2,7 +2,7 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>
 /// Games that a developer builds from the packages and exports, each at most once: CoinRush from the template, for .NET
-/// 8, Football and Scramble from their templates, and tests/engines/Pantry.cs.
+/// 8, Football and Scramble from their templates, tests/Hoard and tests/engines/Pantry.cs.
 /// </summary>
 public sealed class ExportedGames : IAsyncLifetime, IDisposable
 {
@@ -21,6 +21,10 @@ public sealed class ExportedGames : IAsyncLifetime, IDisposable
         Directory.CreateDirectory(PathOf("Pantry"));
         File.Copy(PathOf("CoinRush/CoinRush.csproj"), PathOf("Pantry/Pantry.csproj"));
         File.Copy(Source("tests/engines/Pantry.cs"), PathOf("Pantry/Pantry.cs"));
+        Directory.CreateDirectory(PathOf("Hoard"));
+        File.Copy(PathOf("CoinRush/CoinRush.csproj"), PathOf("Hoard/Hoard.csproj"));
+        File.Copy(Source("tests/Hoard/Hoard.cs"), PathOf("Hoard/Hoard.cs"));
+        File.Copy(Source("tests/Hoard/spells.json"), PathOf("Hoard/spells.json"));
         // Clients need Calls.Take, even if only server code of the game uses it.
         await File.WriteAllTextAsync(
             PathOf("CoinRush/Leaving.cs"),

@@ -148,7 +148,7 @@ public sealed class RemovedTableAttribute(params string[] names) : Attribute
     public IReadOnlyList<string> Names { get; } = names;
 }
 
-/// <summary>Marks a table's primary key. Each table has exactly one.</summary>
+/// <summary>Marks a table's primary key. Several fields make a composite key, which is a tuple.</summary>
 [AttributeUsage(AttributeTargets.Parameter)]
 public sealed class KeyAttribute : Attribute
 {
@@ -202,6 +202,7 @@ public sealed class RoomListingAttribute : Attribute;
 
 /// <summary>
 /// Indexes a field or a computed property, so that rows can be found by its value, as in <c>ItemsByOwner(player)</c>.
+/// A property that returns a tuple makes a composite index.
 /// </summary>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
 public sealed class IndexAttribute : Attribute;

@@ -65,9 +65,9 @@ internal static class GameCompilation
         );
 
     /// <summary>Runs the generator and the compiler, and returns the assembly. Both must succeed.</summary>
-    public static byte[] Emit(CSharpCompilation compilation)
+    public static byte[] Emit(CSharpCompilation compilation, GeneratorDriver? driver = null)
     {
-        Driver().RunGeneratorsAndUpdateCompilation(compilation, out var built, out var diagnostics);
+        (driver ?? Driver()).RunGeneratorsAndUpdateCompilation(compilation, out var built, out var diagnostics);
         Assert.Empty(diagnostics);
         using var library = new MemoryStream();
         var result = built.Emit(library);
@@ -76,9 +76,9 @@ internal static class GameCompilation
     }
 
     /// <summary>Compiles a game whose class is named <c>G</c>, and creates it.</summary>
-    public static Game Load(string code)
+    public static Game Load(string code, GeneratorDriver? driver = null)
     {
-        using var library = new MemoryStream(Emit(Of(code)));
+        using var library = new MemoryStream(Emit(Of(code), driver));
         return (Game)new AssemblyLoadContext("game").LoadFromStream(library).CreateInstance("G")!;
     }
 

@@ -8,7 +8,7 @@ namespace Egregore.Generator.Game;
 
 /// <summary>
 /// Maps C# types to schema types, and declares each of them once. A value of a fixed size is a struct, and a collection
-/// is a vector. Everything else is a nested table (docs/reference/wire.md).
+/// is a vector. Everything else is a nested table (docs/reference/journal.md).
 /// </summary>
 internal sealed class GameTypes(INamedTypeSymbol game, List<GameError> errors)
 {

@@ -113,7 +113,7 @@ internal static class MessageKinds
         },
         new(Kind.Piece, "piece of a call")
         {
-            IsValid = (_, payload) => PieceView.TryRead(payload, out _) == VerifyError.None,
+            IsValid = (session, payload) => PieceView.TryRead(payload, out _) == VerifyError.None,
             OnLoop = (world, session, payload, nowMs) => world.Commands.OnPiece(session, payload, nowMs),
             IsForSpectators = true,
         },
