@@ -397,7 +397,7 @@ export interface Members {
    * hidden tab, and at each key, button and touch. A press counts however short it is.
    */
   move(wish: Input | (() => Input)): void;
-  /** The name of a current or former player; the start of the id if the server no longer stores the name. */
+  /** The name of a current or former player, or of one in a shared row; the start of the id if it is unknown. */
   nameOf(id: string): string;
   /**
    * Watches a leaderboard until it is closed; a page can watch eight at once. The name is that of a table and of its

@@ -203,6 +203,7 @@ public abstract partial class Game : GameSystem
         foreach (var module in ActiveModules)
             module.Declare(world);
         LeaderboardViews.Register(world);
+        StoredNames.RegisterLists(world);
         world.OnConnect(ctx =>
         {
             Matches.Arrive(ctx);

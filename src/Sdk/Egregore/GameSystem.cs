@@ -28,6 +28,7 @@ public abstract partial class GameSystem
     /// <summary>
     /// A player's display name, from <see cref="OnJoin"/> on; otherwise the start of its id. A former player keeps it
     /// while a row that others can see has its id, for up to 1,000 players. Players choose it, so it is untrusted text.
+    /// If a shared table has a <see cref="PeerId"/>, reducers also get the names of players who are elsewhere.
     /// </summary>
     public static string NameOf(PeerId player) => StoredNames.NameOf(ReducerContext.Current.Db, player);
 

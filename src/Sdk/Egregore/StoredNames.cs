@@ -18,6 +18,7 @@ internal static class StoredNames
     private const int RecentMax = 16;
 
     public const string TableName = "kept_names";
+    public const string ListsName = "kept_name_lists";
     private const string ReducerName = "keep_name";
     private const string DeleteName = "$delete_name";
 
@@ -30,6 +31,17 @@ internal static class StoredNames
             ctx.Table(names).Delete(name.Player);
             return null;
         });
+    }
+
+    /// <summary>Adds the table with the names of players who are elsewhere. Call it after all shared tables.</summary>
+    public static void RegisterLists(WorldBuilder world)
+    {
+        if (!world.SharesPlayers)
+            return;
+        var lists = world.Table<NameList, string>(ListsName, list => list.Viewer).NotDurable();
+        lists.OwnedBy(list => PeerId.TryParse(list.Viewer, out var viewer) ? viewer : default);
+        lists.VisibleTo((_, list, _) => list.Viewer.Length == 0, inputsDiffer: (_, _) => false);
+        lists.IsDerived = true;
     }
 
     /// <summary>Call it before the player's session opens, so that the name arrives no later than other rows.</summary>
@@ -77,17 +89,40 @@ internal static class StoredNames
                 .Definition.Modules.OfType<Module>()
                 .Select(module => module.NameOf(world, player))
                 .OfType<string>()
-                .FirstOrDefault(id[..6]);
+                .FirstOrDefault()
+                ?? (SharedNameOf(world, player) is { Length: > 0 } shared ? shared : id[..6]);
+    }
+
+    /// <summary>A reducer on the server reads the shared tables. Other code reads the lists.</summary>
+    private static string SharedNameOf(Database world, PeerId player)
+    {
+        if (player.IsNone || world.Find(ListsName) is null)
+            return "";
+        // Opening a private table also tells a rollback room that its clients cannot compute the result.
+        var lists = world.Table<NameList, string>();
+        if (world.Reads is not null || world.Recorded is not null)
+            return RecordOrReplay(world, world.Shared?.NameOf(player) ?? "");
+        foreach (var list in lists.Rows)
+        {
+            if (list.Players.IndexOf(player.ToString()) is >= 0 and var index)
+                return list.Names[index];
+        }
+
+        return "";
+    }
+
+    private static string RecordOrReplay(Database world, string name)
+    {
+        var letters = new char[Math.Clamp(world.RecordOrReplay(name.Length), 0, PlayerName.LengthMax)];
+        for (var i = 0; i < letters.Length; i++)
+            letters[i] = (char)world.RecordOrReplay(i < name.Length ? name[i] : 0);
+        return new string(letters);
     }
 
     private static PeerId IdOf(KeptName name) => PeerId.TryParse(name.Player, out var id) ? id : default;
 
     private static bool CanMentionPlayers(TableDefinition table) =>
-        table is { IsSystem: false, LoadsOnDemand: false, Name: not StoredAccounts.TableName }
-        && table
-            .Schema.Fields.Select(field => field.Type)
-            .Append(table.Schema.Layout)
-            .Any(type => type.Contains(nameof(PeerId), StringComparison.Ordinal));
+        table is { IsSystem: false, LoadsOnDemand: false, HasPlayers: true, Name: not StoredAccounts.TableName };
 
     /// <summary>Searches the encoded rows, which finds ids in structs and lists too.</summary>
     private static void RemoveMentioned(Table table, HashSet<PeerId> players)

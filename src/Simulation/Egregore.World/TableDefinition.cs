@@ -46,6 +46,13 @@ public abstract class TableDefinition
 
     internal bool HasPrivateFields { get; private protected set; }
 
+    /// <summary>Whether a row can hold a player's id, at any depth.</summary>
+    internal bool HasPlayers =>
+        Schema
+            .Fields.Select(one => one.Type)
+            .Append(Schema.Layout)
+            .Any(type => type.Contains(nameof(PeerId), StringComparison.Ordinal));
+
     internal abstract bool HasRule { get; }
 
     /// <summary>Whether its visibility rule needs the game's teams.</summary>
@@ -150,6 +157,8 @@ public abstract class TableDefinition
     internal bool IsSystem { get; init; }
 
     internal abstract Table Create(Database database);
+
+    internal abstract object WithoutPrivateFields(object row);
 
     /// <summary>Whether a change replaces a row, and gives a smoothed field a different value.</summary>
     internal abstract bool ChangesSmoothField(in RowChange change);
@@ -545,6 +554,8 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
 
     internal override bool ChangesSmoothField(in RowChange change) =>
         _differs is not null && change is { Before: TRow before, After: TRow after } && _differs(before, after);
+
+    internal override object WithoutPrivateFields(object row) => ForClients((TRow)row);
 
     internal override Table Create(Database database)
     {

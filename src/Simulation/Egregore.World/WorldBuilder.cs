@@ -65,6 +65,9 @@ public sealed class WorldBuilder
 
     internal bool UsesMesh { get; set; } = true;
 
+    internal bool SharesPlayers =>
+        HasLeaderboards || _tables.Exists(table => table is { IsShared: true, HasPlayers: true });
+
     internal bool HasLeaderboards => _tables.Exists(table => table is { IsHidden: false, Rankings.Count: > 0 });
 
     /// <summary>Registers a table. Keep the result: it is the handle to the rows (<c>ctx.Table(handle)</c>).</summary>

@@ -371,10 +371,13 @@ export class World {
     this.#core.sample(input);
   }
 
-  /** The name of a current or former player; the start of the id if the server no longer stores the name. */
+  /** The name of a current or former player, or of one in a shared row; the start of the id if it is unknown. */
   nameOf(id: string): string {
     const row = ['keptSpectators', 'keptNames', 'npcs'].map((table) => this.tables[table]?.get(id)).find(Boolean);
-    return (row?.['name'] as string | undefined) || id.slice(0, 6);
+    let name = row?.['name'] as string | undefined;
+    for (const { players, names } of this.tables['keptNameLists'] ?? [])
+      name ||= (names as string[])[(players as string[]).indexOf(id)];
+    return name || id.slice(0, 6);
   }
 
   /** Watches a leaderboard, such as `records.wins`, until it is closed. */

@@ -15,6 +15,7 @@ internal static class GameNames
         "kept_places",
         "keep_place",
         "kept_names",
+        "kept_name_lists",
         "keep_name",
         "leaderboard_views",
         "watch_leaderboard",

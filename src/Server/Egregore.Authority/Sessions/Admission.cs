@@ -253,7 +253,11 @@ internal sealed class Admission(
         if (opening.Replaces != 0 || ((hello.IsThin || hasNewConsent) && world.Links.Policy != LinkPolicy.None))
             world.Motion?.Reintroduce(session);
         if (!session.IsSpectator)
+        {
+            world.Shared?.Names?.Share(peer);
             world.Modules.PlayerJoined(peer);
+        }
+
         world.Sender.FlushLater(session);
     }
 

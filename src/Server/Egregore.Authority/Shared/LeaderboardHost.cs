@@ -96,7 +96,11 @@ internal sealed class LeaderboardHost(SharedData shared, SharedLink link, Transa
             if ((!isKnown || shown.Version != version) && !link.TryRead(() => fresh = Read(shared.Rows, view)))
                 return;
             if (!fresh.Equals(view))
+            {
                 _views.ApplyRow(view.Id, view = fresh);
+                link.Names?.Invalidate();
+            }
+
             _shown[view.Id] = new Shown(view, table, version, nowMs + RefreshMs);
         }
     }

@@ -72,12 +72,15 @@ internal sealed class SharedLink : ISharedTables
         Leaderboards = transactor.Db.Find(LeaderboardViews.TableName) is null
             ? null
             : new LeaderboardHost(shared, this, transactor);
+        Names = transactor.Db.Find(StoredNames.ListsName) is null ? null : new NameHost(shared, this, transactor);
         transactor.Db.Shared = this;
     }
 
     public SharedMirror Mirror { get; }
 
     public LeaderboardHost? Leaderboards { get; }
+
+    public NameHost? Names { get; }
 
     /// <summary>Wakes the world's loop, from another thread.</summary>
     public Action? Wake { get; set; }
@@ -140,6 +143,15 @@ internal sealed class SharedLink : ISharedTables
 
         DependOn(_rows.PendingCommitOf(table));
         return _rows.Db;
+    }
+
+    public string? NameOf(PeerId player)
+    {
+        // A replay has no such table, so the caller records the name.
+        Open(_rows.Names.Definition).Reads = null;
+        var name = _rows.Names.Find(player)?.Name;
+        _rows.Db.Reads = _transactor.Db.Reads;
+        return name;
     }
 
     /// <summary>Makes the open transaction wait for a commit.</summary>
@@ -228,6 +240,7 @@ internal sealed class SharedLink : ISharedTables
     {
         Settle();
         Mirror.Update();
+        Names?.Update();
         if (_failedGroup == _transactor.Journal.NextGroup && _transactor.WorldTimeMs >= _probeAtMs)
             _transactor.Journal.Probe();
     }
@@ -397,8 +410,8 @@ internal sealed class SharedLink : ISharedTables
             throw new ReducerRejectedException($"{definition.Name}: {problem}");
     }
 
-    /// <summary>Leaderboards show players who are in no room, so their names are shared too.</summary>
-    private void StoreName(PeerId player)
+    /// <summary>Adds a player's name to the open transaction of the shared rows, if it is new.</summary>
+    public void StoreName(PeerId player)
     {
         var name = _transactor.Db.Table<KeptName, string>().Find(player.ToString())?.Name;
         if (name is not null && name != _rows.Names.Find(player)?.Name)

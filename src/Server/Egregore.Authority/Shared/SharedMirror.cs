@@ -65,6 +65,7 @@ internal sealed class SharedMirror
 
     private void Apply()
     {
+        _link.Names?.Invalidate();
         ApplyChanges(_link.Awaited);
         foreach (var player in _shown.Where(player => !_present.Contains(player)).ToArray())
         {
@@ -149,7 +150,7 @@ internal sealed class SharedMirror
             rows = Array.ConvertAll(_byPlayer, table => SourceOf(table).RowsOfPlayer(player).ToArray());
             // The player's reducers will need these too.
             Array.ForEach(_byPlayer, table => _ = SourceOf(table).Count);
-            _ = _hasRankings && _shared.Rows.Names.Contains(player);
+            _ = (_hasRankings || _link.Names is not null) && _shared.Rows.Names.Contains(player);
         });
         return isComplete ? rows : null;
     }

@@ -18,6 +18,9 @@ internal interface ISharedTables
     /// <summary>The shared rows. They stay locked, in an open transaction, until <see cref="End"/>.</summary>
     Database Open(TableDefinition table);
 
+    /// <summary>For a reducer: the name under which a player has last joined any world; null if unknown.</summary>
+    string? NameOf(PeerId player);
+
     /// <summary>Lets a room that was loaded from a save change a module's table, which pays nothing out.</summary>
     void AllowInCopy(Type row);
 
