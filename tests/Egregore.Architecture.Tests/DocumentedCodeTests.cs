@@ -5,6 +5,7 @@ using Egregore.Generator;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Diagnostics;
+using Microsoft.CodeAnalysis.Text;
 
 namespace Egregore.Architecture.Tests;
 
@@ -143,6 +144,7 @@ public sealed partial class DocumentedCodeTests
         );
         CSharpGeneratorDriver
             .Create(new GameGenerator())
+            .AddAdditionalTexts([new DataFile(text)])
             .RunGeneratorsAndUpdateCompilation(
                 CSharpCompilation.Create("Page", files, References, options),
                 out compilation,
@@ -168,6 +170,15 @@ public sealed partial class DocumentedCodeTests
             var padding = new string('\n', line - 1 - before.AsSpan().Count('\n'));
             return before + padding + (before == "" ? code : Using().Replace(code, "")) + after;
         }
+    }
+
+    /// <summary>A page's first block of JSON, as the file that its first <c>[Data]</c> names.</summary>
+    private sealed class DataFile(string page) : AdditionalText
+    {
+        public override string Path => "/" + Regex.Match(page, @"Data\(""(.+?)""").Groups[1];
+
+        public override SourceText GetText(CancellationToken cancellationToken = default) =>
+            SourceText.From(Regex.Match(page, "```json\n(.*?)```", RegexOptions.Singleline).Groups[1].Value);
     }
 
     [GeneratedRegex(

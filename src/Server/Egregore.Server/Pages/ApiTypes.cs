@@ -53,8 +53,8 @@ internal sealed class ApiTypes(string game = "")
     public StructType OfDefinition(object definition, int argument = 0) =>
         OfRecord(definition.GetType().GenericTypeArguments[argument]);
 
-    /// <summary>A number or a bool.</summary>
-    public ApiType Of(Type type) => All.First(known => known.Clr == type);
+    /// <summary>A number, a bool or an enum.</summary>
+    public ApiType Of(Type type) => All.Find(known => known.Clr == type) ?? Add(new EnumType(type, Unique(type.Name), (ScalarType)Of(type.GetEnumUnderlyingType()), MembersOf(type)));
 
     /// <summary>The type of a row's key, which is a tuple if it has several fields.</summary>
     public ApiType KeyOf(StructType row, Type stored)
@@ -77,7 +77,7 @@ internal sealed class ApiTypes(string game = "")
     private ApiType Of(Type type, string name, TypeLayout owner, Type root)
     {
         if (name is not ['[', .. var itemName, ']'])
-            return type != typeof(Position) && owner.Types.TryGetValue(name, out var own)
+            return type != typeof(Position) && !type.IsEnum && owner.Types.TryGetValue(name, out var own)
                 ? Declare(type, own, root)
                 : Of(type);
         var arguments = type.GenericTypeArguments;
@@ -109,8 +109,6 @@ internal sealed class ApiTypes(string game = "")
         name = Unique(
             layout.Types.ContainsKey(name + "_2") && type.DeclaringType?.Name == "Calls" ? name + "Table" : name
         );
-        if (layout.IsEnum)
-            return _declared[identity] = Add(new EnumType(type, name, Scalars[layout.Note], MembersOf(type)));
         var record = new StructType(type, name) { Size = FieldShape.Of(layout.Name, layout)?.Size ?? 0 };
         _declared[identity] = record;
         record.Fields = [.. FieldsOf(record, layout, root)];

@@ -92,9 +92,9 @@ internal sealed record GameDescription(
             motion.IsFlat,
             new MotionDescription(
                 motion.InputSizeBytes,
-                [.. MotionPart.Of(motion.InputFields).Select(part => part.Describe(TypeOf))],
+                [.. MotionPart.Of(motion.InputFields).Select(part => part.Describe(DescribeEnum))],
                 motion.StateSizeBytes - motion.InputSizeBytes,
-                [.. MotionPart.Of(motion.StateFields).Select(part => part.Describe(TypeOf))]
+                [.. MotionPart.Of(motion.StateFields).Select(part => part.Describe(DescribeEnum))]
             ),
             [.. world.Tables.Where(table => !table.IsHidden).Select(DescribeTable)],
             [.. world.Reducers.Where(reducer => !reducer.IsInternal).Select(DescribeReducer)],
@@ -110,6 +110,8 @@ internal sealed record GameDescription(
             RoomListing = game.ListingRecord is { } listing ? Fields(types.OfRecord(listing.Type)) : null,
             Data = world.Data.IsEmpty ? null : world.Data.Select(DescribeData).ToArray(),
         };
+
+        object DescribeEnum(Type type) => TypeOf(types.Of(type), []);
 
         TableDescription DescribeTable(TableDefinition table)
         {

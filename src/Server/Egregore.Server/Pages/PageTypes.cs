@@ -42,7 +42,7 @@ public static class PageTypes
                         CamelCase(field.Name)
                             is not ("id" or "name" or "x" or "y" or "z" or "way" or "latencyMs" or "isStale")
                     )
-                    .Select(field => field.Declare(isInput: false, type => types.Read(type))),
+                    .Select(field => field.Declare(isInput: false, type => TypeOf(types.Of(type)))),
             ]
         );
         // An empty interface would accept anything.
@@ -54,7 +54,7 @@ public static class PageTypes
                 [
                     .. MotionPart
                         .Of(motion.InputFields)
-                        .Select(field => field.Declare(isInput: true, type => types.Read(type))),
+                        .Select(field => field.Declare(isInput: true, type => TypeOf(types.Of(type)))),
                 ]
         );
         Interface(
