@@ -175,6 +175,7 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
                     Nondeterminism.ContextOf(root)?.Advice is { Length: > 0 } own
                     && rule != Nondeterminism.Host
                     && rule != Nondeterminism.Unlisted
+                    && rule != Nondeterminism.Untrusted
                         ? (Nondeterminism.Context, own)
                         : (rule, advice);
                 // One error for a chain such as Stopwatch.StartNew().Elapsed.

@@ -61,6 +61,14 @@ internal static class Nondeterminism
             + "its result as an argument. If you know that it does, write #pragma warning disable EGGAME108"
     );
 
+    public static readonly DiagnosticDescriptor Untrusted = Describe(
+        "EGGAME108",
+        "A rule uses a library that the project does not trust",
+        "{0} uses {1} of the library {2}, whose code is not checked. If it gives the same result on every machine, add "
+            + "<TrustedLibrary Include=\"{2}\" /> to an <ItemGroup> of the project file. Otherwise, call it in an "
+            + "[Effect]"
+    );
+
     public static readonly ImmutableArray<DiagnosticDescriptor> All =
     [
         Clock,
@@ -71,6 +79,7 @@ internal static class Nondeterminism
         Context,
         Host,
         Unlisted,
+        Untrusted,
     ];
 
     /// <summary>
@@ -116,6 +125,11 @@ internal static class Nondeterminism
             return null;
         }
         var isOwn = SymbolEqualityComparer.Default.Equals(member.ContainingAssembly, compilation.Assembly);
+        if (!isOwn && member.Name != nameof(GetHashCode) && IsInLibrary(member))
+        {
+            var library = member.ContainingAssembly.Name;
+            return IsTrusted(library, compilation) ? null : new(Untrusted, NameOf(member), operation, library);
+        }
         var rule = member switch
         {
             IMethodSymbol { IsAsync: true } when isOwn => Threads,
@@ -183,6 +197,19 @@ internal static class Nondeterminism
             ? variable
             : null;
     }
+
+    /// <summary>Whether a member of another assembly belongs to neither .NET, the engine nor a module.</summary>
+    private static bool IsInLibrary(ISymbol member) =>
+        !AllowedApis.Contains(member) && !AllowedApis.OwnerOf(member).StartsWith("System.", StringComparison.Ordinal);
+
+    /// <summary><c>Egregore.Libraries.targets</c> turns the project's items into an attribute.</summary>
+    private static bool IsTrusted(string library, Compilation compilation) =>
+        compilation
+            .Assembly.GetAttributes()
+            .Where(attribute => attribute.AttributeClass?.Name == "AssemblyMetadataAttribute")
+            .Select(attribute => attribute.ConstructorArguments)
+            .Where(pair => pair.Length == 2 && pair[0].Value is "Egregore.TrustedLibraries")
+            .Any(pair => $"{pair[1].Value}".Split(',').Contains(library));
 
     private static bool IsStateless(INamedTypeSymbol type) =>
         type.BaseType is { } parent && (Symbols.Find(parent, "Modules.Stateless") is not null || IsStateless(parent));
