@@ -1,4 +1,5 @@
 import { messageOf } from '../edge/errors';
+import { dev } from './dev';
 import type { TabExports } from './frame';
 import type { Page } from './main';
 
@@ -60,6 +61,7 @@ export async function bootTab({ game, folder, loader, onProgress }: Page, import
     runtime.setModuleImports('egregore', imports);
     exported = await runtime.getAssemblyExports(`${PROGRAM}.dll`);
   } catch (error) {
+    dev?.fail(messageOf(error));
     throw new Error(`The game's .NET part did not start (${messageOf(error)}).`);
   }
   const frame = [...PROGRAM.split('.'), 'Frame'].reduce<unknown>(
@@ -78,8 +80,11 @@ export async function bootTab({ game, folder, loader, onProgress }: Page, import
 function addGame(resources: Resources, files: readonly string[], lazyFiles: readonly string[]): void {
   // Names are relative to the loader. They have no hash, so the browser revalidates them on each load.
   const resource = (file: string) => ({ name: `game/${file}`, virtualPath: file, cache: 'no-cache' });
-  const all = [...resources.assembly, ...(files.length > 0 ? [...files, ...lazyFiles].map(resource) : [])];
-  resources.lazyAssembly = all.filter(({ virtualPath }) => lazyFiles.includes(virtualPath.replace(/\.wasm$/, '.dll')));
+  const fileOf = (assembly: { virtualPath: string }) => assembly.virtualPath.replace(/\.wasm$/, '.dll');
+  // The server's complete copy of a library of .NET replaces the trimmed one.
+  const kept = resources.assembly.filter((assembly) => !files.includes(fileOf(assembly)));
+  const all = [...kept, ...(files.length > 0 ? [...files, ...lazyFiles].map(resource) : [])];
+  resources.lazyAssembly = all.filter((assembly) => lazyFiles.includes(fileOf(assembly)));
   resources.assembly = all.filter((assembly) => !resources.lazyAssembly!.includes(assembly));
 }
 
@@ -96,6 +101,9 @@ function create(builder: DotnetBuilder, folder: string): Promise<DotnetRuntime> 
 /** C# methods keep their capital initials through `getAssemblyExports`. */
 function lowerInitials(methods: Record<string, unknown>): Record<string, unknown> {
   return Object.fromEntries(
-    Object.entries(methods).map(([name, method]) => [name[0]!.toLowerCase() + name.slice(1), method]),
+    Object.entries(methods).map(([name, method]) => [
+      name[0]!.toLowerCase() + name.slice(1),
+      dev?.watch(method) ?? method,
+    ]),
   );
 }

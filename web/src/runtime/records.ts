@@ -5,6 +5,7 @@ import { fromUtf8, viewOf } from '../edge/bytes';
 import { readRecords } from '../edge/queue';
 import * as format from './frame_generated';
 import { NeighbourPath, RecordType } from './frame_generated';
+import { dev } from './dev';
 
 const ROUTES = {
   [NeighbourPath.Direct]: 'direct',
@@ -87,6 +88,7 @@ export class FrameReader {
       case RecordType.ModuleEvent:
         return host.module(source, 'events', body);
       case RecordType.GameError:
+        dev?.fail(text(0));
         return console.error(text(0));
       default:
         throw new RangeError(`.NET has returned a record of the unknown type ${type}`);

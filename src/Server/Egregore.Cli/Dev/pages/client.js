@@ -22,9 +22,28 @@
   root.adoptedStyleSheets = [new CSSStyleSheet()];
   root.adoptedStyleSheets[0].replaceSync(STYLE);
   let [socket, shown, failures] = [null, '', 0];
+  /** The server's last state, and the first failure of the current rules in this page. */
+  let [latest, failure] = [{}, null];
 
   /** The engine sets `world`, and `prepareReload`, which lets the reloaded page skip its title screen. */
   const dev = (window.egregoreDev = { rules: Number(RULES), send: (request) => socket.send(JSON.stringify(request)) });
+
+  dev.fail = (text) => {
+    failure ??= { title: 'The rules have failed in this browser.', text };
+    show(latest);
+  };
+
+  /** Wraps a function of .NET, because the page or the engine may catch what it throws. */
+  dev.watch =
+    (method) =>
+    (...given) => {
+      try {
+        return method(...given);
+      } catch (error) {
+        dev.fail(`${error.message ?? error}`);
+        throw error;
+      }
+    };
 
   // Frames of one tab share their sessionStorage, but each player needs its own.
   if (frameElement?.playerStorage)
@@ -44,17 +63,18 @@
     if (dev.onState) return dev.onState(state, show);
     const hasNewRules = state.rules !== dev.rules;
     dev.rules = state.rules;
+    if (hasNewRules) failure = null;
     // A world that runs .NET replaces its rules when it connects again, which this event makes it do at once.
     if (hasNewRules) dispatchEvent(new Event('online'));
     if (state.version !== VERSION || (hasNewRules && (!dev.world?.hasRuntime || dev.world.status === 'refused'))) {
       socket.onmessage = null;
       dev.prepareReload?.();
       location.reload();
-    } else if (!frameElement?.playerStorage) show(state);
+    } else show((latest = frameElement?.playerStorage ? {} : state));
   }
 
   function show({ problem, exception, notice }) {
-    const { title, text, offersReset } = problem ?? exception ?? { text: notice };
+    const { title, text, offersReset } = problem ?? exception ?? failure ?? { text: notice };
     if (shown === text) return;
     shown = text;
     if (!text) return host.remove();
