@@ -65,6 +65,8 @@
       href: guides/migrations.md
     - name: The step budget
       href: guides/step-budget.md
+    - name: Use libraries
+      href: guides/libraries.md
     - name: Troubleshooting
       href: troubleshooting.md
 - name: Add features

@@ -80,6 +80,7 @@ public static class EgregoreCli
             new StaticCommand(),
             new TypesCommand(),
             new BrowserCommand(),
+            new CheckCommand(),
             new ExportCommand(),
             new DoctorCommand(),
         ];

@@ -53,15 +53,28 @@ internal static class GameLibrary
     /// <exception cref="EgregoreEnvironmentException">
     /// The library is missing or has no game. The message says what to do.
     /// </exception>
-    public static Game Load(string path)
+    public static Game Load(string path) =>
+        GamesIn(path) switch
+        {
+            [var game] => Construct(game),
+            [] => throw new EgregoreEnvironmentException(
+                $"{path} has no game: a public class derived from Egregore.Game"
+            ),
+            var games => throw new EgregoreEnvironmentException(
+                $"{path} has {games.Length} games ({string.Join(", ", games.Select(game => game.Name))}); give each a "
+                    + "library of its own"
+            ),
+        };
+
+    /// <exception cref="EgregoreEnvironmentException">The library is missing, or cannot be loaded.</exception>
+    public static Type[] GamesIn(string path)
     {
         path = Path.GetFullPath(path);
         if (!File.Exists(path))
             throw new EgregoreEnvironmentException($"{path} does not exist; build the game first: dotnet build");
-        Type[] games;
         try
         {
-            games =
+            return
             [
                 .. Loaded
                     .GetOrAdd(path, file => new GameLoadContext(file).LoadFromAssemblyPath(file))
@@ -73,35 +86,20 @@ internal static class GameLibrary
         {
             throw new EgregoreEnvironmentException($"{path} cannot be loaded: {e.Message}", e);
         }
-
-        return games switch
-        {
-            [var game] when game.GetConstructor([]) is { } constructor => Construct(constructor),
-            [var game] => throw new EgregoreEnvironmentException(
-                $"{game.Name} needs a public constructor without parameters"
-            ),
-            [] => throw new EgregoreEnvironmentException(
-                $"{path} has no game: a public class derived from Egregore.Game"
-            ),
-            _ => throw new EgregoreEnvironmentException(
-                $"{path} has {games.Length} games ({string.Join(", ", games.Select(game => game.Name))}); give each a "
-                    + "library of its own"
-            ),
-        };
     }
 
-    private static Game Construct(ConstructorInfo constructor)
+    /// <exception cref="EgregoreEnvironmentException">The constructor is missing, or has failed.</exception>
+    public static Game Construct(Type game)
     {
+        var constructor = game.GetConstructor([])
+            ?? throw new EgregoreEnvironmentException($"{game.Name} needs a public constructor without parameters");
         try
         {
             return (Game)constructor.Invoke(null);
         }
         catch (TargetInvocationException e)
         {
-            throw new EgregoreEnvironmentException(
-                $"the constructor of {constructor.DeclaringType!.Name} failed: {e.InnerException}",
-                e
-            );
+            throw new EgregoreEnvironmentException($"the constructor of {game.Name} failed: {e.InnerException}", e);
         }
     }
 

@@ -39,6 +39,8 @@ internal sealed class BrowserCommand : Command
                 File.WriteAllBytes(Path.Combine(folder, "no-rollback"), []);
             if (!MayLink(library, room: "") && !MayLink(library, room: "any"))
                 File.WriteAllBytes(Path.Combine(folder, "no-mesh"), []);
+            if (new BrowserCheck(game.GetType()).Reflects)
+                File.WriteAllBytes(Path.Combine(folder, "reflects"), []);
         });
         return ExitCodes.Success;
     }

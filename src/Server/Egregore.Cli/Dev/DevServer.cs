@@ -2,6 +2,7 @@ using Egregore.Cli.Bots;
 using Egregore.Cli.Commands;
 using Egregore.Server;
 using Egregore.Server.Hosting;
+using Egregore.Server.Pages;
 using Egregore.World;
 using Egregore.World.Journal;
 using Microsoft.Extensions.DependencyInjection;
@@ -83,6 +84,8 @@ internal sealed class DevServer(GameProject project, DevPages pages, string[] ar
         try
         {
             var (game, options, _) = Configure(build);
+            if (project.IsChecked && new BrowserCheck(game.GetType()).Problems is [_, ..] problems)
+                throw new EgregoreEnvironmentException(string.Join("\n\n", problems));
             var (steps, isRefused) = PreviewSchema(game, options);
             if (isRefused)
             {

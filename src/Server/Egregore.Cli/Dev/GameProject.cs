@@ -77,6 +77,9 @@ internal sealed partial class GameProject : IAsyncDisposable
     /// <summary>The files that get the game's TypeScript declarations.</summary>
     public IEnumerable<string> TypeFiles => _settings["types"];
 
+    /// <summary>Whether code that browsers cannot run is refused.</summary>
+    public bool IsChecked => !_settings["check"].Contains("false");
+
     /// <summary>Finds the project, and builds it unless <c>dotnet run</c> has just done so.</summary>
     /// <exception cref="EgregoreEnvironmentException">There is no game's project, or it does not build.</exception>
     public static async Task<GameProject> OpenAsync(string path, CancellationToken cancel)
@@ -150,7 +153,16 @@ internal sealed partial class GameProject : IAsyncDisposable
         Console.WriteLine($"Building {Path.GetFileName(_file)}");
         var (isBuilt, output) = await RunDotnetAsync(
             Folder,
-            ["build", _file, "-c", Setting("configuration"), "-v:q", "-nologo", "-clp:NoSummary"],
+            [
+                "build",
+                _file,
+                "-c",
+                Setting("configuration"),
+                "-v:q",
+                "-nologo",
+                "-clp:NoSummary",
+                "-p:_EgregoreEdit=true",
+            ],
             cancel
         );
         ReadSettings();

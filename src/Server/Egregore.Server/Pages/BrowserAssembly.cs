@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
@@ -23,24 +24,36 @@ internal sealed class BrowserAssembly
     // A process may start many servers, and stripping takes a few tenths of a second.
     private static readonly ConditionalWeakTable<Assembly, Dictionary<Assembly, BrowserAssembly>> Games = [];
     private static readonly ConditionalWeakTable<Assembly, BrowserAssembly> Libraries = [];
+    private static readonly ConcurrentDictionary<string, BrowserAssembly> Framework = [];
 
-    private readonly AssemblyName[] _references;
+    private readonly AssemblyName[] _references = [];
 
-    private BrowserAssembly(Assembly assembly, byte[] bytes, HashSet<string>? used = null)
+    private BrowserAssembly(string path) => (Name, Bytes) = (Path.GetFileName(path), File.ReadAllBytes(path));
+
+    private BrowserAssembly(Assembly assembly, byte[] bytes, bool isEngine, HashSet<string>? used = null)
     {
         Name = Path.GetFileName(assembly.Location);
         Bytes = bytes;
         _references = [.. assembly.GetReferencedAssemblies().Where(one => used?.Contains(one.Name!) ?? true)];
-        Hash = Convert.ToHexStringLower(SHA256.HashData(Bytes).AsSpan(0, 8));
+        IsEngine = isEngine;
     }
 
     /// <summary>The file's name.</summary>
     public string Name { get; }
 
+    public string AssemblyName => Path.GetFileNameWithoutExtension(Name);
+
+    /// <summary>Whether it is one of the engine's modules.</summary>
+    public bool IsEngine { get; }
+
     public byte[] Bytes { get; }
 
     /// <summary>The hash of <see cref="Bytes"/>.</summary>
-    public string Hash { get; }
+    public string Hash => field ??= Convert.ToHexStringLower(SHA256.HashData(Bytes).AsSpan(0, 8));
+
+    /// <summary>The parts of .NET that a game's assemblies need, and that the generic browser program lacks.</summary>
+    public static List<BrowserAssembly> CollectFramework(List<BrowserAssembly> files) =>
+        [.. BrowserFramework.FindMissing(files).Select(path => Framework.GetOrAdd(path, static file => new(file)))];
 
     /// <summary>The game's assembly, and the libraries that its remaining code uses.</summary>
     public static List<BrowserAssembly> Collect(Assembly game, Func<Assembly, bool> follows)
@@ -67,12 +80,12 @@ internal sealed class BrowserAssembly
     private static BrowserAssembly OfLibrary(Assembly library) =>
         library.GetReferencedAssemblies().Any(one => one.Name == "Egregore.Effects")
             ? Strip([library], isGame: false)[library]
-            : new(library, File.ReadAllBytes(library.Location));
+            : new(library, File.ReadAllBytes(library.Location), IsOfEngine(library.GetName()));
 
     private static Dictionary<Assembly, BrowserAssembly> Strip(List<Assembly> assemblies, bool isGame) =>
         ServerCodeStripper
             .Strip([.. assemblies.Select(one => one.Location)], isGame)
-            .Zip(assemblies, (copy, assembly) => (assembly, new BrowserAssembly(assembly, copy.Image, copy.References)))
+            .Zip(assemblies, (copy, assembly) => (assembly, new BrowserAssembly(assembly, copy.Image, !isGame, copy.References)))
             .ToDictionary();
 
     private static bool IsOfEngine(AssemblyName name) => name.Name!.StartsWith("Egregore.", StringComparison.Ordinal);
@@ -99,7 +112,8 @@ internal sealed class BrowserAssembly
             foreach (var name in referencesOf(found[i]))
             {
                 var beside = Path.Combine(Path.GetDirectoryName(game.Location)!, name.Name + ".dll");
-                if (NotSent.Contains(name.Name) || !File.Exists(beside))
+                var isFramework = BrowserFramework.PathOf(name.Name!) is not null;
+                if (isFramework || NotSent.Contains(name.Name) || !File.Exists(beside))
                     continue;
                 var assembly = AssemblyLoadContext.GetLoadContext(game)!.LoadFromAssemblyName(name);
                 if (!found.Contains(assembly) && follows(assembly))

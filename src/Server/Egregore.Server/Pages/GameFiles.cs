@@ -30,6 +30,7 @@ internal sealed class GameFiles
     private static readonly ConditionalWeakTable<Assembly, string> Hashes = [];
 
     private readonly Lazy<List<BrowserAssembly>> _files;
+    private readonly Lazy<List<BrowserAssembly>> _framework;
     private readonly Lazy<byte[]> _description;
 
     /// <param name="game">The game.</param>
@@ -64,6 +65,7 @@ internal sealed class GameFiles
         );
         // Stripping waits for the first page, so that it does not delay the start or a failover.
         _files = new(() => BrowserAssembly.Collect(assembly, static _ => true));
+        _framework = new(() => RuntimeFolder is null ? BrowserAssembly.CollectFramework(_files.Value) : []);
         _description = new(() =>
         {
             var all = _files.Value;
@@ -74,7 +76,9 @@ internal sealed class GameFiles
             return JsonSerializer.SerializeToUtf8Bytes(
                 description with
                 {
-                    Files = RuntimeFolder is null ? [.. atStart.Select(file => file.Name)] : [],
+                    Files = RuntimeFolder is null
+                        ? [.. atStart.Concat(_framework.Value).Select(file => file.Name)]
+                        : [],
                     OnDemand = [.. all.Except(atStart).Select(file => file.Name)],
                     IsDevelopment = environment?.IsDevelopment() == true,
                 },
@@ -103,7 +107,7 @@ internal sealed class GameFiles
     /// <summary>The assembly behind a request's path, or null.</summary>
     public BrowserAssembly? Find(string path) =>
         path.StartsWith(AssembliesPrefix, StringComparison.Ordinal)
-            ? _files.Value.Find(file => file.Name == path[AssembliesPrefix.Length..])
+            ? _files.Value.Concat(_framework.Value).FirstOrDefault(file => file.Name == path[AssembliesPrefix.Length..])
             : null;
 
     /// <summary>Pictures, sounds and models count only by their names and sizes, since they can be large.</summary>
