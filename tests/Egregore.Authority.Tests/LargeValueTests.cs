@@ -67,7 +67,11 @@ public sealed partial class LargeValueTests
     public void Jitter_and_loss_do_not_starve_an_upload()
     {
         var world = new TestWorld<Gallery>(options: new() { Lines = TestLines.Overseas });
-        var calls = Enumerable.Range(0, 4).Select(i => world.Join($"P{i}")).ToList().ConvertAll(p => p.BeginCall(Submit));
+        var calls = Enumerable
+            .Range(0, 4)
+            .Select(i => world.Join($"P{i}"))
+            .ToList()
+            .ConvertAll(p => p.BeginCall(Submit));
         world.AdvanceUntil(() => calls.TrueForAll(call => call.IsDone), secondsMax: 15);
         Assert.Equal(4, world.Rows<Gallery.Drawing>().Count);
     }
@@ -121,7 +125,7 @@ public sealed partial class LargeValueTests
         var world = new TestWorld<Gallery>();
         var ada = world.Join("Ada");
 
-        var error = Assert.Throws<ReducerRejectedException>(() => ada.Call(Gallery.Calls.Submit(new byte[bytes])));
+        var error = Assert.Throws<InvalidOperationException>(() => ada.Call(Gallery.Calls.Submit(new byte[bytes])));
 
         Assert.Contains(advice, error.Message, StringComparison.Ordinal);
         Assert.InRange(ada.Traffic.ToServerBytes, 0, 10_000);
@@ -137,7 +141,15 @@ public sealed partial class LargeValueTests
     {
         var world = new TestWorld<Gallery>();
         var eve = RawClient.Join(world);
-        eve.Send(Kind.Call, new CallRequest { Request = 1, Reducer = reducer, Size = size });
+        eve.Send(
+            Kind.Call,
+            new CallRequest
+            {
+                Request = 1,
+                Reducer = reducer,
+                Size = size,
+            }
+        );
 
         var message = eve.Receive()!;
         for (; message.Kind != Kind.CallResult; message = eve.Receive()!)
@@ -158,7 +170,15 @@ public sealed partial class LargeValueTests
         var arguments = Gallery.Calls.Submit(new byte[5_000]).Arguments;
         for (uint request = 1; request <= 20; request++)
         {
-            eve.Send(Kind.Call, new CallRequest { Request = request, Reducer = "submit", Size = (uint)arguments.Length });
+            eve.Send(
+                Kind.Call,
+                new CallRequest
+                {
+                    Request = request,
+                    Reducer = "submit",
+                    Size = (uint)arguments.Length,
+                }
+            );
             var asked = eve.Receive(Kind.Piece).As<Piece>();
             eve.Send(Kind.Piece, asked with { Bytes = arguments });
             eve.Send(Kind.Piece, asked with { Start = -1, Bytes = arguments[..asked.End] });
@@ -186,13 +206,22 @@ public sealed partial class LargeValueTests
         var eve = RawClient.Join(world);
         for (uint request = 1; request <= 60; request++)
         {
-            eve.SendCall(repeatsRequest ? 1 : request, "view", Gallery.Calls.View(default).ToReducerCall().Arguments.ToArray());
+            eve.SendCall(
+                repeatsRequest ? 1 : request,
+                "view",
+                Gallery.Calls.View(default).ToReducerCall().Arguments.ToArray()
+            );
             world.Advance(seconds: 0.05);
         }
 
         Assert.InRange(eve.Connection.BytesQueued, 4 << 20, 21 * Png.Length);
-        var session = world.World(null).Transactor.Sessions.Find(eve.Id)!;
-        Assert.InRange(Enumerable.Range(1, 60).Sum(i => session.Find((uint)i)?.Value.Length ?? 0), 1, 2 << 20);
+
+        // Once the budget has recovered, the first value is sent again, unless later ones have replaced it.
+        world.Advance(seconds: 5);
+        eve.Drain();
+        eve.SendCall(1, "view", []);
+        world.Advance(seconds: 1);
+        Assert.Equal(repeatsRequest, eve.Drain().Any(message => message.Kind == Kind.Part));
     }
 
     private static void AssertOneDrawing(IReadOnlyList<Gallery.Drawing> drawings)
@@ -207,7 +236,7 @@ public sealed partial class LargeValueTests
 
         public int Cells { get; init; }
 
-        public override Netcode Netcode => Mode;
+        protected override Netcode Netcode => Mode;
 
         public override int ZoneCells => Cells;
 
@@ -221,7 +250,8 @@ public sealed partial class LargeValueTests
         [Table(BytesMax = BytesMax)]
         public partial record Mural([Key] int Id, ReadOnlyMemory<byte> Png)
         {
-            [Cell] public Cell Place => new(Id, 0);
+            [Cell]
+            public Cell Place => new(Id, 0);
         }
 
         [Reducer(Predicted = true, BytesMax = BytesMax)]
@@ -229,7 +259,8 @@ public sealed partial class LargeValueTests
             Drawings.Put(new Drawing(ctx.Sender, (Drawings.Find(ctx.Sender)?.Version ?? 0) + 1, png));
 
         [Reducer(BytesMax = BytesMax)]
-        private void Paint(ReducerContext ctx, int cell, ReadOnlyMemory<byte> png) => Murals.Insert(new Mural(cell, png));
+        private void Paint(ReducerContext ctx, int cell, ReadOnlyMemory<byte> png) =>
+            Murals.Insert(new Mural(cell, png));
 
         [Reducer(BytesMax = BytesMax)]
         private ReadOnlyMemory<byte> View(ReducerContext ctx, PeerId artist) => Drawings.Find(artist)!.Png;

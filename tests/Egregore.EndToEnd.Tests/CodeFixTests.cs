@@ -12,9 +12,20 @@ public sealed class CodeFixTests
         var file = Path.Combine(maker.Folder, "Bags", "Items.cs");
         await File.WriteAllTextAsync(file, Code("List<Item>", "Dictionary<string, int[]>?"));
 
-        await maker.RunAsync("format", "analyzers", "Bags/Bags.csproj", "--diagnostics", "EGGAME021", "--severity", "info");
+        await maker.RunAsync(
+            "format",
+            "analyzers",
+            "Bags/Bags.csproj",
+            "--diagnostics",
+            "EGGAME021",
+            "--severity",
+            "info"
+        );
 
-        Assert.Equal(Code("ImmutableArray<Item>", "ImmutableSortedDictionary<string, ImmutableArray<int>>?"), await File.ReadAllTextAsync(file));
+        Assert.Equal(
+            Code("ImmutableArray<Item>", "ImmutableSortedDictionary<string, ImmutableArray<int>>?"),
+            await File.ReadAllTextAsync(file)
+        );
 
         static string Code(string items, string stats) =>
             $$"""

@@ -97,11 +97,14 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
     [Trait("Suite", "Soak")]
     public async Task Random_values_of_every_type_cross_the_boundary_unchanged(string target)
     {
-        string[] program = target == "c"
-            ? [await games.BuildCAsync(await games.ExportAsync("Hoard", "c"), "tests/engines/hoard.c")]
-            : ["mono", await games.BuildMonoAsync("Hoard", "MonoHoard", "Runtime/**/*.cs")];
+        string[] program =
+            target == "c"
+                ? [await games.BuildCAsync(await games.ExportAsync("Hoard", "c"), "tests/engines/hoard.c")]
+                : ["mono", await games.BuildMonoAsync("Hoard", "MonoHoard", "Runtime/**/*.cs")];
         using var server = await games.ServeAsync("Hoard");
-        await TypeTests.AssertCopiesAsync(server.Address, () => games.RunAsync(program[0], [.. program[1..], server.Address]));
+        await TypeTests.AssertCopiesAsync(server.Address, () =>
+            games.RunAsync(program[0], [.. program[1..], server.Address])
+        );
     }
 
     [Theory]

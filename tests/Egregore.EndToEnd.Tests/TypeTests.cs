@@ -40,13 +40,18 @@ public sealed class TypeTests(BrowserFixture browser) : IClassFixture<BrowserFix
             """{"$type":"Combo","steps":[{"$type":"Sleep"},{"$type":"Heal","amount":1.5}],"last":null}""",
             await ada.EvaluateAsync<string>($"JSON.stringify({twin})")
         );
-        Assert.Contains("chest.loot.spell.$type must be one of Combo, Heal, Sleep, not \"Nap\".", await ErrorOfAsync("spell: { $type: 'Nap' }"));
+        Assert.Contains(
+            "chest.loot.spell.$type must be one of Combo, Heal, Sleep, not \"Nap\".",
+            await ErrorOfAsync("spell: { $type: 'Nap' }")
+        );
         Assert.Contains("chest.loot.maps.byName must be a Map", await ErrorOfAsync("maps: { byName: {} }"));
         Assert.Contains("chest.loot.chain must be { rank, next }, not null.", await ErrorOfAsync("chain: null"));
         Assert.Empty(ada.Errors);
 
         Task<string> ErrorOfAsync(string change) =>
-            ada.EvaluateAsync<string>($"(async ([row]) => world.put({{ ...row, loot: {{ ...row.loot, {change} }} }}))(world.chests).catch(String)");
+            ada.EvaluateAsync<string>(
+                $"(async ([row]) => world.put({{ ...row, loot: {{ ...row.loot, {change} }} }}))(world.chests).catch(String)"
+            );
     }
 
     /// <summary>Fills the shelf <c>top</c>, and checks that a client copies it to the shelf <c>copy</c>.</summary>
@@ -61,7 +66,10 @@ public sealed class TypeTests(BrowserFixture browser) : IClassFixture<BrowserFix
         await RunAsync(client.CallAsync(Hoard.Calls.Take("none", 0)));
         var table = client.Table<Hoard.Chest, (string, int)>();
         foreach (var chest in chests)
-            Assert.Equal(RandomValues.Print(chest with { Shelf = "copy" }), RandomValues.Print(table.Find(("copy", chest.Slot))));
+            Assert.Equal(
+                RandomValues.Print(chest with { Shelf = "copy" }),
+                RandomValues.Print(table.Find(("copy", chest.Slot)))
+            );
 
         async Task RunAsync(Task task)
         {

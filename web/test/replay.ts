@@ -9,7 +9,7 @@ import { fromBase64, toBase64 } from '../src/edge/bytes';
 import { canTakeOver, writeTakeover } from '../src/runtime/takeover';
 import { ThinCore } from '../src/thin/core';
 import { Kind, RefusalCode } from '../src/wire/egregore_generated';
-import { CallRequest, Envelope, Hello } from '../src/wire/messages';
+import { CallRequest, Envelope, Hello, Piece } from '../src/wire/messages';
 
 export interface Conversation {
   name: string;
@@ -59,8 +59,11 @@ function loggingHost(game: GameDescription, lines: string[], now: () => number):
     send(message) {
       const { header, payload } = Envelope.read(message);
       if (header.kind === Kind.Call) {
-        const { request, reducer } = CallRequest.read(payload);
-        lines.push(`send ${request} ${reducer}`);
+        const { request, reducer, size } = CallRequest.read(payload);
+        lines.push(`send ${request} ${reducer}${size ? ` ${size}` : ''}`);
+      } else if (header.kind === Kind.Piece) {
+        const { request, start, bytes } = Piece.read(payload);
+        lines.push(`piece ${request} ${start} ${toBase64(bytes)}`);
       } else if (header.kind === Kind.Hello) {
         const hello = Hello.read(payload);
         lines.push(`hello ${hello.game} ${hello.protocol} ${hello.session}`);

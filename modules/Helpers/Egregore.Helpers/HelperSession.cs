@@ -16,6 +16,8 @@ internal sealed class HelperSession(ModuleSocket socket, WorkHost host) : ISocke
     public const int MessageBytesMax = IWorkHost.TaskBytesMax;
     public const int BytesPerSecond = 16 << 20;
 
+    private static readonly VerifyLimits HelloLimits = VerifyLimits.OfSize(ProtocolLimits.MessageBytesMax);
+
     private const ushort ProtocolVersion = 1;
     private const int StandingEveryMs = 1_000;
 
@@ -41,7 +43,7 @@ internal sealed class HelperSession(ModuleSocket socket, WorkHost host) : ISocke
         {
             socket.Close(RefusalCode.Unauthenticated, "the first message must be a helper's hello");
         }
-        else if (HelperHello.TryRead(payload, out var hello) is not VerifyError.None and var error)
+        else if (HelperHello.TryRead(payload, HelloLimits, out var hello) is not VerifyError.None and var error)
         {
             socket.Close(RefusalCode.Malformed, $"not a valid message: {error}");
         }

@@ -32,7 +32,10 @@ internal sealed class VirtualChannel(VirtualClock clock, SeededRandom random, bo
     /// <param name="bytes">The IP bytes of a packet from or to the server; 0 for any other.</param>
     private double DelayMs(TestNetwork network, long bytes)
     {
-        var kilobits = bytes == 0 ? 0 : isToServer ? network.UpKilobitsPerSecond : network.DownKilobitsPerSecond;
+        var kilobits =
+            bytes == 0 ? 0
+            : isToServer ? network.UpKilobitsPerSecond
+            : network.DownKilobitsPerSecond;
         _busyUntilUs = kilobits == 0 ? 0 : Math.Max(_busyUntilUs, clock.NowUs) + (long)(bytes * 8_000 / kilobits);
         var queuedMs = Math.Max(0, _busyUntilUs - clock.NowUs) / 1_000.0;
         return queuedMs + LastMilesMs(network) + network.LatencyMs + (network.JitterMs * random.NextDouble());

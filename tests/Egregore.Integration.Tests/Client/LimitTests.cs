@@ -1,3 +1,4 @@
+using Egregore.Server.Tests.Conversations;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
@@ -47,10 +48,24 @@ public sealed class LimitTests
         Assert.Equal(
             fits
                 ? null
-                : $"The arguments of nothing take {bytes} bytes; the limit is 4096. " + $"Allow it with [Reducer(BytesMax = {bytes})] or more.",
+                : $"The arguments of nothing take {bytes} bytes; the limit is 4096. "
+                    + $"Allow it with [Reducer(BytesMax = {bytes})] or more.",
             call.Exception?.InnerException!.Message
         );
         Assert.Equal(0, welcomes);
+    }
+
+    [Fact]
+    public async Task A_reducer_with_BytesMax_takes_and_returns_256_KiB()
+    {
+        await using var server = await GameServer.StartAsync(() => new Bazaar());
+        await using var ada = await server.JoinAsync("Ada", Relayed);
+        var text = new string('x', 256 * 1024);
+
+        var call = ada.CallAsync(Bazaar.Calls.Echo(text));
+        await GameServer.UntilAsync(() => call.IsCompleted, [ada]);
+
+        Assert.Equal(text, await call);
     }
 
     [Fact]

@@ -107,7 +107,9 @@ public sealed class TypeTests
                 run.Call(Ann, new ReducerCall("put", round % 10 == 0 ? bytes[..random.Next(bytes.Length)] : bytes))
                 == ""
             )
+            {
                 continue;
+            }
             rejected++;
             Assert.Equal(before, run.Db.Table<Chest, (string, int)>().Rows, ReferenceEquals);
         }

@@ -70,7 +70,11 @@ public sealed class DataFileTests
     [InlineData("rename your folder", "rules/", "Data/")]
     [InlineData("public static partial", "static partial", "static")]
     public void A_wrong_declaration_gets_advice(string says, string from, string to) =>
-        Assert.Contains(says, ErrorOf(With("{}"), Code.Replace(from, to, StringComparison.Ordinal)).ToString(), StringComparison.Ordinal);
+        Assert.Contains(
+            says,
+            ErrorOf(With("{}"), Code.Replace(from, to, StringComparison.Ordinal)).ToString(),
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public void Its_values_identify_the_rules_but_its_layout_does_not()
@@ -79,7 +83,8 @@ public sealed class DataFileTests
         Assert.Equal(first, FingerprintOf("{ // sharp\r\n \"Axe\": { \"damage\": 1 } }"));
         Assert.NotEqual(first, FingerprintOf("""{"Axe":{"damage":2}}"""));
 
-        static ushort FingerprintOf(string json) => WorldDefinition.Of(GameCompilation.Load(Code, With(json))).Fingerprint;
+        static ushort FingerprintOf(string json) =>
+            WorldDefinition.Of(GameCompilation.Load(Code, With(json))).Fingerprint;
     }
 
     private static Diagnostic ErrorOf(GeneratorDriver driver, string code) =>

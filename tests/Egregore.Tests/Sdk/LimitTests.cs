@@ -28,7 +28,10 @@ public sealed class LimitTests
     [Theory]
     [InlineData(16_383, "")]
     [InlineData(16_384, "")]
-    [InlineData(16_385, "notes: a row takes 16385 bytes; the limit is 16384. Allow it with [Table(BytesMax = 16385)] or more.")]
+    [InlineData(
+        16_385,
+        "notes: a row takes 16385 bytes; the limit is 16384. Allow it with [Table(BytesMax = 16385)] or more."
+    )]
     public void Bytes_of_a_row(int bytes, string refusal)
     {
         IFlatTable<Notebook.Note> empty = new Notebook.Note(0, "");
@@ -100,7 +103,11 @@ public sealed class LimitTests
     [Theory]
     [InlineData(4_095, "kept")]
     [InlineData(4_096, "kept")]
-    [InlineData(4_097, "The arguments of complain take 4097 bytes; the limit is 4096. " + "Allow it with [Reducer(BytesMax = 4097)] or more.")]
+    [InlineData(
+        4_097,
+        "The arguments of complain take 4097 bytes; the limit is 4096. "
+            + "Allow it with [Reducer(BytesMax = 4097)] or more."
+    )]
     public void Bytes_of_arguments_at_the_server(int bytes, string answer)
     {
         var call = Notebook.Calls.Complain("kept");

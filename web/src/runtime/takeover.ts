@@ -38,7 +38,7 @@ export function writeTakeover(thin: ThinCore, identity: Identity): [session: Uin
     welcome: thin.welcome!.bytes,
     offsetMs: BigInt(Math.round(clock.offsetMs)),
     rttMs: Math.round(clock.leastRttMs),
-    calls,
+    calls: calls.map((call) => ({ ...call, size: 0 })),
     lastRequest: thin.calls.lastRequest,
     lastSent: calls.findLast(({ wasSent }) => wasSent)?.request,
     state: own.state,
@@ -46,8 +46,7 @@ export function writeTakeover(thin: ThinCore, identity: Identity): [session: Uin
     inputs: concat(identity.isSpectator ? [] : inputs.recent.slice(stateTick - oldest)),
   });
   const messages = [...repeatRows(thin), ...repeatPlayers(thin)];
-  for (const { result } of calls)
-    if (result) messages.push(...inParts(Kind.CallResult, wire.CallResult.write(result)));
+  for (const { result } of calls) if (result) messages.push(...inParts(Kind.CallResult, wire.CallResult.write(result)));
   if (thin.iceServers) messages.push(thin.iceServers);
   return [session, concat(messages.flatMap((message) => [lengthOf(message), message]))];
 }

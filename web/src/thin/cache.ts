@@ -38,12 +38,12 @@ export class RowCache {
   }
 
   /** Collects a part of a long message. Returns the message once it is complete. */
-  onPart(payload: Uint8Array): Uint8Array | undefined {
+  onPart(payload: Uint8Array): [kind: number, payload: Uint8Array<ArrayBuffer>] | undefined {
     this.#parts.push(payload.slice(1));
     if ((this.#partBytes += payload.length) > DELTA_MIB_MAX << 20) return this.#giveUp();
     if (payload[0] === 0) return undefined;
     this.#partBytes = 0;
-    return concat(this.#parts.splice(0));
+    return [payload[0]!, concat(this.#parts.splice(0))];
   }
 
   /** Returns the number that the server wants acknowledged, or 0. */

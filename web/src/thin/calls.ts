@@ -25,7 +25,6 @@ export class Calls {
   lastRequest = 0;
   readonly #game: GameDescription;
   readonly #host: CoreHost;
-  #limits: Read<typeof Welcome> | undefined;
   #rate!: Bucket;
   #bytes!: Bucket;
 
@@ -42,7 +41,6 @@ export class Calls {
   }
 
   onWelcome(welcome: Read<typeof Welcome>, isSameSession: boolean): void {
-    this.#limits = welcome;
     this.#rate = new Bucket(welcome.callsPerSecond, welcome.callsPerSecond);
     this.#bytes = new Bucket(welcome.bytesPerSecond / 4, welcome.bytesPerSecond);
     for (const call of this.pending.values()) {
@@ -60,8 +58,7 @@ export class Calls {
   }
 
   /** Yields the calls that may be sent now, in a live session, and marks them as sent. */
-  *due(): Iterable<Partial<Read<typeof CallRequest>>> {
-    const { callsPerSecond, argumentBytesMax } = this.#limits!;
+  *due({ callsPerSecond, argumentBytesMax }: Read<typeof Welcome>): Iterable<Partial<Read<typeof CallRequest>>> {
     let inFlight = 0;
     for (const call of this.pending.values()) {
       const { length } = call.arguments;

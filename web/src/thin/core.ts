@@ -73,13 +73,14 @@ export class ThinCore implements Core {
     const { cache, calls, clock, visible } = this;
     const nowMs = this.#host.now();
     clock.stopWaiting();
+    if (kind === Kind.Part && !sender) [kind, payload] = cache.onPart(payload) ?? [kind, payload];
     if (kind === Kind.Chat) this.#host.said(sender, plain(fromUtf8(payload)));
     // Whatever else another player sends is for the mesh.
     else if (sender) return;
     else if (kind === Kind.Welcome) this.#onWelcome(payload);
-    else if (kind === Kind.Delta || kind === Kind.CallResult) this.#onWhole(kind, payload);
-    else if (kind === Kind.Part) this.#onWhole(payload[0]!, cache.onPart(payload));
-    else if (kind === Kind.Piece) this.#sendPiece(wire.Piece.read(payload));
+    else if (kind === Kind.Delta) this.#onDelta(payload);
+    else if (kind === Kind.CallResult) calls.onResult(wire.CallResult.read(payload));
+    else if (kind === Kind.Piece) this.#sendPiece(payload);
     else if (kind === Kind.Event || kind === Kind.Module) this.#onNamed(kind, payload);
     else if (kind === Kind.OwnState) visible.onOwnState(payload);
     else if (kind === Kind.Neighbours) visible.onNeighbours(payload);
@@ -174,15 +175,13 @@ export class ThinCore implements Core {
     this.#sentCamera = this.iceServers = undefined;
   }
 
-  #sendPiece({ request, start, end }: wire.Read<typeof wire.Piece>): void {
+  #sendPiece(payload: Uint8Array): void {
+    const { request, start, end } = wire.Piece.read(payload);
     const bytes = this.calls.pending.get(request)?.arguments.subarray(start, end);
     if (bytes) this.#send(Kind.Piece, wire.Piece.write({ request, start, bytes }));
   }
 
-  /** Handles a result or a delta, unless parts of it are still missing. */
-  #onWhole(kind: Kind, payload: Uint8Array | undefined): void {
-    if (!payload) return;
-    if (kind === Kind.CallResult) return this.calls.onResult(wire.CallResult.read(payload));
+  #onDelta(payload: Uint8Array): void {
     const ack = this.cache.onDelta(payload);
     if (ack) this.#send(Kind.DeltaAck, new Uint8Array(Uint32Array.of(ack).buffer));
   }
@@ -214,7 +213,7 @@ export class ThinCore implements Core {
     this.#ping(nowMs);
     const runs = !this.#identity.isSpectator && !this.#identity.game.still && inputs.take();
     if (runs) this.#send(Kind.Inputs, runs, inputs.tick >>> 0);
-    for (const call of this.calls.due()) this.#send(Kind.Call, wire.CallRequest.write(call));
+    for (const call of this.calls.due(welcome)) this.#send(Kind.Call, wire.CallRequest.write(call));
     if (camera && !(this.#sentCamera && distance(camera, this.#sentCamera) < 1) && this.#cameraRate.take(1, nowMs))
       this.#send(Kind.Camera, wire.Camera.write((this.#sentCamera = camera)));
   }

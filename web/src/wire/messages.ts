@@ -79,7 +79,7 @@ export const Welcome = message({
   turnPassword: null,
   worldId: null,
   callsPerSecond: 'ushort',
-  messagesPerSecond: 'uint',
+  messagesPerSecond: null,
   bytesPerSecond: 'uint',
   argumentBytesMax: 'uint',
   links: 'ubyte',

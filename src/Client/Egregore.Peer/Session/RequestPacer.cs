@@ -45,7 +45,12 @@ internal sealed class RequestPacer(ClientContext context, ServerSession server)
         var (arguments, start, end) = (context.Cache.ArgumentsOf(asked.Request), asked.Start, asked.End);
         if (start < 0 || start >= end || end > arguments.Length || end - start > ProtocolLimits.PieceBytesMax)
             return;
-        var piece = new Piece { Request = asked.Request, Start = start, Bytes = arguments[start..end] };
+        var piece = new Piece
+        {
+            Request = asked.Request,
+            Start = start,
+            Bytes = arguments[start..end],
+        };
         server.Send(Kind.Piece, piece.ToArray());
     }
 

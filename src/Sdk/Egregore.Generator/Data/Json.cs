@@ -46,9 +46,11 @@ internal sealed record Json(string Token, TextSpan Span)
         Json Value(Json value, int depthLeft)
         {
             if (value.Token is "" or "," or ":" or "]" or "}" or "\"" or "'")
+            {
                 throw value.Expected(
                     value.Token == "\"" ? @"a string that ends in this line, with \\ for a backslash" : "a value"
                 );
+            }
             if (value.Token is not ("[" or "{"))
                 return value;
             if (depthLeft == 0)

@@ -77,11 +77,13 @@ internal sealed class RoomReader(DeclarationContext context)
         )
         {
             if (field.Type.IsAbstract || RecordShape.Of(field.Type) is not null)
+            {
                 context.Fail(
                     GameErrorKind.Room,
                     field,
                     $"a room's options may be left out: make {field.Name} nullable"
                 );
+            }
         }
         var checks = ArgumentChecks.Of(context.Graph, fields, name => "@" + name);
         return $"RegisterOptions<{GameTypes.CSharp(NotNull(method.Parameters[1].Type))}>(world, OnCreate"

@@ -14,7 +14,11 @@ internal static class SizeReader
             return "";
         if (bytes is >= 1 and <= BytesMax)
             return $".WithBytesMax({bytes})";
-        context.Fail(GameErrorKind.Size, declaration, $"BytesMax of {declaration.Name} is {bytes}: use 1 to {BytesMax}");
+        context.Fail(
+            GameErrorKind.Size,
+            declaration,
+            $"BytesMax of {declaration.Name} is {bytes}: use 1 to {BytesMax}"
+        );
         return "";
     }
 }

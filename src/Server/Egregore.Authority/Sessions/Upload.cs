@@ -50,7 +50,7 @@ internal sealed class Upload(ulong session, CallRequest call, int queuingMsMax, 
         _asked.Clear();
         Connection = connection;
         _askedEnd = _arguments.WrittenCount;
-        _pieceBytes = 2 * PieceBytesMin;
+        _pieceBytes = PieceBytesMin;
         _baseDelayMs = null;
     }
 
@@ -63,14 +63,26 @@ internal sealed class Upload(ulong session, CallRequest call, int queuingMsMax, 
             return null;
         _asked.Enqueue((bytes, nowMs));
         (_askedEnd, AskedMs) = (_askedEnd + bytes, nowMs);
-        return new Piece { Request = Request, Start = _askedEnd - bytes, End = _askedEnd };
+        return new Piece
+        {
+            Request = Request,
+            Start = _askedEnd - bytes,
+            End = _askedEnd,
+        };
     }
 
     /// <summary>Returns false unless it is exactly the next piece that was asked for.</summary>
     public bool TryAdd(PieceView piece, long arrivedMs)
     {
-        if (!_asked.TryPeek(out var asked) || piece.Start != _arguments.WrittenCount || piece.Bytes.Length != asked.Bytes)
+        if (
+            !_asked.TryPeek(out var asked)
+            || piece.Start != _arguments.WrittenCount
+            || piece.Bytes.Length != asked.Bytes
+        )
+        {
             return false;
+        }
+
         _asked.Dequeue();
         _arguments.Write(piece.Bytes);
         ProgressMs = arrivedMs;

@@ -92,5 +92,6 @@ internal sealed class Uploads(WorldAuthority world, AuthorityOptions options)
             ? upload
             : null;
 
-    private bool IsUnanswered(ulong session, uint request) => request > world.Transactor.Sessions.Find(session)?.Request;
+    private bool IsUnanswered(ulong session, uint request) =>
+        request > world.Transactor.Sessions.Find(session)?.Request;
 }

@@ -126,14 +126,16 @@ internal sealed class JsonValues(bool ignoresUnknown)
         var values = Array.ConvertAll(record.Fields, object? (_) => Type.Missing);
         foreach (var member in json.EnumerateObject().Where(member => member.Name != CaseMember))
         {
-            if (
-                Array.FindIndex(record.Fields, field => ApiTypes.IsSameName(field.Name, member.Name)) is >= 0 and var at
-            )
+            var at = Array.FindIndex(record.Fields, field => ApiTypes.IsSameName(field.Name, member.Name));
+            if (at >= 0)
+            {
                 values[at] = Read(record.Fields[at].Type, member.Value, $"{path}.{NameOf(record.Fields[at])}");
+            }
             else if (!ignoresUnknown)
-                throw new FormatException(
-                    $"{path} has only the members {string.Join(", ", record.Fields.Select(NameOf))}"
-                );
+            {
+                var names = string.Join(", ", record.Fields.Select(NameOf));
+                throw new FormatException($"{path} has only the members {names}");
+            }
         }
 
         var constructor = record.Constructor;

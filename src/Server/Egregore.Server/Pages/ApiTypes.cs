@@ -54,7 +54,9 @@ internal sealed class ApiTypes(string game = "")
         OfRecord(definition.GetType().GenericTypeArguments[argument]);
 
     /// <summary>A number, a bool or an enum.</summary>
-    public ApiType Of(Type type) => All.Find(known => known.Clr == type) ?? Add(new EnumType(type, Unique(type.Name), (ScalarType)Of(type.GetEnumUnderlyingType()), MembersOf(type)));
+    public ApiType Of(Type type) =>
+        All.Find(known => known.Clr == type)
+        ?? Add(new EnumType(type, Unique(type.Name), (ScalarType)Of(type.GetEnumUnderlyingType()), MembersOf(type)));
 
     /// <summary>The type of a row's key, which is a tuple if it has several fields.</summary>
     public ApiType KeyOf(StructType row, Type stored)
@@ -77,9 +79,11 @@ internal sealed class ApiTypes(string game = "")
     private ApiType Of(Type type, string name, TypeLayout owner, Type root)
     {
         if (name is not ['[', .. var itemName, ']'])
+        {
             return type != typeof(Position) && !type.IsEnum && owner.Types.TryGetValue(name, out var own)
                 ? Declare(type, own, root)
                 : Of(type);
+        }
         var arguments = type.GenericTypeArguments;
         var table = owner.Types.GetValueOrDefault(itemName);
         var form = table?.Note is "entry" or "item" or "box" ? table.Note : "";

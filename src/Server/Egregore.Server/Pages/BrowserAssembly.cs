@@ -85,7 +85,9 @@ internal sealed class BrowserAssembly
     private static Dictionary<Assembly, BrowserAssembly> Strip(List<Assembly> assemblies, bool isGame) =>
         ServerCodeStripper
             .Strip([.. assemblies.Select(one => one.Location)], isGame)
-            .Zip(assemblies, (copy, assembly) => (assembly, new BrowserAssembly(assembly, copy.Image, !isGame, copy.References)))
+            .Zip(assemblies, (copy, assembly) =>
+                (assembly, new BrowserAssembly(assembly, copy.Image, !isGame, copy.References))
+            )
             .ToDictionary();
 
     private static bool IsOfEngine(AssemblyName name) => name.Name!.StartsWith("Egregore.", StringComparison.Ordinal);

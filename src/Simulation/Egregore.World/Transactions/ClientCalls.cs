@@ -176,7 +176,10 @@ public sealed class ClientCalls
         else if (known.IsGiven)
         {
             state.Viewer.IsAnswered = true;
-            Send(state.Id, !known.IsLarge || TryLoad(state, known.Value.Length) ? known : known with { Value = default });
+            Send(
+                state.Id,
+                !known.IsLarge || TryLoad(state, known.Value.Length) ? known : known with { Value = default }
+            );
         }
         return true;
     }
@@ -190,7 +193,12 @@ public sealed class ClientCalls
     }
 
     /// <summary>Decodes a call's arguments. Returns why it may not run, or null.</summary>
-    private (RefusalCode, string)? Check(ReducerDefinition? reducer, ReadOnlySpan<byte> bytes, uint announcedBytes, out object? arguments)
+    private (RefusalCode, string)? Check(
+        ReducerDefinition? reducer,
+        ReadOnlySpan<byte> bytes,
+        uint announcedBytes,
+        out object? arguments
+    )
     {
         arguments = null;
         if (reducer is null || reducer.IsInternal)

@@ -39,6 +39,9 @@ public sealed partial class Bazaar : Game
 
     protected override void OnJoin(ReducerContext ctx) => ctx.Teleport(ctx.Sender, Position.At(250, 10));
 
+    [Reducer(BytesMax = 300_000)]
+    private string Echo(ReducerContext ctx, string text) => text;
+
     [Reducer]
     private int Open(ReducerContext ctx, int id, string text)
     {

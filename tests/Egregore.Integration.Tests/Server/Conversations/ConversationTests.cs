@@ -40,7 +40,7 @@ public sealed class ConversationTests
     [Trait("Suite", "Full")]
     public async Task Both_clients_agree_on_random_conversations_even_if_one_takes_over_from_the_other()
     {
-        var conversations = Enumerable.Range(1, 40).Select(Randomized).ToArray();
+        var conversations = Enumerable.Range(1, 40).Select(Randomized).Append(WithLargeCall()).ToArray();
 
         var switches = await NodeScript.RunAsync<Switch[]>(
             "test/replay-all.mjs",
@@ -95,6 +95,16 @@ public sealed class ConversationTests
             run.Call(Calls.Close(-1));
             return run.Finish(name);
         }
+    }
+
+    private static Conversation WithLargeCall()
+    {
+        var run = new Recorder(seed: 1);
+        run.Call(Calls.Echo(string.Join(' ', Enumerable.Range(0, 20_000))));
+        run.Call(Calls.Open(-1, "figs"));
+        run.World.Advance(1);
+        run.Disconnect(0.5);
+        return run.Finish("a large call and its result");
     }
 
     private static Conversation Randomized(int seed)

@@ -75,7 +75,7 @@ internal sealed class Recorder
             Hello.TryRead(envelope.Payload, out var hello);
             send(Envelopes.Write(Kind.Hello, 0, (hello! with { IsThin = true }).ToArray()));
         }
-        else if (envelope.Header.Kind is Kind.Call or Kind.Inputs or Kind.Ping or Kind.DeltaAck)
+        else if (envelope.Header.Kind is Kind.Call or Kind.Piece or Kind.Inputs or Kind.Ping or Kind.DeltaAck)
         {
             send(message);
         }

@@ -56,7 +56,9 @@ internal sealed class Replay : IClientCoreHost
     {
         EnvelopeCodec.TryRead(message, out var envelope);
         if (envelope.Header.Kind == Kind.Call && CallRequest.TryRead(envelope.Payload, out var call) == default)
-            _lines.Add($"send {call!.Request} {call.Reducer}");
+            _lines.Add($"send {call!.Request} {call.Reducer}{(call.Size > 0 ? $" {call.Size}" : "")}");
+        if (envelope.Header.Kind == Kind.Piece && Piece.TryRead(envelope.Payload, out var piece) == default)
+            _lines.Add($"piece {piece!.Request} {piece.Start} {Text(piece.Bytes)}");
         if (envelope.Header.Kind == Kind.Hello && Hello.TryRead(envelope.Payload, out var hello) == default)
             _lines.Add($"hello {hello!.Game} {hello.Protocol} {hello.Session}");
     }

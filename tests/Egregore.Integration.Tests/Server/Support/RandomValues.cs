@@ -45,11 +45,13 @@ internal sealed class RandomValues(int seed)
         if (Leaf(type) is { } leaf)
             return leaf;
         if (type.IsAbstract)
+        {
             return Make(
                 OneOf([.. type.Assembly.GetTypes().Where(one => !one.IsAbstract && one.IsAssignableTo(type))]),
                 null,
                 depth + 1
             );
+        }
         if (type.IsAssignableTo(typeof(IEnumerable)))
             return Collection(type, info!.GenericTypeArguments, depth);
         var value = System.Runtime.CompilerServices.RuntimeHelpers.GetUninitializedObject(type);
