@@ -48,7 +48,7 @@ public sealed partial class BuildCheckTests
         Assert.Contains("Gravity is -1", error.Message, StringComparison.Ordinal);
     }
 
-    public sealed partial class Careless : Game
+    internal sealed partial class Careless : Game
     {
         private static readonly int Speed = JsonSerializer.Deserialize<int>("8");
 

@@ -142,7 +142,7 @@ internal sealed partial class BrowserCheck
             _ => $"{method.DeclaringType.Name}.{method.Name}",
         };
 
-    /// <summary>Files, networks, threads, generated code, and cryptography other than that in <c>Roots.xml</c>.</summary>
+    /// <summary>Files, networks, threads, generated code, and cryptography beyond <c>Roots.xml</c>.</summary>
     [GeneratedRegex(
         @"^System\.(IO\.(File|FileInfo|FileStream|Directory|DirectoryInfo|Compression|MemoryMappedFiles)\."
             + @"|Net\.(?!WebUtility)|Reflection\.Emit\.|Runtime\.InteropServices\.NativeLibrary\."
@@ -156,8 +156,8 @@ internal sealed partial class BrowserCheck
     private static partial Regex Everywhere();
 
     [GeneratedRegex(
-        @"^System\.(Type|Reflection\.\w+)\.(Get|get_Declared)(Runtime)?(Constructor|Field|Member|Method|Propert|Types?$)"
-            + @"|^System\.Activator\."
+        @"^System\.(Type|Reflection\.\w+)\.(Get|get_Declared)(Runtime)?"
+            + @"(Constructor|Field|Member|Method|Propert|Types?$)|^System\.Activator\."
     )]
     private static partial Regex Reflection();
 }
