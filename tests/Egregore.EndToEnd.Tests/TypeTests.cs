@@ -46,11 +46,13 @@ public sealed class TypeTests(BrowserFixture browser) : IClassFixture<BrowserFix
         );
         Assert.Contains("chest.loot.maps.byName must be a Map", await ErrorOfAsync("maps: { byName: {} }"));
         Assert.Contains("chest.loot.chain must be { rank, next }, not null.", await ErrorOfAsync("chain: null"));
+        const string Large = "world.weigh(Array(6000).fill({ name: 'pebble', count: 2, tags: [] }))";
+        Assert.Equal(12_000, await ada.EvaluateAsync<int>(Large));
         Assert.Empty(ada.Errors);
 
         Task<string> ErrorOfAsync(string change) =>
             ada.EvaluateAsync<string>(
-                $"(async ([row]) => world.put({{ ...row, loot: {{ ...row.loot, {change} }} }}))(world.chests).catch(String)"
+                $"(async ([row]) => world.put({{ ...row, loot: {{ ...row.loot, {change} }} }}))" + "(world.chests).catch(String)"
             );
     }
 

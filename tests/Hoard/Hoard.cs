@@ -165,6 +165,9 @@ public sealed partial class Hoard : Game
         Wisps.Put(new(default, Vector2.One, Quaternion.Identity, chain));
     }
 
+    [Reducer(BytesMax = 400_000)]
+    private int Weigh(ReducerContext ctx, ImmutableArray<Item> items) => items.Sum(item => item.Count);
+
     [Query]
     private Chest? Peek(string shelf, int slot) => Chests.Find((shelf, slot));
 

@@ -12,7 +12,7 @@ using static Egregore.Games.RandomValues;
 
 namespace Egregore.Server.Tests;
 
-/// <summary>Random values of every supported type. The end-to-end tests take them through both browser clients.</summary>
+/// <summary>Random values of every supported type. The end-to-end tests add both browser clients.</summary>
 public sealed class TypeTests
 {
     private static readonly PeerId Ann = new(1, 1);
@@ -74,6 +74,15 @@ public sealed class TypeTests
                 Print(bob.Rows<Chest>().Select(one => one.Loot).ToHashSet())
             );
         }
+    }
+
+    [Fact]
+    public void A_large_list_of_records_arrives()
+    {
+        var ada = new TestWorld<Hoard>().Join("Ada");
+        var items = Enumerable.Range(0, 8_000).Select(count => new Item("pebble", count)).ToImmutableArray();
+        Assert.InRange(Calls.Weigh(items).ToReducerCall().Arguments.Length, 256 << 10, 400_000);
+        Assert.Equal(items.Sum(item => item.Count), ada.Call(Calls.Weigh(items)));
     }
 
     [Fact]
@@ -145,11 +154,12 @@ public sealed class TypeTests
     [Fact]
     public void A_value_that_nobody_could_read_is_not_written()
     {
-        var (run, loot) = (Joined(), _values.Chest(0).Loot);
-        Assert.Equal("", run.Call(Ann, Calls.Summon(links: 63)));
-        Assert.NotEqual("", run.Call(Ann, Calls.Summon(links: 100_000)));
-        Assert.Contains("over 64 levels", Assert.Single(run.Failures).Message, StringComparison.Ordinal);
-        Assert.Equal(VerifyError.None, Reread(run.Db.Table<Wisp, Spot>().Rows.Single()));
+        var (world, loot) = (new TestWorld<Hoard> { ExpectsExceptions = true }, _values.Chest(0).Loot);
+        var ada = world.Join("Ada");
+        ada.Call(Calls.Summon(links: 63));
+        Assert.ThrowsAny<Exception>(() => ada.Call(Calls.Summon(links: 100_000)));
+        Assert.Equal(world.Rows<Wisp>().Single(), ada.Rows<Wisp>().Single());
+        Throws("over 64 levels", loot with { Chain = world.Rows<Wisp>()[0].Chain! });
 
         var shared = Enumerable
             .Range(0, 25)
@@ -165,9 +175,6 @@ public sealed class TypeTests
                 Maps = loot.Maps with { Words = ImmutableSortedSet.Create<string>(StringComparer.OrdinalIgnoreCase) },
             }
         );
-
-        static VerifyError Reread<T>(T row)
-            where T : class, IFlatTable<T> => T.TryRead(row.ToArray(), out _);
 
         static void Throws(string reason, Loot loot) =>
             Assert.Contains(

@@ -69,9 +69,10 @@ internal static class DataFiles
         var code = CodeWriter.ForFile(space.IsGlobalNamespace ? "" : space.ToDisplayString().Replace("@", ""));
         code.Line("#nullable disable warnings");
         var heads = GameReader.HeadsOf(property.ContainingType);
+        var access = SyntaxFacts.GetText(property.DeclaredAccessibility);
         heads.ForEach(code.Open);
         code.Line(
-            $"{SyntaxFacts.GetText(property.DeclaredAccessibility)} static partial {type} @{property.Name} => {holder}.Value;"
+            $"{access} static partial {type} @{property.Name} => {holder}.Value;"
         );
         code.Line(Symbols.Find(property, "ServerOnly") is null ? "" : "[global::Egregore.ServerOnly]");
         code.Open($"private static class {holder}");

@@ -116,7 +116,7 @@ internal sealed class GameTypes(INamedTypeSymbol game, List<GameError> errors)
         {
             var advice = isNullable
                 ? "A nullable type can only default to null: remove the ? or the default"
-                : $"It is never null: {(name == "string" ? "write \"\"" : "add a ? to its type, or remove the default")}";
+                : name == "string" ? "A string is never null: write \"\"" : "Add a ? to its type, or remove the default";
             name = Fail(GameErrorKind.Default, place, $"{part.Name} cannot have this default. {advice}");
         }
         if (name is null)
@@ -165,7 +165,7 @@ internal sealed class GameTypes(INamedTypeSymbol game, List<GameError> errors)
             : Refuse(type, place, TypeAdvice.For(type));
     }
 
-    /// <summary>The type of a vector's elements. It wraps those that a vector cannot hold, and those with keys.</summary>
+    /// <summary>The type of a vector's elements. It wraps keys, and what a vector cannot hold.</summary>
     private string? ElementOf(ITypeSymbol type, CollectionShape collection, SourceLocation place)
     {
         var (item, isNullable) = TypeGraph.Unwrap(collection.Item);

@@ -42,6 +42,7 @@ internal sealed class JsonValues(bool ignoresUnknown)
             {
                 (OptionalType, JsonValueKind.Null) => null,
                 (_, JsonValueKind.Null) => throw new JsonException(),
+                (OptionalType { Value: not StringType }, JsonValueKind.String) when json.ValueEquals("null") => null,
                 (OptionalType optional, _) => Read(optional.Value, json, path),
                 // A form and the command line have only text, and a service's ids may be numbers.
                 (StringType, var kind) => kind == JsonValueKind.String ? json.GetString() : json.GetRawText(),
