@@ -2,7 +2,16 @@ using System.Runtime.CompilerServices;
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
+using static Cover;
+using static Explosives;
+using static Injuries;
+using static Referee;
+using static Shooting;
 using static Skirmish;
+using static Spawning;
+using static Supplies;
+using static Teams;
+using static Workshop;
 using Npc = Egregore.Npcs.NpcsModule.Npc;
 
 namespace Egregore.Authority.Tests;
@@ -430,7 +439,7 @@ public abstract class SkirmishTests(bool isReplicated)
     private void Shoot()
     {
         if (isReplicated)
-            _ada.Call(Calls.Shoot(Right));
+            _ada.Call(Shooting.Calls.Shoot(Right));
         else
             Press(_ada, RifleButton, Right);
     }
@@ -441,7 +450,7 @@ public abstract class SkirmishTests(bool isReplicated)
         Press(player, RocketButton, Left, seconds: 0.1);
         if (isReplicated)
         {
-            var error = Assert.Throws<ReducerRejectedException>(() => player.Call(Calls.Shoot(Right)));
+            var error = Assert.Throws<ReducerRejectedException>(() => player.Call(Shooting.Calls.Shoot(Right)));
             Assert.Equal("You are not in the fight.", error.Message);
         }
         else
@@ -475,7 +484,7 @@ public abstract class SkirmishTests(bool isReplicated)
             var calls = new List<TestCall>();
             for (var i = 0; i < 40; i++)
             {
-                calls.Add(_ada.BeginCall(Calls.Shoot(Left << 8)));
+                calls.Add(_ada.BeginCall(Shooting.Calls.Shoot(Left << 8)));
                 _world.Advance(seconds: 0.05);
             }
 
@@ -510,7 +519,7 @@ public abstract class SkirmishTests(bool isReplicated)
                 var (x, y) = (at.X - here.X, at.Y - here.Y);
                 if ((x * x) + (y * y) is < 4 or > 81 || at.Y > 4.5)
                     continue;
-                _ada.Call(Calls.Shoot((ushort)(int)Math.Round(Math.Atan2(y, x) / Math.Tau * 65_536)));
+                _ada.Call(Shooting.Calls.Shoot((ushort)(int)Math.Round(Math.Atan2(y, x) / Math.Tau * 65_536)));
                 shots++;
             }
 
@@ -526,7 +535,7 @@ public abstract class SkirmishTests(bool isReplicated)
         {
             Duel("b...r");
 
-            Assert.Throws<ReducerRejectedException>(() => _ada.Call(Calls.Shoot(Right)));
+            Assert.Throws<ReducerRejectedException>(() => _ada.Call(Shooting.Calls.Shoot(Right)));
         }
 
         [Fact]

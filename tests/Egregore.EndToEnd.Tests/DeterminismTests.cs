@@ -66,7 +66,7 @@ public sealed class DeterminismTests(BrowserFixture browser) : IClassFixture<Bro
             _ => Record(
                 new TestWorld<Scramble>(),
                 (x, y) => new CharacterInput(x, y, Buttons: CharacterButtons.Jump),
-                Scramble.Calls.Start()
+                Racing.Calls.Start()
             ),
         };
 

@@ -5,7 +5,7 @@ using Egregore.Client;
 
 await using var world = await GameClient.JoinAsync(new(args[0]), new MyGame(), new() { Name = args[1], Room = "blue" });
 var kicks = 0;
-world.On<MyGame.Kick>(_ => kicks++);
+world.On<Movement.Kick>(_ => kicks++);
 for (var printed = ""; ; await Task.Delay(16))
 {
     world.Update();

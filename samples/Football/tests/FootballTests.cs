@@ -1,3 +1,4 @@
+using System.Numerics;
 using Egregore;
 using Egregore.Testing;
 using Xunit;
@@ -13,12 +14,12 @@ public sealed class FootballTests(ITestOutputHelper output)
         var (ada, bob) = FindRatedMatch(world);
         // Ada leaves the way to her goal free.
         ada.Move(new Football.Pad(Stick.Of(0, 1), Kick: false));
-        world.AdvanceUntil(() => Chase(world, bob) && world.Rows<Football.Career>().Count == 2, secondsMax: 600);
+        world.AdvanceUntil(() => Chase(world, bob) && world.Rows<RatedPlay.Career>().Count == 2, secondsMax: 600);
         world.Advance(seconds: 1);
 
-        var score = world.Rows<Football.Score>(ada.Room)[0];
-        Assert.Equal(score.Blue + score.Red, ada.Events<Football.Goal>().Count);
-        Assert.Equal([0, 1], world.Rows<Football.Career>().Select(career => career.Wins).Order());
+        var score = world.Rows<Scoring.Score>(ada.Room)[0];
+        Assert.Equal(score.Blue + score.Red, ada.Events<Scoring.Goal>().Count);
+        Assert.Equal([0, 1], world.Rows<RatedPlay.Career>().Select(career => career.Wins).Order());
     }
 
     [Fact]
@@ -31,7 +32,7 @@ public sealed class FootballTests(ITestOutputHelper output)
         Assert.Throws<InvalidOperationException>(() => world.Join("Ada's spare key", ada.Room));
         world.Advance(seconds: 32);
 
-        var careers = world.Rows<Football.Career>().OrderBy(career => career.Rating.Mu);
+        var careers = world.Rows<RatedPlay.Career>().OrderBy(career => career.Rating.Mu);
         Assert.Equal([(ada.Id, 0), (bob.Id, 1)], careers.Select(career => (career.Player, career.Wins)));
     }
 
@@ -42,35 +43,37 @@ public sealed class FootballTests(ITestOutputHelper output)
         var ada = world.Join("Ada");
         ada.Move(new Football.Pad(Stick.Of(0, 1), Kick: false));
         for (var goals = 1; goals <= 10; goals++)
-            world.AdvanceUntil(() => ada.Events<Football.Goal>().Count == goals, secondsMax: 300);
+            world.AdvanceUntil(() => ada.Events<Scoring.Goal>().Count == goals, secondsMax: 300);
     }
 
     [Fact]
     public void A_power_up_is_secret_until_it_is_used()
     {
         var world = new TestWorld<Football>();
-        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        var ada = world.Join("Ada");
+        var bob = world.Join("Bob");
         world.Advance(seconds: 1);
-        var power = ada.Sees<Football.PowerUp>(ada.Id)!.Power;
-        Assert.Null(bob.Sees<Football.PowerUp>(ada.Id));
+        var power = ada.Sees<Powers.PowerUp>(ada.Id)!.Power;
+        Assert.Null(bob.Sees<Powers.PowerUp>(ada.Id));
 
-        ada.Call(Football.Calls.UsePower());
+        ada.Call(Powers.Calls.UsePower());
         world.Advance(seconds: 0.1);
-        Assert.Equal(power, bob.Sees<Football.Disc>(0)!.Power);
-        Assert.Throws<ReducerRejectedException>(() => ada.Call(Football.Calls.UsePower()));
+        Assert.Equal(power, bob.Sees<Movement.Disc>(0)!.Power);
+        Assert.Throws<ReducerRejectedException>(() => ada.Call(Powers.Calls.UsePower()));
 
         world.Restart();
         world.Advance(seconds: 1);
         ada.Leave();
         world.Advance(seconds: 1);
         ada = world.Join("Ada's spare key");
-        Assert.Equal(Football.Power.None, ada.Sees<Football.PowerUp>(ada.Id)!.Power);
+        Assert.Equal(Powers.Power.None, ada.Sees<Powers.PowerUp>(ada.Id)!.Power);
     }
 
     [Fact]
     public void The_server_sends_a_tenth_of_what_a_central_server_sends()
     {
-        var (linked, central) = (BytesPerSecond(isCentral: false), BytesPerSecond(isCentral: true));
+        var linked = BytesPerSecond(isCentral: false);
+        var central = BytesPerSecond(isCentral: true);
         output.WriteLine($"linked {linked}, central {central}");
 
         Assert.InRange(linked, 1, Math.Min(1_000, central / 10));
@@ -79,11 +82,9 @@ public sealed class FootballTests(ITestOutputHelper output)
     [Fact]
     public void A_rival_sees_a_move_in_half_the_time_of_a_central_server()
     {
-        var (linked, central, slowLink) = (
-            OutcomeMs(false, linkMs: 20),
-            OutcomeMs(true, linkMs: 20),
-            OutcomeMs(false, linkMs: 100)
-        );
+        var linked = OutcomeMs(false, linkMs: 20);
+        var central = OutcomeMs(true, linkMs: 20);
+        var slowLink = OutcomeMs(false, linkMs: 100);
         output.WriteLine($"linked {linked}, slow link {slowLink}, central {central}");
 
         Assert.InRange(linked, 20, central / 2);
@@ -93,7 +94,8 @@ public sealed class FootballTests(ITestOutputHelper output)
     private static (TestPlayer, TestPlayer) FindRatedMatch(TestWorld world)
     {
         var rated = new Football.Mode(Rated: true);
-        var (ada, bob) = (world.FindMatch("Ada", rated), world.FindMatch("Bob", rated));
+        var ada = world.FindMatch("Ada", rated);
+        var bob = world.FindMatch("Bob", rated);
         return (ada.Wait(), bob.Wait());
     }
 
@@ -139,10 +141,11 @@ public sealed class FootballTests(ITestOutputHelper output)
         var totalMs = 0L;
         for (var press = 0; press < Presses; press++, world.Advance(seconds: 0.703))
         {
-            var (sign, pressedMs) = (press % 2 == 0 ? 1 : -1, world.NowMs);
-            var speed = sign * players[1].Sees<Football.Disc>(0)!.Velocity.Y;
+            var sign = press % 2 == 0 ? 1 : -1;
+            var pressedMs = world.NowMs;
+            var speed = sign * players[1].Sees<Movement.Disc>(0)!.Velocity.Y;
             players[0].Move(new Football.Pad(Stick.Of(0, sign), Kick: false));
-            world.AdvanceUntil(() => sign * players[1].Sees<Football.Disc>(0)!.Velocity.Y > speed + 0.005f);
+            world.AdvanceUntil(() => sign * players[1].Sees<Movement.Disc>(0)!.Velocity.Y > speed + 0.005f);
             totalMs += world.NowMs - pressedMs;
         }
 
@@ -151,10 +154,12 @@ public sealed class FootballTests(ITestOutputHelper output)
 
     private static bool Chase(TestWorld world, TestPlayer player)
     {
-        var seat = player.Sees<Football.Member>(player.Id)?.Seat ?? 0;
-        if (player.Sees<Football.Disc>(seat) is not { } own || player.Sees<Football.Disc>(8) is not { } ball)
+        var seat = player.Sees<Seating.Member>(player.Id)?.Seat ?? 0;
+        var own = player.Sees<Movement.Disc>(seat);
+        var ball = player.Sees<Movement.Disc>(Movement.BallId);
+        if (own is null || ball is null)
             return true;
-        var way = ball.At - own.At + new Vec(seat % 2 == 0 ? -0.8f : 0.8f, 0);
+        var way = ball.At - own.At + new Vector2(Seating.IsBlue(seat) ? -0.8f : 0.8f, 0);
         player.Move(new Football.Pad(Stick.Of(Toward(way.X), Toward(way.Y)), Kick: world.NowMs / 500 % 2 == 1));
         return true;
 

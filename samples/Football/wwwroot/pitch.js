@@ -1,4 +1,4 @@
-// Draws the match. The sizes are those of Football.cs. On an upright screen, the pitch stands upright too.
+// Draws the match, with the sizes of Pitch.cs and Movement.cs. On an upright screen, the pitch stands upright too.
 const [HALF_WIDTH, HALF_HEIGHT, HALF_GOAL, BALL] = [20, 11, 3.5, 8];
 const COLOURS = ['#4c9aff', '#ff5f54'];
 const RING_MS = 250;

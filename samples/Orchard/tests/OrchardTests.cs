@@ -1,12 +1,13 @@
 using Egregore;
 using Egregore.Testing;
 using Xunit;
-using static Orchard;
+using static Adventuring;
+using static Combat;
 
 /// <summary>The real server and real clients, on a virtual clock and network. Run: dotnet test tests</summary>
 public sealed class OrchardTests
 {
-    private static readonly Position SlimesLair = Valley.Map.Find('s').MinBy(Valley.Well.DistanceTo);
+    private static readonly Position SlimesLair = Valley.LairsOf(Kind.Slime).MinBy(Valley.Well.DistanceTo);
 
     private readonly TestWorld<Orchard> _world = new(options: new() { Network = new() { DirectLinks = false } });
 
@@ -20,13 +21,13 @@ public sealed class OrchardTests
         for (var i = 0; i < 20 && ada.PositionOf(slime) is { } at; i++)
         {
             Walk([ada], at);
-            ada.BeginCall(Calls.Strike(slime));
-            _world.Advance(StrikeMs / 1_000.0);
+            ada.BeginCall(Combat.Calls.Strike(slime));
+            _world.Advance(Orchard.Tuning.Strike.WaitMs / 1_000.0);
         }
 
         var hero = ada.Sees<Hero>(ada.Id)!;
         Assert.Equal((5, 3), (hero.Xp, hero.Left));
-        Assert.True(hero.Gold > 0 || ada.Rows<Purse>().Count == 1);
+        Assert.True(hero.Gold > 0 || ada.Rows<Gathering.Purse>().Count == 1);
         _world.Restart();
         _world.AdvanceUntil(() => ada.IsConnected);
         Assert.Equal(5, ada.Sees<Hero>(ada.Id)?.Xp);
@@ -39,7 +40,7 @@ public sealed class OrchardTests
         Walk([ada], SlimesLair);
         var slime = Nearest(ada, Kind.Slime);
         Walk([ada], ada.PositionOf(slime)!.Value);
-        ada.Call(Calls.Strike(slime));
+        ada.Call(Combat.Calls.Strike(slime));
         _world.AdvanceUntil(() => ada.Sees<Fighter>(ada.Id)!.Health < 45);
 
         ada.Leave();
@@ -58,7 +59,7 @@ public sealed class OrchardTests
         Walk(heroes, ada.PositionOf(slime)!.Value);
         Walk([ada], ada.PositionOf(slime)!.Value);
 
-        ada.Call(Calls.Strike(slime));
+        ada.Call(Combat.Calls.Strike(slime));
         ada.Move(ClickToMoveInput.To(Position.At(ada.Position.X, ada.Position.Y - 9)));
         _world.Advance(7);
 
@@ -77,7 +78,7 @@ public sealed class OrchardTests
                 hero.Move(ClickToMoveInput.To(hero.PositionOf(boss) ?? hero.Position));
             return heroes.All(hero => hero.PositionOf(boss)?.DistanceTo(hero.Position) < 2);
         });
-        Array.ForEach(heroes, hero => hero.Call(Calls.Strike(boss)));
+        Array.ForEach(heroes, hero => hero.Call(Combat.Calls.Strike(boss)));
 
         Assert.Equal(3_500, heroes[1].Sees<Fighter>(boss)?.HealthMax);
     }
@@ -88,19 +89,22 @@ public sealed class OrchardTests
     {
         var heroes = Enumerable.Range(1, 30).Select(number => _world.Join($"Hero {number}")).ToArray();
         foreach (var hero in heroes)
-            _world.Call(Calls.Train(hero.Id, level: 7));
+            _world.Call(Adventuring.Calls.Train(hero.Id, level: 7));
         var boss = WalkToCave(heroes);
         _world.AdvanceUntil(() => heroes.All(hero => hero.PositionOf(boss) is not null));
 
         // They stand together, so all of them have to step aside when roots appear.
-        for (var (strikes, roots) = (0, 0); strikes < 1_000 && heroes[0].PositionOf(boss) is { } at; strikes++)
+        var roots = 0;
+        for (var strikes = 0; strikes < 1_000 && heroes[0].PositionOf(boss) is { } at; strikes++)
         {
-            var dodges = roots < (roots = heroes[0].Events<Roots>().Count);
-            var aside = Position.At(at.X + (at.X > Valley.Map.Find('R')[0].X ? -8 : 8), at.Y);
+            var dodges = roots < heroes[0].Events<BossFight.Roots>().Count;
+            roots = heroes[0].Events<BossFight.Roots>().Count;
+            var aside = Position.At(at.X + (at.X > Valley.LairsOf(Kind.Rotking)[0].X ? -8 : 8), at.Y);
             foreach (var hero in heroes)
             {
                 hero.Move(ClickToMoveInput.To(dodges ? aside : at));
-                hero.BeginCall(hero.Sees<Fighter>(hero.Id)?.Health < 80 ? Calls.Eat() : Calls.Strike(boss));
+                var isWeak = hero.Sees<Fighter>(hero.Id)?.Health < 80;
+                hero.BeginCall(isWeak ? Gathering.Calls.Eat() : Combat.Calls.Strike(boss));
             }
             _world.Advance(dodges ? 2 : 0.2);
         }
@@ -114,13 +118,14 @@ public sealed class OrchardTests
     [Fact]
     public void A_hero_receives_only_its_own_character_and_the_fighters_in_sight()
     {
-        var (ada, bob) = (_world.Join("Ada"), _world.Join("Bob"));
+        var ada = _world.Join("Ada");
+        var bob = _world.Join("Bob");
         _world.Advance(3);
 
         Assert.Equal(ada.Id, Assert.Single(ada.Rows<Hero>()).Player);
         Assert.NotNull(ada.Sees<Fighter>(bob.Id));
         Assert.InRange(ada.Rows<Fighter>().Count, 2, 30);
-        Assert.Empty(ada.Rows<Lair>());
+        Assert.Empty(ada.Rows<Wildlife.Lair>());
     }
 
     [Fact]
@@ -128,9 +133,12 @@ public sealed class OrchardTests
     {
         var ada = _world.Join("Ada");
 
-        Assert.Contains("level 2", Assert.Throws<ReducerRejectedException>(() => ada.Call(Calls.Whirl())).Message);
-        Assert.Contains("10 gold", Assert.Throws<ReducerRejectedException>(() => ada.Call(Calls.Forge())).Message);
+        Assert.Contains("level 2", Refusal(ada, Skills.Calls.Whirl()));
+        Assert.Contains("10 gold", Refusal(ada, Adventuring.Calls.Forge()));
     }
+
+    private static string Refusal(TestPlayer hero, ReducerCall call) =>
+        Assert.Throws<ReducerRejectedException>(() => hero.Call(call)).Message;
 
     private static PeerId Nearest(TestPlayer hero, Kind kind) =>
         hero.Rows<Fighter>()
@@ -151,7 +159,7 @@ public sealed class OrchardTests
         return Nearest(heroes[0], Kind.Rotking);
 
         static Position Ahead(Position at) =>
-            at.Y > 210 ? Valley.Entrance : Valley.Map.Find('.').First(road => road.Y > at.Y + 14);
+            at.Y > 210 ? Valley.Entrance : Valley.Map.Find(Valley.RoadTile).First(road => road.Y > at.Y + 14);
     }
 
     private void Walk(TestPlayer[] heroes, Position to)

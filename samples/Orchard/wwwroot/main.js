@@ -3,11 +3,6 @@ import { linkSwitch } from './modules/ui.js';
 import { voiceControl } from './modules/voice.js';
 import { Scene } from './scene.js';
 
-// These repeat the rules' constants.
-const REACH = 2.5;
-const STRIKE_MS = 800;
-const SKILLS = { whirl: { level: 2, waitMs: 6000 }, bolt: { level: 4, waitMs: 4000 } };
-
 const $ = (id) => document.getElementById(id);
 $('name').parentElement.after(linkSwitch());
 const keys = new Set();
@@ -19,6 +14,7 @@ let strikeAt = 0;
 let newsTimer = 0;
 
 const world = await enter();
+const { tuning } = world.data; // balance.json
 const scene = new Scene(world, $('land'), $('chart'));
 const skills = {
   whirl: () => world.whirl(),
@@ -28,10 +24,11 @@ const skills = {
   home: () => world.goHome().then(() => (target = null)),
 };
 voiceControl(world);
+for (const [name, { level }] of Object.entries(tuning.skills)) buttonOf(name).title += ` (level ${level})`;
 
 world.move(() => {
   const [x, y] = [axis('ArrowRight KeyD', 'ArrowLeft KeyA'), axis('ArrowDown KeyS', 'ArrowUp KeyW')];
-  const isChasing = target && distanceTo(target) > REACH - 0.3;
+  const isChasing = target && distanceTo(target) > tuning.strike.reach - 0.3;
   const steered = x || y ? { x: world.me.x + 2 * x, y: world.me.y + 2 * y } : isChasing ? target : null;
   // An order to the hero's own position stops it.
   const goal = tapped ?? (pressed && scene.tileAt(pressed)) ?? steered ?? (isSteering ? world.me : null);
@@ -79,8 +76,8 @@ world.onNotice(tell);
 world.onFrame(() => {
   const [hero, fighter] = [world.heroes.get(world.self), world.fighters.get(world.self)];
   if (!world.players.includes(target) || distanceTo(target) > 20) target = null;
-  if (target && distanceTo(target) <= REACH && performance.now() >= strikeAt) {
-    strikeAt = performance.now() + STRIKE_MS;
+  if (target && distanceTo(target) <= tuning.strike.reach && performance.now() >= strikeAt) {
+    strikeAt = performance.now() + tuning.strike.waitMs;
     world.strike(target.id).catch(() => (target = null));
   }
   scene.draw(target);
@@ -112,7 +109,7 @@ async function enter() {
 }
 
 function showHero(hero, { level, health, healthMax }) {
-  const xpOf = (n) => 20 * (n - 1) ** 2;
+  const xpOf = (n) => tuning.hero.xpScale * (n - 1) ** 2;
   $('who').textContent = `${world.me.name}, level ${level}`;
   $('health').style.width = `${(100 * health) / healthMax}%`;
   $('health-text').textContent = `${health} / ${healthMax}`;
@@ -123,12 +120,16 @@ function showHero(hero, { level, health, healthMax }) {
     hero.prey === 'Rotking'
       ? 'Defeat the Rotking in the cave.'
       : `Follow the road south. ${{ Wolf: 'Wolves' }[hero.prey] ?? `${hero.prey}s`} to defeat: ${hero.left}`;
-  for (const [name, skill] of Object.entries(SKILLS)) {
-    const button = $('skills').querySelector(`[data-skill=${name}]`);
+  for (const [name, skill] of Object.entries(tuning.skills)) {
+    const button = buttonOf(name);
     const leftMs = Math.max(0, Number(hero[`${name}Ms`]) - world.timeMs);
     button.style.setProperty('--wait', `${(100 * leftMs) / skill.waitMs}%`);
     button.ariaDisabled = level < skill.level || leftMs > 0;
   }
+}
+
+function buttonOf(skill) {
+  return $('skills').querySelector(`[data-skill=${skill}]`);
 }
 
 function use(skill) {
@@ -150,7 +151,7 @@ function distanceTo({ x, y }, from = world.me) {
   return Math.hypot(x - from.x, y - from.y);
 }
 
-function nearestMonster(to = world.me, within = 14) {
+function nearestMonster(to = world.me, within = tuning.skills.bolt.range) {
   const monsters = world.players.filter(({ id }) => (world.fighters.get(id)?.kind ?? 'Hero') !== 'Hero');
   const [nearest] = monsters.sort((a, b) => distanceTo(a, to) - distanceTo(b, to));
   return nearest && distanceTo(nearest, to) <= within ? nearest : null;

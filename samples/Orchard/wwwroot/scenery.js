@@ -4,7 +4,7 @@ import { line, oval } from './sprites.js';
 const BRIGHT = ['#fff6dc', '#ffd84a', '#f2788f', '#8fb4ff'];
 const WOOD = '#6b4526';
 
-/** What stands around the village square of Valley.cs. */
+/** What stands around the village square of Landscaping.cs. */
 export const VILLAGE = [
   [{ x: 91.9, y: 17.1 }, (pen) => drawStall(pen, '#48668f', '#cfd6dc')],
   [{ x: 81, y: 17.1 }, (pen) => drawStall(pen, '#d2493d', '#e8443a')],

@@ -13,12 +13,12 @@ public sealed class ScrambleTests
         var world = new TestWorld(() => new Scramble { HasBots = false });
         var ada = Start(world);
 
-        world.AdvanceUntil(() => Run(world, ada) && RaceOf(world).Phase == Scramble.Phase.Podium, secondsMax: 240);
+        world.AdvanceUntil(() => Run(world, ada) && RaceOf(world).Phase == Racing.Phase.Podium, secondsMax: 240);
         world.Advance(seconds: 1);
 
-        Assert.Equal([1, 1, 1], ada.Events<Scramble.Finish>().Select(finish => finish.Place));
-        Assert.Equal(15 + 15 + 30, ada.Sees<Scramble.Racer>(ada.Id)!.Points);
-        Assert.Equal(1, ada.Sees<Scramble.Career>(ada.Id)!.Crowns);
+        Assert.Equal([1, 1, 1], ada.Events<Placings.Finish>().Select(finish => finish.Place));
+        Assert.Equal(15 + 15 + 30, ada.Sees<Entrants.Racer>(ada.Id)!.Points);
+        Assert.Equal(1, ada.Sees<Placings.Career>(ada.Id)!.Crowns);
     }
 
     [Fact]
@@ -31,7 +31,7 @@ public sealed class ScrambleTests
         world.Advance(seconds: 10);
 
         Assert.InRange((ada.Traffic.FromServerBytes - before) / 10, 1, 700);
-        Assert.Equal(11, world.Rows<Scramble.Racer>().Count(racer => world.PositionOf(racer.Player)?.Z < -15));
+        Assert.Equal(11, world.Rows<Entrants.Racer>().Count(racer => world.PositionOf(racer.Player)?.Z < -15));
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class ScrambleTests
         ada.Move(new CharacterInput(X: -127, Y: 0, Buttons: CharacterButtons.Primary));
         world.Advance(seconds: 1);
 
-        Assert.Equal(["Shove", "Shoved"], bob.Events<Scramble.Stunt>().Select(stunt => stunt.Deed));
+        Assert.Equal([Racing.Deed.Shove, Racing.Deed.Shoved], bob.Events<Racing.Stunt>().Select(stunt => stunt.Deed));
         Assert.True(bob.Position.X < x - 3, $"Bob is at {bob.Position}.");
     }
 
@@ -61,7 +61,7 @@ public sealed class ScrambleTests
         ada.Stop();
         world.Advance(seconds: 2);
 
-        Assert.Equal("Fall", Assert.Single(ada.Events<Scramble.Stunt>()).Deed);
+        Assert.Equal(Racing.Deed.Fall, Assert.Single(ada.Events<Racing.Stunt>()).Deed);
         Assert.Equal(home, ada.Position);
     }
 
@@ -69,18 +69,19 @@ public sealed class ScrambleTests
     public void People_replace_bots_and_the_bots_leave_with_the_last_person()
     {
         var world = new TestWorld<Scramble>();
-        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        var ada = world.Join("Ada");
+        var bob = world.Join("Bob");
         world.Advance(seconds: 1);
-        Assert.Equal(Enumerable.Range(0, 12), world.Rows<Scramble.Racer>().Select(racer => racer.Seat).Order());
-        Assert.Equal(10, world.Rows<Scramble.Racer>().Count(racer => racer.IsBot));
+        Assert.Equal(Enumerable.Range(0, 12), world.Rows<Entrants.Racer>().Select(racer => racer.Seat).Order());
+        Assert.Equal(10, world.Rows<Entrants.Racer>().Count(racer => racer.IsBot));
 
         bob.Leave();
         world.Advance(seconds: 1);
-        Assert.Equal(11, world.Rows<Scramble.Racer>().Count(racer => racer.IsBot));
+        Assert.Equal(11, world.Rows<Entrants.Racer>().Count(racer => racer.IsBot));
 
         ada.Leave();
         world.Advance(seconds: 1);
-        Assert.Empty(world.Rows<Scramble.Racer>());
+        Assert.Empty(world.Rows<Entrants.Racer>());
     }
 
     [Fact]
@@ -94,25 +95,26 @@ public sealed class ScrambleTests
         world.AdvanceUntil(() => ada.IsConnected);
         world.Advance(seconds: 0.3);
 
-        Assert.Equal(Scramble.Phase.Running, ada.Sees<Scramble.Race>(0)!.Phase);
-        Assert.Equal(11, world.Rows<Scramble.Racer>().Count(racer => world.PositionOf(racer.Player)?.Z < -6));
+        Assert.Equal(Racing.Phase.Running, ada.Sees<Racing.Race>(0)!.Phase);
+        Assert.Equal(11, world.Rows<Entrants.Racer>().Count(racer => world.PositionOf(racer.Player)?.Z < -6));
     }
 
     private static TestPlayer Start(TestWorld world)
     {
         var ada = world.Join("Ada");
-        ada.Call(Scramble.Calls.Start());
-        world.AdvanceUntil(() => RaceOf(world).Phase == Scramble.Phase.Running);
+        ada.Call(Racing.Calls.Start());
+        world.AdvanceUntil(() => RaceOf(world).Phase == Racing.Phase.Running);
         return ada;
     }
 
-    private static Scramble.Race RaceOf(TestWorld world) => world.Rows<Scramble.Race>()[0];
+    private static Racing.Race RaceOf(TestWorld world) => world.Rows<Racing.Race>()[0];
 
     /// <summary>Steers a player as the bots would.</summary>
     private static bool Run(TestWorld world, TestPlayer player)
     {
-        var (own, obstacles) = (player.State<CharacterState>(), player.Rows<Scramble.Obstacle>());
-        player.Move(Scramble.Think(RaceOf(world).Round, seat: 11, own, obstacles, luck: 99));
+        var own = player.State<CharacterState>();
+        var obstacles = player.Rows<Machinery.Obstacle>();
+        player.Move(Autopilot.Think(RaceOf(world).Round, seat: 11, own, obstacles, luck: 99));
         return true;
     }
 }

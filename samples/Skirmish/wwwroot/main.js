@@ -4,17 +4,16 @@ import { enter, initMenu } from './rooms.js';
 import { play } from './sound.js';
 import { COLOURS, View } from './view.js';
 
-// As in Skirmish.Weapons.cs. The rules enforce them; the page uses them to draw shots and to time its presses.
-const HIT_RADIUS = 0.55;
-const ROCKET_RELOAD_MS = 600;
 // The values of TopDownButtons.
 const BUTTONS = { rifle: 1, rocket: 2, grenade: 4 };
 
 const $ = (selector) => document.querySelector(selector);
 const world = await enter();
+// From balance.json. The rules enforce it; the page uses it to draw shots and to time its presses.
+const { tuning } = world.data;
 const view = new View(world);
 const rifle = world.loadouts.get(0);
-const RELOAD_MS = { rifle: rifle.reloadMs, rocket: ROCKET_RELOAD_MS, grenade: rifle.reloadMs };
+const RELOAD_MS = { rifle: rifle.reloadMs, rocket: tuning.rocket.reloadMs, grenade: rifle.reloadMs };
 const goal = world.goal();
 const poses = new Map(); // by seat: what the page remembers of a fighter between frames
 let figures = []; // the living fighters, as last drawn
@@ -106,7 +105,8 @@ world.onShot((shot) => {
   for (const enemy of figures.filter(({ team }) => team !== shooter.team)) {
     const turn = turnBetween(angle, angleTo(shooter, enemy));
     const distance = Math.hypot(enemy.x - shooter.x, enemy.y - shooter.y);
-    if (Math.cos(turn) > 0 && Math.abs(Math.sin(turn)) * distance < HIT_RADIUS) range = Math.min(range, distance);
+    const across = Math.abs(Math.sin(turn)) * distance;
+    if (Math.cos(turn) > 0 && across < tuning.bullet.hitRadius) range = Math.min(range, distance);
   }
   Object.assign(poseOf(shot.seat), { angle, shotAtMs: performance.now() });
   view.tracer(shooter, view.trace(shooter, angle, range), COLOURS[shooter.team]);
@@ -116,7 +116,7 @@ world.onShot((shot) => {
 world.onBlast(({ seat }) => {
   const at = world.craters.get(seat)?.at;
   if (!at) return;
-  view.wave(at, COLOURS.Rockets, 2.5);
+  view.wave(at, COLOURS.Rockets, tuning.blast.radius);
   view.sparks(at, '#ffe9a8', 30, 2.2);
   view.shake(0.8 - Math.hypot(at.x - world.me.x, at.y - world.me.y) / 12);
   playAt('blast', at);
@@ -172,7 +172,8 @@ function announce(attacker, victim) {
 world.onGain(({ seat, item }) => {
   view.wave(poseOf(seat), COLOURS[item], 1);
   if (seat !== myself()?.seat) return;
-  view.float(world.me, { Health: 'Full health', Rockets: '+2 rockets', Speed: 'Speed!' }[item], COLOURS[item]);
+  const labels = { Health: 'Full health', Rockets: `+${tuning.pickup.rockets} rockets`, Speed: 'Speed!' };
+  view.float(world.me, labels[item], COLOURS[item]);
   play('gain');
 });
 
@@ -194,7 +195,8 @@ function showStatus(me, round, input, now) {
   const grenadeInS = Math.ceil((Number(me.grenadeAtMs) - world.timeMs) / 1000);
   setText('#fuse', grenadeInS > 0 ? `${grenadeInS} s` : 1);
   $('#grenade').classList.toggle('empty', grenadeInS > 0);
-  Object.assign($('#health i').style, { width: `${me.health}%`, background: me.health > 40 ? '' : COLOURS.Red });
+  const percent = (100 * me.health) / tuning.player.health;
+  Object.assign($('#health i').style, { width: `${percent}%`, background: percent > 40 ? '' : COLOURS.Red });
 
   if (me.health > 0) killer = '';
   // A player who joins a running round waits for the first spawn, and reads the briefing meanwhile.

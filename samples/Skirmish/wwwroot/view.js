@@ -277,7 +277,8 @@ export class View {
     }
     pen.restore();
     if (shieldUntilMs > time) ring(x, y, 0.62 + 0.03 * Math.sin(time / 60), 0.05, '#ffffffaa');
-    const full = team === 'Monsters' ? 60 : 100;
+    const { monster, player } = this.#world.data.tuning;
+    const full = team === 'Monsters' ? monster.health : player.health;
     this.#upright(x, y, () => {
       if (health < full) {
         line(-0.4, 0.7, 0.4, 0.7, 0.15, DARK);

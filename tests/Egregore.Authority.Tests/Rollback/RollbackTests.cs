@@ -544,8 +544,8 @@ public sealed class RollbackTests
         Assert.All(players, player =>
             Assert.Equal(ReplicaState.Synchronized, player.ClientCore.Rollback!.Replica.State)
         );
-        Assert.All(players, player => Assert.Contains(player.Events<Skirmish.Hit>(), hit => hit.IsKill));
-        var bot = world.Rows<Skirmish.Member>().First(member => member.Seat == 2).Player;
+        Assert.All(players, player => Assert.Contains(player.Events<Injuries.Hit>(), hit => hit.IsKill));
+        var bot = world.Rows<Teams.Member>().First(member => member.Seat == 2).Player;
         Assert.InRange(players[0].Draws(bot)!.Value.DistanceTo(world.PositionOf(bot)!.Value), 0, 1.5);
     }
 

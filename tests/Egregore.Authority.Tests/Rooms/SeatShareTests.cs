@@ -54,7 +54,7 @@ public sealed partial class SeatShareTests
 
         var ada = world.Join("Ada");
 
-        Assert.Contains(world.Rows<Skirmish.Member>(), member => member.Player == ada.Id);
+        Assert.Contains(world.Rows<Teams.Member>(), member => member.Player == ada.Id);
         Assert.Equal(16, world.Sessions().Count);
     }
 

@@ -132,7 +132,7 @@ public sealed class GameClientTests
         await using var server = await GameServer.StartAsync(() => new Football());
         await using var ada = await server.JoinAsync("Ada");
         var bob = await server.JoinAsync("Bob");
-        var seats = ada.Table<Football.Member, PeerId>();
+        var seats = ada.Table<Seating.Member, PeerId>();
         await GameServer.UntilAsync(() => seats.Count == 2 && ada.Players.Count == 2, [ada, bob]);
 
         bob.Dispose();

@@ -1,4 +1,6 @@
+using System.Numerics;
 using Egregore;
+using static Movement;
 
 // Every measured kick starts from the same scene.
 public partial class Football
@@ -12,6 +14,6 @@ public partial class Football
     {
         foreach (var disc in Discs.Rows)
             Discs.Put(AtHome(disc.Id));
-        Discs.Put(AtHome(0) with { At = new Vec(-1.5f, 0) });
+        Discs.Put(AtHome(0) with { At = new Vector2(-1.5f, 0) });
     }
 }

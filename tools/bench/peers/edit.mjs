@@ -8,8 +8,8 @@ import { launch } from './browser.mjs';
 
 const [url, folder] = process.argv.slice(2);
 const BALL = 8;
-const MOVE_BALL = 'discs[seats] = ball with { ';
-const [rules, html] = ['Football.cs', 'wwwroot/index.html'].map((name) => {
+const MOVE_BALL = 'At = ball.At + ball.Velocity, ';
+const [rules, html] = ['Movement.cs', 'wwwroot/index.html'].map((name) => {
   const original = readFileSync(`${folder}/${name}`, 'utf8');
   return (from, to) => {
     assert(original.includes(from), `${name} lacks ${from}`);

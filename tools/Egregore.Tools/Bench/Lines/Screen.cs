@@ -16,7 +16,7 @@ internal sealed class Screen
     {
         _core = core;
         _rivals = players.Where(one => one.Core != core).ToDictionary(one => one.Core.Self, one => new Rival(one));
-        var discs = (TableDefinition<Football.Disc, int>)core.Cache.Db.Table<Football.Disc, int>().Definition;
+        var discs = (TableDefinition<Movement.Disc, int>)core.Cache.Db.Table<Movement.Disc, int>().Definition;
         if (core.Rollback is { } rollback)
             rollback.Replica.Stepped += (player, state, _) => OnStepped(rollback.Replica, player, state);
         else

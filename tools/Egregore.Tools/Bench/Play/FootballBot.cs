@@ -21,7 +21,7 @@ internal sealed class FootballBot : Bot
         : base(client, seed)
     {
         Core.Events.Received += (_, value, _) =>
-            _replaysAtMs = value is Football.Goal ? NowMs + ReplayAfterMs : _replaysAtMs;
+            _replaysAtMs = value is Scoring.Goal ? NowMs + ReplayAfterMs : _replaysAtMs;
         Core.ReplayReceived += file => Count("replay bytes", file.Length);
     }
 
@@ -36,13 +36,13 @@ internal sealed class FootballBot : Bot
             Core.RequestReplay(ReplaySeconds);
         }
 
-        var discs = Db.Table<Football.Disc, int>();
-        var seat = Db.Table<Football.Member, PeerId>().Find(Core.Self)?.Seat ?? -1;
+        var discs = Db.Table<Movement.Disc, int>();
+        var seat = Db.Table<Seating.Member, PeerId>().Find(Core.Self)?.Seat ?? -1;
         if (discs.Find(seat) is not { } own || discs.Find(BallId) is not { } ball)
             return;
-        var power = Db.Table<Football.PowerUp, PeerId>().Find(Core.Self)?.Power;
-        if (power > Football.Power.None && Random.Next(40) == 0)
-            Call("power-ups", Football.Calls.UsePower());
+        var power = Db.Table<Powers.PowerUp, PeerId>().Find(Core.Self)?.Power;
+        if (power > Powers.Power.None && Random.Next(40) == 0)
+            Call("power-ups", Powers.Calls.UsePower());
 
         var forward = seat % 2 == 0 ? 1 : -1;
         var chases =
@@ -61,6 +61,6 @@ internal sealed class FootballBot : Bot
         // A person misjudges the direction, and corrects it with the next key.
         double Error() => (Random.NextDouble() - 0.5) * 2 * double.Hypot(x - own.At.X, y - own.At.Y);
 
-        double ToBall(Football.Disc disc) => double.Hypot(ball.At.X - disc.At.X, ball.At.Y - disc.At.Y);
+        double ToBall(Movement.Disc disc) => double.Hypot(ball.At.X - disc.At.X, ball.At.Y - disc.At.Y);
     }
 }

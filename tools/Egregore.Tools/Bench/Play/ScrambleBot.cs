@@ -13,8 +13,8 @@ internal sealed class ScrambleBot(IBotClient client, int seed) : Bot(client, see
 
     protected override void Decide()
     {
-        if (Db.Table<Scramble.Race, int>().Find(0) is { Phase: Scramble.Phase.Lobby })
-            Call("starts", Scramble.Calls.Start());
+        if (Db.Table<Racing.Race, int>().Find(0) is { Phase: Racing.Phase.Lobby })
+            Call("starts", Racing.Calls.Start());
     }
 
     protected override void OnFrame(double x, double y)
@@ -25,15 +25,15 @@ internal sealed class ScrambleBot(IBotClient client, int seed) : Bot(client, see
 
     private void Look()
     {
-        if (NowMs < _looksAtMs || Db.Table<Scramble.Racer, PeerId>().Find(Core.Self) is not { } racer)
+        if (NowMs < _looksAtMs || Db.Table<Entrants.Racer, PeerId>().Find(Core.Self) is not { } racer)
             return;
         _looksAtMs = NowMs + LookMs;
         _wish = default;
-        if (Db.Table<Scramble.Race, int>().Find(0) is { Phase: Scramble.Phase.Running } race && racer.Place == 0)
+        if (Db.Table<Racing.Race, int>().Find(0) is { Phase: Racing.Phase.Running } race && racer.Place == 0)
         {
             var own = MemoryMarshal.Read<CharacterState>(Core.Player.Now);
-            var obstacles = Db.Table<Scramble.Obstacle, int>().Rows;
-            _wish = Scramble.Think(race.Round, racer.Seat, own, obstacles, Random.Next(100));
+            var obstacles = Db.Table<Machinery.Obstacle, int>().Rows;
+            _wish = Autopilot.Think(race.Round, racer.Seat, own, obstacles, Random.Next(100));
         }
 
         Steer(_wish.X / 127.0, _wish.Y / 127.0);

@@ -21,7 +21,7 @@ internal sealed class SkirmishBot(IBotClient client, int seed) : Bot(client, see
     {
         var (me, fighters) = (
             Core.Player.Position,
-            Db.Table<Skirmish.Fighter, int>().Rows.Where(one => one.Health > 0).ToArray()
+            Db.Table<Spawning.Fighter, int>().Rows.Where(one => one.Health > 0).ToArray()
         );
         _fires = false;
         if (fighters.FirstOrDefault(one => one.Player == Core.Self) is not { } own)
@@ -37,7 +37,7 @@ internal sealed class SkirmishBot(IBotClient client, int seed) : Bot(client, see
         _fires =
             double.Hypot(x, y) < Range
             && Random.Next(3) > 0
-            && Db.Table<Skirmish.Round, int>().Find(0) is { Winner: null };
+            && Db.Table<Referee.Round, int>().Find(0) is { Winner: null };
         if (Random.Next(3) == 0)
             return;
         var (sin, cos) = Math.SinCos(_wantedAim + (Random.Next(-2, 3) * Math.PI / 4));
@@ -53,7 +53,7 @@ internal sealed class SkirmishBot(IBotClient client, int seed) : Bot(client, see
         _reloadedAtMs = NowMs + ReloadMs;
         if (Core.Rollback is null)
         {
-            Call("calls", Skirmish.Calls.Shoot((ushort)(long)(_aim / Math.Tau * 65_536)));
+            Call("calls", Shooting.Calls.Shoot((ushort)(long)(_aim / Math.Tau * 65_536)));
             return;
         }
 

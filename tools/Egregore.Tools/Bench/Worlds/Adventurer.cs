@@ -38,36 +38,36 @@ internal sealed class Adventurer(ClientCore core, int index, Action<ReducerCall>
     private void Decide(long nowMs)
     {
         var (here, ground, db) = (core.Player.Position, GroundOf(index), core.Cache.Db);
-        var fighters = db.Table<Orchard.Fighter, PeerId>();
+        var fighters = db.Table<Combat.Fighter, PeerId>();
         var prey = core
             .Neighbours.Where(other => other.IsBot && !other.Track.IsEmpty && fighters.Find(other.Peer)?.Health > 0)
             .Select(other => (other.Peer, At: core.World.Motion!.Position(other.Track.Newest)))
             .Where(other => other.At.DistanceTo(ground) < 20 && other.At.DistanceTo(here) < 16)
             .OrderBy(other => other.At.DistanceTo(here))
             .FirstOrDefault();
-        if (!prey.Peer.IsNone && prey.At.DistanceTo(here) <= Orchard.Reach)
+        if (!prey.Peer.IsNone && prey.At.DistanceTo(here) <= Orchard.Tuning.Strike.Reach)
         {
             if (nowMs < _strikesAtMs)
                 return;
-            _strikesAtMs = nowMs + Orchard.StrikeMs;
-            var hero = db.Table<Orchard.Hero, PeerId>().Find(core.Self);
+            _strikesAtMs = nowMs + Orchard.Tuning.Strike.WaitMs;
+            var hero = db.Table<Adventuring.Hero, PeerId>().Find(core.Self);
             call(
                 hero is { Apples: > 0 } && fighters.Find(core.Self) is { } own && own.Health < own.HealthMax / 2
-                    ? Orchard.Calls.Eat()
-                : hero is { Level: >= 2 } && hero.WhirlMs < nowMs + core.ServerOffsetMs ? Orchard.Calls.Whirl()
-                : Orchard.Calls.Strike(prey.Peer)
+                    ? Gathering.Calls.Eat()
+                : hero is { Level: >= 2 } && hero.WhirlMs < nowMs + core.ServerOffsetMs ? Skills.Calls.Whirl()
+                : Combat.Calls.Strike(prey.Peer)
             );
             return;
         }
 
-        var goal = db.Table<Orchard.Purse, long>().Nearest(here, 8)?.At
+        var goal = db.Table<Gathering.Purse, long>().Nearest(here, 8)?.At
             ?? (
                 prey.Peer.IsNone
                     ? Position.At(ground.X + _random.Next(-15, 16), ground.Y + _random.Next(-15, 16))
                     : prey.At
             );
         var isWalking = System.Runtime.InteropServices.MemoryMarshal.Read<ClickToMoveState>(core.Player.Now).WayX != 0;
-        if (isWalking && (prey.Peer.IsNone || goal.DistanceTo(_click.At) < Orchard.Reach))
+        if (isWalking && (prey.Peer.IsNone || goal.DistanceTo(_click.At) < Orchard.Tuning.Strike.Reach))
             return;
         // A player can click only on the screen.
         var part = Math.Min(1, 16 / Math.Max(1, goal.DistanceTo(here)));

@@ -39,7 +39,7 @@ internal static class Rehearsal
             if (timeMs < WarmUpMs)
                 continue;
             var fighters = world
-                .Rows<Orchard.Fighter>()
+                .Rows<Combat.Fighter>()
                 .Select(row => (Row: row, At: world.PositionOf(row.Id) ?? default))
                 .ToArray();
             trace.WriteLine(JsonSerializer.Serialize(fighters.Select(Describe)));
@@ -56,7 +56,7 @@ internal static class Rehearsal
 
         return errors;
 
-        static object[] Describe((Orchard.Fighter Row, Position At) one) =>
+        static object[] Describe((Combat.Fighter Row, Position At) one) =>
             [
                 one.Row.Id.ToString()[..9],
                 one.At.X,

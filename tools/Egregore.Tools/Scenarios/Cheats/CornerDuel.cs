@@ -56,11 +56,11 @@ internal sealed class CornerDuel() : SkirmishContest(isReplicated: true)
     }
 
     public static void Shoot(Contestant player, double radians) =>
-        player.Call(Skirmish.Calls.Shoot((ushort)(int)Math.Round(radians / Math.Tau * 65_536)));
+        player.Call(Shooting.Calls.Shoot((ushort)(int)Math.Round(radians / Math.Tau * 65_536)));
 
     public override double Score(Database server, Contestant player) =>
         FighterOf(server, player.Test.Id) is { } fighter
-            ? _bystander!.Events<Skirmish.Hit>().Count(hit => hit.By == fighter.Seat)
+            ? _bystander!.Events<Injuries.Hit>().Count(hit => hit.By == fighter.Seat)
             : 0;
 
     public override void Start(TestWorld world, Contestant bystander) => _bystander = bystander.Test;

@@ -47,7 +47,7 @@ internal sealed class FootballContest(DeterministicRandom random) : Contest
 
     public override void Watch(Contestant player)
     {
-        if (player.Rows.Table<Football.Disc, int>().Find(BallId) is { } ball)
+        if (player.Rows.Table<Movement.Disc, int>().Find(BallId) is { } ball)
         {
             _brains[player.Seat]
                 .Shown.Enqueue(new Observation(player.World.NowMs, player.Core.Rollback!.Replica.Tick, ball));
@@ -68,7 +68,7 @@ internal sealed class FootballContest(DeterministicRandom random) : Contest
     public override double Score(Database server, Contestant player) => _brains[player.Seat].Kicks;
 
     public override double Points(Database server, Contestant player) =>
-        (DiscOf(server, player)?.Id % 2, server.Table<Football.Score, int>().Find(0)) switch
+        (DiscOf(server, player)?.Id % 2, server.Table<Scoring.Score, int>().Find(0)) switch
         {
             (0, { } score) => score.Blue,
             (1, { } score) => score.Red,
@@ -78,12 +78,12 @@ internal sealed class FootballContest(DeterministicRandom random) : Contest
     public override void Move(TestPlayer player, ReadOnlySpan<byte> input) =>
         player.Move(MemoryMarshal.Read<Football.Pad>(input));
 
-    private static Football.Disc? DiscOf(Database rows, Contestant player) =>
-        rows.Table<Football.Member, PeerId>().Find(player.Test.Id) is { } member
-            ? rows.Table<Football.Disc, int>().Find(member.Seat)
+    private static Movement.Disc? DiscOf(Database rows, Contestant player) =>
+        rows.Table<Seating.Member, PeerId>().Find(player.Test.Id) is { } member
+            ? rows.Table<Movement.Disc, int>().Find(member.Seat)
             : null;
 
-    private static Football.Pad Chase(Football.Disc disc, Vector2 ball)
+    private static Football.Pad Chase(Movement.Disc disc, Vector2 ball)
     {
         var toBall = ball - new Vector2(disc.At.X, disc.At.Y);
         var toGoal = Vector2.Normalize(new Vector2(disc.Id % 2 == 0 ? GoalX : -GoalX, 0) - ball);
@@ -94,7 +94,7 @@ internal sealed class FootballContest(DeterministicRandom random) : Contest
         static sbyte Toward(float distance) => (sbyte)(Math.Abs(distance) > 0.3f ? Math.Sign(distance) : 0);
     }
 
-    private sealed record Observation(long AtMs, long Tick, Football.Disc Ball);
+    private sealed record Observation(long AtMs, long Tick, Movement.Disc Ball);
 
     private sealed class Brain
     {

@@ -25,7 +25,7 @@ internal sealed class ScrambleContest(DeterministicRandom random) : Contest
 
     public override Game NewGame() => new Scramble { HasBots = false };
 
-    public override void Start(TestWorld world, Contestant bystander) => bystander.Call(Scramble.Calls.Start());
+    public override void Start(TestWorld world, Contestant bystander) => bystander.Call(Racing.Calls.Start());
 
     public override void Steer(Contestant player, ReadOnlySpan<byte> state, long tick, Span<byte> input)
     {
@@ -36,8 +36,8 @@ internal sealed class ScrambleContest(DeterministicRandom random) : Contest
         if (tick / DecisionTicks != held.Decision)
         {
             var own = MemoryMarshal.Read<CharacterState>(state);
-            var obstacles = player.Rows.Table<Scramble.Obstacle, int>().Rows;
-            var next = Scramble.Think(round: 0, seat: 11, own, obstacles, _luck[tick / DecisionTicks % _luck.Length]);
+            var obstacles = player.Rows.Table<Machinery.Obstacle, int>().Rows;
+            var next = Autopilot.Think(round: 0, seat: 11, own, obstacles, _luck[tick / DecisionTicks % _luck.Length]);
             // Both as of the same tick. A drawn rival is older than the own state, by a time that depends on the clock.
             var seen = player.Core.Rollback!.Replica.Simulation.Avatars.Find(player.Rival.Test.Id);
             Position? rival = seen.IsEmpty ? null : MemoryMarshal.Read<CharacterState>(seen).Position;

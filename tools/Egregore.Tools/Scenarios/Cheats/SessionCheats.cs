@@ -40,7 +40,7 @@ internal sealed class NewKeyWhenDead(Contestant player) : Modification
         if (
             player is { Contest: SkirmishDuel, IsPlaying: true }
             && player
-                .Rows.Table<Skirmish.Fighter, int>()
+                .Rows.Table<Spawning.Fighter, int>()
                 .Rows.Any(one => one.Player == player.Test.Id && one.Health == 0)
         )
         {

@@ -36,9 +36,9 @@ internal abstract class SkirmishContest(bool isReplicated) : Contest
         && FighterOf(player.Rows, player.Test.Id) is { Health: > 0 }
         && FighterOf(player.Rows, rival.Test.Id) is { Health: > 0 };
 
-    protected static Skirmish.Fighter? FighterOf(Database rows, PeerId player) =>
-        rows.Table<Skirmish.Member, PeerId>().Find(player) is { } member
-            ? rows.Table<Skirmish.Fighter, int>().Find(member.Seat)
+    protected static Spawning.Fighter? FighterOf(Database rows, PeerId player) =>
+        rows.Table<Teams.Member, PeerId>().Find(player) is { } member
+            ? rows.Table<Spawning.Fighter, int>().Find(member.Seat)
             : null;
 }
 
@@ -57,7 +57,7 @@ internal sealed class SkirmishDuel(DeterministicRandom random) : SkirmishContest
 
     private readonly Strafing[] _paths = [new(random, Speed, TickRateHz), new(random, Speed, TickRateHz)];
     private readonly long[] _shotMs = new long[2];
-    private readonly Skirmish.Team?[] _teams = new Skirmish.Team?[2];
+    private readonly Teams.Team?[] _teams = new Teams.Team?[2];
 
     // With the warm-up, this outlasts the second player's wait to spawn, and its shield.
     public override int WaitMs => 2_000;
@@ -67,7 +67,7 @@ internal sealed class SkirmishDuel(DeterministicRandom random) : SkirmishContest
     public override void Steer(Contestant player, ReadOnlySpan<byte> state, long tick, Span<byte> input)
     {
         var path = _paths[player.Seat % 2];
-        var lane = FighterOf(player.Rows, player.Test.Id)?.Team == Skirmish.Team.Red ? 12 : 5;
+        var lane = FighterOf(player.Rows, player.Test.Id)?.Team == Teams.Team.Red ? 12 : 5;
         var goal = player.Rival is null
             ? Position.At(1.5, 12.5)
             : Position.At(lane, 6 + path.At(tick - player.FirstTick));
@@ -93,8 +93,8 @@ internal sealed class SkirmishDuel(DeterministicRandom random) : SkirmishContest
 
     public override double Score(Database server, Contestant player)
     {
-        var round = server.Table<Skirmish.Round, int>().Find(0)!;
-        return _teams[player.Seat] == Skirmish.Team.Red ? round.Red : round.Blue;
+        var round = server.Table<Referee.Round, int>().Find(0)!;
+        return _teams[player.Seat] == Teams.Team.Red ? round.Red : round.Blue;
     }
 
     public override bool IsDecisive(Contestant player) => player.Test.Position.Y > WallY && NewestInput(player).Y < 0;
