@@ -52,7 +52,8 @@ public sealed class TypeTests(BrowserFixture browser) : IClassFixture<BrowserFix
 
         Task<string> ErrorOfAsync(string change) =>
             ada.EvaluateAsync<string>(
-                $"(async ([row]) => world.put({{ ...row, loot: {{ ...row.loot, {change} }} }}))" + "(world.chests).catch(String)"
+                $"(async ([row]) => world.put({{ ...row, loot: {{ ...row.loot, {change} }} }}))"
+                    + "(world.chests).catch(String)"
             );
     }
 

@@ -36,7 +36,8 @@ public sealed class DataFileTests
             }
             """;
         Assert.Equal(
-            "Weapon { Damage = 255, Effect = Burn { Heat = 2 }, Name = stick, Price = 7, " + $"Grip = {default(Position)} }}; "
+            "Weapon { Damage = 255, Effect = Burn { Heat = 2 }, Name = stick, Price = 7, "
+                + $"Grip = {default(Position)} }}; "
                 + $"Weapon {{ Damage = 10, Effect = , Name = é/\", Price = -3, Grip = {Position.At(1.5, 2)} }}",
             GameCompilation.Load(Code, With(Text)).ToString()
         );

@@ -71,9 +71,7 @@ internal static class DataFiles
         var heads = GameReader.HeadsOf(property.ContainingType);
         var access = SyntaxFacts.GetText(property.DeclaredAccessibility);
         heads.ForEach(code.Open);
-        code.Line(
-            $"{access} static partial {type} @{property.Name} => {holder}.Value;"
-        );
+        code.Line($"{access} static partial {type} @{property.Name} => {holder}.Value;");
         code.Line(Symbols.Find(property, "ServerOnly") is null ? "" : "[global::Egregore.ServerOnly]");
         code.Open($"private static class {holder}");
         var (value, text) = Compile(output, property, files, code);

@@ -114,9 +114,10 @@ internal sealed class GameTypes(INamedTypeSymbol game, List<GameError> errors)
         var name = refusal is null ? NameOf(type, place) : Fail(GameErrorKind.Name, place, refusal);
         if (!TryDefault(part, type, isNullable, out var value))
         {
-            var advice = isNullable
-                ? "A nullable type can only default to null: remove the ? or the default"
-                : name == "string" ? "A string is never null: write \"\"" : "Add a ? to its type, or remove the default";
+            var advice =
+                isNullable ? "A nullable type can only default to null: remove the ? or the default"
+                : name == "string" ? "A string is never null: write \"\""
+                : "Add a ? to its type, or remove the default";
             name = Fail(GameErrorKind.Default, place, $"{part.Name} cannot have this default. {advice}");
         }
         if (name is null)

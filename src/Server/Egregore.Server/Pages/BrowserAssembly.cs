@@ -74,17 +74,21 @@ internal sealed class BrowserAssembly
         return Strip(rules, isGame: true);
 
         bool HasRules(Assembly library) =>
-            UsesEngine(library) || library.GetReferencedAssemblies().Any(name => rules.Exists(one => one.GetName().Name == name.Name));
+            UsesEngine(library)
+            || library.GetReferencedAssemblies().Any(name => rules.Exists(one => one.GetName().Name == name.Name));
     }
 
     /// <summary>What the weaver adds to a trusted library does not count.</summary>
     private static bool UsesEngine(Assembly library)
     {
         using var module = Mono.Cecil.ModuleDefinition.ReadModule(library.Location);
-        return module.GetTypeReferences().Any(type =>
-            IsOfEngine(new(type.Scope.Name))
-            && type.Namespace != "Egregore.Substitutes"
-            && type.Name is not (nameof(World.StepCounter) or nameof(DeterministicMath)));
+        return module
+            .GetTypeReferences()
+            .Any(type =>
+                IsOfEngine(new(type.Scope.Name))
+                && type.Namespace != "Egregore.Substitutes"
+                && type.Name is not (nameof(World.StepCounter) or nameof(DeterministicMath))
+            );
     }
 
     /// <summary>The engine's modules keep their server parts in assemblies of their own, except for effects.</summary>

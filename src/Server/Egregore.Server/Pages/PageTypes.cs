@@ -145,7 +145,8 @@ public static class PageTypes
     }
 
     private static string DeclareQuery(QueryDefinition query, ApiTypes types) =>
-        $"{CamelCase(query.Name)}({Parameters(types.OfDefinition(query).Fields)}): " + $"{ValueOf(types.OfDefinition(query, 1))};";
+        $"{CamelCase(query.Name)}({Parameters(types.OfDefinition(query).Fields)}): "
+        + $"{ValueOf(types.OfDefinition(query, 1))};";
 
     private static string DeclareEvent(EventDefinition declared, ApiTypes types)
     {
@@ -200,7 +201,7 @@ public static class PageTypes
             case StructType record
                 when !record.IsOfMethod && record.Clr.Namespace is not ("System" or "System.Collections.Generic"):
                 var members = string.Concat(MembersOf(record).Select(one => $"      {one}\n"));
-return $"    interface {type.Name} {{\n{members}    }}\n";
+                return $"    interface {type.Name} {{\n{members}    }}\n";
             default:
                 return "";
         }
