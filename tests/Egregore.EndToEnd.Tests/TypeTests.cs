@@ -69,10 +69,12 @@ public sealed class TypeTests(BrowserFixture browser) : IClassFixture<BrowserFix
         await RunAsync(client.CallAsync(Hoard.Calls.Take("none", 0)));
         var table = client.Table<Hoard.Chest, (string, int)>();
         foreach (var chest in chests)
+        {
             Assert.Equal(
                 RandomValues.Print(chest with { Shelf = "copy" }),
                 RandomValues.Print(table.Find(("copy", chest.Slot)))
             );
+        }
 
         async Task RunAsync(Task task)
         {

@@ -45,6 +45,8 @@ internal sealed class CallGraph
     public static bool IsEngineCode(MethodDefinition method) =>
         method.DebugInformation.SequencePoints is [var first, ..]
             ? first.Document.Url.Contains("Egregore.Generator.", StringComparison.Ordinal)
+                // A data file's initializer calls the game's constructors, which must not count against a reducer.
+                && !(method.IsConstructor && method.DeclaringType.Name.EndsWith("_Data", StringComparison.Ordinal))
             : method.CustomAttributes.Any(one => one.AttributeType.Name == "CompilerGeneratedAttribute")
                 && method.IsVirtual
                 && (

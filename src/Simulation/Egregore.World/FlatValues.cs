@@ -14,6 +14,9 @@ public static class FlatValues
     /// <summary>Records can share their parts, so a small graph can have a huge encoding.</summary>
     private const int MeasuredBytesMax = 16 << 20;
 
+    /// <summary>Keys with equal hash codes take quadratic time, and a client can choose such keys.</summary>
+    private const int CollisionsMax = 256;
+
     /// <summary>Stops measuring a value that no reader would accept.</summary>
     public static void CheckBounds(int sizeBytes, int depth)
     {
@@ -50,7 +53,7 @@ public static class FlatValues
     /// <summary>Collects what a buffer holds.</summary>
     /// <exception cref="ArgumentException">A key repeats.</exception>
     public static ImmutableHashSet<T> ToImmutableHashSet<T>(ImmutableArray<T> items) =>
-        Distinct(ImmutableHashSet.CreateRange(items), items.Length);
+        Distinct(ImmutableHashSet.CreateRange(Scattered(items, static item => item)), items.Length);
 
     /// <inheritdoc cref="ToImmutableHashSet"/>
     public static ImmutableSortedSet<T> ToImmutableSortedSet<T>(ImmutableArray<T> items) =>
@@ -60,7 +63,8 @@ public static class FlatValues
     public static ImmutableDictionary<TKey, TValue> ToImmutableDictionary<TKey, TValue>(
         ImmutableArray<KeyValuePair<TKey, TValue>> items
     )
-        where TKey : notnull => Distinct(ImmutableDictionary.CreateRange(items), items.Length);
+        where TKey : notnull =>
+        Distinct(ImmutableDictionary.CreateRange(Scattered(items, static item => item.Key)), items.Length);
 
     /// <inheritdoc cref="ToImmutableHashSet"/>
     public static ImmutableSortedDictionary<TKey, TValue> ToImmutableSortedDictionary<TKey, TValue>(
@@ -117,7 +121,20 @@ public static class FlatValues
         if (!Array.TrueForAll(keys, codec.IsValid))
             throw new ArgumentException("A key must not contain half of a surrogate pair.");
         Array.Sort(keys, items, codec);
-        return ImmutableCollectionsMarshal.AsImmutableArray(items);
+        var sorted = ImmutableCollectionsMarshal.AsImmutableArray(items);
+        return comparer is IComparer<TKey> ? sorted : Scattered(sorted, keyOf);
+    }
+
+    private static ImmutableArray<T> Scattered<T, TKey>(ImmutableArray<T> items, Converter<T, TKey> keyOf)
+    {
+        int[] hashes = items.Length > CollisionsMax ? [.. items.Select(item => keyOf(item)!.GetHashCode())] : [];
+        Array.Sort(hashes);
+        for (var i = CollisionsMax; i < hashes.Length; i++)
+        {
+            if (hashes[i] == hashes[i - CollisionsMax])
+                throw new ArgumentException($"Over {CollisionsMax} keys have one hash code. Use a sorted collection.");
+        }
+        return items;
     }
 
     private static T Distinct<T>(T collection, int count)

@@ -167,8 +167,19 @@ public sealed class ReducerDefinition<TArgs> : ReducerDefinition
     internal override object? ReadArguments(ReadOnlySpan<byte> bytes) =>
         TArgs.TryRead(bytes, out var arguments) == VerifyError.None ? arguments : null;
 
-    internal override ReadOnlySpan<byte> Reencode(ReadOnlySpan<byte> arguments) =>
-        ((TArgs)ReadArguments(arguments)!).ToArray() is var own && own.Length < arguments.Length ? own : arguments;
+    internal override ReadOnlySpan<byte> Reencode(ReadOnlySpan<byte> arguments)
+    {
+        try
+        {
+            var own = ((TArgs)ReadArguments(arguments)!).ToArray();
+            return own.Length < arguments.Length ? own : arguments;
+        }
+        catch (ArgumentException)
+        {
+            // Their records share bytes, and would be too large each by itself.
+            return arguments;
+        }
+    }
 
     internal override string? Validate(object arguments) => _validate?.Invoke((TArgs)arguments);
 

@@ -27,12 +27,14 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
     private readonly Func<TRow, TKey> _key;
     private readonly bool _hasIndexes;
     private SmoothTracks<TRow, TKey>? _tracks;
+    private bool _mustCheckPrivateFields;
 
     internal Table(TableDefinition<TRow, TKey> definition, Database database, TableIndex<TRow, TKey>[] indexes)
         : base(definition, database)
     {
         Typed = definition;
         _rows = new(definition.Codec);
+        _mustCheckPrivateFields = definition.HasPrivateFields;
         _key = definition.Key;
         _indexes = indexes;
         _cells = definition.CellOf is null
@@ -601,6 +603,10 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
         {
             throw new ReducerRejectedException($"{Typed.Name}: a key must not contain half of a surrogate pair");
         }
+        if (_mustCheckPrivateFields)
+        {
+            CheckPrivateFields(row);
+        }
         if (!IsStored || Typed.IsSystem)
         {
             return row;
@@ -610,6 +616,22 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
         return TRow.TryRead(bytes[..row.Write(bytes)], out var stored) is var error and not VerifyError.None
             ? throw new ReducerRejectedException($"{Typed.Name}: the row could not be read after a restart ({error})")
             : stored!;
+    }
+
+    /// <summary>A constructor may refuse the empty values that clients get. All rows have the same ones.</summary>
+    private void CheckPrivateFields(TRow row)
+    {
+        var advice = $"{Typed.Name}: a [Private] field has no valid empty value for clients. Make it nullable.";
+        try
+        {
+            _mustCheckPrivateFields = ReadRow(Typed.ForClients(row).ToArray()) is null;
+        }
+        catch (Exception exception) when (exception is not StepBudgetException)
+        {
+            throw new InvalidOperationException(advice, exception);
+        }
+        if (_mustCheckPrivateFields)
+            throw new InvalidOperationException(advice);
     }
 
     private void Write(TKey key, TRow? before, TRow? after)

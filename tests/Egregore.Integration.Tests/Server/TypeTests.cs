@@ -13,7 +13,7 @@ using static Egregore.Games.RandomValues;
 namespace Egregore.Server.Tests;
 
 /// <summary>Random values of every supported type. The end-to-end tests add both browser clients.</summary>
-public sealed class TypeTests
+public sealed partial class TypeTests
 {
     private static readonly PeerId Ann = new(1, 1);
 
@@ -184,6 +184,34 @@ public sealed class TypeTests
             );
     }
 
+    [Fact]
+    public void Keys_with_one_hash_code_are_refused()
+    {
+        var keys = Enumerable.Range(0, 300).Select(i => ((long)i << 32) + i).ToImmutableArray();
+        Assert.Throws<ArgumentException>(() => FlatValues.ToImmutableHashSet(keys));
+        Assert.Equal(keys, FlatValues.ToImmutableSortedSet(keys));
+    }
+
+    [Fact]
+    public void Private_records_are_empty_and_no_constructor_is_skipped_or_stops_the_world()
+    {
+        var world = new TestWorld<Strict> { ExpectsExceptions = true };
+        var ada = world.Join("Ada");
+        var empty = new ReducerCall("hide", new byte[] { 8, 0, 0, 0, 4, 0, 4, 0, 4, 0, 0, 0 });
+        Assert.Contains(
+            "do not match",
+            Assert.ThrowsAny<Exception>(() => ada.Call(empty)).Message,
+            StringComparison.Ordinal
+        );
+        Assert.ThrowsAny<Exception>(() => ada.Call(Strict.Calls.Hide(new(6))));
+        Assert.Contains(world.Log, line => line.Contains("Make it nullable", StringComparison.Ordinal));
+
+        ada.Call(Strict.Calls.Give(_values.Chest(0).Loot));
+        var seen = Print(ada.Rows<Strict.Gift>().Single());
+        ada.Call(Strict.Calls.Give(_values.Chest(0).Loot));
+        Assert.Equal(seen, Print(ada.Rows<Strict.Gift>().Single()));
+    }
+
     [Theory]
     [InlineData("type IMark = ({ readonly $type: 'Heal' } & Game.Heal) | ({ readonly $type: 'Spot' } & Game.Spot);")]
     [InlineData("readonly chests: Table<Game.Chest, readonly [shelf: string, slot: number]>;")]
@@ -207,4 +235,24 @@ public sealed class TypeTests
     }
 
     private sealed record Curse : Spell;
+
+    internal sealed partial class Strict : Game
+    {
+        public readonly record struct Die(int Pips)
+        {
+            public int Pips { get; } = Pips > 0 ? Pips : throw new ArgumentOutOfRangeException(nameof(Pips));
+        }
+
+        [Table]
+        public partial record Cup([Key] int Id, [Private] Die Die);
+
+        [Table]
+        public partial record Gift([Index] PeerId From, [Key] PeerId To, [Key] int Number, [Private] Loot Loot);
+
+        [Reducer]
+        private void Hide(ReducerContext ctx, Die die) => Cups.Put(new(1, die));
+
+        [Reducer(BytesMax = 16_000)]
+        private void Give(ReducerContext ctx, Loot loot) => Gifts.Put(new(default, ctx.Sender, 1, loot));
+    }
 }

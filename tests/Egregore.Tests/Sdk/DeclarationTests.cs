@@ -121,12 +121,8 @@ public sealed class DeclarationTests
     {
         var game = new Everything();
         WorldDefinition.Of(game);
-        var property = typeof(Everything).GetProperty(
-            "Cities",
-            System.Reflection.BindingFlags.NonPublic | System.Reflection.BindingFlags.Instance
-        )!;
-        var error = Assert.Throws<System.Reflection.TargetInvocationException>(() => property.GetValue(game));
-        Assert.Contains("only inside a reducer or query", error.InnerException!.Message, StringComparison.Ordinal);
+        var error = Assert.Throws<InvalidOperationException>(() => Everything.Cities);
+        Assert.Contains("only inside a reducer or query", error.Message, StringComparison.Ordinal);
     }
 
     internal static ImmutableArray<Thing> Things { get; } =

@@ -3,6 +3,7 @@ using Egregore.Generator.Emit;
 using Egregore.Generator.Game;
 using Egregore.Generator.Schema;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Egregore.Generator.Data;
 
@@ -163,5 +164,12 @@ internal sealed class DataCompiler(TypeGraph graph, CodeWriter code)
     }
 
     private static bool IsOptional(Part part) =>
-        part.Symbol is IParameterSymbol { HasExplicitDefaultValue: true } or IPropertySymbol { IsRequired: false };
+        part.Symbol is IParameterSymbol { HasExplicitDefaultValue: true }
+        || (
+            part.Symbol is IPropertySymbol { IsRequired: false, DeclaringSyntaxReferences: var declarations }
+            && (
+                GameTypes.IsFixed(part.Type)
+                || declarations.All(one => one.GetSyntax() is not PropertyDeclarationSyntax { Initializer: null })
+            )
+        );
 }

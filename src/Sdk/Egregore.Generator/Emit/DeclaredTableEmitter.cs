@@ -142,8 +142,11 @@ internal static class DeclaredTableEmitter
         {
             case { Declaration: StructDeclaration type }:
                 code.Line($"var {own} = _table.GetStruct({id}, {type.Size});");
-                var absent = field.IsValue ? "default" : field.Member!.Null;
-                return $"{own}.IsEmpty ? {absent} : {DeclaredStruct.Read(type, own, 0)}";
+                if (!field.IsValue)
+                    return $"{own}.IsEmpty ? {field.Member!.Null} : {DeclaredStruct.Read(type, own, 0)}";
+                // An absent struct passes its constructor too.
+                code.Line($"if ({own}.IsEmpty) {own} = new byte[{type.Size}];");
+                return DeclaredStruct.Read(type, own, 0);
             case { Codec: { } codec }:
                 return $"{codec}.Read(_table.GetTable({id}))";
             case { Element.Declaration: StructDeclaration item }:

@@ -36,6 +36,7 @@ internal sealed class TableReader(DeclarationContext context)
         var player = key is { Name: "" } ? fields.FirstOrDefault(IsPlayerKey) : null;
         var indexes = members
             .Where(member => Find(member, "Index") is not null || ReferenceEquals(member, player))
+            .OrderBy(member => !ReferenceEquals(member, player))
             .Select(IndexOf)
             .ToArray();
         var cell = CellOf(record, members);

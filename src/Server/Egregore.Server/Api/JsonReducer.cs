@@ -59,7 +59,7 @@ internal sealed class JsonReducer(ReducerDefinition definition, MethodInfo facto
         new(
             Name,
             definition.IsInternal,
-            !typeof(Game).IsAssignableFrom(factory.DeclaringType!.DeclaringType),
+            typeof(Module).IsAssignableFrom(factory.DeclaringType!.DeclaringType),
             [
                 .. from one in _parameters
                 let type = Nullable.GetUnderlyingType(one.ParameterType) ?? one.ParameterType

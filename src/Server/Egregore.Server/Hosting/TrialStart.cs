@@ -13,6 +13,10 @@ internal static class TrialStart
         GameBounds.Define(create(), new ServerOptions());
         if (create() is { PlayersMax: > 0 } game)
             GameBounds.Define(game, new ServerOptions(), room: "room");
+        // A record's constructor may refuse a value of a data file, and nothing else reads a secret one this early.
+        var types = create().GetType().Assembly.GetTypes();
+        foreach (var data in types.Where(type => type.Name.EndsWith("_Data", StringComparison.Ordinal)))
+            System.Runtime.CompilerServices.RuntimeHelpers.RunClassConstructor(data.TypeHandle);
     }
 
     /// <summary>

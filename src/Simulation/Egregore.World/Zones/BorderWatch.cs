@@ -13,6 +13,7 @@ namespace Egregore.World.Zones;
 public sealed class BorderWatch
 {
     private const int UpdateBytesMax = 256 * 1024;
+    private const int PlayerBytesMax = 2 * 1024 * 1024;
     private const int CellsAtOnceMax = 256;
 
     private readonly Database _db;
@@ -46,8 +47,8 @@ public sealed class BorderWatch
     }
 
     /// <summary>
-    /// The next update, of about 256 KiB at most; null if there is none. Full cells may be ahead of the journal. If
-    /// those changes are undone, everything is sent again.
+    /// The next update, with about 256 KiB of cells and 2 MiB of players at most; null if there is none. Full cells may
+    /// be ahead of the journal. If those changes are undone, everything is sent again.
     /// </summary>
     /// <param name="players">Players in the zone who can be seen from the neighbour.</param>
     public BorderNews? Take(IReadOnlyCollection<PeerId> players)
@@ -72,16 +73,20 @@ public sealed class BorderWatch
         foreach ((var departed, var number) in _sent.Where(known => !players.Contains(known.Key)).ToArray())
         {
             _sent.Remove(departed);
+            _changed.Remove(departed);
             updates.Add(new BorderPlayer(departed, number, false, default));
         }
+        var playerBytes = 0;
         foreach (var player in players.Where(player => !_sent.ContainsKey(player) || _changed.Contains(player)))
         {
             var own = new PartWriter();
             Write(own, _players.RowsOf(player));
             _sent[player] = _players.WhereIs(player)?.Number ?? 0;
             updates.Add(new BorderPlayer(player, _sent[player], true, own.Written));
+            _changed.Remove(player);
+            if ((playerBytes += own.Length) > PlayerBytesMax)
+                break;
         }
-        _changed.Clear();
         return rows.Length + cells.Count + updates.Count == 0 ? null : new BorderNews(cells, rows.Written, updates);
     }
 

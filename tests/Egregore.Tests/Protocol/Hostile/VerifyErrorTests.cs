@@ -95,8 +95,8 @@ public sealed class VerifyErrorTests
     [Fact]
     public void Depth()
     {
-        Assert.Equal(VerifyError.None, RootView.TryRead(Nested(16), out _));
-        Assert.Equal(VerifyError.DepthExceeded, RootView.TryRead(Nested(17), out _));
+        Assert.Equal(VerifyError.None, RootView.TryRead(Nested(64), out _));
+        Assert.Equal(VerifyError.DepthExceeded, RootView.TryRead(Nested(65), out _));
 
         static byte[] Nested(int depth)
         {
