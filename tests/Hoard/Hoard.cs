@@ -106,6 +106,8 @@ public sealed partial class Hoard : Game
     /// <summary>The build also names the table of the result of <c>Put</c> like this.</summary>
     public sealed record PutResult(Chest Chest);
 
+    public abstract record Thing(Vector2 At);
+
     public readonly record struct Pad(bool Swap);
 
     [Table]
@@ -116,7 +118,8 @@ public sealed partial class Hoard : Game
     }
 
     [Table(Durable = false)]
-    public partial record Wisp([Key] Spot Home, [Smooth] Vector2 At, [Smooth] Quaternion Turn, Chain? Chain);
+    public partial record Wisp([Key] Spot Home, [Smooth] Vector2 At, [Smooth] Quaternion Turn, Chain? Chain)
+        : Thing(At);
 
     [Event]
     public partial record Found(Loot Loot);

@@ -19,6 +19,15 @@ function monsters() {
 }
 
 describe('smoothed fields', () => {
+  it('turns a quaternion along the shorter arc', () => {
+    const smoother = new Smoother(['turn']);
+    const table = new Table('id', smoother);
+    table.change({ id: 1, turn: { x: 0, y: 0, z: 0, w: 1 } }, true);
+    table.change({ id: 1, turn: { x: -0.6, y: 0, z: 0, w: -0.8 } }, true, 1000, 100);
+    smoother.draw(950);
+    expect(table.get(1)).toMatchObject({ turn: { x: 0.3, w: 0.9 } });
+  });
+
   it('lie between the values around the drawn time, while other fields are current', () => {
     const { table, put, draw } = monsters();
     put(0, 0);

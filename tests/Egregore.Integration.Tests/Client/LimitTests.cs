@@ -1,3 +1,4 @@
+using Egregore.Server.Tests;
 using Egregore.Server.Tests.Conversations;
 using Egregore.Wire;
 using Egregore.World;
@@ -38,11 +39,11 @@ public sealed class LimitTests
         await using var ada = await server.JoinAsync("Ada", Relayed);
         var welcomes = 0;
         ada.ClientCore.Welcomed += _ => welcomes++;
-        var arguments = new Refusal { Text = new string('x', bytes - 100) }.ToArray();
+        var arguments = new Mark { Text = new string('x', bytes - 100) }.ToArray();
         Array.Resize(ref arguments, bytes);
 
         var call = ada.CallAsync(new ReducerCall("nothing", arguments));
-        var next = ada.CallAsync(new ReducerCall("nothing", new Refusal().ToArray()));
+        var next = ada.CallAsync(new ReducerCall("nothing", new Mark().ToArray()));
         await GameServer.UntilAsync(() => call.IsCompleted && next.IsCompleted, [ada]);
         await next;
         Assert.Equal(
@@ -94,7 +95,7 @@ public sealed class LimitTests
         if (fits)
         {
             await using var ada = await joining;
-            Assert.Equal(rows - 1, ada.Table<Refusal, uint>().Count);
+            Assert.Equal(rows - 1, ada.Table<Mark, uint>().Count);
             return;
         }
 
@@ -113,7 +114,7 @@ public sealed class LimitTests
         await game.Filled.Task.WaitAsync(TimeSpan.FromMinutes(5));
 
         await using var ada = await GameClient.JoinAsync(server.Address, new Notes(1), Relayed);
-        Assert.Equal(1_000_000, ada.Table<Refusal, uint>().Count);
+        Assert.Equal(1_000_000, ada.Table<Mark, uint>().Count);
     }
 
     /// <summary>Tables of numbered texts. The first player's arrival fills the first table.</summary>
@@ -124,14 +125,14 @@ public sealed class LimitTests
 
         public TaskCompletionSource Filled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        private TableDefinition<Refusal, uint> First { get; set; } = null!;
+        private TableDefinition<Mark, uint> First { get; set; } = null!;
 
         protected override void Register(WorldBuilder world)
         {
-            First = world.Table<Refusal, uint>("notes0", row => row.Sequence);
+            First = world.Table<Mark, uint>("notes0", row => row.Id);
             for (var i = 1; i < tables; i++)
-                world.Table<Refusal, uint>($"notes{i}", row => row.Sequence);
-            world.Reducer<Refusal>("nothing", (_, _) => { });
+                world.Table<Mark, uint>($"notes{i}", row => row.Id);
+            world.Reducer<Mark>("nothing", (_, _) => { });
             world.Reducer<Ping>("fill", (ctx, _) => Fill(ctx)).Internal();
         }
 
@@ -141,7 +142,7 @@ public sealed class LimitTests
         {
             var table = ctx.Table(First);
             for (var i = 0; i < RowsPerCall && table.Count < rows; i++)
-                table.Insert(new Refusal { Sequence = (uint)table.Count, Text = Text });
+                table.Insert(new Mark { Id = (uint)table.Count, Text = Text });
             if (table.Count < rows)
                 ctx.Schedule("fill", new Ping(), ctx.WorldTimeMs + 25);
             else

@@ -122,6 +122,11 @@ internal sealed class DeclarationContext
     /// <summary>Reports the members that hold data but are not parameters of the record.</summary>
     public void CheckMembers(INamedTypeSymbol record, ImmutableArray<IParameterSymbol> fields, string verb)
     {
+        var inherited = record.BaseType is { IsRecord: true } parent ? RecordShape.StateOf(parent) : [];
+        foreach (var name in inherited.Select(member => member.Name).Except(fields.Select(field => field.Name)))
+        {
+            Fail(GameErrorKind.NoRecord, record, $"{name} would not be {verb}: make it a parameter of {record.Name}");
+        }
         foreach (var member in record.GetMembers().Where(member => !member.IsStatic && !member.IsImplicitlyDeclared))
         {
             var isStored = member is IPropertySymbol && fields.Any(field => field.Name == member.Name);

@@ -14,6 +14,7 @@ internal static partial class GameEmitter
         var tables = Resolve(game);
         var code = CodeWriter.ForFile(game.Namespace);
         code.Line("#nullable disable warnings");
+        code.Line("#pragma warning disable CS0219 // the placeholder of an invalid field");
         foreach (var head in game.Heads)
         {
             code.Open(head);

@@ -157,13 +157,17 @@ internal sealed class GameTypes(INamedTypeSymbol game, List<GameError> errors)
         }
         if (RecordShape.Of(type) is { } shape)
             return Declare(Annotated(type), type, "", name => DeclareRecord(name, type, shape, place));
-        return TypeAdvice.ImmutableOf(type, Short) is { } immutable
-            ? Fail(
-                GameErrorKind.Collection,
-                place,
-                $"{Short(type)} cannot be stored or sent: use {immutable} from System.Collections.Immutable"
-            )
-            : Refuse(type, place, TypeAdvice.For(type));
+        if (TypeAdvice.ImmutableOf(type, CheckItem) is not { } immutable)
+            return Refuse(type, place, TypeAdvice.For(type));
+        var advice = $"use {immutable} from System.Collections.Immutable";
+        return Fail(GameErrorKind.Collection, place, $"{Short(type)} cannot be stored or sent: {advice}");
+
+        // So that one build reports all collections, and one fix mends them.
+        string CheckItem(ITypeSymbol item)
+        {
+            NameOf(TypeGraph.Unwrap(item).Type, place);
+            return Short(item);
+        }
     }
 
     /// <summary>The type of a vector's elements. It wraps keys, and what a vector cannot hold.</summary>

@@ -83,9 +83,7 @@ internal static class Symbols
 
     /// <summary>The parameters of a partial positional record; null for any other type.</summary>
     public static ImmutableArray<IParameterSymbol>? FieldsOf(INamedTypeSymbol record) =>
-        record is { IsRecord: true, IsValueType: false, Arity: 0, IsAbstract: false }
-        && record.BaseType?.SpecialType == SpecialType.System_Object
-        && IsPartial(record)
+        record is { IsRecord: true, IsValueType: false, Arity: 0, IsAbstract: false } && IsPartial(record)
             ? record
                 .InstanceConstructors.FirstOrDefault(constructor =>
                     constructor.DeclaringSyntaxReferences.Any(reference =>

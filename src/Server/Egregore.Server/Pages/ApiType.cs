@@ -22,6 +22,9 @@ internal sealed record PositionType() : ApiType(typeof(Position));
 /// <param name="Form">The note of its items' table: <c>entry</c>, <c>item</c> for a set, <c>box</c>, or empty.</param>
 internal sealed record ListType(Type Clr, ApiType Item, string Form) : ApiType(Clr)
 {
+    /// <summary>What a wrapped item is when its table lacks it, as the schema writes that.</summary>
+    public string? ItemDefault { get; init; }
+
     public bool IsBytes => Form == "" && Item.Clr == typeof(byte);
 
     public bool IsSet => Form == "item";

@@ -93,7 +93,8 @@ internal sealed class ApiTypes(string game = "")
             "entry" => Declare(typeof(KeyValuePair<,>).MakeGenericType(arguments), table!, root),
             _ => OfField(arguments[0], table!.Members[0], table, root),
         };
-        return Add(new ListType(type, item, form));
+        var absent = form is "item" or "box" ? DefaultOf(item, table!.Members[0]) : null;
+        return Add(new ListType(type, item, form) { ItemDefault = absent });
     }
 
     private ApiType Declare(Type type, TypeLayout layout, Type root)
@@ -138,15 +139,17 @@ internal sealed class ApiTypes(string game = "")
             {
                 SchemaName = record.IsUnion ? member.Name : field.Name,
                 Id = (int)field.Number,
-                Default =
-                    type is OptionalType ? "null"
-                    : field.Default.Length > 0 ? field.Default
-                    : null,
+                Default = DefaultOf(type, field),
                 IsKey = field.IsKey,
                 Member = member,
             };
         }
     }
+
+    private static string? DefaultOf(ApiType type, MemberLayout field) =>
+        type is OptionalType ? "null"
+        : field.Default.Length > 0 ? field.Default
+        : null;
 
     private static MemberInfo MemberOf(StructType record, MemberLayout field, Type root)
     {

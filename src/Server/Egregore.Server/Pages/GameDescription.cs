@@ -174,7 +174,7 @@ internal sealed record GameDescription(
             ),
             ListType { Form: "" } list => new VectorDescription(TypeOf(list.Item, described)),
             ListType list => new VectorDescription(
-                Nested(list.IsDictionary ? (StructType)list.Item : Box(list.Item), list.Form)
+                Nested(list.IsDictionary ? (StructType)list.Item : Box(list), list.Form)
             ),
             StructType { Size: 0 } record => Nested(record, record.IsUnion ? "union" : "record"),
             StructType value => new StructDescription(
@@ -198,8 +198,8 @@ internal sealed record GameDescription(
             return new(described.Count - 1, form, Fields(table, described));
         }
 
-        static StructType Box(ApiType item) =>
-            new(item.Clr, "") { Fields = [new("value", item) { Default = item is OptionalType ? "null" : null }] };
+        static StructType Box(ListType list) =>
+            new(list.Item.Clr, "") { Fields = [new("value", list.Item) { Default = list.ItemDefault }] };
 
         // Decimal text, where JavaScript would round the number.
         static object Exact(decimal value) =>

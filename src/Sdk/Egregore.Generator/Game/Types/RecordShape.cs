@@ -110,7 +110,7 @@ internal sealed record RecordShape(string Constructor, Part[] Parts, int Paramet
     }
 
     /// <summary>The properties and fields that hold a type's data, beginning with the inherited ones.</summary>
-    private static IEnumerable<ISymbol> StateOf(INamedTypeSymbol type)
+    public static IEnumerable<ISymbol> StateOf(INamedTypeSymbol type)
     {
         var members = type.GetMembers().Where(member => !member.IsStatic).ToArray();
         var own =
