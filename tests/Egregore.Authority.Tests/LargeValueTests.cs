@@ -77,6 +77,18 @@ public sealed partial class LargeValueTests
     }
 
     [Fact]
+    public void A_device_that_becomes_slow_does_not_starve_its_upload()
+    {
+        var world = new TestWorld<Gallery>();
+        var ada = world.Join("Ada");
+        var call = ada.BeginCall(Submit);
+        world.Advance(seconds: 0.5);
+        ada.Network = new TestNetwork { LatencyMs = 500 };
+        world.AdvanceUntil(() => call.IsDone, secondsMax: 70);
+        AssertOneDrawing(world.Rows<Gallery.Drawing>());
+    }
+
+    [Fact]
     public void An_upload_continues_after_reconnects_and_runs_once()
     {
         var world = new TestWorld<Gallery>();

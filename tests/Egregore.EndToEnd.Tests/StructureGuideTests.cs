@@ -19,6 +19,9 @@ public sealed class StructureGuideTests(BrowserFixture browser) : IClassFixture<
         }
         """;
 
+    private const string Vault =
+        "public static class Vault { public static int Open() => Code(); [ServerOnly] static int Code() => 7; }";
+
     private const string Page = """
         import { join } from './egregore.js';
         window.world = await join({ name: 'Ada' });
@@ -34,7 +37,7 @@ public sealed class StructureGuideTests(BrowserFixture browser) : IClassFixture<
         await maker.RunAsync("new", "classlib", "-n", "Inventories");
         await maker.RunAsync("add", "Inventories", "package", "Egregore", "--version", "0.1.0");
         await maker.RunAsync("add", "MyGame", "reference", "Inventories");
-        await maker.ChangeAsync("../Inventories/Class1.cs", _ => inventory);
+        await maker.ChangeAsync("../Inventories/Class1.cs", _ => inventory + Vault);
         await maker.ChangeAsync("MyGame.cs", _ => Rules);
         await maker.ChangeAsync("wwwroot/index.html", _ => "<!doctype html><script type=module src=page.js></script>");
         await File.WriteAllTextAsync(Path.Combine(maker.Game, "wwwroot/page.js"), Page);
@@ -45,8 +48,12 @@ public sealed class StructureGuideTests(BrowserFixture browser) : IClassFixture<
             await maker.ChangeAsync("../Inventories/Class1.cs", text => text.Replace("Count: 1", "Count: 2"));
             await dev.WaitForOutputAsync("Applied in");
             await PlayAsync(maker.Address);
+
+            await maker.ChangeAsync("MyGame.cs", text => text.Replace("=> item.Count", "=> Vault.Open()"));
+            await dev.WaitForOutputAsync("It calls Vault.Code, which only the server has");
         }
 
+        await maker.ChangeAsync("MyGame.cs", _ => Rules);
         await maker.PublishAsync("server");
         using var published = maker.StartPublished("egregore.dll", "serve", "MyGame.dll", "--url", maker.Address);
         await published.WaitForOutputAsync("/console#key=");

@@ -199,7 +199,7 @@ public sealed partial class TypeTests
         var ada = world.Join("Ada");
         var empty = new ReducerCall("hide", new byte[] { 8, 0, 0, 0, 4, 0, 4, 0, 4, 0, 0, 0 });
         Assert.Contains(
-            "do not match",
+            "accepts these arguments",
             Assert.ThrowsAny<Exception>(() => ada.Call(empty)).Message,
             StringComparison.Ordinal
         );

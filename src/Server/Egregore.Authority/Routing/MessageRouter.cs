@@ -225,7 +225,7 @@ internal sealed partial class MessageRouter(
         // It would mispredict every step.
         if (hello.Motion != 0 && hello.Motion != _game.Fingerprint)
         {
-            connection.Refuse(RefusalCode.VersionMismatch, $"the motion or data of {_gameId} has changed: update it");
+            connection.Refuse(RefusalCode.VersionMismatch, $"the rules of {_gameId} have changed: update it");
             return;
         }
 

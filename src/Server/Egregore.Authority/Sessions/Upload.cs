@@ -16,10 +16,11 @@ namespace Egregore.Authority.Sessions;
 internal sealed class Upload(ulong session, CallRequest call, int queuingMsMax, long beganMs)
 {
     private const int PieceBytesMin = 256;
-    private const int AskedMax = 16;
+    private const int AskedMax = 64;
 
     // Fewer late pieces in a row are jitter.
     private const int LateMax = 4;
+    private const int BusyAfter = 24;
 
     // It grows with the pieces, so that an announcement alone takes no memory.
     private readonly ArrayBufferWriter<byte> _arguments = new();
@@ -59,7 +60,9 @@ internal sealed class Upload(ulong session, CallRequest call, int queuingMsMax, 
     {
         var isPrompt = !_asked.TryPeek(out var oldest) || nowMs - oldest.AtMs <= _baseDelayMs + queuingMsMax;
         var bytes = (int)Math.Min(call.Size - _askedEnd, Math.Clamp(budget.Refill(nowMs), PieceBytesMin, _pieceBytes));
-        if (!isPrompt || _asked.Count == AskedMax || bytes == 0 || !budget.TryTake(bytes, nowMs))
+        // Pieces that stay late while they shrink wait for a busy device, not for its line.
+        var mustWait = !isPrompt && _late < BusyAfter;
+        if (mustWait || _asked.Count == AskedMax || bytes == 0 || !budget.TryTake(bytes, nowMs))
             return null;
         _asked.Enqueue((bytes, nowMs));
         (_askedEnd, AskedMs) = (_askedEnd + bytes, nowMs);

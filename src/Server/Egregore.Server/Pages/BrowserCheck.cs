@@ -35,6 +35,8 @@ internal sealed partial class BrowserCheck
         UseArgument(type, caller: null);
         while (_pending.TryDequeue(out var method))
             Read(method);
+        foreach (var entry in _callers.Keys.Where(IsQueryOrPredicted))
+            FindServerCode(entry);
     }
 
     /// <summary>The first calls that would fail: how the game reaches each, and what to do.</summary>
@@ -63,6 +65,34 @@ internal sealed partial class BrowserCheck
                 Enqueue(called.Resolve(), method);
             else
                 Check(called, method);
+        }
+    }
+
+    private static bool IsQueryOrPredicted(MethodDefinition method) =>
+        method.CustomAttributes.Any(one =>
+            one.AttributeType.Name == nameof(QueryAttribute)
+            || (
+                one.AttributeType.Name == nameof(ReducerAttribute)
+                && one.Properties.Any(set => set is { Name: nameof(ReducerAttribute.Predicted), Argument.Value: true })
+            )
+        );
+
+    /// <summary>Finds calls of a library's server-only code. The analyzer finds those within a project.</summary>
+    private void FindServerCode(MethodDefinition entry)
+    {
+        List<MethodDefinition> reached = [entry];
+        for (var i = 0; i < reached.Count; i++)
+        {
+            var operands = reached[i].Body.Instructions.Select(one => one.Operand).ToArray();
+            var isStub =
+                operands[0] is string text && text.EndsWith(ServerCodeStripper.StubMessage, StringComparison.Ordinal);
+            if (isStub && reached[i].Module != entry.Module)
+                Report(reached[i], entry, "only the server has", "Move the call into a reducer that is not predicted");
+            var calls = operands.OfType<MethodReference>().ToArray();
+            if (calls.Any(one => one.Name == $"get_{nameof(ReducerContext.IsPrediction)}"))
+                continue;
+            var own = calls.Where(one => IsOwn(one.DeclaringType)).Select(one => one.Resolve());
+            reached.AddRange(own.Where(one => one is { HasBody: true }).Except(reached).ToArray());
         }
     }
 

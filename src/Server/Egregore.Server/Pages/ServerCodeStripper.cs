@@ -12,6 +12,9 @@ namespace Egregore.Server.Pages;
 /// </remarks>
 internal sealed class ServerCodeStripper
 {
+    /// <summary>The end of what a method throws whose body was removed.</summary>
+    public const string StubMessage = " runs only on the server.";
+
     private const string RegisterEffects = "RegisterEffects";
 
     private readonly ModuleDefinition[] _modules;
@@ -345,7 +348,7 @@ internal sealed class ServerCodeStripper
             method.Module,
             types.CoreLibrary
         );
-        code.Emit(OpCodes.Ldstr, $"{method.DeclaringType.Name}.{method.Name} runs only on the server.");
+        code.Emit(OpCodes.Ldstr, $"{method.DeclaringType.Name}.{method.Name}{StubMessage}");
         code.Emit(
             OpCodes.Newobj,
             new MethodReference(".ctor", types.Void, exception) { HasThis = true, Parameters = { new(types.String) } }
