@@ -18,7 +18,7 @@ public sealed class DrainTests(BrowserFixture chromium, ITestOutputHelper output
         async () => {
           window.world = await (await import('/egregore.js')).join();
           await world.loadRuntime();
-          world.move(() => ({ moveY: Math.floor(performance.now() / 700) % 2 ? 127 : -127 }));
+          world.move(() => ({ move: { y: Math.floor(performance.now() / 700) % 2 ? 127 : -127 } }));
           let [shown, shownMs] = ['', performance.now()];
           window.pauseMs = 0;
           window.statuses = [];

@@ -49,7 +49,7 @@ public sealed class OnlineTests(BrowserFixture chromium, ITestOutputHelper outpu
         async () => {
           window.world = await (await import('/egregore.js')).join();
           await world.loadRuntime();
-          world.move(() => ({ moveY: Math.floor(performance.now() / 700) % 2 ? 127 : -127 }));
+          world.move(() => ({ move: { y: Math.floor(performance.now() / 700) % 2 ? 127 : -127 } }));
           window.statuses = [];
           world.onStatus(({ status }) => statuses.push(status));
         }

@@ -56,7 +56,7 @@ const [kicker, rival] = pages;
 const isLinked = () => world.players[1]?.way === 'direct';
 if (SnapshotHz === null) await rival.waitForFunction(isLinked);
 // The rival runs back and forth, so that there are rollbacks as in a match.
-await rival.evaluate(() => world.move(() => ({ moveY: performance.now() % 500 < 250 ? 127 : -127 })));
+await rival.evaluate(() => world.move(() => ({ move: { y: performance.now() % 500 < 250 ? 127 : -127 } })));
 console.log('playing');
 
 while (!(await lines.next()).done) {
