@@ -104,6 +104,7 @@ public sealed class GameErrorTests
     [InlineData("EGGAME021", "ImmutableSortedDictionary<int, ImmutableArray<int>>", "Dictionary<int, List<int>> |X")]
     [InlineData("EGGAME005", "a key must be", "ImmutableHashSet<float> |X")]
     [InlineData("EGGAME005", "Make Tool abstract", "Tool |X")]
+    [InlineData("EGGAME005", "Use ImmutableDictionary", "ImmutableSortedDictionary<(string, int), int> |X")]
     [InlineData("EGGAME005", "Axe has no order", "ImmutableSortedSet<Axe> |X")]
     [InlineData("EGGAME005", "char", "char |X")]
     [InlineData("EGGAME005", "DateTime", "DateTime |X")]

@@ -180,7 +180,11 @@ internal sealed class GameTypes(INamedTypeSymbol game, List<GameError> errors)
         if (keys is null)
             return Refuse(type, place, $"a key must be {KeyTypes.Allowed}");
         if (type.Name.Contains("Sorted") && !TypeAdvice.IsComparable(item))
-            return Refuse(type, place, $"{Short(item)} has no order. Let it implement IComparable<{Short(item)}>");
+        {
+            var unsorted = collection.Value is null ? "ImmutableHashSet" : "ImmutableDictionary";
+            var advice = $"Use {unsorted}, or a key of your own that implements IComparable<T>";
+            return Refuse(type, place, $"{Short(item)} has no order that all machines share. {advice}");
+        }
         var note =
             collection.Value is not null ? "entry"
             : collection.HasKeys ? "item"

@@ -51,8 +51,11 @@ internal static class TypeAdvice
         string Sorted(string otherwise) => IsComparable(arguments[0]) ? "Sorted" : otherwise;
     }
 
+    /// <summary>Whether its default order is the same everywhere. A tuple compares strings by culture.</summary>
     public static bool IsComparable(ITypeSymbol type) =>
         type is INamedTypeSymbol { IsTupleType: true } tuple
-            ? tuple.TupleElements.All(element => IsComparable(element.Type))
+            ? tuple.TupleElements.All(element =>
+                element.Type.SpecialType != SpecialType.System_String && IsComparable(element.Type)
+            )
             : type.AllInterfaces.Any(one => one.Name == nameof(IComparable));
 }
