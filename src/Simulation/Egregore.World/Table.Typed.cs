@@ -612,10 +612,29 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
             return row;
         }
         Database.Scratch.Clear();
-        var bytes = Database.Scratch.GetSpan(size);
-        return TRow.TryRead(bytes[..row.Write(bytes)], out var stored) is var error and not VerifyError.None
-            ? throw new ReducerRejectedException($"{Typed.Name}: the row could not be read after a restart ({error})")
-            : stored!;
+        var scratch = Database.Scratch.GetSpan(2 * size);
+        var bytes = scratch[..row.Write(scratch)];
+        if (TRow.TryRead(bytes, out var stored) is var error and not VerifyError.None)
+        {
+            throw new ReducerRejectedException($"{Typed.Name}: the row could not be read after a restart ({error})");
+        }
+        if (stored!.SizeMax != size || !bytes.SequenceEqual(scratch.Slice(size, stored.Write(scratch[size..]))))
+        {
+            CheckSettled(stored);
+        }
+        return stored;
+    }
+
+    /// <summary>A constructor may clamp a value, but the next read must not change it again.</summary>
+    private void CheckSettled(TRow row)
+    {
+        if (ReadRow(row.ToArray()) is not TRow again || !FlatValues.HaveSameBytes(row, again))
+        {
+            throw new InvalidOperationException(
+                $"{Typed.Name}: a constructor or an initializer changes a field each time that the row is read. "
+                    + "Compute that value in a static method, and let the constructor keep its arguments."
+            );
+        }
     }
 
     /// <summary>A constructor may refuse the empty values that clients get. All rows have the same ones.</summary>

@@ -212,6 +212,16 @@ public sealed partial class TypeTests
         Assert.Equal(seen, Print(ada.Rows<Strict.Gift>().Single()));
     }
 
+    [Fact]
+    public void A_row_that_each_read_would_change_is_not_stored()
+    {
+        var world = new TestWorld<Strict> { ExpectsExceptions = true };
+        var ada = world.Join("Ada");
+        Assert.ThrowsAny<Exception>(() => ada.Call(Strict.Calls.Climb()));
+        Assert.Contains(world.Log, line => line.Contains("changes a field each time", StringComparison.Ordinal));
+        Assert.Empty(world.Rows<Strict.Stair>());
+    }
+
     [Theory]
     [InlineData("type IMark = ({ readonly $type: 'Heal' } & Game.Heal) | ({ readonly $type: 'Spot' } & Game.Spot);")]
     [InlineData("readonly chests: Table<Game.Chest, readonly [shelf: string, slot: number]>;")]
@@ -242,6 +252,17 @@ public sealed partial class TypeTests
         {
             public int Pips { get; } = Pips > 0 ? Pips : throw new ArgumentOutOfRangeException(nameof(Pips));
         }
+
+        public sealed record Level(int Number)
+        {
+            public int Number { get; } = Number + 1;
+        }
+
+        [Table]
+        public partial record Stair([Key] int Id, Level Level);
+
+        [Reducer]
+        private void Climb(ReducerContext ctx) => Stairs.Put(new(1, new(0)));
 
         [Table]
         public partial record Cup([Key] int Id, [Private] Die Die);

@@ -76,7 +76,7 @@ public enum VerifyError : byte
 public readonly record struct VerifyLimits(int SizeBytesMax, int DepthMax, int TablesMax)
 {
     /// <summary>
-    /// Limits only the depth. Whoever accepts a buffer bounds its length, and reading takes time and memory in
+    /// Limits only the depth. The receiver bounds a buffer's length, and reading takes time and memory in
     /// proportion to that; see <see cref="VerifyError.OverlapExceeded"/>.
     /// </summary>
     public static VerifyLimits Default => OfSize(int.MaxValue);
