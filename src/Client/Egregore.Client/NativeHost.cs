@@ -41,6 +41,9 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
     private const int LoginMsMax = 5_000;
     private const int GoodbyeMsMax = 1_000;
 
+    // A join is not retried, and two lost packets of a TCP handshake already take three seconds.
+    private const int FirstConnectMsMax = 10_000;
+
     private readonly ConcurrentQueue<byte[]> _received = new();
     private readonly Queue<(PeerId Peer, uint Connection)> _refusedDials = new();
     private readonly Queue<(uint Request, byte[] Signature)> _signed = new();
@@ -224,13 +227,13 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
     private async Task<ClientWebSocket> DialAsync(Handoff next) =>
         await DialAsync(login.SocketAt(next.Node, next.Path), _stop.Token).ConfigureAwait(false);
 
-    private static async Task<ClientWebSocket> DialAsync(Uri socketUri, CancellationToken cancel)
+    private async Task<ClientWebSocket> DialAsync(Uri socketUri, CancellationToken cancel)
     {
         var socket = new ClientWebSocket();
         socket.Options.KeepAliveInterval = TimeSpan.Zero;
         // A server that hangs still accepts connections.
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(ConnectMsMax);
+        limit.CancelAfter(_socket is null ? FirstConnectMsMax : ConnectMsMax);
         await socket.ConnectAsync(socketUri, limit.Token).ConfigureAwait(false);
         return socket;
     }
