@@ -46,6 +46,9 @@ internal sealed class ClientContext
     /// <summary>The host's clock at its latest call.</summary>
     public long NowMs { get; set; }
 
+    /// <summary>The time at which the host draws smoothed fields, minus its clock, in milliseconds.</summary>
+    public double SmoothOffsetMs { get; set; }
+
     /// <summary>A buffer for one envelope. A call to another part may overwrite it.</summary>
     public byte[] Scratch { get; } = new byte[ProtocolLimits.MessageBytesMax + 512];
 }

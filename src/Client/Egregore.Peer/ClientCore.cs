@@ -47,7 +47,7 @@ public sealed class ClientCore
     {
         Name = name;
         var context = Context = new ClientContext(host, publicKey.ToArray(), world, options) { NowMs = nowMs };
-        var prediction = new Prediction(context.Motion);
+        var prediction = new Prediction(context.Self, context.Motion);
         (Events, _crypto, _neighbours) = (new GameEvents(world), new HostCrypto(host), new NeighbourTable(context));
 
         Server = new ServerSession(context, prediction, name);
@@ -323,12 +323,10 @@ public sealed class ClientCore
     /// <exception cref="ArgumentException">The game has no such reducer with such arguments.</exception>
     public uint Call(ReducerCall call, long nowMs)
     {
-        var request = Cache.Act(
-            call,
-            nowMs + ServerOffsetMs,
-            (uint)Player.TakeCallTick(),
-            _view.DrawnPlayers(call, nowMs)
-        );
+        var tick = Player.TakeCallTick();
+        // The server runs the call at its tick's time.
+        var timeMs = Rules is Still || !Player.HasBegun ? nowMs + ServerOffsetMs : Clock.TimeOf(tick);
+        var request = Cache.Act(call, timeMs, (uint)tick, _view.DrawnPlayers(call, nowMs));
         Pacer.SendPaced();
         return request?.Request ?? 0;
     }
@@ -513,15 +511,9 @@ public sealed class ClientCore
         Welcomed?.Invoke(welcome);
     }
 
-    internal void OnCorrection(uint tick, ReadOnlySpan<byte> state)
+    internal void OnCorrection(uint tick, ReadOnlySpan<byte> correction)
     {
-        Stats.Corrections += Player.Reconcile(
-            MotionClock.Expand(tick, Player.Tick),
-            state[..^1],
-            (AvatarMarks)state[^1]
-        )
-            ? 1
-            : 0;
+        Stats.Corrections += Player.OnCorrection(MotionClock.Expand(tick, Player.Tick), correction) ? 1 : 0;
         Server.DoubtClock();
     }
 

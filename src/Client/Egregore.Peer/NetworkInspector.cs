@@ -21,7 +21,7 @@ public sealed class NetworkInspector : IDisposable
     public NetworkInspector(ClientCore core)
     {
         (_core, _trail) = (core, new (long, Position)[TrailSeconds * core.Rules.TickRateHz]);
-        core.Player.Stepped = tick => _trail[tick % _trail.Length] = (tick, core.Player.Position);
+        core.Player.Seat.Stepped = tick => _trail[tick % _trail.Length] = (tick, core.Player.Position);
     }
 
     /// <summary>How far the prediction runs ahead of the server's clock, in milliseconds.</summary>
@@ -64,5 +64,5 @@ public sealed class NetworkInspector : IDisposable
     }
 
     /// <summary>Stops recording.</summary>
-    public void Dispose() => _core.Player.Stepped = null;
+    public void Dispose() => _core.Player.Seat.Stepped = null;
 }

@@ -343,7 +343,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
             is { Name: "Table" or "OrderedMap", ContainingNamespace.Name: "Egregore" };
 
     private static bool IsCalledByClients(ISymbol symbol) =>
-        HasFlag(symbol, "Predicted") || Symbols.Find(symbol, "Query") is not null;
+        HasFlag(symbol, "Predicted") || (Symbols.Find(symbol, "Query") ?? Symbols.Find(symbol, "Step")) is not null;
 
     private static bool IsInternal(ISymbol symbol) => HasFlag(symbol, "Internal") || HasFlag(symbol, "Webhook");
 

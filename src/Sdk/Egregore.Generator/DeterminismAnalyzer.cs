@@ -17,7 +17,15 @@ namespace Egregore.Generator;
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
 {
-    private static readonly string[] RuleAttributes = ["Visibility", "RoomListing", "Migration", "Index", "Cell"];
+    private static readonly string[] RuleAttributes =
+    [
+        "Step",
+        "Visibility",
+        "RoomListing",
+        "Migration",
+        "Index",
+        "Cell",
+    ];
 
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics => Nondeterminism.All;

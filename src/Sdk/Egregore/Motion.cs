@@ -79,6 +79,10 @@ public abstract class Motion<
     /// <inheritdoc/>
     Type IMotionRules.StateType => typeof(TState);
 
+    Type IMotionRules.InputType => typeof(TInput);
+
+    bool IMotionRules.FollowsRows => typeof(TState) == typeof(ControlsState);
+
     bool IMotionRules.MetersItself => true;
 
     /// <summary>

@@ -309,6 +309,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     {
         foreach (var session in Sessions.All)
             Motion?.Store(session);
+        Transactor.Journal.StoreSteps();
     }
 
     void ILoopWork.Take(long nowMs)
@@ -391,7 +392,12 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         ServerMeter.Committed(commit);
         Requests.Settle(commit.Failure is null ? null : WorldLoop.CannotStore);
         if (_sendsAfterCommit)
+        {
             Transactor.Replicator.Flush();
+            if (Transactor.Simulation.Rows is not null)
+                Motion!.Ticks.Report(NowMs);
+        }
+
         _sendsAfterCommit = false;
         if (commit.Failure is null)
             return;

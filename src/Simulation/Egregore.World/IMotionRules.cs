@@ -20,6 +20,12 @@ public interface IMotionRules
     /// <summary>The struct at the start of a state, for <see cref="ReducerContext.State{TState}"/>.</summary>
     Type? StateType => null;
 
+    /// <summary>The struct of an input, which the steps of controlled rows take.</summary>
+    Type? InputType => null;
+
+    /// <summary>Whether a state begins with a position that is copied from the seat's controlled rows.</summary>
+    bool FollowsRows => false;
+
     /// <summary>The number of motion ticks per second.</summary>
     int TickRateHz { get; }
 
@@ -54,7 +60,11 @@ public interface IMotionRules
     void Push(Span<byte> state, Position velocity) => throw Unsupported(this, nameof(Push));
 
     internal static NotSupportedException Unsupported(IMotionRules rules, string method) =>
-        new($"A reducer called ctx.{method}, but {rules.GetType().Name} does not override {method}.");
+        new(
+            rules.FollowsRows
+                ? $"A game with Controls has no body for ctx.{method}: change the player's row instead."
+                : $"A reducer called ctx.{method}, but {rules.GetType().Name} does not override {method}."
+        );
 
     /// <summary>
     /// Returns a state's position. <paramref name="state"/> has <see cref="StateSizeBytes"/> bytes, of any content.

@@ -53,6 +53,7 @@ public sealed partial class ReducerContext
     private void Emit<TEvent>(TEvent value, EventAudience audience)
         where TEvent : class, IFlatTable<TEvent>
     {
+        RequireReducer("ctx.Emit");
         var definition = Db.Definition.EventOf<TEvent>()
             ?? throw new InvalidOperationException(
                 $"{typeof(TEvent).Name} is not an event of this game or its modules: declare it with [Event], "

@@ -162,13 +162,13 @@ public sealed partial class ReducerContext
     private IEnumerable<PeerId> Find(SpatialQuery query)
     {
         HasReadStates = true;
-        // Moves take effect at the commit, so these positions hold for the whole transaction.
         if (_positions.Count == 0)
             _states.ListPositions(_positions);
         var matches = new PriorityQueue<int, double>();
         for (var i = 0; i < _positions.Count; i++)
         {
-            if (query.Measure(_positions[i].At) is { } measure)
+            var move = _moves.Count == 0 ? null : FindMove(_positions[i].Player);
+            if (query.Measure(move is null ? _positions[i].At : _states.PositionOf(move.State)) is { } measure)
                 matches.Enqueue(i, measure);
         }
 
@@ -305,6 +305,7 @@ public sealed partial class ReducerContext
             var avatar = _states.Get(player)!;
             move.State.CopyTo(avatar.State, 0);
             avatar.Changes |= move.IsTeleport ? AvatarChanges.Edited | AvatarChanges.Teleported : AvatarChanges.Edited;
+            avatar.IsMispredicted = true;
             avatar.Teleports += move.IsTeleport ? (byte)1 : (byte)0;
         }
         foreach (var (bot, input) in _steered)
@@ -339,6 +340,7 @@ public sealed partial class ReducerContext
         {
             return begun;
         }
+        RequireReducer("Moving a player");
         Db.GuardPlayer?.Invoke(player);
         var state = State(player);
         var isAbsent = state.IsEmpty;
@@ -354,7 +356,7 @@ public sealed partial class ReducerContext
         return _moves[player] = new Move(state.ToArray()) { IsAbsent = isAbsent };
     }
 
-    private Move? FindMove(PeerId player) => _moves.GetValueOrDefault(player);
+    internal Move? FindMove(PeerId player) => _moves.GetValueOrDefault(player);
 
     private void BeginPlayers(Avatars states)
     {
@@ -366,7 +368,7 @@ public sealed partial class ReducerContext
         DiscardMoves();
     }
 
-    private sealed class Move(byte[] state)
+    internal sealed class Move(byte[] state)
     {
         public byte[] State => state;
 

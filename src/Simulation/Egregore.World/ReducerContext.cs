@@ -99,6 +99,7 @@ public sealed partial class ReducerContext
     {
         get
         {
+            RequireReducer("ctx.Random");
             if (!_seeded)
             {
                 _seeded = true;
@@ -155,6 +156,7 @@ public sealed partial class ReducerContext
     /// </summary>
     public ScheduledId Schedule(ReducerCall call, long atMs)
     {
+        RequireReducer("ctx.Schedule");
         if (IsPrediction)
         {
             return default;
@@ -229,6 +231,20 @@ public sealed partial class ReducerContext
         var before = _s_current;
         _s_current = context;
         return before;
+    }
+
+    /// <summary>Whether it belongs to code that clients repeat freely, and that must have no effects.</summary>
+    internal bool IsPure { get; init; }
+
+    private void RequireReducer(string what)
+    {
+        if (IsPure)
+        {
+            throw new InvalidOperationException(
+                $"{what} works only in a reducer or a hook, such as OnTick. A step can read tables and "
+                    + "ctx.PredictableRandom, and return its result."
+            );
+        }
     }
 
     /// <summary>Marks the transaction as one that clients of a rollback room cannot compute.</summary>

@@ -653,6 +653,22 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
             throw new InvalidOperationException(advice);
     }
 
+    internal override void Replace(object before, object after)
+    {
+        var row = (TRow)after;
+        Validate((TRow)before, row);
+        // A computed property may throw, and must not leave the indexes half changed.
+        foreach (var index in AllIndexes)
+            index.Probe(row);
+        SetRow(_key(row), (TRow)before, row);
+    }
+
+    private void Validate(TRow? before, TRow after)
+    {
+        Typed.Control?.Validate(this, before, after);
+        Typed.Extension?.Validate(Database, after, isNew: before is null);
+    }
+
     private void Write(TKey key, TRow? before, TRow? after)
     {
         if (after is null)
@@ -661,7 +677,7 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
         }
         else
         {
-            Typed.Extension?.Validate(Database, after, isNew: before is null);
+            Validate(before, after);
         }
         if (Database.Guard is { } guard && !IsDiscarded)
         {

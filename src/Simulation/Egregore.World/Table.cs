@@ -70,6 +70,9 @@ public abstract class Table
     /// <summary>Returns to a snapshot.</summary>
     internal abstract void Restore(object snapshot);
 
+    /// <summary>Stores the result of a row's step, outside of a transaction. If it throws, nothing changes.</summary>
+    internal abstract void Replace(object before, object after);
+
     /// <summary>Reverts a change.</summary>
     internal abstract void Undo(in RowChange change);
 

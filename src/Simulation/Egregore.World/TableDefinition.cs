@@ -41,6 +41,11 @@ public abstract class TableDefinition
     /// <summary>Whether players may not know everything in it: some rows or some fields.</summary>
     public bool HasSecrets => IsPrivate || HasPrivateFields;
 
+    /// <summary>Whether seats control its rows, through a step.</summary>
+    public bool IsControlled => Control is not null;
+
+    internal RowControl? Control { get; private protected set; }
+
     /// <summary>The bound of a row that the game writes.</summary>
     internal int BytesMax { get; private protected set; } = WorldLimits.RowBytesMax;
 
@@ -160,7 +165,7 @@ public abstract class TableDefinition
 
     internal abstract object WithoutPrivateFields(object row);
 
-    /// <summary>Whether a change replaces a row, and gives a smoothed field a different value.</summary>
+    /// <summary>Whether a change replaces a row, and gives a smoothed field a newer value.</summary>
     internal abstract bool ChangesSmoothField(in RowChange change);
 
     internal static uint Fnv(string name)
@@ -492,6 +497,22 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         return this;
     }
 
+    /// <summary>Lets seats control the rows.</summary>
+    /// <param name="seat">Selects a row's seat.</param>
+    /// <param name="index">The name of the index of seats; null if the seat is the key.</param>
+    /// <param name="step">Returns the row after one tick with an input. It is pure.</param>
+    public TableDefinition<TRow, TKey> Controlled<TInput>(
+        Func<TRow, PeerId> seat,
+        string? index,
+        Func<ReducerContext, TRow, TInput, TRow> step
+    )
+        where TInput : unmanaged
+    {
+        Open();
+        Control = new RowControl<TRow, TKey, TInput>(this, seat, index, step);
+        return this;
+    }
+
     /// <summary>Keeps the rows in memory only.</summary>
     public TableDefinition<TRow, TKey> NotDurable()
     {
@@ -553,7 +574,9 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     public bool DiffersSmoothly(TRow before, TRow after) => _differs?.Invoke(before, after) == true;
 
     internal override bool ChangesSmoothField(in RowChange change) =>
-        _differs is not null && change is { Before: TRow before, After: TRow after } && _differs(before, after);
+        _differs is not null
+        && change is { Before: TRow before, After: TRow after }
+        && (IsControlled || _differs(before, after));
 
     internal override object WithoutPrivateFields(object row) => ForClients((TRow)row);
 

@@ -11,6 +11,9 @@ internal abstract class TableIndex<TRow, TKey>(string name)
 
     public abstract void Change(TKey key, TRow? before, TRow? after);
 
+    /// <summary>Computes a row's indexed value, only to see whether that throws.</summary>
+    public abstract void Probe(TRow row);
+
     /// <summary>A row's indexed value, encoded.</summary>
     public abstract byte[] ValueOf(TRow row);
 }
@@ -34,6 +37,8 @@ internal sealed class TableIndex<TRow, TKey, TIndex>(
     public KeyCodec<TIndex> Codec { get; } = codec;
 
     public OrderedMap<TKey, TRow> Rows(TIndex value) => _buckets.TryGetValue(value, out var bucket) ? bucket : _none;
+
+    public override void Probe(TRow row) => Selector(row);
 
     public override byte[] ValueOf(TRow row) => Codec.ToArray(Selector(row));
 

@@ -317,6 +317,7 @@ public sealed class WorldBuilder
                         + "[Private]. Move such fields into a private table."
                 );
             }
+            CheckControl(table);
             if (table.HasTeamRule && TeamOf is null && !OperatingSystem.IsBrowser())
             {
                 throw new ArgumentException($"Teams see the table {table.Name}: override TeamOf in the game.");
@@ -340,6 +341,26 @@ public sealed class WorldBuilder
             StepRules = [.. _stepRules],
             ClientKernels = _clientKernels,
         };
+    }
+
+    private void CheckControl(TableDefinition table)
+    {
+        if (table.Control?.InputType is not { } input)
+            return;
+        if (IsStill || (_motion!.InputType ?? input) != input)
+        {
+            throw new ArgumentException(
+                $"The step of {table.Name} takes a {input.Name}, which is not the input of the game's motion. Take "
+                    + $"that input, or write: protected override IMotion Motion => new Controls<{input.Name}>();"
+            );
+        }
+
+        if (IsRollback && !table.IsSimulated)
+        {
+            throw new ArgumentException(
+                $"Every client of a rollback room runs the step of {table.Name}: remove its [Owner] or [Visibility]."
+            );
+        }
     }
 
     /// <summary>Only shared tables are stored. The others stay, so that ordinals are the same as in a world.</summary>

@@ -47,9 +47,15 @@ export class Smoother {
       };
     } else {
       if (atMs === 0) return void this.#tracks.delete(key);
+      // The row is predicted from now on, and no longer drawn in the past.
+      if (atMs < last.atMs) {
+        error = { atMs, values: difference(this.valuesOf(before), last.values) };
+        versions.length = 0;
+      }
       // A row that has rested starts to move one delay before its new value.
-      if (last.atMs < atMs - delayMs) versions.push({ atMs: atMs - delayMs, values: last.values });
-      versions.push({ atMs: Math.max(atMs, last.atMs), values });
+      if (atMs < last.atMs || last.atMs < atMs - delayMs) versions.push({ atMs: atMs - delayMs, values: last.values });
+      if (atMs === last.atMs && versions[1]) versions.pop();
+      versions.push({ atMs, values });
       while (versions[1]!.atMs < atMs - delayMs - SLACK_MS) versions.shift();
     }
     if (!track) return void this.#tracks.set(key, { row, versions, error });

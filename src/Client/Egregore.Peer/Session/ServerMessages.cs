@@ -119,7 +119,7 @@ internal sealed class ServerMessages(ClientCore client)
             case Kind.IceServers when IceServers.TryRead(payload, out var ice) == Ok:
                 client.RaiseIceServers(ice!);
                 return true;
-            case Kind.Motion when payload.Length == client.Rules.StateSizeBytes + 1:
+            case Kind.Motion when payload.Length > client.Rules.StateSizeBytes:
                 client.OnCorrection(sequence, payload);
                 return true;
             case Kind.Module when ModuleMessageView.TryRead(payload, out var message) == Ok:

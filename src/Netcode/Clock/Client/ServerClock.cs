@@ -37,6 +37,7 @@ public sealed class ServerClock(ClientCore core, int delayMs)
         _isSet |= core.IsLive;
         Follow(ref _offsetMs, core.ServerOffsetMs, stepMs);
         Follow(ref _smoothOffsetMs, core.ServerOffsetMs - (Math.Max(0, core.ServerRttMs) / 2) - delayMs, stepMs);
+        core.Context.SmoothOffsetMs = _smoothOffsetMs;
     }
 
     private static void Follow(ref double value, double target, double stepMs) =>

@@ -156,6 +156,7 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
         // A decoy between two snapshots shows only in the position.
         if (
             isPredictable
+            && !context.Motion.FollowsRows
             && Stream?.NewestTick > neighbour.ServerTick
             && neighbour.Track.PositionAt(tick).DistanceTo(context.Motion.Position(neighbour.ServerState))
                 > DriftUnitsMax

@@ -121,7 +121,7 @@ internal sealed class InputSender(
     private void SendNew()
     {
         var hasChanged = prediction.ChangedTick > _final.Tick;
-        _final = (prediction.FinalTick, InputRuns.Checksum(prediction.Now));
+        _final = (prediction.FinalTick, prediction.Checksum);
         SendPending();
         if (!hasChanged)
             return;

@@ -78,8 +78,14 @@ internal sealed class PlayerInputs : IInputSource
 
     public long CorrectedMs { get; set; }
 
+    /// <summary>Since when a correction has waited for the other rows of its transaction.</summary>
+    public long? HeldSinceMs { get; set; }
+
     /// <summary>The start of the current series of corrections.</summary>
     public long MispredictedSinceMs { get; set; }
+
+    /// <summary>The last call that ran with a checksum. After a correction, the client repeats later ones.</summary>
+    public uint PredictedCall { get; private set; }
 
     /// <summary>The earliest tick for the player's next call. Its calls keep their order.</summary>
     public long CallTick { get; set; }
@@ -135,12 +141,12 @@ internal sealed class PlayerInputs : IInputSource
     }
 
     /// <summary>Compares the result of a tick with the client's prediction.</summary>
-    public void Verify(long tick, ReadOnlySpan<byte> state, bool hasChanged)
+    public void Verify(long tick, bool hasChanged)
     {
         _isUnverified |= hasChanged;
         if (_entries[SlotOf(tick)] is var entry && entry.RunTick == tick && entry.Checksum is { } checksum)
         {
-            NeedsCorrection |= checksum != 0 && checksum != InputRuns.Checksum(state);
+            NeedsCorrection |= checksum != 0 && checksum != _simulation.ChecksumOf(_session.Avatar!);
             (_verifiedTick, _isUnverified) = (tick, false);
         }
         // A client that predicts a change sends heartbeats.
@@ -148,6 +154,19 @@ internal sealed class PlayerInputs : IInputSource
         {
             (NeedsCorrection, _isUnverified) = (true, false);
         }
+    }
+
+    /// <summary>Compares the result of a call with its prediction, if that has moved the seat.</summary>
+    public void VerifyCall(long tick, ReadOnlySpan<byte> request)
+    {
+        if (CallRequestView.TryRead(request, out var call) != VerifyError.None || call.Checksum == 0)
+            return;
+        var avatar = _session.Avatar!;
+        PredictedCall = call.Request;
+        if (call.Tick == (uint)tick && call.Checksum == _simulation.ChecksumOf(avatar))
+            (avatar.IsMispredicted, _verifiedTick) = (false, tick);
+        else
+            NeedsCorrection = true;
     }
 
     /// <summary>Whether the client has sent a different input for one of these ticks.</summary>

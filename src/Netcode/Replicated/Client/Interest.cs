@@ -33,6 +33,7 @@ internal sealed class Interest(
     {
         if (!server.IsLive || context.IsRollback)
             return;
+        PredictLinked();
         var tick = context.Clock.TickAt(
             server.TimeMs - (long)Math.Max(0, server.RttMs / 2) - (500 / server.SendRateHz)
         );
@@ -124,6 +125,24 @@ internal sealed class Interest(
             neighbour.IsInSight = false;
             neighbour.HeardAtMs = context.NowMs;
         }
+    }
+
+    /// <summary>With lag compensation, the rows of others are drawn in the past, where shots are tested.</summary>
+    private void PredictLinked()
+    {
+        if (context.Cache.Predictor is not { HasRows: true } predictor || context.Motion.RewindMs > 0)
+            return;
+        var before = predictor.Linked.Count;
+        predictor.Linked.Clear();
+        foreach (var neighbour in neighbours.All)
+        {
+            if (neighbour is { Exchange: not ExchangeState.None, Track.IsEmpty: false })
+                predictor.Linked.Add(neighbour);
+        }
+
+        if (exchanges is { HasNews: true } || predictor.Linked.Count != before)
+            predictor.Repeat();
+        exchanges?.HasNews = false;
     }
 
     private void SetServerState(Neighbour neighbour, long tick, AvatarMarks marks)

@@ -86,6 +86,9 @@ public sealed class MotionTrack
     internal double? DrawnMs(double sinceMs) =>
         _drawn is { } drawn && drawn.AtMs >= sinceMs ? drawn.AtMs + _offsetMs : null;
 
+    /// <summary>The known or guessed input of a recent tick.</summary>
+    internal ReadOnlySpan<byte> InputAt(long tick) => StateAt(tick)[^_motion.InputSizeBytes..];
+
     /// <summary>The position after a tick of the last two seconds; later ticks are extrapolated.</summary>
     public Position PositionAt(long tick) => _motion.Position(StateAt(tick));
 

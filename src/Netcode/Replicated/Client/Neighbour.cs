@@ -1,4 +1,5 @@
 using Egregore.Wire;
+using Egregore.World.Client;
 
 namespace Egregore.Peer;
 
@@ -14,7 +15,7 @@ public enum NeighbourPath : byte
 
 /// <summary>Another player or a bot that this client sees.</summary>
 /// <remarks>Owned by its <see cref="ClientCore"/>; read it between calls.</remarks>
-public sealed class Neighbour
+public sealed class Neighbour : ILinkedSeat
 {
     internal Neighbour(ClientContext context, PeerId peer)
     {
@@ -67,4 +68,6 @@ public sealed class Neighbour
     internal long ServerTick { get; set; }
 
     internal AvatarMarks Marks { get; set; }
+
+    ReadOnlySpan<byte> ILinkedSeat.InputAt(long tick) => Track.InputAt(tick);
 }

@@ -1,11 +1,13 @@
+using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Client;
 
 namespace Egregore.Peer;
 
 /// <summary>
-/// Client-side prediction of the player's own movement. It runs the game's step ahead of the server, and reconciles
-/// a correction by replaying the later inputs from the server's state.
+/// A local seat's clock and input. It decides which ticks are due and when their inputs are final, has them predicted,
+/// and says where to draw the seat's body.
 /// </summary>
 /// <remarks>Use it on the thread of its <see cref="ClientCore"/>.</remarks>
 public sealed class OwnMotion
@@ -52,6 +54,8 @@ public sealed class OwnMotion
         (_context, _server, _prediction) = (context, server, prediction);
         (_inputs, _exchanges, _rollback) = (inputs, exchanges, rollback);
         (_motion, _clock, _latch) = (context.Motion, context.Clock, new InputLatch(context.Motion));
+        if (!context.Options.IsSpectator)
+            Predictor.Seats.Add(prediction);
         _quantizer = new InputQuantizer(_motion);
         _shown = new byte[_motion.StateSizeBytes];
     }
@@ -70,10 +74,13 @@ public sealed class OwnMotion
 
     internal Lead Lead => _prediction.Lead;
 
-    /// <summary>Gets the tick of each new <see cref="Now"/>, also while a correction replays ticks.</summary>
-    internal Action<long>? Stepped { get; set; }
+    internal PredictedSeat Seat => _prediction;
 
     internal long ActiveTick => _prediction.ActiveTick;
+
+    private Predictor Predictor => _context.Cache.Predictor;
+
+    private bool IsReplicaRunning => _rollback is { Replica.Tick: > 0 };
 
     private bool HasInputChanged => !InputAt(Tick).SequenceEqual(InputAt(Tick - 1));
 
@@ -98,6 +105,7 @@ public sealed class OwnMotion
         Step(Tick, isRepeat: true);
         _inputs.OnTick(nowMs);
         Send();
+        ShowRows();
     }
 
     /// <summary>Predicts the ticks that are due, and sends their inputs.</summary>
@@ -128,10 +136,16 @@ public sealed class OwnMotion
         }
 
         _latch.Sample(_quantizer.Apply(input));
+        var hasTicks = Tick < due;
         while (Tick < due)
             PredictNext(nowMs, isNewest: Tick + 1 == due);
         Send();
         _rollback?.Advance(nowMs, passedMs);
+        if (!hasTicks)
+            return;
+        Predictor.ShownMs = (long)(_clock.TimeOf(Tick + 1) - Lead.OffsetMs + _context.SmoothOffsetMs);
+        Predictor.StepLinked(Tick);
+        ShowRows();
     }
 
     /// <summary>Moves a spectator's camera. It receives the players, rows and events around that position.</summary>
@@ -169,7 +183,13 @@ public sealed class OwnMotion
     internal bool OnWelcome(Welcome welcome)
     {
         _sentCamera = default;
-        var hasChanged = Reconcile(welcome.StateTick, welcome.State.Span, marks: null);
+        var hasChanged = Reconcile(
+            welcome.StateTick,
+            welcome.State.Span,
+            marks: null,
+            uint.MaxValue,
+            welcome.Rows.Span
+        );
         // After an outage or a handoff, the server waits for the inputs up to its present, idle ones included.
         _owedUntilTick = _clock.TickAt((long)(_context.NowMs + Lead.OffsetMs));
         _inputs.Restart(welcome.StateTick);
@@ -177,15 +197,30 @@ public sealed class OwnMotion
         return hasChanged;
     }
 
-    /// <summary>Continues from the server's state after a tick. Returns whether the prediction has changed.</summary>
-    internal bool Reconcile(long tick, ReadOnlySpan<byte> state, AvatarMarks? marks)
+    /// <summary>Handles the payload of a correction. Returns whether the prediction has changed.</summary>
+    internal bool OnCorrection(long tick, ReadOnlySpan<byte> correction)
+    {
+        var size = _motion.StateSizeBytes;
+        var rest = correction[(size + 1)..];
+        var rows = MemoryMarshal.TryRead(rest, out uint lastCall) ? rest[sizeof(uint)..] : [];
+        var hasChanged = Reconcile(tick, correction[..size], (AvatarMarks)correction[size], lastCall, rows);
+        _context.Cache.RaiseChanges(isCorrection: true);
+        return hasChanged;
+    }
+
+    private bool Reconcile(
+        long tick,
+        ReadOnlySpan<byte> state,
+        AvatarMarks? marks,
+        uint lastCall,
+        ReadOnlySpan<byte> rows
+    )
     {
         var isTeleport = marks is not null && (marks & AvatarMarks.Teleports) != _teleports;
         _teleports = marks & AvatarMarks.Teleports;
         _deadlineMs = 0;
         var shown = ShownAt(_advancedMs);
-        Span<byte> predicted = stackalloc byte[_prediction.Now.Length];
-        _prediction.Now.CopyTo(predicted);
+        var (predicted, isSame) = (_prediction.Checksum, state.SequenceEqual(Now));
         state.CopyTo(_prediction.Now);
         if (_context.Options.IsSpectator)
         {
@@ -198,13 +233,11 @@ public sealed class OwnMotion
             Skip(tick);
 
         // A correction of the newest tick leaves the state before it as it was.
-        if (!HasBegun || (tick == Tick && !predicted.SequenceEqual(_prediction.Now)))
+        if (!HasBegun || (tick == Tick && !isSame))
             state.CopyTo(_prediction.Before);
-        Stepped?.Invoke(tick);
-        while (tick < Tick)
-            Step(++tick);
-        _context.Cache.States.Set(_context.Self, _prediction.Now);
-        var hasChanged = HasBegun && !predicted.SequenceEqual(_prediction.Now);
+        if (!IsReplicaRunning)
+            Predictor.Reconcile(_prediction, tick, lastCall, rows);
+        var hasChanged = HasBegun && predicted != _prediction.Checksum;
         _prediction.HasBegun = true;
         if (!hasChanged)
             return false;
@@ -215,7 +248,7 @@ public sealed class OwnMotion
     /// <summary>Starts from the server's state after a tick, and replays inputs that have been sent already.</summary>
     internal void ResumeFrom(long tick, ReadOnlySpan<byte> state, ReadOnlySpan<byte> inputs)
     {
-        Reconcile(tick, state[..^1], (AvatarMarks)state[^1]);
+        OnCorrection(tick, state);
         for (; !inputs.IsEmpty; inputs = inputs[_motion.InputSizeBytes..])
         {
             inputs[.._motion.InputSizeBytes].CopyTo(InputAt(++_prediction.Tick));
@@ -238,14 +271,14 @@ public sealed class OwnMotion
             _latch.Next(input);
         Span<byte> released = stackalloc byte[input.Length];
         _context.Simulation.Release(_prediction.Now, released);
-        Step(Tick);
+        var hasMoved = Step(Tick);
 
         // In a rollback room, each heartbeat also acknowledges the server's ticks.
         var isReleased = _rollback is null && input.SequenceEqual(released);
         var isOwed = Tick <= _owedUntilTick;
         if (isOwed || HasInputChanged)
             _prediction.ChangedTick = Tick;
-        if (_prediction.ChangedTick == Tick || !isReleased || !Now.SequenceEqual(_prediction.Before))
+        if (_prediction.ChangedTick == Tick || !isReleased || hasMoved)
             _prediction.ActiveTick = Tick;
         // The ticks before a welcome are overdue through no fault of the frame rate.
         _inputs.OnTick(isOwed ? _context.NowMs : Math.Min(_context.NowMs, (long)Math.Ceiling(_deadlineMs)));
@@ -260,7 +293,7 @@ public sealed class OwnMotion
 
     private void Send()
     {
-        _context.Cache.States.Set(_context.Self, _prediction.Now);
+        _context.Cache.States.Set(_prediction.Id, _prediction.Now);
         _inputs.Flush();
         _exchanges?.Send();
     }
@@ -290,13 +323,13 @@ public sealed class OwnMotion
     private double FractionAt(double nowMs) =>
         Math.Clamp((nowMs + Lead.OffsetMs - _clock.TimeOf(Tick)) * _motion.TickRateHz / 1_000, 0, 1);
 
-    private void Step(long tick, bool isRepeat = false)
+    private bool Step(long tick, bool isRepeat = false) =>
+        !IsReplicaRunning && Predictor.Step(_prediction, tick, isRepeat);
+
+    private void ShowRows()
     {
-        if (_rollback is { Replica.Tick: > 0 })
-            return;
-        var next = isRepeat ? _prediction.Now : _prediction.NextState();
-        _context.Simulation.Move(_context.Self, tick, _prediction.Before, InputAt(tick), next);
-        Stepped?.Invoke(tick);
+        if (Predictor.HasRows)
+            _context.Cache.RaiseChanges(Predictor.ShownMs);
     }
 
     /// <summary>Makes a tick the newest one, without steps. Skipped ticks get the inputs that the server ran.</summary>

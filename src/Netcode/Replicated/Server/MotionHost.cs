@@ -264,10 +264,12 @@ internal sealed partial class MotionHost
         }
 
         // A session that continues without an avatar comes from another zone, or from before a restart.
+        // After a restart, controlled rows are not as old as the stored state, so their steps cannot be repeated.
+        var outageMsMax = _simulation.Rows is null ? OutageMsMax : 0;
         long? owedSinceMs =
             session.Avatar is not null ? null
             : opening.CameMs is not null ? Math.Max(storedMs, nowMs - HandoffMsMax)
-            : opening.SameSession ? Math.Max(Math.Max(storedMs, downSinceMs), nowMs - OutageMsMax)
+            : opening.SameSession ? Math.Max(Math.Max(storedMs, downSinceMs), nowMs - outageMsMax)
             : null;
         SetState(session, _simulation.Avatars.Find(session.Peer));
         // OnJoin may have moved the player.

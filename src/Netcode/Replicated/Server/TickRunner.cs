@@ -32,6 +32,9 @@ internal sealed class TickRunner
 
     private const int CorrectionIntervalMs = 100;
 
+    // A row that is written in every tick could otherwise wait for a busy journal for ever.
+    private const int CorrectionHeldMsMax = 250;
+
     // Corrections that continue for longer than this are not caused by a brief network problem.
     private const int MispredictsMs = 6_000;
 
@@ -84,7 +87,7 @@ internal sealed class TickRunner
     /// <summary>Whether the next tick has something to do, apart from avatars that move.</summary>
     public bool IsBusy =>
         _calls.Count > 0
-        || (_simulation.TickRule is not null && _stepped.Count > 0)
+        || ((_simulation.TickRule is not null || _simulation.Rows is not null) && _stepped.Count > 0)
         || _stepped.Exists(static session =>
             session.Connection is not null
             && session.Inputs is { IsWaiting: true } or { NeedsCorrection: true } or { IsOwedAck: true }
@@ -113,7 +116,8 @@ internal sealed class TickRunner
                     : null,
         };
         var avatar = session.Avatar!;
-        avatar.Changes = AvatarChanges.None;
+        FollowJump(avatar);
+        (avatar.Changes, avatar.IsMispredicted) = (AvatarChanges.None, false);
         // A returning player has entered its areas before.
         if (owedSinceMs is not null)
             _simulation.ResetAreas(avatar);
@@ -247,6 +251,7 @@ internal sealed class TickRunner
             if (
                 inputs is { NeedsCorrection: true, CatchUp: null }
                 && nowMs - inputs.CorrectedMs >= CorrectionIntervalMs
+                && !AwaitsRows(session, nowMs)
             )
             {
                 Correct(session, connection, nowMs);
@@ -282,6 +287,23 @@ internal sealed class TickRunner
         static short Short(long value) => (short)Math.Max(value, short.MinValue);
     }
 
+    /// <summary>The exact rows from which a seat's client predicts; none under rollback.</summary>
+    public byte[] EncodeRows(Session session)
+    {
+        if (_simulation.Rows is not { } rows || Rollback is not null || session.IsSpectator)
+            return [];
+        _simulation.Db.Scratch.Clear();
+        RowSteps.Write(rows.Of(session.Peer), _simulation.Db.Scratch);
+        return _simulation.Db.Scratch.Written.ToArray();
+    }
+
+    /// <summary>A correction must not show a transaction before the other rows that it has written.</summary>
+    private bool AwaitsRows(Session session, long nowMs) =>
+        session.Avatar!.EditedIn > _world.Transactor.Replicator.FlushedTransaction
+        && nowMs - (session.Inputs!.HeldSinceMs ??= nowMs) < CorrectionHeldMsMax;
+
+    private void FollowJump(Avatar avatar) => _simulation.Rows?.FollowJump(_simulation.Rows.Of(avatar.Id), avatar);
+
     private void Correct(Session session, Routing.Connection connection, long nowMs)
     {
         var inputs = session.Inputs!;
@@ -293,8 +315,13 @@ internal sealed class TickRunner
         Corrections++;
         session.Corrections++;
         ServerMeter.Corrections.Add(1);
-        connection.Send(Kind.Motion, (uint)_simulation.Tick, [.. session.LastState, (byte)session.Marks]);
-        _changed(session, AvatarChanges.None);
+        inputs.HeldSinceMs = null;
+        var rows = EncodeRows(session);
+        var call = inputs.PredictedCall == 0 && rows.Length == 0 ? [] : BitConverter.GetBytes(inputs.PredictedCall);
+        byte[] correction = [.. session.LastState, (byte)session.Marks, .. call, .. rows];
+        connection.Send(Kind.Motion, (uint)_simulation.Tick, correction);
+        if (!_motion.FollowsRows)
+            _changed(session, AvatarChanges.None);
     }
 
     /// <summary>
@@ -313,7 +340,8 @@ internal sealed class TickRunner
                 avatar,
                 next,
                 next == tick ? input : released,
-                owed.OutageEndTick is null ? _world.Transactor.Scheduler : null
+                _world.Transactor.Scheduler,
+                firesTriggers: owed.OutageEndTick is null
             );
             if (avatar.Changes.HasFlag(AvatarChanges.Edited) || next >= owed.OutageEndTick)
                 EndCatchUp(session);
@@ -346,17 +374,20 @@ internal sealed class TickRunner
         foreach (var session in _stepped)
         {
             var avatar = session.Avatar!;
+            if (avatar is { IsMispredicted: true, Inputs: not null })
+                FollowJump(avatar);
             (var changes, avatar.Changes) = (avatar.Changes, AvatarChanges.None);
-            if (changes.HasFlag(AvatarChanges.Edited) && session.Inputs is { } inputs)
+            if (avatar.IsMispredicted && session.Inputs is { } inputs)
             {
                 // The change starts on the server's clock, however many ticks the player is owed.
                 EndCatchUp(session);
                 (inputs.NeedsCorrection, inputs.CorrectedMs) = (true, 0);
             }
 
+            avatar.IsMispredicted = false;
             _world.Commands.ChargeSteps(session);
             if (hasStepped)
-                session.Inputs?.Verify(_simulation.Tick, avatar.State, changes != 0);
+                session.Inputs?.Verify(_simulation.Tick, changes != 0);
             // A ghost's state that has arrived since the last tick belongs to the next snapshot.
             if (hasStepped || changes != AvatarChanges.None)
                 session.History?.Record(_simulation.Tick, avatar);
@@ -383,6 +414,7 @@ internal sealed class TickRunner
                 Rewind.Begin(call.Session, call.Request);
                 _world.Commands.RunHeldCall(call.Session, call.Request, call.IsExcess);
                 Rewind.End();
+                call.Session.Inputs!.VerifyCall(tick, call.Request);
                 RollbackHost.OnCall(call.Session);
             }
 

@@ -90,6 +90,13 @@ public sealed class SmoothTracks<TRow, TKey>(TableDefinition<TRow, TKey> table, 
         {
             _tracks[key] = track = [];
         }
+        // The row is predicted from now on, and no longer drawn in the past.
+        if (track.Count > 0 && atMs < track[^1].AtMs)
+        {
+            _errors[key] = (atMs, At(before, atMs), before);
+            track.Clear();
+        }
+
         // A row that has rested starts to move one delay before its new value.
         if (track.Count == 0 || track[^1].AtMs < atMs - delayMs)
         {
@@ -101,7 +108,7 @@ public sealed class SmoothTracks<TRow, TKey>(TableDefinition<TRow, TKey> table, 
             track[^1] = (track[^1].AtMs, after);
             return;
         }
-        track.Add((Math.Max(atMs, track[^1].AtMs), after));
+        track.Add((atMs, after));
         while (track[1].AtMs < atMs - delayMs - SlackMs)
         {
             track.RemoveAt(0);

@@ -271,6 +271,13 @@ internal sealed class TickRecorder : ISimulationHost
         _isStepSimulated &= _wasSimulated;
     }
 
+    void ISimulationHost.CommitSteps(List<RowChange> changes)
+    {
+        _wasSimulated = false;
+        _host.CommitSteps(changes);
+        _isStepSimulated &= _wasSimulated;
+    }
+
     private void WriteCall(Avatar caller, in TransactionCall call)
     {
         RememberAvatars();

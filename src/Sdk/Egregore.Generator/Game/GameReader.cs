@@ -113,6 +113,7 @@ internal static class GameReader
 
         // These refer to tables and events, so they come after them.
         VisibilityReader.AssignMethods(context, tables.Tables);
+        StepReader.CheckMethods(context);
         ManagedFields.AssignHandlers(context, tables.Tables);
         var migrations = MigrationReader.Read(context);
         var room = new RoomReader(context);

@@ -9,7 +9,7 @@ namespace Egregore.Generator.Game;
 internal static class ReplicationReader
 {
     /// <summary>The attributes that only a table's fields can have.</summary>
-    public static readonly string[] Attributes = ["Private", "Precision", "Nearby"];
+    public static readonly string[] Attributes = ["Private", "Precision", "Nearby", "Controlled"];
 
     /// <summary>The attributes whose fields clients need.</summary>
     private static readonly string[] Public = ["Key", "Owner", "Nearby", "Cell", "Smooth", "Precision", "Ranked"];

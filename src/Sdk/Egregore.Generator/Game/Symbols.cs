@@ -16,6 +16,7 @@ internal static class Symbols
         "Table",
         "Reducer",
         "Query",
+        "Step",
         "Event",
         "Visibility",
         "RoomListing",

@@ -34,8 +34,11 @@ internal sealed class TableReader(DeclarationContext context)
         var members = fields.Cast<ISymbol>().Concat(record.GetMembers().OfType<IPropertySymbol>()).ToArray();
         // A row belongs to the player in its key, for zones and accounts. They find it by an index.
         var player = key is { Name: "" } ? fields.FirstOrDefault(IsPlayerKey) : null;
+        var seat = fields.FirstOrDefault(field => StepReader.IsSeat(field) && field.Name != key?.Name);
         var indexes = members
-            .Where(member => Find(member, "Index") is not null || ReferenceEquals(member, player))
+            .Where(member =>
+                Find(member, "Index") is not null || ReferenceEquals(member, player) || ReferenceEquals(member, seat)
+            )
             .OrderBy(member => !ReferenceEquals(member, player))
             .Select(IndexOf)
             .ToArray();
@@ -80,7 +83,9 @@ internal sealed class TableReader(DeclarationContext context)
                 HasAutoKey = fields.Any(IsAuto),
                 FirstPlayer = fields.FirstOrDefault(field => field.Type.ToDisplayString() == PlayerType)?.Name,
                 Smoothing = Smoothing.Of(context, fields),
-                Replication = ReplicationReader.Of(context, record, members, attribute),
+                Replication =
+                    ReplicationReader.Of(context, record, members, attribute)
+                    + StepReader.Of(context, record, members, key?.Name),
                 Managed = ManagedFields.Of(context, record, fields, scope),
             }
         );

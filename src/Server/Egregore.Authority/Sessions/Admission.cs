@@ -416,6 +416,7 @@ internal sealed class Admission(
             StunPort = session.Connection?.StunPort ?? 0,
             TakesDatagrams = session.Connection?.Datagrams is not null && world.Motion is { Ticks.HasTicks: true },
             State = session.LastState,
+            Rows = world.Motion?.Ticks.EncodeRows(session),
             StateTick = world.Motion?.TickOf(session) ?? 0,
             WorldId = world.Motion?.Id ?? 0,
             ServerKey = services.Accounts is null ? default : services.Trust.PublicKey,

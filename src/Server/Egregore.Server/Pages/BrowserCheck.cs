@@ -70,7 +70,7 @@ internal sealed partial class BrowserCheck
 
     private static bool IsQueryOrPredicted(MethodDefinition method) =>
         method.CustomAttributes.Any(one =>
-            one.AttributeType.Name == nameof(QueryAttribute)
+            one.AttributeType.Name is nameof(QueryAttribute) or nameof(StepAttribute)
             || (
                 one.AttributeType.Name == nameof(ReducerAttribute)
                 && one.Properties.Any(set => set is { Name: nameof(ReducerAttribute.Predicted), Argument.Value: true })

@@ -8,9 +8,8 @@ using Egregore.World.Rollback;
 namespace Egregore.World.Client;
 
 /// <summary>
-/// A client's rows: the server's, with the predictions of pending calls on top. This is client-side prediction with
-/// server reconciliation. When a delta arrives, the cache undoes the predictions, applies the delta, and runs the
-/// pending calls again. Watchers get only the net change, so a correct prediction raises nothing.
+/// A client's rows and pending calls: the server's rows, with the predictions of a <see cref="Predictor"/> or a
+/// <see cref="Replica"/> on top. Watchers get only the net change, so a correct prediction raises nothing.
 /// </summary>
 /// <remarks>
 /// It does no I/O, and is not thread-safe. It verifies the server's bytes, and refuses malformed ones with a reason.
@@ -20,7 +19,6 @@ public sealed class ClientCache
 {
     private readonly ClientCacheOptions _options;
     private readonly PeerId _self;
-    private readonly Avatars _statesAtCall;
     private readonly List<PendingCall> _pending = [];
     private readonly DeltaReader _deltas;
     private readonly List<TableWatch> _watches = [];
@@ -38,7 +36,7 @@ public sealed class ClientCache
         _self = self;
         Simulation = new Simulation(new Database(definition)) { IsPrediction = true, StepFailed = OnStepFailed };
         _deltas = new DeltaReader(Db, _options.RowsMax);
-        _statesAtCall = new Avatars(definition.Motion);
+        Predictor = new Predictor(this, _pending);
         foreach (var table in Db.Tables)
         {
             table.Known = CellRange.None;
@@ -55,6 +53,9 @@ public sealed class ClientCache
     /// <summary>Runs the predictions.</summary>
     public Simulation Simulation { get; }
 
+    /// <summary>Predicts the local seats, unless a replica does.</summary>
+    public Predictor Predictor { get; }
+
     /// <summary>
     /// The motion states that predictions see. The host supplies the local player's state and those of nearby players.
     /// </summary>
@@ -67,8 +68,9 @@ public sealed class ClientCache
     /// While watchers are called with a batch from the server: the server time of its smoothed fields, in milliseconds.
     /// Otherwise 0, as for predictions and for the first rows of a connection. In a rollback room, it is the time of
     /// the newest tick, negated if the changes correct that tick instead of following it.
+    /// So it is for a predicted controlled row, with <see cref="Predictor.ShownMs"/> as that time.
     /// </summary>
-    public long SmoothTimeMs { get; private set; }
+    public long SmoothTimeMs { get; internal set; }
 
     /// <summary>Called with the number of each delta that the server wants acknowledged.</summary>
     public Action<uint>? Acknowledge { get; set; }
@@ -113,15 +115,17 @@ public sealed class ClientCache
 
     /// <summary>Notifies the watchers of the changes since the last call.</summary>
     /// <param name="smoothTimeMs">See <see cref="SmoothTimeMs"/>.</param>
-    public void RaiseChanges(long smoothTimeMs = 0)
+    /// <param name="isCorrection">Whether the server has caused them, so that predicted rows were wrong.</param>
+    public void RaiseChanges(long smoothTimeMs = 0, bool isCorrection = false)
     {
-        _watches.ForEach(static watch => watch.Collect());
+        foreach (var watch in _watches)
+            watch.Collect(smoothTimeMs, isCorrection && Predictor.HasRows ? Predictor : null);
         // A watcher may start a call, whose prediction raises the rest of these changes.
         var outerTimeMs = SmoothTimeMs;
-        SmoothTimeMs = smoothTimeMs == 0 ? outerTimeMs : smoothTimeMs;
         try
         {
-            _watches.ForEach(static watch => watch.Raise());
+            foreach (var watch in _watches)
+                watch.Raise(this);
         }
         finally
         {
@@ -223,7 +227,6 @@ public sealed class ClientCache
         {
             return null;
         }
-        Simulation.WorldTimeMs = worldTimeMs;
         var request = new CallRequest
         {
             Request = ++_request,
@@ -232,12 +235,17 @@ public sealed class ClientCache
             Tick = tick,
             Seen = seen.IsDefault ? [] : seen,
         };
-        var action = new PendingCall(request, definition, arguments);
+        var action = new PendingCall(request, definition, _self) { WorldTimeMs = worldTimeMs };
         _pending.Add(action);
         _replica?.AddCall(request, MotionClock.Expand(tick, _replica.Tick));
-        Predict(action);
+        if (_replica is null && definition.IsPredicted)
+        {
+            action.Arguments = arguments;
+            Predictor.Begin(action);
+        }
+
         RaiseChanges();
-        return request;
+        return action.Request;
     }
 
     /// <summary>Handles a Delta or CallResult payload from the server.</summary>
@@ -281,7 +289,7 @@ public sealed class ClientCache
             var reducer = Db.Definition.FindReducer(call.Reducer)
                 ?? throw new ArgumentException($"No reducer {call.Reducer}.", nameof(session));
             var wasSent = call.Request <= session.LastSent;
-            _pending.Add(new PendingCall(call, reducer, null) { WasSent = wasSent, IsInFlight = wasSent });
+            _pending.Add(new PendingCall(call, reducer, _self) { WasSent = wasSent, IsInFlight = wasSent });
         }
     }
 
@@ -331,10 +339,10 @@ public sealed class ClientCache
     private void ForgetPending()
     {
         var lost = _pending.FindAll(static action => action.WasSent && action.Transaction == 0);
-        UndoPending();
+        Predictor.Undo();
         _pending.RemoveAll(lost.Contains);
-        RunPending();
-        RaiseChanges();
+        Predictor.Redo();
+        RaiseChanges(isCorrection: true);
         foreach (var action in lost)
         {
             RaiseSettled(
@@ -382,10 +390,10 @@ public sealed class ClientCache
 
     private void Settle(int at, CallResult result)
     {
-        UndoPending();
+        Predictor.Undo();
         _pending.RemoveAt(at);
-        RunPending();
-        RaiseChanges();
+        Predictor.Redo();
+        RaiseChanges(isCorrection: true);
         RaiseSettled(result);
     }
 
@@ -397,7 +405,7 @@ public sealed class ClientCache
         {
             return RefusalCode.Malformed;
         }
-        UndoPending();
+        Predictor.Undo();
         List<PendingCall>? done = null;
         var code = _deltas.Apply(ref reader, header.IsReset, skipsSimulated: _replica is { Tick: > 0 });
         _awaitsReset = code != RefusalCode.None;
@@ -407,55 +415,14 @@ public sealed class ClientCache
             done = _pending.FindAll(action => action.Transaction != 0 && action.Transaction <= Transaction);
             _pending.RemoveAll(done.Contains);
         }
-        RunPending();
-        RaiseChanges(header.SmoothTimeMs);
+        Predictor.Redo(header.SmoothTimeMs);
+        RaiseChanges(header.SmoothTimeMs, isCorrection: true);
         done?.ForEach(action => RaiseSettled(action.Result!));
         if (header.Ack != 0)
         {
             Acknowledge?.Invoke(header.Ack);
         }
         return code;
-    }
-
-    private void Predict(PendingCall action)
-    {
-        action.Changes.Clear();
-        if (_replica is not null || !action.Reducer.IsPredicted || action.Arguments is null || action.HasExceededBudget)
-        {
-            return;
-        }
-        // The player may have moved since the call: each replay of the prediction sees the original motion states.
-        if (action.States is { } then)
-        {
-            _statesAtCall.Load(then);
-        }
-        try
-        {
-            Simulation.Begin(
-                new Invocation(action.Reducer, action.Arguments, _self)
-                {
-                    Seed = action.Request.Request,
-                    Avatars = action.States is null ? null : _statesAtCall,
-                }
-            );
-            Simulation.Commit();
-            action.Changes.AddRange(Db.Changes);
-        }
-        // A failed prediction (a rejection, or missing rows) has no effect. The server's result decides.
-#pragma warning disable CA1031
-        catch (Exception exception)
-#pragma warning restore CA1031
-        {
-            Simulation.Rollback();
-            // Predictions run again after each delta.
-            action.HasExceededBudget = exception is StepBudgetException;
-            if (exception is not ReducerRejectedException && !action.HasFailed)
-            {
-                action.HasFailed = true;
-                PredictionFailed?.Invoke(action.Reducer.Name, exception);
-            }
-        }
-        action.States ??= Simulation.Context.AskedStates.ToArray();
     }
 
     private void RaiseSettled(CallResult result)
@@ -475,54 +442,5 @@ public sealed class ClientCache
     {
         Simulation.StepFailed = null;
         PredictionFailed?.Invoke("the motion", exception);
-    }
-
-    private void UndoPending()
-    {
-        for (var i = _pending.Count - 1; i >= 0; i--)
-        {
-            Database.Undo(_pending[i].Changes);
-            _pending[i].Changes.Clear();
-        }
-    }
-
-    private void RunPending()
-    {
-        foreach (var action in _pending)
-        {
-            Predict(action);
-        }
-    }
-
-    private sealed class PendingCall(CallRequest request, ReducerDefinition reducer, object? arguments)
-    {
-        public CallRequest Request { get; } = request;
-
-        public ReducerDefinition Reducer { get; } = reducer;
-
-        public object? Arguments { get; } = arguments;
-
-        /// <summary>The server's transaction once it is confirmed.</summary>
-        public ulong Transaction { get; set; }
-
-        /// <summary>The confirmation, kept until the rows have arrived.</summary>
-        public CallResult? Result { get; set; }
-
-        /// <summary>Whether it was ever sent, and so may have run.</summary>
-        public bool WasSent { get; set; }
-
-        /// <summary>Whether it was sent on this connection.</summary>
-        public bool IsInFlight { get; set; }
-
-        /// <summary>The motion states that the first prediction saw; null until it has run.</summary>
-        public byte[]? States { get; set; }
-
-        /// <summary>Whether an exception of its prediction was reported.</summary>
-        public bool HasFailed { get; set; }
-
-        public bool HasExceededBudget { get; set; }
-
-        /// <summary>What the prediction wrote.</summary>
-        public List<RowChange> Changes { get; } = [];
     }
 }

@@ -6,10 +6,12 @@ namespace Egregore.World.Client;
 internal abstract class TableWatch
 {
     /// <summary>Finds the changes since the last call.</summary>
-    public abstract void Collect();
+    /// <param name="timeMs">Their <see cref="ClientCache.SmoothTimeMs"/>.</param>
+    /// <param name="corrected">If not null, changes of the rows that it covers are corrections.</param>
+    public abstract void Collect(long timeMs, Predictor? corrected);
 
     /// <summary>Calls the listeners with the collected changes. They may read the cache, and start calls.</summary>
-    public abstract void Raise();
+    public abstract void Raise(ClientCache cache);
 
     /// <summary>See <see cref="ClientCache.Watch(TableDefinition, Action{byte[], bool})"/>.</summary>
     public abstract void Add(Action<byte[], bool> changed);
@@ -19,22 +21,28 @@ internal sealed class TableWatch<TRow, TKey>(Table<TRow, TKey> table) : TableWat
     where TRow : class, IFlatTable<TRow>
     where TKey : notnull
 {
-    private readonly Queue<(TRow? Before, TRow? After)> _changes = new();
+    private readonly Queue<(TRow? Before, TRow? After, long TimeMs)> _changes = new();
+    private long _timeMs;
+    private Predictor? _corrected;
     private Action<TRow?, TRow?>? _changed;
 
     // Null while there are no listeners.
     private OrderedMap<TKey, TRow>? _collected;
 
-    public override void Collect()
+    public override void Collect(long timeMs, Predictor? corrected)
     {
+        (_timeMs, _corrected) = (timeMs, corrected);
         if (_collected is { } before && before != (_collected = table.Snapshot()))
             before.Diff(_collected, OnDifference);
     }
 
-    public override void Raise()
+    public override void Raise(ClientCache cache)
     {
         while (_changes.TryDequeue(out var change))
+        {
+            cache.SmoothTimeMs = change.TimeMs;
             _changed!(change.Before, change.After);
+        }
     }
 
     public void Add(Action<TRow?, TRow?> changed)
@@ -49,7 +57,9 @@ internal sealed class TableWatch<TRow, TKey>(Table<TRow, TKey> table) : TableWat
     private void OnDifference(TKey key, TRow? before, TRow? after)
     {
         // Equal rows can still differ: 0 equals -0, and a struct may define its own equality.
-        if (before?.Equals(after) != true || !before.ToArray().AsSpan().SequenceEqual(after!.ToArray()))
-            _changes.Enqueue((before, after));
+        if (before?.Equals(after) == true && before.ToArray().AsSpan().SequenceEqual(after!.ToArray()))
+            return;
+        var timeMs = after is not null && _corrected?.Covers(table, after) == true ? -_corrected.ShownMs : _timeMs;
+        _changes.Enqueue((before, after, timeMs));
     }
 }

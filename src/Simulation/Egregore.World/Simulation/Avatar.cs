@@ -15,7 +15,7 @@ internal enum AvatarChanges : byte
 {
     None = 0,
 
-    /// <summary>A step has changed its state.</summary>
+    /// <summary>A step has changed its state, or one of its rows.</summary>
     Stepped = 1,
 
     /// <summary>A reducer has changed its state.</summary>
@@ -60,6 +60,12 @@ internal sealed class Avatar(PeerId id, int stateBytes)
     public byte Teleports { get; set; }
 
     public AvatarChanges Changes { get; set; }
+
+    /// <summary>Whether a reducer has changed its state or its rows in a way that its client does not know.</summary>
+    public bool IsMispredicted { get; set; }
+
+    /// <summary>The last transaction, other than steps, that has changed its rows.</summary>
+    public ulong EditedIn { get; set; }
 
     /// <summary>On a server, the real time of its steps that has not been charged yet.</summary>
     public TimeSpan Work { get; set; }

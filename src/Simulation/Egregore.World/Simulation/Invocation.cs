@@ -49,4 +49,7 @@ internal interface ISimulationHost
     void RunLoop(ReducerDefinition loop, long dueMs);
 
     void RunHook(ReducerCall call, PeerId player);
+
+    /// <summary>On the server: commits or undoes what the steps of controlled rows have already written.</summary>
+    void CommitSteps(List<RowChange> changes) { }
 }

@@ -18,7 +18,7 @@ namespace Egregore.World;
 /// <item>scheduled calls and game loops that are due;</item>
 /// <item>the players' reducer calls, which therefore see the positions that their senders predicted;</item>
 /// <item>in a rollback room, the modules' step rules, such as physics;</item>
-/// <item>one step of each avatar, with one input;</item>
+/// <item>one step of each avatar and of the rows that it controls, with one input;</item>
 /// <item><c>OnEnter</c> and <c>OnExit</c>, in the order of the crossings within the step;</item>
 /// <item>the game's <c>OnTick</c>, except in a rollback room without players.</item>
 /// </list>
@@ -51,6 +51,8 @@ public sealed class Simulation
         _clock = new MotionClock(_motion?.TickRateHz ?? 1);
         _input = new byte[_motion?.InputSizeBytes ?? 0];
         _next = new byte[_motion?.StateSizeBytes ?? 0];
+        if (db.Definition.AllTables.Any(static table => table.IsControlled))
+            Rows = new RowSteps(this) { Changes = server is null ? null : [] };
     }
 
     /// <summary>The tables.</summary>
@@ -90,6 +92,9 @@ public sealed class Simulation
     }
 
     internal ReducerContext Context { get; }
+
+    /// <summary>Null in a game without controlled rows.</summary>
+    internal RowSteps? Rows { get; }
 
     internal Timers Timers => field ??= new Timers(this, _server?.LoopCatchUpMsMax ?? 0);
 
@@ -134,8 +139,7 @@ public sealed class Simulation
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             state.CopyTo(next);
-            Recorder?.OnStepFailed();
-            StepFailed?.Invoke(e);
+            OnStepFailed(e);
         }
     }
 
@@ -165,7 +169,8 @@ public sealed class Simulation
         else
             Timers.Run(host, _clock.TimeOf(tick) - LagMs);
         runCalls(tick);
-        var isPaused = Db.Definition.IsRollback && !Avatars.All.Exists(static avatar => avatar.IsPresent);
+        var isEmpty = !Avatars.All.Exists(static avatar => avatar.IsPresent);
+        var isPaused = Db.Definition.IsRollback && isEmpty;
         if (!isPaused)
             RunStepRules(host);
         for (var i = 0; i < Avatars.All.Count; i++)
@@ -174,6 +179,9 @@ public sealed class Simulation
                 StepAvatar(avatar, tick, _input, findsCrossings: true);
         }
 
+        if (!isEmpty)
+            Rows?.StepUnseated(tick);
+        CommitSteps(host);
         Tick = tick;
         FireCrossings(tick, host);
         if (TickRule is { } rule && !isPaused && host.RunsLoops)
@@ -193,11 +201,13 @@ public sealed class Simulation
     /// <param name="avatar">It took no step in that tick.</param>
     /// <param name="tick">A tick that has run.</param>
     /// <param name="input">The player's input for it.</param>
-    /// <param name="host">Runs its triggers; null if it fires none.</param>
-    internal void CatchUp(Avatar avatar, long tick, ReadOnlySpan<byte> input, ISimulationHost? host)
+    /// <param name="host">Runs its transactions.</param>
+    /// <param name="firesTriggers">Whether <c>OnEnter</c> and <c>OnExit</c> run.</param>
+    internal void CatchUp(Avatar avatar, long tick, ReadOnlySpan<byte> input, ISimulationHost host, bool firesTriggers)
     {
-        StepAvatar(avatar, tick, input, findsCrossings: host is not null);
-        if (host is not null)
+        StepAvatar(avatar, tick, input, firesTriggers);
+        CommitSteps(host);
+        if (firesTriggers)
             FireCrossings(tick, host);
         else
             ResetAreas(avatar);
@@ -283,9 +293,28 @@ public sealed class Simulation
             return;
         Transaction++;
         Context.CommitMoves();
+        if (Rows is { Changes: [] } && !Db.Definition.IsRollback)
+            Rows.MarkEdits();
     }
 
     internal void Rollback() => Db.Rollback();
+
+    /// <summary>The checksum of a seat's motion state and controlled rows.</summary>
+    internal uint ChecksumOf(Avatar avatar) => RowSteps.Checksum(avatar.State, Rows?.Of(avatar.Id));
+
+    internal void OnStepFailed(Exception exception)
+    {
+        Recorder?.OnStepFailed();
+        StepFailed?.Invoke(exception);
+    }
+
+    private void CommitSteps(ISimulationHost host)
+    {
+        if (Rows?.Changes is not { Count: > 0 } changes)
+            return;
+        host.CommitSteps(changes);
+        changes.Clear();
+    }
 
     private void RunStepRules(ISimulationHost host)
     {
@@ -320,10 +349,24 @@ public sealed class Simulation
         Steps++;
         var clock = avatar.IsBot || _server is null ? null : Db.Meter.Clock;
         var started = clock?.GetTimestamp() ?? 0;
-        Move(avatar.Id, tick, avatar.State, input, _next);
+        var rows = Rows?.Of(avatar.Id);
+        Rows?.FollowJump(rows!, avatar);
+        var triggers = findsCrossings ? Db.Definition.Triggers : null;
+        var from = triggers is null ? default : _motion!.Position(avatar.State);
+        StepBody(avatar, tick, input);
+        // The motion has normalized the input at the end of the state.
+        if (Rows?.Step(rows!, avatar.Id, tick, avatar.State.AsSpan(^input.Length)) == true)
+            avatar.Changes |= AvatarChanges.Stepped;
+        if (Rows?.Follow(rows!, avatar.State) == true)
+            avatar.Changes |= AvatarChanges.Stepped;
         avatar.Work += clock?.GetElapsedTime(started) ?? default;
-        if (findsCrossings && Db.Definition.Triggers is { } triggers)
-            (_crossings ??= new(triggers)).Find(avatar, _motion!.Position(avatar.State), _motion.Position(_next));
+        if (triggers is not null)
+            (_crossings ??= new(triggers)).Find(avatar, from, _motion!.Position(avatar.State));
+    }
+
+    private void StepBody(Avatar avatar, long tick, ReadOnlySpan<byte> input)
+    {
+        Move(avatar.Id, tick, avatar.State, input, _next);
         if (_next.AsSpan().SequenceEqual(avatar.State))
             return;
         var isSteered = !_next.AsSpan().EndsWith(avatar.State.AsSpan(^input.Length));

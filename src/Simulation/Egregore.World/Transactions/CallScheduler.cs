@@ -93,6 +93,14 @@ public sealed class CallScheduler : ISimulationHost
 
     void ISimulationHost.RunHook(ReducerCall call, PeerId player) => RunHook(call, player, _transactor.HostTimeMs);
 
+    void ISimulationHost.CommitSteps(List<RowChange> changes)
+    {
+        if (_transactor.Journal.IsBehind)
+            Database.Undo(changes);
+        else
+            _transactor.Execute(new(RecordKind.Border) { Steps = changes, DueMs = _transactor.WorldTimeMs });
+    }
+
     bool ISimulationHost.MayRunScheduled(long untilMs) =>
         _callsLeft > 0 && !_transactor.Journal.IsBehind && !_throttle.IsClosed(untilMs);
 

@@ -11,6 +11,10 @@ namespace Egregore.World;
 /// <remarks>
 /// A transaction that changes no durable table has no record. It may have read rows that are not durable yet, so it is
 /// published with the newest group, or undone with it. Snapshots are taken at the end of a group.
+/// <para>
+/// The steps of controlled rows have no record either. Their newest results are stored in front of the next record, so
+/// a replay finds the rows that each reducer has read.
+/// </para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class JournalQueue
@@ -18,6 +22,10 @@ public sealed class JournalQueue
     /// <summary>While more than this many bytes are waiting for the journal, calls are refused as overloaded.</summary>
     private const int WaitingBytesMax = 16 * 1024 * 1024;
 
+    /// <summary>Without another record, the results of steps are stored after this long.</summary>
+    private const int UnstoredStepsMsMax = 2_000;
+
+    private readonly Dictionary<object, Table> _stepped = new(ReferenceEqualityComparer.Instance);
     private readonly Transactor _transactor;
     private readonly Database _db;
     private readonly byte[] _head;
@@ -25,6 +33,7 @@ public sealed class JournalQueue
     private JournalGroup _open = new();
     private JournalGroup _spare = new();
     private JournalGroup? _writing;
+    private long _steppedSinceMs;
     private bool _isSnapshotRequested;
     private SnapshotJob? _snapshot;
 
@@ -64,6 +73,8 @@ public sealed class JournalQueue
         BeforeGroup?.Invoke();
         // A player who joins, or whose call has changed shared rows, gets them with this group.
         _db.Shared?.Update();
+        if (_isSnapshotRequested)
+            StoreSteps();
         (_writing, _open) = (_open, _spare);
         _writing.Complete(NextGroup, _head);
         if (_isSnapshotRequested)
@@ -116,6 +127,7 @@ public sealed class JournalQueue
         }
         group.Clear();
         _open.Clear();
+        RestoreSteps();
         foreach (var pending in pendings)
         {
             if (pending.Kind == RecordKind.Action)
@@ -133,6 +145,8 @@ public sealed class JournalQueue
     /// <summary>The requested snapshot, once all of it is durable; null before. Any thread may write it.</summary>
     public SnapshotJob? TakeSnapshot()
     {
+        if (_isSnapshotRequested)
+            StoreSteps();
         if (_isSnapshotRequested && NewestGroup is null)
             BeginSnapshot(NextGroup, _head);
         if (_snapshot is not { } job || (_writing is not null && job.Number > NextGroup))
@@ -140,6 +154,23 @@ public sealed class JournalQueue
         _snapshot = null;
         _isSnapshotRequested |= job.IsAbandoned;
         return job.IsAbandoned ? null : job;
+    }
+
+    /// <summary>Gives the last transaction a record with the rows that only steps have changed.</summary>
+    internal void StoreSteps(bool onlyIfDue = false)
+    {
+        if (_stepped.Count == 0 || (onlyIfDue && _transactor.WorldTimeMs - _steppedSinceMs < UnstoredStepsMsMax))
+            return;
+        var record = new TransactionRecord
+        {
+            Kind = RecordKind.Border,
+            Transaction = _open.LastTransaction = _transactor.Transaction,
+            WorldTimeMs = _transactor.WorldTimeMs,
+            Reducer = default,
+            Arguments = default,
+        };
+        _open.Add(record, [.. _stepped.Select(static one => new RowChange(one.Value, null, one.Key))]);
+        _stepped.Clear();
     }
 
     /// <summary>Adds a record without changes, unless there is something to write anyway.</summary>
@@ -162,7 +193,7 @@ public sealed class JournalQueue
         foreach (var change in _db.Changes)
         {
             // A row that cannot be encoded has to fail its own transaction. In a flush, it would stop the world.
-            if (change.Table.Definition.IsDurable)
+            if (change.Table.Definition.IsDurable && call.Steps is null)
                 needsRecord = true;
             else
                 heldBytes += ChangeWriter.Write(change, _scratch.GetSpan(ChangeWriter.SizeMax(change)));
@@ -170,8 +201,12 @@ public sealed class JournalQueue
         var awaitsSharedRows = _db.Shared?.Prepare() == true;
         if (!awaitsSharedRows && !needsRecord)
         {
+            if (call.Steps is { } steps)
+                DeferSteps(steps);
             return heldBytes;
         }
+
+        StoreSteps();
         var record = new TransactionRecord
         {
             Kind = call.Kind,
@@ -220,6 +255,33 @@ public sealed class JournalQueue
         if (_writing is not null)
             changes.AddRange(_writing.Changes);
         changes.AddRange(_open.Changes);
+    }
+
+    private void DeferSteps(List<RowChange> steps)
+    {
+        _steppedSinceMs = _stepped.Count == 0 ? _transactor.WorldTimeMs : _steppedSinceMs;
+        foreach (var (table, before, after) in steps)
+        {
+            if (!table.Definition.IsDurable)
+                continue;
+            _stepped.Remove(before!);
+            _stepped[after!] = table;
+        }
+    }
+
+    /// <summary>A lost record may have had steps that were already published, so they are stored again.</summary>
+    private void RestoreSteps()
+    {
+        _stepped.Clear();
+        foreach (var table in _db.Tables)
+        {
+            if (table.Definition.IsControlled)
+                DeferSteps([.. table.Objects.Select(row => new RowChange(table, row, row))]);
+        }
+
+        // Their record needs a number of its own.
+        if (_stepped.Count > 0)
+            _transactor.Simulation.Transaction = ++DurableTransaction;
     }
 
     private void Publish(ulong transaction, List<RowChange> changes, List<EmittedEvent> events, long smoothTimeMs)

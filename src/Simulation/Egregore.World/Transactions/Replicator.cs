@@ -32,6 +32,9 @@ public sealed class Replicator
     /// <summary>Whether the last flush has left rows or events waiting for a budget or a slow client.</summary>
     internal bool HasBacklog => _publisher.HasBacklog;
 
+    /// <summary>The last transaction that a flush has covered.</summary>
+    internal ulong FlushedTransaction { get; private set; }
+
     /// <summary>Called with the events that have just become durable. It must not write.</summary>
     public event Action<IReadOnlyList<EmittedEvent>>? EventsSent;
 
@@ -43,6 +46,7 @@ public sealed class Replicator
             QueueEvents();
         _transactor.Journal.CopyChanges(_inFlight);
         _publisher.Flush(_transactor.DurableTransaction, _inFlight, _transactor.HostTimeMs);
+        FlushedTransaction = _transactor.DurableTransaction;
         _inFlight.Clear();
         if (_events.Count > 0)
             EventsSent?.Invoke(_events);

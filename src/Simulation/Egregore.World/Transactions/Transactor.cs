@@ -108,6 +108,7 @@ public sealed class Transactor
     {
         Scheduler.Tick(nowMs);
         Sessions.EndExpired();
+        Journal.StoreSteps(onlyIfDue: true);
     }
 
     /// <summary>
@@ -205,6 +206,8 @@ public sealed class Transactor
                     Scheduled = call.Kind == RecordKind.Scheduled ? call.Scheduled : null,
                 }
             );
+            if (call.Steps is { } steps)
+                Db.Changes.AddRange(steps);
             Db.Shared?.ThrowIfIncomplete();
             if (call.Reducer is { } reducer && value.Length > reducer.BytesMax)
             {
@@ -312,6 +315,9 @@ internal readonly ref struct TransactionCall(
 
     /// <summary>For a run of a loop: the world time at which it was due.</summary>
     public long? DueMs { get; init; }
+
+    /// <summary>For the steps of a tick: the controlled rows that they have already replaced.</summary>
+    public List<RowChange>? Steps { get; init; }
 
     /// <summary>Whether an exception goes unreported.</summary>
     public bool IsQuiet { get; init; }

@@ -1,0 +1,168 @@
+using System.Runtime.InteropServices;
+using Egregore.World.Journal;
+
+namespace Egregore.World;
+
+/// <summary>Runs the steps of controlled rows, on the server and in every prediction.</summary>
+/// <remarks>
+/// A step is a pure function that replaces one row. So it needs no transaction of its own, and a client can repeat it
+/// without the rest of the tick. Its result is visible to the next step at once.
+/// </remarks>
+internal sealed class RowSteps(Simulation simulation)
+{
+    // A row that other code has moved farther than this was teleported, and has crossed no area on its way.
+    private const double NudgeUnitsMax = 4;
+
+    private readonly Database _db = simulation.Db;
+    private readonly Table[] _tables = Array.FindAll(simulation.Db.Tables.ToArray(), static table =>
+        table.Definition.IsControlled
+    );
+
+    private readonly ReducerContext _context = new(simulation.Db) { IsPure = true };
+    private readonly List<ControlledRow> _listed = [];
+    private readonly StepThrottle _throttle = new();
+
+    /// <summary>On the server, what the steps have changed since their last commit. Null on a client.</summary>
+    public List<RowChange>? Changes { get; init; }
+
+    private IMotionRules Motion => simulation.Avatars.Rules;
+
+    /// <summary>The checksum by which the server verifies a seat's prediction. It is never 0.</summary>
+    public static uint Checksum(ReadOnlySpan<byte> state, List<ControlledRow>? rows)
+    {
+        if (rows is not [{ Table.Database: var db }, ..])
+            return InputRuns.Checksum(state);
+        db.Scratch.Clear();
+        db.Scratch.Raw(db.Definition.Motion!.FollowsRows ? [] : state);
+        Write(rows, db.Scratch);
+        return InputRuns.Checksum(db.Scratch.Written.Span);
+    }
+
+    /// <summary>Writes exact rows, each as <c>u32 table | u16 length | FlatBuffer</c>.</summary>
+    public static void Write(List<ControlledRow> rows, PartWriter to)
+    {
+        foreach (var one in rows)
+        {
+            to.UInt32(one.Table.Definition.Id);
+            var bytes = to.GetSpan(sizeof(ushort) + one.Table.RowSizeMax(one.Row));
+            var length = (ushort)one.Table.WriteRow(one.Row, bytes[sizeof(ushort)..]);
+            MemoryMarshal.Write(bytes, length);
+            to.Advance(sizeof(ushort) + length);
+        }
+    }
+
+    /// <summary>Appends the rows that <see cref="Write"/> has written, except those of unknown tables.</summary>
+    public void Read(ref PartReader reader, List<ControlledRow> rows)
+    {
+        while (!reader.IsEnd)
+        {
+            var table = _db.Find(reader.UInt32());
+            var bytes = reader.Raw(reader.UInt16());
+            if (table is { Definition.IsControlled: true } && table.ReadRow(bytes) is { } row)
+                rows.Add(new(table, row));
+        }
+    }
+
+    /// <summary>A seat's rows in the order of their steps. The list is valid until the next call.</summary>
+    public List<ControlledRow> Of(PeerId seat)
+    {
+        _listed.Clear();
+        foreach (var table in _tables)
+            table.Definition.Control!.List(table, seat, _listed);
+        return _listed;
+    }
+
+    /// <summary>Steps rows, both in the list and in their tables. Returns whether one has changed.</summary>
+    public bool Step(List<ControlledRow> rows, PeerId seat, long tick, ReadOnlySpan<byte> input)
+    {
+        if (rows.Count == 0)
+            return false;
+        var timeMs = new MotionClock(Motion.TickRateHz).TimeOf(tick);
+        _context.Begin(seat, timeMs, 0, 0, 0, simulation.Avatars, prediction: false);
+        using var reading = new ReadingScope(ReducerContext.Enter(_context));
+        var (throttle, hasChanged) = (simulation.Avatars.Get(seat)?.Throttle ?? _throttle, false);
+        _db.UsedSecret = null;
+        for (var i = 0; i < rows.Count; i++)
+        {
+            var (table, before) = (rows[i].Table, rows[i].Row);
+            if (Run(table, before, input, throttle) is var after && after == before)
+                continue;
+            Changes?.Add(new RowChange(table, before, after));
+            (rows[i], hasChanged) = (new(table, after), true);
+        }
+
+        if (_db.UsedSecret is not null)
+            simulation.Recorder?.OnStepFailed();
+        return hasChanged;
+    }
+
+    /// <summary>Steps the rows that no seat controls, such as a car that rolls out, with an input of zeros.</summary>
+    public void StepUnseated(long tick)
+    {
+        var rows = Of(default);
+        rows.RemoveAll(static one => one.Table.Database.IsLocal?.Invoke(one.Table, one.Row) == false);
+        Step(rows, default, tick, stackalloc byte[Motion.InputSizeBytes]);
+    }
+
+    /// <summary>Moves a motion state to the last row that has a position, if the motion follows rows.</summary>
+    /// <returns>Whether it has moved.</returns>
+    public bool Follow(List<ControlledRow> rows, Span<byte> state) =>
+        PositionOf(rows) is { } at && at != Motion.Position(state) && MemoryMarshal.TryWrite(state, at);
+
+    /// <summary>Teleports an avatar to its rows if they have jumped.</summary>
+    public void FollowJump(List<ControlledRow> rows, Avatar avatar)
+    {
+        if (PositionOf(rows) is not { } at || at.DistanceTo(Motion.Position(avatar.State)) <= NudgeUnitsMax)
+            return;
+        MemoryMarshal.Write(avatar.State, at);
+        avatar.Changes |= AvatarChanges.Edited | AvatarChanges.Teleported;
+        avatar.Teleports++;
+    }
+
+    /// <summary>Marks the seats whose rows the last transaction has changed.</summary>
+    public void MarkEdits()
+    {
+        foreach (var (table, before, after) in _db.Changes)
+        {
+            if (table.Definition.Control is not { } control || Equals(before, after))
+                continue;
+            MarkEdit(control.SeatOf(before ?? after!));
+            MarkEdit(control.SeatOf(after ?? before!));
+        }
+    }
+
+    private void MarkEdit(PeerId seat)
+    {
+        if (simulation.Avatars.Get(seat) is not { } avatar)
+            return;
+        avatar.IsMispredicted = true;
+        avatar.EditedIn = simulation.Transaction;
+    }
+
+    private Position? PositionOf(List<ControlledRow> rows)
+    {
+        Position? at = null;
+        for (var i = rows.Count - 1; i >= 0 && at is null && Motion.FollowsRows; i--)
+            at = rows[i].Table.Definition.Control!.PositionOf(rows[i].Row);
+        return at;
+    }
+
+    private object Run(Table table, object row, ReadOnlySpan<byte> input, StepThrottle throttle)
+    {
+        try
+        {
+            object next;
+            using (_db.Meter.BeginShort(throttle))
+                next = table.Definition.Control!.Step(_context, row, input);
+            if (next != row)
+                table.Replace(row, next);
+            return next;
+        }
+        // A hostile input must not stop the world for everybody else.
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            simulation.OnStepFailed(e);
+            return row;
+        }
+    }
+}
