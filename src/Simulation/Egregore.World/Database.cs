@@ -121,6 +121,8 @@ public sealed partial class Database
     /// <summary>Whether a step of the motion has ever read rows, obstacles or other players.</summary>
     internal bool IsReadBySteps { get; set; }
 
+    internal bool IsInTransaction => _isInTransaction;
+
     /// <summary>The changes of the open (or just ended) transaction, in order.</summary>
     internal List<RowChange> Changes => _log;
 

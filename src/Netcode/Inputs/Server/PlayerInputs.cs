@@ -110,6 +110,7 @@ internal sealed class PlayerInputs : IInputSource
     /// <param name="runTick">The first tick in which it counts.</param>
     public void Add(long tick, ReadOnlySpan<byte> input, uint? checksum, long runTick)
     {
+        Invariant.Check(tick > NewestTick && runTick >= tick);
         _entries[SlotOf(tick)] = new Entry(tick, runTick, checksum);
         input.CopyTo(InputAt(tick));
         NewestTick = tick;

@@ -1,3 +1,4 @@
+using Egregore.Wire;
 using Egregore.World.Interest;
 
 namespace Egregore.Authority.Interest;
@@ -134,6 +135,7 @@ internal sealed class InterestManager
         handle = _free[_freeHead];
         _freeHead = (_freeHead + 1) % _capacity;
         Count++;
+        Invariant.Check(_viewers[handle] is null);
         _viewers[handle] = new InterestViewer();
         _bodies[handle] ??= new SnapshotBody(_packedBytes);
         return true;

@@ -214,6 +214,7 @@ internal sealed class TickRecorder : ISimulationHost
     /// <summary>Writes the ticks after a tick for which <see cref="Covers"/> is true.</summary>
     public void WriteConfirmation(long from, PartWriter to)
     {
+        Invariant.Check(from <= Tick && Tick - from <= InputHistory.TicksMax);
         to.Byte((int)(Tick - from));
         to.UInt32(_checksum);
         var slotsAt = to.Length;

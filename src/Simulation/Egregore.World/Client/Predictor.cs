@@ -1,3 +1,4 @@
+using Egregore.Wire;
 using System.ComponentModel;
 using Egregore.World.Journal;
 
@@ -110,6 +111,7 @@ public sealed class Predictor
     /// <param name="rows">The rows that the seat controls, as the server has encoded them.</param>
     public void Reconcile(PredictedSeat seat, long tick, uint lastCall, ReadOnlySpan<byte> rows)
     {
+        Invariant.Check(tick <= seat.Tick);
         var later = _calls.FindAll(call =>
             call.Sender == seat.Id && call.Request.Checksum != 0 && call.Request.Request > lastCall
         );
@@ -158,6 +160,7 @@ public sealed class Predictor
     /// <param name="confirmedMs">The server time of the smoothed fields that have just arrived, if any.</param>
     internal void Redo(long confirmedMs = 0)
     {
+        Invariant.Check(_confirmed[0] is null);
         foreach (var call in _calls)
         {
             if (call.States is null)

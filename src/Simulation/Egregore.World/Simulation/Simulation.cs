@@ -163,6 +163,7 @@ public sealed class Simulation
     /// <param name="runCalls">Runs the reducer calls of a tick, in their order.</param>
     internal void Step(long tick, ISimulationHost host, Action<long> runCalls)
     {
+        Invariant.Check(tick > Tick && !Db.IsInTransaction);
         _undo?.Begin(tick);
         if (IsReplica)
             WorldTimeMs = _clock.TimeOf(tick);
@@ -205,6 +206,7 @@ public sealed class Simulation
     /// <param name="firesTriggers">Whether <c>OnEnter</c> and <c>OnExit</c> run.</param>
     internal void CatchUp(Avatar avatar, long tick, ReadOnlySpan<byte> input, ISimulationHost host, bool firesTriggers)
     {
+        Invariant.Check(tick <= Tick);
         StepAvatar(avatar, tick, input, firesTriggers);
         CommitSteps(host);
         if (firesTriggers)
@@ -288,6 +290,7 @@ public sealed class Simulation
     /// <summary>Commits the open transaction. <see cref="Database.Changes"/> has its rows until the next one.</summary>
     internal void Commit()
     {
+        Invariant.Check(Db.IsInTransaction);
         Db.Commit();
         if (IsPrediction)
             return;

@@ -1,3 +1,4 @@
+using Egregore.Wire;
 using System.ComponentModel;
 using Egregore.World.Journal;
 
@@ -90,6 +91,7 @@ public sealed class JournalQueue
     {
         Recycle(group);
         group.Head.CopyTo(_head);
+        Invariant.Check(group.Number == NextGroup);
         NextGroup = group.Number + 1;
         Publish(group.LastTransaction, group.Changes, group.Events, group.SmoothTimeMs);
         foreach (var pending in group.Answers)
@@ -286,6 +288,7 @@ public sealed class JournalQueue
 
     private void Publish(ulong transaction, List<RowChange> changes, List<EmittedEvent> events, long smoothTimeMs)
     {
+        Invariant.Check(transaction >= DurableTransaction && transaction <= _transactor.Transaction);
         DurableTransaction = transaction;
         _transactor.Replicator.Publish(changes, events, smoothTimeMs);
         _transactor.Zone?.Borders.Record(changes);
@@ -300,6 +303,7 @@ public sealed class JournalQueue
 
     private void BeginSnapshot(ulong number, ReadOnlySpan<byte> head)
     {
+        Invariant.Check(_stepped.Count == 0);
         _isSnapshotRequested = false;
         _snapshot = new SnapshotJob(
             _db.Definition,

@@ -1,3 +1,4 @@
+using Egregore.Wire;
 using System.ComponentModel;
 using Egregore.World.Replication;
 
@@ -44,6 +45,7 @@ public sealed class Replicator
         _transactor.Db.Shared?.Update();
         if (_events.Count > 0)
             QueueEvents();
+        Invariant.Check(!_transactor.Db.IsInTransaction);
         _transactor.Journal.CopyChanges(_inFlight);
         _publisher.Flush(_transactor.DurableTransaction, _inFlight, _transactor.HostTimeMs);
         FlushedTransaction = _transactor.DurableTransaction;
