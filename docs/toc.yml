@@ -39,6 +39,8 @@
       href: guides/shared-tables.md
     - name: Make an action game
       href: guides/action-games.md
+    - name: Control rows with inputs
+      href: guides/controlled-rows.md
     - name: Use a Tiled map
       href: guides/tiled.md
     - name: Make a level in Blender

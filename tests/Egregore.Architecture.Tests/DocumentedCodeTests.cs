@@ -77,6 +77,7 @@ public sealed partial class DocumentedCodeTests
     [InlineData("docs/guides/accounts.md")]
     [InlineData("docs/guides/payments.md")]
     [InlineData("docs/guides/action-games.md")]
+    [InlineData("docs/guides/controlled-rows.md")]
     [InlineData("docs/guides/dialogs.md")]
     [InlineData("docs/guides/hidden-information.md")]
     [InlineData("docs/guides/netcode.md")]
