@@ -13,12 +13,16 @@ namespace Egregore.Wire;
 public static class Invariant
 {
     /// <exception cref="UnreachableException">It does not hold.</exception>
-    public static void Check([DoesNotReturnIf(false)] bool holds, [CallerArgumentExpression(nameof(holds))] string text = "")
+    public static void Check(
+        [DoesNotReturnIf(false)] bool holds,
+        [CallerArgumentExpression(nameof(holds))] string text = ""
+    )
     {
         if (!holds)
             Fail(text);
     }
 
     [DoesNotReturn]
-    private static void Fail(string text) => throw new UnreachableException($"A bug in Egregore has broken this invariant: {text}");
+    private static void Fail(string text) =>
+        throw new UnreachableException($"A bug in Egregore has broken this invariant: {text}");
 }

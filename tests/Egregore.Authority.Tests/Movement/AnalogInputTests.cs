@@ -87,7 +87,7 @@ public sealed partial class AnalogInputTests
 
         _motion.Step(new byte[next.Length], [1, 2, 3, 4, 5, 6, 7, 8, 2, 255], default, next);
 
-        Assert.Equal([1, 2, 3, 4, 5, 6, 7, 8, 1, 1], next[1..]);
+        Assert.Equal([1, 2, 3, 4, 5, 6, 7, 8, 1, 1], next[^10..]);
     }
 
     internal readonly record struct Pad(

@@ -149,6 +149,26 @@ public sealed partial class ControlledRowTests
     }
 
     [Fact]
+    public void A_client_with_a_faster_step_gains_nothing()
+    {
+        var speed = 0.2f;
+        var world = new TestWorld(() => new Rally { WalkSpeed = speed });
+        var ada = world.Join("Ada");
+        speed = 2;
+        var mallory = world.Join("Mallory");
+
+        ada.Move(Right);
+        mallory.Move(Right);
+        world.Advance(seconds: 2);
+        ada.Stop();
+        mallory.Stop();
+        world.Advance(seconds: 1);
+
+        Assert.True(mallory.Corrections > 0);
+        Assert.Equal(HeroOf(ada).At.X, HeroOf(mallory).At.X, tolerance: 0.21);
+    }
+
+    [Fact]
     public void A_deleted_row_is_no_longer_predicted()
     {
         var world = NewWorld();

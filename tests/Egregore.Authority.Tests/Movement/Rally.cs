@@ -41,6 +41,8 @@ public sealed partial class Rally : Game
 
     public bool IsRollback { get; init; }
 
+    public float WalkSpeed { get; init; } = 0.2f;
+
     protected override Netcode Netcode => IsRollback ? Netcode.Rollback : Netcode.Replicated;
 
     protected override IMotion Motion => new Controls<Pad> { TickRateHz = 30 };
@@ -58,12 +60,12 @@ public sealed partial class Rally : Game
     protected override void OnEnter(ReducerContext ctx, Area area) => Traces.Put(new Trace(area.Name, ctx.Here.XY));
 
     [Step]
-    private static Hero Walk(ReducerContext ctx, Hero hero, Pad pad)
+    private Hero Walk(ReducerContext ctx, Hero hero, Pad pad)
     {
         if (CarsByDriver(hero.Player).Count > 0)
             return hero;
         var dash = pad.Dash && hero.Dash == 0 ? DashTicks : Math.Max(0, hero.Dash - 1);
-        var speed = dash > DashTicks / 2 ? 0.7f : 0.2f;
+        var speed = dash > DashTicks / 2 ? 0.7f : WalkSpeed;
         return Commit(ctx, pad.Mistake, hero with { At = hero.At + (pad.Move.Direction * speed), Dash = dash });
     }
 

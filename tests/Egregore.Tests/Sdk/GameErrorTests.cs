@@ -227,6 +227,16 @@ public sealed class GameErrorTests
         Check("EGGAME020", says, InGame(code));
 
     [Theory]
+    [InlineData("exactly one", "[Controlled] PeerId |P", "")]
+    [InlineData("must be a PeerId", "[Controlled] PeerId? |P", "[Step] A Go(A a, int pad) => a;")]
+    [InlineData("a row of its own", "[Controlled] PeerId |P, [Controlled] PeerId Q", "[Step] A Go(A a, int pad) => a;")]
+    [InlineData("what is private", "[Controlled] PeerId |P, [Private] int X", "[Step] A Go(A a, int pad) => a;")]
+    [InlineData("write [Controlled]", "PeerId P", "[Step] A |Go(A a, int pad) => a;")]
+    [InlineData("declare it as", "[Controlled] PeerId P", "[Step] A |Go(A a, string pad) => a;")]
+    public void An_invalid_step_is_refused(string says, string fields, string step) =>
+        Check("EGGAME036", says, InGame($"[Table] public partial record A([Key] int Id, {fields}); {step}"));
+
+    [Theory]
     [InlineData("one RigidBody field", "[Table] public partial record C([Key] int Id, RigidBody X, RigidBody |Y);")]
     [InlineData("not nullable", "[Table] public partial record C([Key] int Id, RigidBody? |X);")]
     [InlineData("remove the Scope", "[Table(Scope = Scope.Game)] public partial record C([Key] int Id, RigidBody |X);")]

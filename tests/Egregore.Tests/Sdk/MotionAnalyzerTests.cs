@@ -11,7 +11,7 @@ public sealed class MotionAnalyzerTests
     [InlineData("int? Slot", "Pad.Slot is a int?")]
     [InlineData("(int, byte) Pair", "Pad.Pair is")]
     [InlineData("TimeSpan Held", "Pad.Held is")]
-    [InlineData("byte A, Vector4 B, Vector4 C, Vector4 D, Vector3 E", "have 65 bytes")]
+    [InlineData("byte A, Vector4 B, Vector4 C, Vector4 D, Vector3 E", "have 76 bytes")]
     public async Task The_build_refuses_an_input_that_cannot_be_sent(string fields, string message) =>
         Assert.Contains(message, Assert.Single(await AnalyzeAsync(fields)), StringComparison.Ordinal);
 

@@ -34,7 +34,9 @@ internal sealed class TableReader(DeclarationContext context)
         var members = fields.Cast<ISymbol>().Concat(record.GetMembers().OfType<IPropertySymbol>()).ToArray();
         // A row belongs to the player in its key, for zones and accounts. They find it by an index.
         var player = key is { Name: "" } ? fields.FirstOrDefault(IsPlayerKey) : null;
-        var seat = fields.FirstOrDefault(field => StepReader.IsSeat(field) && field.Name != key?.Name);
+        var seat = fields.FirstOrDefault(field =>
+            StepReader.IsSeat(field) && field.Type.ToDisplayString() == PlayerType && field.Name != key?.Name
+        );
         var indexes = members
             .Where(member =>
                 Find(member, "Index") is not null || ReferenceEquals(member, player) || ReferenceEquals(member, seat)

@@ -1,5 +1,5 @@
-using Egregore.Wire;
 using System.ComponentModel;
+using Egregore.Wire;
 using Egregore.World.Replication;
 
 namespace Egregore.World;
