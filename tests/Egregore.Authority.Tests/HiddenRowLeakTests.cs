@@ -1,4 +1,5 @@
 using System.Text;
+using Egregore.Authority.Tests.Replication;
 using Egregore.Authority.Tests.Support;
 using Egregore.Testing;
 using Egregore.Wire;
@@ -58,6 +59,7 @@ public sealed class HiddenRowLeakTests
         Assert.False(toAda.Has($"{Secret} member"));
         Assert.False(toEve.Has(Secret));
         Assert.True(toEve.Has("public trap"));
+        Assert.True(toAda.Has($"{Secret} trap", inDatagram: true) && toEve.Has("public trap", inDatagram: true));
         Assert.True(!hasLinks || toEve.HasUsedMesh);
 
         void Play()
@@ -68,6 +70,7 @@ public sealed class HiddenRowLeakTests
             ada.Call(Calls.Lay(1, $"{Secret} trap {round}", isSprung: false));
             ada.Call(Calls.Lay(2, $"public trap {round}", isSprung: true));
             ada.Call(Calls.Write(1, team: 1, 1, $"{Secret} plan {round}"));
+            ada.Call(Calls.Rust());
             world.Advance(seconds: 0.5);
         }
 
@@ -121,30 +124,49 @@ public sealed class HiddenRowLeakTests
             client.SendCall((uint)request, call.Reducer, call.Arguments.ToArray(), tick: 0);
     }
 
+    [Fact]
+    public void A_players_datagrams_do_not_depend_on_hidden_rows()
+    {
+        var datagrams = Watch(hidden: 1, writesNote: false);
+        Assert.InRange(datagrams.Length, 15, 25);
+        Assert.Equal(datagrams, Watch(hidden: 200, writesNote: true));
+
+        // For Ada, her note makes the transactions reliable.
+        static string[] Watch(int hidden, bool writesNote)
+        {
+            var (world, eve) = FastLaneTests.Start(pucks: 3);
+            var (ada, datagrams) = (world.Join("Ada"), FastLaneTests.Datagrams(eve));
+            world.Call(Rink.Calls.Place(10, Rink.Fate.Hidden, hidden));
+            FastLaneTests.Slide(world, 20, Rink.Calls.Slide(writesNote ? ada.Id : null));
+            return [.. datagrams.Select(Convert.ToHexString)];
+        }
+    }
+
     private static (TestPlayer Player, Tap Tap) Tapped(TestWorld world, string name)
     {
         var (player, tap) = (world.Add(name, "", null, world.Random.NextKey()), new Tap());
-        player.Client.Arriving = tap.Record;
+        player.Client.Arriving = (from, message) =>
+            tap.Record(from, message, from.IsNone && player.Client.IsInDatagram);
         return (player.WaitUntilJoined(), tap);
     }
 
     /// <summary>Records everything that a client receives, from the server and over direct links.</summary>
     private sealed class Tap
     {
-        private readonly List<byte[]> _messages = [];
+        private readonly List<(byte[] Bytes, bool IsDatagram)> _messages = [];
 
         public bool HasUsedMesh { get; private set; }
 
-        public void Record(PeerId from, byte[] message)
+        public void Record(PeerId from, byte[] message, bool isDatagram)
         {
-            _messages.Add(message);
+            _messages.Add((message, isDatagram));
             HasUsedMesh |= !from.IsNone;
         }
 
-        public bool Has(string text)
+        public bool Has(string text, bool inDatagram = false)
         {
             var bytes = Encoding.UTF8.GetBytes(text);
-            return _messages.Exists(message => message.AsSpan().IndexOf(bytes) >= 0);
+            return _messages.Exists(one => (one.IsDatagram || !inDatagram) && one.Bytes.AsSpan().IndexOf(bytes) >= 0);
         }
     }
 }

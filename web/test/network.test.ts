@@ -61,6 +61,22 @@ describe('the breakdown of traffic', () => {
     expect(withoutLayouts).toBeGreaterThan(0);
   });
 
+  it('charges fast rows in a datagram to their table and fields', () => {
+    const breakdown = newBreakdown({ layouts: () => [[2, { name: 'balls', fields: ['at', 'spin', undefined] }]] });
+    const head = [Kind.Delta, ...uint32(9), 1, 0];
+    // The table with its clock, and one row: its handle, baseline, mask and two lanes.
+    const rows = [...head, (2 << 3) | 2, 50, 1, 4, 3, 0b11, 0x80, 1, 7];
+    const snapshot = [Kind.Snapshot, ...new Uint8Array(14)];
+    const shares = breakdown.splitDatagram(Uint8Array.of(Kind.Batch, ...uint32(rows.length), ...rows, ...snapshot));
+    expect(listed(shares)).toEqual([
+      'table balls 9 1',
+      'engine Message headers 7 1',
+      'engine Player positions 15 1',
+      'engine Message headers 5 1',
+    ]);
+    expect(Object.fromEntries(shares[0]!.fields!)).toEqual({ at: 2, spin: 1 });
+  });
+
   it('counts a long message with its last part, and an abandoned one at the next welcome', () => {
     const { payload } = wire.Envelope.read(deltas[0]!);
     const part = (kind: Kind, piece: Uint8Array) => wire.envelope(Kind.Part, concat([Uint8Array.of(kind), piece]));

@@ -65,6 +65,9 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     /// <summary>Selects messages from the server that the client core does not get.</summary>
     public Predicate<byte[]>? Drops { get; set; }
 
+    /// <summary>Whether the server's newest message is a datagram.</summary>
+    public bool IsInDatagram { get; private set; }
+
     public long NowMs => test.Clock.NowMs + ClockAheadMs;
 
     /// <summary>Connects when it is time to. Call it in each frame.</summary>
@@ -122,6 +125,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
 
     public void Received(VirtualConnection connection, byte[] message)
     {
+        IsInDatagram = false;
         if (connection != Connection || Drops?.Invoke(message) == true)
             return;
         Arriving?.Invoke(default, message);
@@ -131,9 +135,11 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
 
     public void ReceivedDatagram(VirtualConnection connection, byte[] message)
     {
-        if (connection != Connection || Drops?.Invoke(Envelopes.OfDatagram(message)) == true)
+        IsInDatagram = true;
+        if (connection != Connection || (Drops is not null && Array.Exists(Envelopes.OfDatagram(message), Drops)))
             return;
-        Arriving?.Invoke(default, Envelopes.OfDatagram(message));
+        foreach (var envelope in Arriving is null ? [] : Envelopes.OfDatagram(message))
+            Arriving?.Invoke(default, envelope);
         ClientCore.ReceiveLink(default, message, NowMs);
         Flush();
     }

@@ -11,7 +11,7 @@ internal interface IVirtualClient
     void Received(VirtualConnection connection, byte[] message);
 
     void ReceivedDatagram(VirtualConnection connection, byte[] message) =>
-        Received(connection, Envelopes.OfDatagram(message));
+        Array.ForEach(Envelopes.OfDatagram(message), one => Received(connection, one));
 
     /// <summary>Called when the connection has closed. No other call follows.</summary>
     void Closed(VirtualConnection connection);
@@ -224,9 +224,15 @@ internal sealed class VirtualConnection : Connection
 /// <summary>Writes envelopes into arrays.</summary>
 internal static class Envelopes
 {
-    /// <summary>Wraps a datagram from the server, so that tests read it like any other message.</summary>
-    public static byte[] OfDatagram(byte[] datagram) =>
-        Write((Kind)datagram[0], BitConverter.ToUInt32(datagram, 1), datagram.AsSpan(ProtocolLimits.DatagramHeadBytes));
+    /// <summary>Wraps the messages of a datagram from the server, so that tests read them like any other.</summary>
+    public static byte[][] OfDatagram(ReadOnlySpan<byte> datagram)
+    {
+        var (kind, sequence) = ((Kind)datagram[0], BitConverter.ToInt32(datagram[1..]));
+        var payload = datagram[ProtocolLimits.DatagramHeadBytes..];
+        return kind == Kind.Batch
+            ? [.. OfDatagram(payload[..sequence]), .. OfDatagram(payload[sequence..])]
+            : [Write(kind, (uint)sequence, payload)];
+    }
 
     public static byte[] Write(Kind kind, uint sequence, ReadOnlySpan<byte> payload)
     {

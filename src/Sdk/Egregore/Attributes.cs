@@ -51,10 +51,17 @@ public sealed class TableAttribute : Attribute
 
     /// <summary>
     /// Whether a client gets each transaction's changes of this table together, even when it cannot keep up. That is
-    /// always so unless the table has a cell, a nearby player, a smoothed field or a priority. The rows of such a table
+    /// always so unless the table is fast, or has a cell, a nearby player, a smoothed field or a priority. Its rows
     /// otherwise compete for the client's budget, and some may arrive later. Default false.
     /// </summary>
     public bool Atomic { get; init; }
+
+    /// <summary>
+    /// Whether updates of its rows travel as datagrams, so that a lost packet delays no later ones. Use it for rows
+    /// that change in most ticks, such as a ball. A player's call, and a transaction that also inserts, deletes or
+    /// changes other tables, still arrives reliably and whole. A game without a motion ignores it. Default false.
+    /// </summary>
+    public bool Fast { get; init; }
 
     /// <summary>
     /// The largest encoded row, up to 1,048,576 bytes. Default 16,384. Each change stores the whole row, so keep fields

@@ -394,6 +394,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         if (_sendsAfterCommit)
         {
             Transactor.Replicator.Flush();
+            SessionSender.FlushDatagrams(Sessions);
             if (Transactor.Simulation.Rows is not null)
                 Motion!.Ticks.Report(NowMs);
         }

@@ -64,12 +64,18 @@ public abstract class TableDefinition
     internal abstract bool HasTeamRule { get; }
 
     /// <summary>Whether its changes compete for a client's budget by priority, so that some may arrive later.</summary>
-    internal bool IsRanked => !IsAtomic && (HasCells || IsNearPlayer || SmoothFields.Count > 0 || HasPriority);
+    internal bool IsRanked =>
+        !IsAtomic && (HasCells || IsNearPlayer || SmoothFields.Count > 0 || HasPriority || IsFast);
+
+    /// <summary>Whether updates of its rows may travel as datagrams.</summary>
+    internal bool IsFast => !IsAtomic && (IsDeclaredFast || IsControlled);
 
     /// <summary>By the schema's name of a field: the step to which clients get it rounded.</summary>
     internal Dictionary<string, double> Precisions { get; } = [];
 
     private protected bool IsAtomic { get; set; }
+
+    private protected bool IsDeclaredFast { get; set; }
 
     private protected bool HasPriority { get; set; }
 
@@ -406,6 +412,14 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     {
         Open();
         IsAtomic = true;
+        return this;
+    }
+
+    /// <summary>Sends updates of its rows as datagrams, so that a lost packet delays no later ones.</summary>
+    public TableDefinition<TRow, TKey> Fast()
+    {
+        Open();
+        IsDeclaredFast = true;
         return this;
     }
 

@@ -11,7 +11,7 @@ internal sealed partial class Spies : Game
     [Table]
     public partial record Card([Key] int Id, [Owner] PeerId? Holder, [Index] int Rank, string Text);
 
-    [Table(Durable = false)]
+    [Table(Durable = false, Fast = true)]
     public partial record Trap([Key] int Id, [Owner] PeerId Player, [Cell] Cell Place, string Text, bool IsSprung);
 
     [Table]
@@ -80,6 +80,17 @@ internal sealed partial class Spies : Game
     [Reducer]
     private void Write(ReducerContext ctx, int id, int team, int target, string text) =>
         Plans.Put(new(id, team, target, text));
+
+    /// <summary>Updates the traps a little later, outside of a player's call.</summary>
+    [Reducer]
+    private void Rust(ReducerContext ctx) => ctx.Schedule(Calls.Repeat(), ctx.WorldTimeMs + 250);
+
+    [Reducer(Internal = true)]
+    private void Repeat(ReducerContext ctx)
+    {
+        foreach (var trap in Traps.Rows)
+            Traps.Put(trap with { Text = trap.Text + trap.Text });
+    }
 
     /// <summary>Gives another player many cards and plans, all with the same indexed value.</summary>
     [Reducer(Internal = true)]

@@ -215,6 +215,7 @@ public sealed class GameErrorTests
 
     [Theory]
     [InlineData("needs a [Cell]", "[Table(Range = 9)] public partial record |A([Key] int Id);")]
+    [InlineData("Fast or Atomic", "[Table(Fast = true, Atomic = true)] public partial record |A([Key] int Id);")]
     [InlineData("use 1 to 256", "[Table(Range = 0)] public partial record |A([Key] int Id, [Cell] Position At);")]
     [InlineData("must be a PeerId", "[Table] public partial record A([Key, Nearby] int |Id);")]
     [InlineData("one place", "[Table] public partial record A([Key, Nearby] PeerId |Id, [Cell] Position At);")]

@@ -91,9 +91,13 @@ export class Breakdown {
 
   /** Splits a datagram from the server. */
   splitDatagram(datagram: Uint8Array): Share[] {
-    return orWhole(datagram.length, () =>
-      this.#split(datagram[0]!, datagram.subarray(DATAGRAM_HEAD_BYTES), datagram.length),
-    );
+    return orWhole(datagram.length, () => {
+      const payload = datagram.subarray(DATAGRAM_HEAD_BYTES);
+      if (datagram[0] !== Kind.Batch) return this.#split(datagram[0]!, payload, datagram.length, true);
+      const firstBytes = viewOf(datagram).getUint32(1, true);
+      const both = [payload.subarray(0, firstBytes), payload.subarray(firstBytes)];
+      return [...both.flatMap((one) => this.splitDatagram(one)), engine('Message headers', DATAGRAM_HEAD_BYTES)];
+    });
   }
 
   #addPart(payload: Uint8Array, length: number): Share[] {
@@ -113,7 +117,7 @@ export class Breakdown {
   }
 
   /** `bytes` is the length of the message with its envelope. */
-  #split(kind: Kind, payload: Uint8Array, bytes: number): Share[] {
+  #split(kind: Kind, payload: Uint8Array, bytes: number, isDatagram = false): Share[] {
     if (kind === Kind.Event || kind === Kind.Module) {
       const name = camelCase(wire.ModuleMessage.read(payload).name);
       return [{ kind: kind === Kind.Event ? 'event' : 'module', name, bytes, count: 1 }];
@@ -129,14 +133,13 @@ export class Breakdown {
       const earlyMs = viewOf(payload).getInt16(EARLY_AT, true);
       if (earlyMs !== NOT_TIMED) this.#host.onMargin(earlyMs);
     }
-    const shares = this.#splitContents(kind, payload);
+    const shares = kind === Kind.Delta ? this.#deltas.split(payload, isDatagram) : this.#splitContents(kind, payload);
     const rest = shares.reduce((left, share) => left - share.bytes, bytes);
     shares.push(engine(NAME_OF.get(kind) ?? 'Session', rest));
     return shares;
   }
 
   #splitContents(kind: Kind, payload: Uint8Array): Share[] {
-    if (kind === Kind.Delta) return this.#deltas.split(payload);
     if (kind === Kind.Confirmation) return this.#ticks.splitConfirmation(payload);
     if (kind === Kind.Keyframe) return this.#ticks.splitKeyframe(payload);
     const shares: Share[] = [];

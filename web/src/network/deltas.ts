@@ -6,6 +6,8 @@ import type { Share } from './breakdown';
 
 /** Where a template's vtable has its first field. */
 const SLOTS_AT = 8;
+/** In a delta's first byte. */
+const IS_RESET = 1;
 
 /** What the records of a table contain. */
 export interface Layout {
@@ -61,9 +63,10 @@ export class DeltaMeter {
   }
 
   /** One share for each section. Throws if the delta is malformed, or has a table of an unknown layout. */
-  split(delta: Uint8Array): Share[] {
+  split(delta: Uint8Array, isDatagram: boolean): Share[] {
     const reader = new Reader(delta);
-    const [isReset] = [reader.byte(), reader.varint(), reader.varint(), reader.varint()];
+    const isReset = !isDatagram && reader.byte() & IS_RESET;
+    skip(reader, isDatagram ? 2 : 3);
     let layouts = new Map(isReset ? [] : this.#layouts);
     const shares: Share[] = [];
     while (reader.at < delta.length) {
@@ -73,10 +76,14 @@ export class DeltaMeter {
       const layout = layouts.get(head >> 3);
       if (!layout) throw new RangeError('A delta has a table without a layout.');
       skip(reader, (head & HAS_CLOCK ? 1 : 0) + (head & HAS_CELLS ? 4 : 0));
-      const removed = reader.varint();
+      const removed = isDatagram ? 0 : reader.varint();
       skip(reader, removed);
       const [changed, fields] = [reader.varint(), new Map<string, number>()];
-      for (let i = 0; i < changed; i++) measureRecord(reader, layout, fields);
+      for (let i = 0; i < changed; i++) {
+        // The handle, and in a datagram the baseline.
+        skip(reader, isDatagram ? 2 : 1);
+        measureRecord(reader, layout, fields);
+      }
       shares.push({ kind: 'table', name: layout.name, bytes: reader.at - start, count: removed + changed, fields });
     }
     // Only now, so that the end of a long message whose start was missed leaves no wrong layout.
@@ -87,7 +94,6 @@ export class DeltaMeter {
 
 function measureRecord(reader: Reader, { fields }: Layout, bytes: Map<string, number>): void {
   const tail = fields.length - 1;
-  reader.varint();
   for (let first = 0, mask = MORE_MASKS; mask & MORE_MASKS; first += 7) {
     mask = reader.byte();
     for (let bits = mask & ~MORE_MASKS, i = first; bits; bits >>= 1, i++) {

@@ -5,8 +5,8 @@ using Egregore.World.Interest;
 namespace Egregore.Peer;
 
 /// <summary>
-/// The unreliable data channel to the server, for inputs and snapshots. To the host, it is a direct link to the peer
-/// without an id. The session works without it: any failure closes it, and a later offer tries again.
+/// The unreliable data channel to the server, for inputs, snapshots and rows. To the host, it is a direct link to the
+/// peer without an id. The session works without it: any failure closes it, and a later offer tries again.
 /// </summary>
 internal sealed class DatagramLink(ClientContext context, ServerSession server)
 {
@@ -16,12 +16,17 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
     private const int RetryMsMin = 2_000;
     private const int RetryMsMax = 64_000;
 
+    // An acknowledgement covers 32 datagrams, and each should be in two.
+    private const int AckEveryDatagrams = 16;
+
     private readonly byte[] _batch = new byte[ProtocolLimits.DatagramBytesMax];
     private State _state;
     private uint _attempt;
     private long _dueMs;
     private int _retryMs;
     private SnapshotSet _applied;
+    private SnapshotSet _rows;
+    private uint _ackedRows;
     private bool _owesAck;
     private long _ackedMs;
 
@@ -49,6 +54,7 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
             context.Host.HangUp(default);
         _state = welcome is { TakesDatagrams: true } ? State.Waiting : State.Unavailable;
         (_dueMs, _retryMs, _applied, _owesAck) = (0, RetryMsMin, default, false);
+        (_rows, _ackedRows) = (default, 0);
         RepeatMs = (int)Math.Max(14, 2_800 / (welcome?.MessagesPerSecond is > 0 and var rate ? rate : uint.MaxValue));
     }
 
@@ -119,6 +125,15 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
         return true;
     }
 
+    /// <summary>Records an applied delta: the number of its datagram, or 0 for the socket.</summary>
+    public void OnDelta(uint datagram)
+    {
+        _owesAck |= context.Cache.Delta > 0;
+        _rows = _rows.With(datagram);
+        if (IsOpen && _rows.Newest - _ackedRows >= AckEveryDatagrams)
+            context.Host.SendLink(default, LinkChannel.Motion, WriteAck(_batch));
+    }
+
     /// <summary>Sends a message, with the acknowledgement of snapshots. Returns false if it is too long.</summary>
     public bool TrySend(Kind kind, uint sequence, ReadOnlySpan<byte> payload)
     {
@@ -141,8 +156,10 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
 
     private Span<byte> WriteAck(Span<byte> buffer)
     {
-        (_owesAck, _ackedMs) = (false, context.NowMs);
-        return buffer[..EnvelopeCodec.Write(buffer, Kind.SnapshotAck, 0, MemoryMarshal.AsBytes([_applied]))];
+        (_owesAck, _ackedMs, _ackedRows) = (false, context.NowMs, _rows.Newest);
+        ReadOnlySpan<uint> words = [_applied.Newest, _applied.Bits, _rows.Newest, _rows.Bits, context.Cache.Delta];
+        var payload = MemoryMarshal.AsBytes(context.Cache.Delta > 0 ? words : words[..2]);
+        return buffer[..EnvelopeCodec.Write(buffer, Kind.SnapshotAck, 0, payload)];
     }
 
     private void SendSignal(SignalType type, string data) =>

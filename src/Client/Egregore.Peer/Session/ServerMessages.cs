@@ -42,17 +42,23 @@ internal sealed class ServerMessages(ClientCore client)
     public void ReceiveDatagram(ReadOnlySpan<byte> message)
     {
         client.Stats.ServerBytesIn += message.Length;
-        if (
-            message.Length < ProtocolLimits.DatagramHeadBytes
-            || !TryDispatch(
-                (Kind)message[0],
-                BitConverter.ToUInt32(message[1..]),
-                message[ProtocolLimits.DatagramHeadBytes..]
-            )
-        )
-        {
+        if (!TryDispatchDatagram(message))
             client.Stats.ServerMessagesRefused++;
-        }
+    }
+
+    private bool TryDispatchDatagram(ReadOnlySpan<byte> message)
+    {
+        if (message.Length is < ProtocolLimits.DatagramHeadBytes or > ProtocolLimits.DatagramBytesMax)
+            return false;
+        var (kind, sequence) = ((Kind)message[0], BitConverter.ToUInt32(message[1..]));
+        var payload = message[ProtocolLimits.DatagramHeadBytes..];
+        return kind switch
+        {
+            Kind.Batch when sequence < payload.Length => TryDispatchDatagram(payload[..(int)sequence])
+                && TryDispatchDatagram(payload[(int)sequence..]),
+            Kind.Delta => sequence > 0 && ReceiveRows(kind, payload, sequence) == RefusalCode.None,
+            _ => TryDispatch(kind, sequence, payload),
+        };
     }
 
     private void Receive(in EnvelopeView view)
@@ -176,10 +182,14 @@ internal sealed class ServerMessages(ClientCore client)
         return TryDispatch(kind, 0, parts.WrittenSpan);
     }
 
-    private RefusalCode ReceiveRows(Kind kind, ReadOnlySpan<byte> payload)
+    private RefusalCode ReceiveRows(Kind kind, ReadOnlySpan<byte> payload, uint datagram = 0)
     {
-        var code = client.Cache.Receive(kind, payload);
-        if (code == RefusalCode.Malformed && kind == Kind.Delta)
+        var code = client.Cache.Receive(kind, payload, datagram);
+        if (code == RefusalCode.None && kind == Kind.Delta)
+        {
+            client.Datagrams.OnDelta(datagram);
+        }
+        else if (code == RefusalCode.Malformed && kind == Kind.Delta)
         {
             client.Abort(RefusalCode.VersionMismatch, "The server has sent rows that this client cannot read.");
         }

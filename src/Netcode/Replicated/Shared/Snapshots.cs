@@ -28,14 +28,19 @@ public readonly record struct SnapshotHeader(
     public const short NotTimed = short.MaxValue;
 }
 
-/// <summary>A set of recent snapshots, such as those that a client has applied.</summary>
+/// <summary>A set of recent snapshots or datagrams, such as those that a client has applied.</summary>
 /// <param name="Newest">The highest <see cref="SnapshotHeader.Number"/> in it.</param>
 /// <param name="Bits">Bit i stands for the number <c>Newest - i</c>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct SnapshotSet(uint Newest, uint Bits)
 {
-    /// <summary>Adds a number that is not below <see cref="Newest"/>.</summary>
-    public SnapshotSet With(uint number) => new(number, BitsFrom(number) | 1);
+    /// <summary>Adds a number. Only the newest 32 numbers can be in the set.</summary>
+    public SnapshotSet With(uint number) =>
+        number >= Newest
+            ? new(number, BitsFrom(number) | 1)
+            : new(Newest, Bits | new SnapshotSet(number, 1).BitsFrom(Newest));
+
+    internal bool Contains(uint number) => (BitsFrom(number) & 1) != 0;
 
     /// <summary>The highest number that is in both sets; 0 if there is none.</summary>
     public uint NewestCommon(SnapshotSet other) =>

@@ -35,6 +35,13 @@ internal static class ReplicationReader
         code.Append(SizeReader.Of(context, record, table));
         var isValid = true;
         var hasCell = With("Cell").Any() || members.Any(member => ManagedFields.Managed(TypeOf(member)) is not null);
+        if (Argument(table, "Fast") is true)
+        {
+            code.Append(".Fast()");
+            var isAtomic = Argument(table, "Atomic") is true;
+            Check(record, !isAtomic, $"the fast rows of {record.Name} arrive one by one: remove Fast or Atomic");
+        }
+
         if (Argument(table, "Range") is int range)
         {
             code.Append($".WithinRange({range})");

@@ -2,16 +2,17 @@ using System.Buffers.Binary;
 using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 using Egregore.World.Interest;
+using Egregore.World.Replication;
 
 namespace Egregore.Authority.Routing;
 
 /// <summary>
-/// The unreliable channel that accompanies a connection. It receives inputs and sends snapshots. A host derives from it
-/// to supply the data channel. The connection works without it, so any failure just closes it, and the client offers
+/// The unreliable channel that accompanies a connection. It carries inputs, snapshots and rows. A host derives from
+/// it to supply the data channel. The connection works without it, so any failure just closes it, and the client offers
 /// another one later.
 /// </summary>
-/// <remarks>Any thread may open and close it. Snapshots belong to the world's loop.</remarks>
-internal abstract class DatagramPath(Connection connection, IConnectionHost host)
+/// <remarks>Any thread may open and close it. Snapshots and rows belong to the world's loop.</remarks>
+internal abstract class DatagramPath(Connection connection, IConnectionHost host) : IRowChannel
 {
     /// <summary>IPv4 20, UDP 8, DTLS 37, SCTP 12 and its DATA chunk 16.</summary>
     public const int HeaderBytes = 93;
@@ -27,12 +28,18 @@ internal abstract class DatagramPath(Connection connection, IConnectionHost host
     private long _loopBytes;
     private long _replyBytes;
 
-    // A SnapshotSet, in one word so that the loop reads it whole.
+    // Each SnapshotSet is one word, so that the loop reads it whole.
     private long _acked;
+    private long _ackedRows;
+    private volatile uint _ackedDelta;
 
     // A datagram must not overtake what it builds on, so snapshots use the WebSocket until this one is acknowledged.
     private uint _socketUntil;
     private (uint Number, long SentMs) _awaited;
+
+    // A flush's last datagram with rows waits for the snapshot, since a packet's headers cost more than most snapshots.
+    private byte[]? _held;
+    private int _heldBytes;
 
     /// <summary>Whether a datagram has arrived since the last offer.</summary>
     public bool IsOpen => _isOpen;
@@ -43,7 +50,7 @@ internal abstract class DatagramPath(Connection connection, IConnectionHost host
     /// <inheritdoc cref="BytesSent"/>
     public long BytesReceived { get; private set; }
 
-    private SnapshotSet Acked => Volatile.Read(ref _acked) is var word ? new((uint)(word >> 32), (uint)word) : default;
+    public (SnapshotSet Datagrams, uint Delta) AckedRows => (Load(ref _ackedRows), _ackedDelta);
 
     /// <summary>Handles an offer or a bye from the client. Both close the previous channel.</summary>
     public void OnSignal(Signal signal, AddressBudgets? budgets = null)
@@ -61,8 +68,34 @@ internal abstract class DatagramPath(Connection connection, IConnectionHost host
         SendSignal(answer is null ? SignalType.Bye : SignalType.Answer, answer ?? "");
     }
 
-    public void OnAck(SnapshotSet acked) =>
-        Volatile.Write(ref _acked, Math.Max(_acked, ((long)acked.Newest << 32) | acked.Bits));
+    public void OnAck(SnapshotSet acked) => Raise(ref _acked, acked);
+
+    public void OnRowsAck(SnapshotSet datagrams, uint delta)
+    {
+        Raise(ref _ackedRows, datagrams);
+        _ackedDelta = Math.Max(_ackedDelta, delta);
+    }
+
+    public void SendRows(uint number, ReadOnlySpan<byte> payload)
+    {
+        Flush();
+        _heldBytes = Compose(_held ??= new byte[ProtocolLimits.DatagramBytesMax], Kind.Delta, number, payload);
+    }
+
+    /// <summary>Sends the rows that no snapshot has taken along.</summary>
+    public void Flush()
+    {
+        if (_heldBytes == 0)
+            return;
+        Send(_held.AsSpan(0, _heldBytes));
+        (_loopBytes, _heldBytes) = (_loopBytes + HeaderBytes + _heldBytes, 0);
+    }
+
+    public void GiveUp()
+    {
+        Close();
+        SendSignal(SignalType.Bye, "");
+    }
 
     /// <summary>The snapshots from this number on need a message that has just been queued on the socket.</summary>
     public void FollowSocket(uint number) => _socketUntil = number;
@@ -73,13 +106,12 @@ internal abstract class DatagramPath(Connection connection, IConnectionHost host
     /// </summary>
     public SnapshotSet? BeginSnapshot(int rttMs, long nowMs)
     {
-        var (isOpen, acked) = (_isOpen, Acked);
+        var (isOpen, acked) = (_isOpen, Load(ref _acked));
         if (!isOpen || acked.Newest >= _awaited.Number)
             _awaited = default;
         if (_awaited.Number == 0 || nowMs - _awaited.SentMs < rttMs + UnacknowledgedMsMax)
             return isOpen ? acked : null;
-        Close();
-        SendSignal(SignalType.Bye, "");
+        GiveUp();
         return null;
     }
 
@@ -103,6 +135,13 @@ internal abstract class DatagramPath(Connection connection, IConnectionHost host
     {
         if (ProtocolLimits.DatagramHeadBytes + payload.Length > ProtocolLimits.DatagramBytesMax)
             return false;
+        var batchBytes = (2 * ProtocolLimits.DatagramHeadBytes) + _heldBytes + payload.Length;
+        if (_heldBytes > 0 && batchBytes <= ProtocolLimits.DatagramBytesMax)
+        {
+            payload = _held.AsSpan(0, _heldBytes + Compose(_held.AsSpan(_heldBytes), kind, sequence, payload));
+            (kind, sequence, _heldBytes) = (Kind.Batch, (uint)_heldBytes, 0);
+        }
+
         _loopBytes += Write(kind, sequence, payload);
         return true;
     }
@@ -145,13 +184,25 @@ internal abstract class DatagramPath(Connection connection, IConnectionHost host
 
     protected abstract void CloseChannel();
 
+    private static SnapshotSet Load(ref long set) =>
+        Volatile.Read(ref set) is var word ? new((uint)(word >> 32), (uint)word) : default;
+
+    private static void Raise(ref long set, SnapshotSet acked) =>
+        Volatile.Write(ref set, Math.Max(set, ((long)acked.Newest << 32) | acked.Bits));
+
+    private static int Compose(Span<byte> datagram, Kind kind, uint sequence, ReadOnlySpan<byte> payload)
+    {
+        datagram[0] = (byte)kind;
+        BinaryPrimitives.WriteUInt32LittleEndian(datagram[1..], sequence);
+        payload.CopyTo(datagram[ProtocolLimits.DatagramHeadBytes..]);
+        return ProtocolLimits.DatagramHeadBytes + payload.Length;
+    }
+
     /// <summary>Sends a datagram, and returns its IP bytes.</summary>
     private int Write(Kind kind, uint sequence, ReadOnlySpan<byte> payload)
     {
         Span<byte> datagram = stackalloc byte[ProtocolLimits.DatagramHeadBytes + payload.Length];
-        datagram[0] = (byte)kind;
-        BinaryPrimitives.WriteUInt32LittleEndian(datagram[1..], sequence);
-        payload.CopyTo(datagram[ProtocolLimits.DatagramHeadBytes..]);
+        Compose(datagram, kind, sequence, payload);
         Send(datagram);
         return HeaderBytes + datagram.Length;
     }

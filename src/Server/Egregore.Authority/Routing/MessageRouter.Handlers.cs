@@ -69,6 +69,8 @@ internal sealed partial class MessageRouter
         if (!MemoryMarshal.TryRead(payload, out SnapshotSet acked))
             return false;
         connection.Datagrams?.OnAck(acked);
+        if (MemoryMarshal.Cast<byte, uint>(payload) is [_, _, var newest, var bits, var delta])
+            connection.Datagrams?.OnRowsAck(new SnapshotSet(newest, bits), delta);
         return true;
     }
 

@@ -238,6 +238,8 @@ internal sealed class Admission(
         connection.Allowance = session.Allowance ??= _sessions.FindAllowance(peer) ?? connection.Allowance;
         var viewer = _transactor.Sessions.Find(session.Id)!.Viewer;
         (viewer.Budget, viewer.Window) = (connection.Allowance.Rows, connection.Window);
+        if (connection.Datagrams is { } datagrams && world.Definition.Tables.Any(table => table.IsFast))
+            viewer.Lane = new(datagrams);
         viewer.IsDelayed = session.IsSpectator && world.Game.SpectatorDelaySeconds > 0;
         viewer.Skips =
             viewer.IsDelayed ? IsPartOfMatch

@@ -83,8 +83,12 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
         _unflushed.Clear();
     }
 
+    public static void FlushDatagrams(SessionTable sessions) =>
+        Array.ForEach(sessions.All, static session => session.Connection?.Datagrams?.Flush());
+
     public void FlushAll(SessionTable sessions)
     {
+        FlushDatagrams(sessions);
         Array.ForEach(sessions.All, static session => session.Flush());
         _unflushed.Clear();
     }

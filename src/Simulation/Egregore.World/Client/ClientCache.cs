@@ -72,6 +72,9 @@ public sealed class ClientCache
     /// </summary>
     public long SmoothTimeMs { get; internal set; }
 
+    /// <summary>The number of the last reliable delta; 0 until the server starts to count them for datagrams.</summary>
+    public uint Delta => _deltas.Delta;
+
     /// <summary>Called with the number of each delta that the server wants acknowledged.</summary>
     public Action<uint>? Acknowledge { get; set; }
 
@@ -248,14 +251,14 @@ public sealed class ClientCache
         return action.Request;
     }
 
-    /// <summary>Handles a Delta or CallResult payload from the server.</summary>
+    /// <summary>Handles a Delta or CallResult payload from the server, with its number if it is a datagram.</summary>
     /// <returns>
     /// None, or the reason for rejecting it. After a rejected delta, the rows stay until a reconnect.
     /// </returns>
-    public RefusalCode Receive(Kind kind, ReadOnlySpan<byte> payload) =>
+    public RefusalCode Receive(Kind kind, ReadOnlySpan<byte> payload, uint datagram = 0) =>
         kind switch
         {
-            Kind.Delta => ReceiveDelta(payload),
+            Kind.Delta => ReceiveDelta(payload, datagram),
             Kind.CallResult => ReceiveResult(payload),
             _ => RefusalCode.UnknownTarget,
         };
@@ -397,17 +400,18 @@ public sealed class ClientCache
         RaiseSettled(result);
     }
 
-    private RefusalCode ReceiveDelta(ReadOnlySpan<byte> payload)
+    private RefusalCode ReceiveDelta(ReadOnlySpan<byte> payload, uint datagram)
     {
         var reader = new PartReader(payload);
-        var header = DeltaHeader.Read(ref reader);
+        var header =
+            datagram == 0 ? DeltaHeader.Read(ref reader) : DeltaHeader.ReadDatagram(ref reader, datagram, Transaction);
         if (reader.Failed || (_awaitsReset && !header.IsReset))
         {
             return RefusalCode.Malformed;
         }
         Predictor.Undo();
         List<PendingCall>? done = null;
-        var code = _deltas.Apply(ref reader, header.IsReset, skipsSimulated: _replica is { Tick: > 0 });
+        var code = _deltas.Apply(ref reader, header, skipsSimulated: _replica is { Tick: > 0 });
         _awaitsReset = code != RefusalCode.None;
         if (code == RefusalCode.None)
         {

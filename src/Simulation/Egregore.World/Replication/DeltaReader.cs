@@ -10,38 +10,76 @@ namespace Egregore.World.Replication;
 /// <param name="SmoothTimeMs">The server time of its smoothed fields; 0 if they apply at once.</param>
 internal readonly record struct DeltaHeader(bool IsReset, uint Ack, ulong Transaction, long SmoothTimeMs)
 {
-    public static DeltaHeader Read(ref PartReader reader) =>
-        new(reader.Byte() != 0, (uint)reader.Varint(), reader.Varint(), (long)reader.Varint());
+    private const int ResetFlag = 1;
+    private const int CountFlag = 2;
+
+    /// <summary>Whether it has the number 1. Datagrams name reliable deltas by their numbers.</summary>
+    public bool StartsCount { get; init; }
+
+    /// <summary>The number of its datagram; 0 on the socket.</summary>
+    public uint Datagram { get; init; }
+
+    /// <summary>In a datagram: the last reliable delta that the client has acknowledged.</summary>
+    public uint AckedDelta { get; init; }
+
+    public static DeltaHeader Read(ref PartReader reader)
+    {
+        var flags = reader.Byte();
+        return new((flags & ResetFlag) != 0, (uint)reader.Varint(), reader.Varint(), (long)reader.Varint())
+        {
+            StartsCount = (flags & CountFlag) != 0,
+        };
+    }
+
+    /// <summary>A datagram leaves the client at its transaction.</summary>
+    public static DeltaHeader ReadDatagram(ref PartReader reader, uint number, ulong transaction) =>
+        new()
+        {
+            Datagram = number,
+            Transaction = transaction,
+            AckedDelta = (uint)reader.Varint(),
+            SmoothTimeMs = (long)reader.Varint(),
+        };
 
     public void Write(PartWriter writer)
     {
-        writer.Byte(IsReset ? 1 : 0);
+        writer.Byte((IsReset ? ResetFlag : 0) | (StartsCount ? CountFlag : 0));
         writer.Varint(Ack);
         writer.Varint(Transaction);
         writer.Varint((ulong)SmoothTimeMs);
     }
 }
 
-/// <summary>Applies the deltas of one connection to a client's tables. Each builds on all earlier ones.</summary>
+/// <summary>Applies the deltas of one connection to a client's tables.</summary>
+/// <remarks>
+/// A reliable delta builds on all earlier reliable ones, and on no datagram. A record in a datagram names the version
+/// on which it builds, and is skipped unless the row has that. So datagrams may arrive in any order, or twice.
+/// </remarks>
 internal sealed class DeltaReader(Database db, int rowsMax)
 {
     private readonly Dictionary<int, Section> _sections = [];
     private readonly List<Held> _changed = [];
     private byte[] _row = new byte[256];
+    private int[] _values = [];
+
+    /// <summary>The number of the last reliable delta; 0 until the server starts to count them.</summary>
+    public uint Delta { get; private set; }
 
     /// <summary>Applies a delta's sections as one transaction.</summary>
     /// <param name="reader">It stands after the header.</param>
-    /// <param name="isReset">See <see cref="DeltaHeader.IsReset"/>.</param>
+    /// <param name="header">That header.</param>
     /// <param name="skipsSimulated">Whether a rollback replica has taken over the simulated tables.</param>
     /// <returns>None, or why the tables are unchanged. Only a reset can follow then.</returns>
-    public RefusalCode Apply(ref PartReader reader, bool isReset, bool skipsSimulated)
+    public RefusalCode Apply(ref PartReader reader, in DeltaHeader header, bool skipsSimulated)
     {
         db.Begin(changesMax: int.MaxValue);
-        if (isReset)
+        if (header.IsReset)
             Reset(skipsSimulated);
+        if (header.StartsCount || (Delta > 0 && header.Datagram == 0))
+            Delta++;
         var (isValid, rows) = (true, 0);
         while (isValid && !reader.IsEnd)
-            isValid = TryApplySection(ref reader, skipsSimulated) && !reader.Failed;
+            isValid = TryApplySection(ref reader, header, skipsSimulated) && !reader.Failed;
         foreach (var section in _sections.Values)
             rows += section.Rows.Count;
         var code =
@@ -69,6 +107,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
     private void Reset(bool skipsSimulated)
     {
         _sections.Clear();
+        Delta = 0;
         foreach (var table in db.Tables)
         {
             if (table.Definition.IsSystem || (skipsSimulated && table.Definition.IsSimulated))
@@ -79,7 +118,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         }
     }
 
-    private bool TryApplySection(ref PartReader reader, bool skipsSimulated)
+    private bool TryApplySection(ref PartReader reader, in DeltaHeader header, bool skipsSimulated)
     {
         var head = reader.Count();
         var (number, parts) = (head >> 3, (SectionParts)head & SectionParts.All);
@@ -95,14 +134,30 @@ internal sealed class DeltaReader(Database db, int rowsMax)
             return false;
         var table = skipsSimulated && section.Table is { Definition.IsSimulated: true } ? null : section.Table;
         _changed.Clear();
-        if (parts.HasFlag(SectionParts.Clock))
-            Advance(section, (long)reader.Varint());
+        var clockMs = parts.HasFlag(SectionParts.Clock) ? (long)reader.Varint() : section.ReliableClockMs;
+        Advance(section, clockMs);
         if (parts.HasFlag(SectionParts.Cells))
         {
             var cells = new CellRange(reader.Signed(), reader.Signed(), reader.Signed(), reader.Signed());
             table?.Known = table.Definition.IsSimulated ? CellRange.All : cells;
         }
 
+        var isValid =
+            header.Datagram == 0
+                ? TryReadChanges(ref reader, section, table, clockMs)
+                : TryReadUpdates(ref reader, section, header, clockMs);
+        foreach (var row in _changed)
+        {
+            isValid = isValid && (!row.IsChanged || table is null || TryStore(table, section, row));
+            row.IsChanged = false;
+        }
+
+        return isValid;
+    }
+
+    private bool TryReadChanges(ref PartReader reader, Section section, Table? table, long clockMs)
+    {
+        section.ReliableClockMs = clockMs;
         for (int left = reader.Count(), handle = 0; left > 0 && !reader.Failed; left--)
         {
             if (!section.Rows.Remove(handle += reader.Signed(), out var gone))
@@ -117,31 +172,75 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         {
             if (!section.Rows.TryGetValue(handle += reader.Signed(), out var row))
                 section.Rows.Add(handle, row = new Held(new int[section.Layout.Lanes.Length]));
+            section.Layout.Advance(row.Values, row.ClockMs, clockMs);
+            (row.ClockMs, row.Number) = (clockMs, Delta);
+            row.Updates?.Clear();
             if (section.Rows.Count > rowsMax || !TryReadRecord(ref reader, row))
                 return false;
-            _ = section.Layout.IsMoving(row.Values) ? section.Moving.Add(row) : section.Moving.Remove(row);
-            MarkChanged(row);
-        }
-
-        foreach (var row in _changed)
-        {
-            if (row.IsChanged && table is not null && !TryStore(table, section.Layout, row))
-                return false;
-            row.IsChanged = false;
+            OnRecord(section, row);
         }
 
         return true;
     }
 
-    private void Advance(Section section, long clockMs)
+    private bool TryReadUpdates(ref PartReader reader, Section section, in DeltaHeader header, long clockMs)
     {
-        foreach (var row in section.Moving)
+        for (int left = reader.Count(), handle = 0; left > 0 && !reader.Failed; left--)
         {
-            section.Layout.Advance(row.Values, section.ClockMs, clockMs);
-            MarkChanged(row);
+            var row = section.Rows.GetValueOrDefault(handle += reader.Signed());
+            var baseline = FindBaseline(row, reader.Varint(), header);
+            var update = new Version(new int[section.Layout.Lanes.Length])
+            {
+                ClockMs = clockMs,
+                Number = header.Datagram,
+            };
+            baseline?.CopyTo(update.Values, section.Layout, clockMs);
+            update.Tail = baseline?.Tail ?? [];
+            if (!TryReadRecord(ref reader, update))
+                return false;
+            if (baseline is null)
+                continue;
+            var updates = row!.Updates ??= [];
+            // The server's next baseline is this one, or in a datagram that it still follows.
+            updates.RemoveRange(0, Math.Max(0, updates.IndexOf(baseline)));
+            if (updates.Count > FastLane.InFlightMax)
+                updates.RemoveAt(1);
+            updates.Add(update);
+            OnRecord(section, row);
         }
 
+        return true;
+    }
+
+    /// <summary>Returns null if the record is out of date, or has overtaken the delta on which it builds.</summary>
+    private Version? FindBaseline(Held? row, ulong name, in DeltaHeader header)
+    {
+        if (row is null || (row.Updates is [.., var newest] && newest.Number >= header.Datagram))
+            return null;
+        if (name % 2 == 0)
+            return header.AckedDelta + (name / 2) is var delta && row.Number <= delta && delta <= Delta ? row : null;
+        for (var i = 0; i < row.Updates?.Count; i++)
+        {
+            if (row.Updates[i].Number == header.Datagram - (name / 2))
+                return row.Updates[i];
+        }
+
+        return null;
+    }
+
+    private void OnRecord(Section section, Held row)
+    {
+        _ = section.Layout.IsMoving(row.Newest.Values) ? section.Moving.Add(row) : section.Moving.Remove(row);
+        MarkChanged(row);
+    }
+
+    private void Advance(Section section, long clockMs)
+    {
+        if (clockMs <= section.ClockMs)
+            return;
         section.ClockMs = clockMs;
+        foreach (var row in section.Moving)
+            MarkChanged(row);
     }
 
     private void MarkChanged(Held row)
@@ -151,18 +250,21 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         row.IsChanged = true;
     }
 
-    private bool TryStore(Table table, RowLayout layout, Held row)
+    private bool TryStore(Table table, Section section, Held row)
     {
-        var size = layout.HeadBytes + row.Tail.Length;
+        var (layout, newest) = (section.Layout, row.Newest);
+        var size = layout.HeadBytes + newest.Tail.Length;
         _row = _row.Length < size ? new byte[2 * size] : _row;
-        layout.Build(row.Values, row.Tail, _row);
+        _values = _values.Length < layout.Lanes.Length ? new int[layout.Lanes.Length] : _values;
+        newest.CopyTo(_values, layout, section.ClockMs);
+        layout.Build(_values, newest.Tail, _row);
         if ((row.Row = table.ReadRow(_row.AsSpan(0, size))) is null)
             return false;
         table.Put(row.Row);
         return true;
     }
 
-    private static bool TryReadRecord(ref PartReader reader, Held row)
+    private static bool TryReadRecord(ref PartReader reader, Version row)
     {
         for (int lane = 0, mask = RowLayout.MoreMasks; mask >= RowLayout.MoreMasks; lane += 7)
         {
@@ -181,7 +283,10 @@ internal sealed class DeltaReader(Database db, int rowsMax)
 
     private static bool TryReadTail(ref PartReader reader, ref byte[] tail)
     {
-        Array.Resize(ref tail, Math.Min(reader.Count(), 2 * WorldLimits.ValueBytesMax));
+        // Other versions may share the old one.
+        var before = tail;
+        tail = new byte[Math.Min(reader.Count(), 2 * WorldLimits.ValueBytesMax)];
+        Array.Copy(before, tail, Math.Min(before.Length, tail.Length));
         for (long at = 0, gap; (gap = reader.Count()) > 0; )
         {
             var run = reader.Raw((uint)reader.Count());
@@ -201,18 +306,38 @@ internal sealed class DeltaReader(Database db, int rowsMax)
 
         public RowLayout Layout => layout;
 
+        /// <summary>The newest reading from either lane, at which the rows are shown.</summary>
         public long ClockMs { get; set; }
+
+        public long ReliableClockMs { get; set; }
 
         public Dictionary<int, Held> Rows { get; } = [];
 
         public HashSet<Held> Moving { get; } = [];
     }
 
-    private sealed class Held(int[] values)
+    /// <summary>A row at a reading of its table's clock, and the number of its delta or datagram.</summary>
+    private class Version(int[] values)
     {
         public readonly int[] Values = values;
         public byte[] Tail = [];
+        public long ClockMs;
+        public uint Number;
+
+        public void CopyTo(int[] later, RowLayout layout, long clockMs)
+        {
+            Values.CopyTo(later, 0);
+            layout.Advance(later, ClockMs, clockMs);
+        }
+    }
+
+    /// <summary>A row's last reliable version, and its updates from datagrams since then, oldest first.</summary>
+    private sealed class Held(int[] values) : Version(values)
+    {
+        public List<Version>? Updates;
         public object? Row;
         public bool IsChanged;
+
+        public Version Newest => Updates is [.., var last] ? last : this;
     }
 }

@@ -112,6 +112,11 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
         return weight > PriorityMin ? Math.Min(weight, PriorityMax) : PriorityMin;
     }
 
+    public override bool Conceals(in RowChange change) =>
+        change is { Before: TRow before, After: TRow after }
+        && !before.Equals(after)
+        && _type.ForClients(before).Equals(_type.ForClients(after));
+
     public override IEnumerable<object> RowsOf(View view) =>
         view.Audience is not { } audience
             ? []

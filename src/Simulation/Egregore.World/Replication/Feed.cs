@@ -57,13 +57,23 @@ internal abstract class Feed(Publisher publisher, Table table)
     /// <summary>What the game says about a row's importance; above 0.</summary>
     public abstract double PriorityOf(Entry entry);
 
+    /// <summary>Whether a change affects only private fields.</summary>
+    public abstract bool Conceals(in RowChange change);
+
     /// <summary>Makes a row go into a view's next delta, if it is waiting.</summary>
     public void Hurry(View view, object row)
     {
         if (Find(row) is { } entry && view.Audience?.Members.GetValueOrDefault(entry) is { } member)
+            view.Hurry(member);
+    }
+
+    /// <summary>The views that cover the row with this row's key.</summary>
+    public IEnumerable<(View View, Member Member)> HoldersOf(object row)
+    {
+        foreach (var member in Find(row)?.Members ?? [])
         {
-            if (view.Pending.TryGetValue(member, out var pending))
-                view.Pending[member] = pending with { IsUrgent = true };
+            foreach (var view in member.Channel.Views)
+                yield return (view, member);
         }
     }
 

@@ -8,6 +8,7 @@ namespace Egregore.World.Replication;
 /// A delta has all changes of the tables that travel whole, all removals, the effects of the viewer's own calls and the
 /// places that have come into range. The other changes share what is left, by priority times age, so none starves. This
 /// is the priority accumulator of Tribes (Frohnmayer and Gift, 2000), which Iris and Netcode for Entities use too.
+/// Updates of fast rows are chosen in the same way, and sent as datagrams while the viewer has a channel.
 /// </remarks>
 internal sealed class Publisher
 {
@@ -48,9 +49,13 @@ internal sealed class Publisher
                 ? db.Tables[i].CreateFeed(this)
                 : null;
         }
+
+        Reliable = new ReliableTransactions(_feeds);
     }
 
     public ITransactorOutput Output { get; }
+
+    public ReliableTransactions Reliable { get; }
 
     /// <summary>The connected viewers.</summary>
     public List<Viewer> Viewers { get; } = [];
@@ -69,6 +74,8 @@ internal sealed class Publisher
     /// <summary>Scratch space for the feeds.</summary>
     public HashSet<Place> Places { get; } = [];
 
+    private DatagramWriter Datagrams => field ??= new();
+
     /// <summary>Starts a connection. Its first delta has all its rows.</summary>
     public void Connect(Viewer viewer)
     {
@@ -84,6 +91,7 @@ internal sealed class Publisher
         Viewers.Remove(viewer);
         viewer.Views?.ForEach(static view => view.Feed.Close(view));
         (viewer.IsConnected, viewer.Views, viewer.At, viewer.EventBytes) = (false, null, null, 0);
+        viewer.Lane = null;
         viewer.Events.Clear();
         viewer.Written.Clear();
     }
@@ -122,6 +130,7 @@ internal sealed class Publisher
     public void Flush(ulong transaction, List<RowChange> inFlight, long nowMs)
     {
         (FlushCount, _inFlight, HasBacklog) = (FlushCount + 1, inFlight, false);
+        Reliable.FindHolders(transaction);
         foreach (var feed in _feeds)
             feed?.Encode(_changedTables, SmoothTimeMs, nowMs);
         Array.Clear(_changedTables);
@@ -129,12 +138,18 @@ internal sealed class Publisher
             MoveViews(viewer, transaction, nowMs);
         foreach (var feed in _feeds)
             feed?.Distribute();
+        Reliable.Hurry(transaction);
         for (var i = 0; _isDurableShown && i < inFlight.Count; i++)
             inFlight[i].Table.Swap(inFlight[i].Before, inFlight[i].After);
         // Priorities read no tables, so they need not undo anything.
         _isDurableShown = true;
         for (var i = 0; i < Viewers.Count; i++)
-            Send(Viewers[i], transaction, nowMs);
+        {
+            var viewer = Viewers[i];
+            Send(viewer, transaction, nowMs);
+            HasBacklog |= viewer.Lane is { IsWaiting: true };
+        }
+
         _isDurableShown = false;
         _recorded.ForEach(static version => version.Record = null);
         _recorded.Clear();
@@ -183,6 +198,7 @@ internal sealed class Publisher
         HasBacklog |= viewer.Views is null && viewer.OpenedAt <= transaction;
         if (viewer.Views is null)
             return;
+        viewer.Lane?.Update(nowMs);
         var loadedBytes = viewer.LoadedBytes;
         viewer.Budget?.Loads.Charge((int)Math.Min(loadedBytes, int.MaxValue));
         viewer.LoadedBytes = 0;
@@ -198,6 +214,9 @@ internal sealed class Publisher
         if (viewer is { DueViews.Count: 0, Events.Count: 0, IsAnswered: false, IsReset: false })
             return;
         var budget = viewer.Budget?.Changes.Refill(nowMs) ?? long.MaxValue;
+        // Both lanes may spend the budget, and then repay the debt together. So neither starves the other.
+        if (Math.Min(viewer.Lane?.Room ?? 0, budget) is > 0 and var fastRoom)
+            SendDatagrams(viewer, fastRoom, nowMs);
         var room = Math.Min(viewer.Window?.Portion ?? long.MaxValue, budget);
         var isAwaited = viewer.IsAnswered && budget > 0 && viewer.Window is not { TakesAnswer: false };
         if (room > 0 || isAwaited || viewer.IsReset || viewer.EventBytes > EventBytesMax)
@@ -205,6 +224,32 @@ internal sealed class Publisher
         else if (viewer.Window?.Probe(nowMs) is > 0 and var ack)
             SendMessage(viewer, new DeltaHeader(IsReset: false, ack, viewer.SentTransaction, SmoothTimeMs: 0));
         HasBacklog |= room <= 0 || viewer.DueViews.Count > 0;
+    }
+
+    private void SendDatagrams(Viewer viewer, long room, long nowMs)
+    {
+        _ranked.Clear();
+        foreach (var view in viewer.DueViews)
+        {
+            if (!view.TakesDatagrams)
+                continue;
+            foreach (var (member, pending) in view.Pending)
+            {
+                if (view.IsForDatagram(pending))
+                    _ranked.Add((view, member));
+            }
+        }
+
+        ChooseRanked(viewer, Math.Max(room, RankedBytesMin));
+        foreach (var view in viewer.DueViews)
+        {
+            // Any other section has the clock too.
+            var isOnlyClock = view is { IsClockDue: true, Pending.Count: 0, Unsent: SectionParts.None };
+            if (view.Chosen.Count > 0 || (isOnlyClock && view.TakesDatagrams))
+                Datagrams.Add(view, _records.Written.Span, nowMs);
+        }
+
+        Datagrams.Send(viewer, SmoothTimeMs, nowMs);
     }
 
     private void SendDelta(Viewer viewer, ulong transaction, long room, long loadedBytes, long nowMs)
@@ -216,8 +261,8 @@ internal sealed class Publisher
             foreach (var (member, pending) in view.Pending)
             {
                 if (isWhole || pending.IsUrgent)
-                    room -= Choose(view, member, pending.Had);
-                else
+                    room -= Choose(view, member, pending);
+                else if (!view.IsForDatagram(pending))
                     _ranked.Add((view, member));
             }
         }
@@ -226,7 +271,9 @@ internal sealed class Publisher
         var isSmooth = false;
         foreach (var view in viewer.DueViews)
             isSmooth |= WriteSection(view) && view.Feed.Definition.SmoothFields.Count > 0;
-        viewer.DueViews.RemoveAll(static view => !(view.IsDue = view.Pending.Count > 0));
+        viewer.DueViews.RemoveAll(static view => !(view.IsDue = view.Pending.Count > 0 || view.IsClockDue));
+        if (_sections.Length == 0 && viewer is { Events.Count: 0, IsAnswered: false, IsReset: false })
+            return;
         var bytes = _sections.Length + viewer.EventBytes + ((1 + viewer.Events.Count) * MessageOverheadBytes);
         viewer.Budget?.Changes.Charge(viewer.IsReset ? 0 : (int)Math.Clamp(bytes - loadedBytes, 0, int.MaxValue));
         var ack = viewer.Window?.Add(bytes, nowMs) ?? 0;
@@ -243,11 +290,7 @@ internal sealed class Publisher
     {
         var left = _ranked.Count > RankedRowsMax ? -1 : room;
         for (var i = 0; i < _ranked.Count && left >= 0; i++)
-        {
-            left -= SizeOf(
-                RecordOf(_ranked[i].View, _ranked[i].Member, _ranked[i].View.Pending[_ranked[i].Member].Had)
-            );
-        }
+            left -= SizeOf(RecordOf(_ranked[i].View, _ranked[i].Member, _ranked[i].View.Pending[_ranked[i].Member]));
         var at =
             viewer.At is { } position && _ranked.Count > 0
                 ? Cell.Of(position, _ranked[0].View.Feed.Definition.IsFlat)
@@ -257,7 +300,7 @@ internal sealed class Publisher
             var pending = view.Pending[member];
             if (left >= 0)
             {
-                Choose(view, member, pending.Had);
+                Choose(view, member, pending);
                 continue;
             }
 
@@ -267,24 +310,25 @@ internal sealed class Publisher
         }
 
         for (var count = 0; room > 0 && count < RankedRowsMax && _queue.TryDequeue(out var next, out _); count++)
-            room -= Choose(next.View, next.Member, next.View.Pending[next.Member].Had);
+            room -= Choose(next.View, next.Member, next.View.Pending[next.Member]);
         _queue.Clear();
     }
 
     /// <summary>Adds a pending row to the delta, and returns its size.</summary>
-    private int Choose(View view, Member member, RowVersion? had)
+    private int Choose(View view, Member member, in PendingRow pending)
     {
-        var record = RecordOf(view, member, had);
-        view.Pending.Remove(member);
-        view.Chosen.Add((member.Handle, record));
-        view.MovingCount += (member.Entry.Version.IsMoving ? 1 : 0) - (had is { IsMoving: true } ? 1 : 0);
+        var record = RecordOf(view, member, pending);
+        if (SizeOf(record) > DatagramWriter.RecordBytesMax && view.IsForDatagram(pending))
+            view.Hurry(member);
+        else
+            view.Choose(member, record);
         return SizeOf(record);
     }
 
     /// <summary>Viewers who hold the same version share one record.</summary>
-    private Range RecordOf(View view, Member member, RowVersion? had)
+    private Range RecordOf(View view, Member member, in PendingRow pending)
     {
-        var version = member.Entry.Version;
+        var (had, version) = (view.BaseOf(member, pending), member.Entry.Version);
         if (version.Record is var (known, bytes) && known == had)
             return bytes;
         var start = _records.Length;
@@ -303,7 +347,7 @@ internal sealed class Publisher
     {
         var feed = view.Feed;
         var parts = view.Unsent | (view.ClockMs == feed.ClockMs ? 0 : SectionParts.Clock);
-        var hasNews = parts.HasFlag(SectionParts.Cells) || (parts.HasFlag(SectionParts.Clock) && view.MovingCount > 0);
+        var hasNews = (view.Unsent & ~SectionParts.Layout) != 0 || view is { IsClockDue: true, TakesDatagrams: false };
         if (!hasNews && view.Removed.Count + view.Chosen.Count == 0)
             return false;
         _sections.Varint((ulong)((feed.Definition.Ordinal << 3) | (int)parts));
@@ -311,6 +355,7 @@ internal sealed class Publisher
         {
             _sections.Text(feed.Definition.Name);
             feed.Encoder.Layout.Write(_sections);
+            view.LayoutDelta = view.Viewer.Lane?.NextDelta ?? 0;
         }
 
         if (parts.HasFlag(SectionParts.Clock))
@@ -332,18 +377,20 @@ internal sealed class Publisher
         var records = _records.Written.Span;
         for (var i = 0; i < view.Chosen.Count; i++)
         {
-            _sections.Signed(view.Chosen[i].Handle - (i == 0 ? 0 : view.Chosen[i - 1].Handle));
+            _sections.Signed(view.Chosen[i].Member.Handle - (i == 0 ? 0 : view.Chosen[i - 1].Member.Handle));
             _sections.Raw(records[view.Chosen[i].Bytes]);
         }
 
         (view.Unsent, view.ClockMs) = (SectionParts.None, feed.ClockMs);
-        view.EndDelta();
+        view.SentClock = (feed.ClockMs, 0);
+        view.Removed.Clear();
+        view.EndSection();
         return true;
     }
 
     private void SendMessage(Viewer viewer, in DeltaHeader header)
     {
-        header.Write(_message);
+        (header with { StartsCount = viewer.Lane?.CountDelta() == true }).Write(_message);
         _message.Raw(_sections.Written.Span);
         viewer.SentTransaction = header.Transaction;
         Output.Send(viewer.Session, Kind.Delta, _message.Written.Span);

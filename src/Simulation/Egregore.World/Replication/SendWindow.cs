@@ -13,19 +13,23 @@ namespace Egregore.World.Replication;
 /// that time. A client that acknowledges what it has not read only
 /// fills its own send queue.
 /// </remarks>
-internal sealed class SendWindow
+/// <param name="initialBytes">Its first size.</param>
+internal sealed class SendWindow(int initialBytes = 32 * 1_024)
 {
     private const int BytesMin = 2 * 1_024;
     private const int BytesMax = 4 << 20;
     private const int AckEveryBytes = 768;
     private const int QueuingMsMax = 250;
 
+    // The window stops growing when one byte in this many is lost.
+    private const int LossPenalty = 8;
+
     // A closed window asks again after this long, in case the server's rate limit has dropped the acknowledgement.
     private const int ProbeMs = 2_000;
 
     private readonly Queue<Mark> _marks = new();
     private Mark _newest;
-    private long _size = 32 * 1_024;
+    private long _size = initialBytes;
     private long _sentBytes;
     private long _ackedBytes;
 
@@ -83,6 +87,9 @@ internal sealed class SendWindow
             _ackedBytes = mark.Bytes;
         }
     }
+
+    /// <summary>A short queue drops datagrams instead of delaying them, so losses shrink the window too.</summary>
+    public void OnLost(int bytes) => _size = Math.Max(BytesMin, _size - (LossPenalty * bytes));
 
     private record struct Mark(uint Number, long Bytes, long BytesInFlight, long AtMs);
 }

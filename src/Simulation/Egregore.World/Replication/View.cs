@@ -81,6 +81,7 @@ internal sealed class Audience(Observer observer)
 /// The invariant: the client holds the current version of each row in the view's channels and no other row, except as
 /// <see cref="Pending"/> and <see cref="Removed"/> say. So a client that is up to date costs no memory for each row,
 /// and one that lags costs at most one entry for each, however often the row changes.
+/// A row in a datagram counts as held until the <see cref="FastLane"/> finds that it is missing.
 /// </remarks>
 internal sealed class View(Viewer viewer, Feed feed)
 {
@@ -103,13 +104,28 @@ internal sealed class View(Viewer viewer, Feed feed)
     public List<int> Removed { get; } = [];
 
     /// <summary>The records for the delta that is being written.</summary>
-    public List<(int Handle, Range Bytes)> Chosen { get; } = [];
+    public List<(Member Member, Range Bytes)> Chosen { get; } = [];
+
+    /// <summary>For the fast rows that were sent since the viewer's channel first opened.</summary>
+    public Dictionary<Member, Baseline> Baselines { get; } = [];
+
+    /// <summary>The number of the delta with the table's layout, without which no datagram can be read.</summary>
+    public uint LayoutDelta { get; set; } = uint.MaxValue;
+
+    public bool TakesDatagrams =>
+        viewer.Lane is { IsOpen: true } lane && feed.Definition.IsFast && LayoutDelta <= lane.AckedDelta;
 
     /// <summary>What the next section has to say besides rows.</summary>
     public SectionParts Unsent { get; set; } = SectionParts.Layout;
 
-    /// <summary>The reading of the table's clock that the client has.</summary>
+    /// <summary>The reading of the table's clock in the last reliable section.</summary>
     public long ClockMs { get; set; }
+
+    /// <summary>The last reading on either lane, and its datagram, or 0.</summary>
+    public (long Ms, uint Datagram) SentClock { get; set; }
+
+    /// <summary>Whether the client needs the clock to move its rows on.</summary>
+    public bool IsClockDue => MovingCount > 0 && SentClock.Ms != feed.ClockMs;
 
     /// <summary>How many of the client's rows have a velocity.</summary>
     public int MovingCount { get; set; }
@@ -135,11 +151,56 @@ internal sealed class View(Viewer viewer, Feed feed)
         MarkDue();
     }
 
+    public bool Covers(Member member) => member.Channel.Members.Contains(member) && member.Channel.Views.Contains(this);
+
+    public bool IsForDatagram(in PendingRow row) => row is { Had: not null, IsUrgent: false } && TakesDatagrams;
+
+    /// <summary>The version on which a pending row's record builds; null for a new row.</summary>
+    public RowVersion? BaseOf(Member member, in PendingRow row) =>
+        !Baselines.TryGetValue(member, out var baseline) ? row.Had
+        : IsForDatagram(row) ? baseline.Acked.Version
+        : baseline.Reliable;
+
+    /// <summary>Makes a row pending if the client may lack its last datagram.</summary>
+    public void RepeatIfUnacked(Member member)
+    {
+        if (Baselines.TryGetValue(member, out var baseline) && baseline.Sent > baseline.Acked.Datagram)
+            Change(member, member.Entry.Version);
+    }
+
+    /// <summary>Makes sure that the client has a row's current state after the next reliable delta.</summary>
+    public void Hurry(Member member)
+    {
+        RepeatIfUnacked(member);
+        if (Pending.TryGetValue(member, out var pending))
+        {
+            Pending[member] = pending with { IsUrgent = true };
+        }
+        else if (TakesDatagrams && member.Entry.Version.IsMoving && Covers(member))
+        {
+            Unsent |= SectionParts.Clock;
+            MarkDue();
+        }
+    }
+
+    /// <summary>Moves a pending row to <see cref="Chosen"/>.</summary>
+    public void Choose(Member member, Range record)
+    {
+        Pending.Remove(member, out var row);
+        Chosen.Add((member, record));
+        MovingCount += (member.Entry.Version.IsMoving ? 1 : 0) - (row.Had is { IsMoving: true } ? 1 : 0);
+        if (viewer.Lane is not { NextDelta: > 0 } lane || !feed.Definition.IsFast)
+            return;
+        if (!IsForDatagram(row))
+            Baselines[member] = new Baseline(member.Entry.Version, lane.NextDelta);
+        else if (!Baselines.ContainsKey(member))
+            Baselines[member] = new Baseline(row.Had!, delta: 0);
+    }
+
     /// <summary>Call it after a section was written. It releases the memory of a large load.</summary>
-    public void EndDelta()
+    public void EndSection()
     {
         const int CapacityMax = 16_384;
-        Removed.Clear();
         Chosen.Clear();
         if (Pending.Count > 0)
             return;
@@ -147,12 +208,14 @@ internal sealed class View(Viewer viewer, Feed feed)
         Pending.Clear();
         if (Chosen.Capacity + Removed.Capacity <= CapacityMax)
             return;
-        Chosen.Capacity = Removed.Capacity = 0;
+        Chosen.TrimExcess();
+        Removed.TrimExcess();
         Pending.TrimExcess();
     }
 
     public void Remove(Member member)
     {
+        Baselines.Remove(member);
         if ((Pending.Remove(member, out var pending) ? pending.Had : member.Entry.Version) is not { } had)
             return;
         MovingCount -= had.IsMoving ? 1 : 0;
@@ -163,7 +226,7 @@ internal sealed class View(Viewer viewer, Feed feed)
 
 /// <param name="Had">The version that the client holds; null if none.</param>
 /// <param name="SinceFlush">The flush since which it has waited.</param>
-/// <param name="IsUrgent">Whether it goes into the next delta whatever its priority.</param>
+/// <param name="IsUrgent">Whether it goes into the next reliable delta whatever its priority.</param>
 internal readonly record struct PendingRow(RowVersion? Had, long SinceFlush, bool IsUrgent);
 
 /// <summary>What one session is sent.</summary>
@@ -201,6 +264,9 @@ internal sealed class Viewer(ulong session, PeerId player)
 
     /// <summary>Null if the client need not acknowledge anything.</summary>
     public SendWindow? Window { get; set; }
+
+    /// <summary>Null if the game has no fast table, or the connection cannot have datagrams.</summary>
+    public FastLane? Lane { get; set; }
 
     /// <summary>The players that it sees, or null if that has not changed since the last flush.</summary>
     public List<PeerId>? NewNeighbours { get; set; }

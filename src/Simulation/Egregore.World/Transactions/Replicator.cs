@@ -80,13 +80,23 @@ public sealed class Replicator
         _publisher.SmoothTimeMs = Math.Max(_publisher.SmoothTimeMs, smoothTimeMs);
     }
 
+    /// <summary>Call it after each transaction, and say whether that answers a player's call.</summary>
+    internal void OnCommitted(bool isCall)
+    {
+        if (_publisher.Viewers.Count > 0)
+            _publisher.Reliable.Add(_transactor.Transaction, _transactor.Db.Changes, isCall);
+    }
+
     /// <summary>Transactions were undone, so no session waits for its join any longer.</summary>
-    internal void OnUndone() =>
-        _publisher.Viewers.ForEach(static viewer =>
+    internal void OnUndone()
+    {
+        _publisher.Reliable.RemoveAfter(_transactor.DurableTransaction);
+        foreach (var viewer in _publisher.Viewers)
         {
             viewer.OpenedAt = 0;
             viewer.Written.Clear();
-        });
+        }
+    }
 
     /// <summary>The server's position of a player, or of a spectator's camera; null if it has none.</summary>
     private Position? ViewpointOf(PeerId peer) =>

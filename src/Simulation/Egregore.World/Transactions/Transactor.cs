@@ -253,6 +253,7 @@ public sealed class Transactor
             recorder.Commit(call);
         else
             Simulation.Commit();
+        Replicator.OnCommitted(isCall: call.Request != 0);
         var outcome = new CallOutcome(RefusalCode.None, "", Transaction) { Value = value };
         Journal.Commit(call.DueMs ?? WorldTimeMs, heldBytes);
         if (call.Kind != RecordKind.Border)

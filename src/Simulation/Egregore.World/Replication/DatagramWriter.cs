@@ -1,0 +1,71 @@
+using Egregore.Wire;
+using Egregore.World.Journal;
+
+namespace Egregore.World.Replication;
+
+/// <summary>Packs the records that were chosen for a viewer into as many datagrams as they need.</summary>
+internal sealed class DatagramWriter
+{
+    /// <summary>A longer record takes the socket.</summary>
+    public const int RecordBytesMax = ProtocolLimits.DatagramBytesMax - HeadsBytesMax;
+
+    // The heads of a datagram, of one section and of one record.
+    private const int HeadsBytesMax = 50;
+
+    private readonly PartWriter _rows = new();
+    private readonly PartWriter _sections = new();
+    private readonly PartWriter _message = new();
+    private bool _isSmooth;
+
+    /// <summary>Adds a view's clock and its chosen rows, and sends each datagram that is full.</summary>
+    public void Add(View view, ReadOnlySpan<byte> records, long nowMs)
+    {
+        var (lane, count, handle) = (view.Viewer.Lane!, 0, 0);
+        if (_sections.Length > RecordBytesMax)
+            Send(view.Viewer, view.Feed.Publisher.SmoothTimeMs, nowMs);
+        foreach (var (member, bytes) in view.Chosen)
+        {
+            if (_sections.Length + _rows.Length + records[bytes].Length > RecordBytesMax)
+            {
+                if (count > 0)
+                    EndSection(view, count);
+                Send(view.Viewer, view.Feed.Publisher.SmoothTimeMs, nowMs);
+                (count, handle) = (0, 0);
+            }
+
+            _rows.Signed(member.Handle - handle);
+            _rows.Varint(lane.AddRow(view, member));
+            _rows.Raw(records[bytes]);
+            (count, handle) = (count + 1, member.Handle);
+        }
+
+        EndSection(view, count);
+        view.EndSection();
+    }
+
+    /// <summary>Sends what has been added, if anything.</summary>
+    public void Send(Viewer viewer, long smoothTimeMs, long nowMs)
+    {
+        if (_sections.Length == 0)
+            return;
+        _message.Varint(viewer.Lane!.AckedDelta);
+        _message.Varint(_isSmooth ? (ulong)smoothTimeMs : 0);
+        _message.Raw(_sections.Written.Span);
+        var bytes = viewer.Lane.Send(_message.Written.Span, nowMs);
+        viewer.Budget?.Changes.Charge(bytes);
+        _message.Clear();
+        _sections.Clear();
+        _isSmooth = false;
+    }
+
+    private void EndSection(View view, int count)
+    {
+        _sections.Varint((ulong)((view.Feed.Definition.Ordinal << 3) | (int)SectionParts.Clock));
+        _sections.Varint((ulong)view.Feed.ClockMs);
+        _sections.Varint((ulong)count);
+        _sections.Raw(_rows.Written.Span);
+        _rows.Clear();
+        _isSmooth |= view.Feed.Definition.SmoothFields.Count > 0;
+        view.Viewer.Lane!.AddClock(view);
+    }
+}
