@@ -8,7 +8,7 @@ public sealed partial class Scoring : GameSystem
     private const int VictoryPauseTicks = 8 * Football.TicksPerSecond;
 
     /// <summary>The only row has the id 0. No goal counts while <c>PauseTicks</c> runs down to the kick-off.</summary>
-    [Table(Durable = false)]
+    [Table(Durable = false, Fast = true)]
     public partial record Score([Key] int Id, int Blue = 0, int Red = 0, int PauseTicks = 0);
 
     /// <summary>It waits for the server, so that nobody cheers too early. Team 0 is blue.</summary>

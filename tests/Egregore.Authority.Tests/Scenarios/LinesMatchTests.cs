@@ -31,5 +31,14 @@ public sealed class LinesMatchTests
         Assert.InRange(result.LinkShares.Average(), 0.5, 1);
     }
 
+    [Fact]
+    public void On_rough_lines_a_lost_packet_delays_no_later_outcome_of_a_central_server()
+    {
+        var setup = new Setup(PlayPart.Football) { SnapshotHz = Setup.EveryTick };
+        var outcomesMs = new LinesMatch(setup, Seconds: 40).Play(default).OutcomesMs.Order().ToArray();
+
+        Assert.InRange(outcomesMs[outcomesMs.Length * 95 / 100], 0, 150);
+    }
+
     private static LinesResult Play(Setup setup) => new LinesMatch(setup, Seconds: 5, TestLines.Overseas).Play(default);
 }
