@@ -50,7 +50,7 @@ internal sealed class CodeWriter
             const string Browsable = "global::System.ComponentModel.EditorBrowsable";
             Line($"[{Browsable}({Browsable}State.Never)]");
         }
-        Open(head);
+        Open((declaration.IsInternal ? "internal " : "public ") + head);
     }
 
     public void Close(string tail = "}")

@@ -17,7 +17,7 @@ internal static class EnumEmitter
         }
         code.OpenType(
             declaration,
-            $"public enum {CSharpNames.Identifier(declaration.TypeName)} : {declaration.Underlying.CSharp}"
+            $"enum {CSharpNames.Identifier(declaration.TypeName)} : {declaration.Underlying.CSharp}"
         );
         foreach (var value in declaration.Values)
         {

@@ -22,7 +22,7 @@ internal static class StructEmitter
             "[global::System.Runtime.InteropServices.StructLayout("
                 + $"global::System.Runtime.InteropServices.LayoutKind.Explicit, Size = {declaration.Size})]"
         );
-        code.OpenType(declaration, $"public readonly partial record struct {name}");
+        code.OpenType(declaration, $"readonly partial record struct {name}");
         code.Line("/// <summary>The struct's size in a buffer, in bytes.</summary>");
         code.Line($"public const int SizeBytes = {declaration.Size};");
         code.Line();

@@ -13,7 +13,7 @@ internal static class UnionEmitter
         var name = CSharpNames.Identifier(union.TypeName);
         var code = CodeWriter.ForFile(union.CSharpNamespace);
         code.Line($"/// <summary>Which member a <see cref=\"{union.CSharp}\"/> holds.</summary>");
-        code.OpenType(union, $"public enum {union.TagsName} : byte");
+        code.OpenType(union, $"enum {union.TagsName} : byte");
         code.Line("/// <summary>No member.</summary>");
         code.Line("None = 0,");
         foreach (var member in union.Members)
@@ -24,7 +24,7 @@ internal static class UnionEmitter
         code.Close();
         code.Line();
         code.Summary(union.Documentation, $"Union <c>{union.Name}</c> of the schema: one of its members.");
-        code.OpenType(union, $"public sealed record {name}");
+        code.OpenType(union, $"sealed record {name}");
         code.Open($"private {name}({union.CSharpTags} type, object value)");
         code.Line("Type = type;");
         code.Line("Value = value;");

@@ -17,7 +17,7 @@ internal static class ViewEmitter
             $"/// <summary>Reads a verified <see cref=\"{table.CSharp}\"/> in place; the default value has no "
                 + $"fields.</summary>"
         );
-        code.OpenType(table, $"public readonly ref struct {table.ViewName}");
+        code.OpenType(table, $"readonly ref struct {table.ViewName}");
         code.Line($"private readonly {Wire}FlatTableReader _table;");
         code.Line();
         code.Line("/// <summary>Wraps a table that has been verified as this type.</summary>");

@@ -54,9 +54,11 @@ internal abstract class Declaration
     /// <summary>The schema's namespace, except for the one type of the protocol that games use.</summary>
     public string CSharpNamespace => FullName == "Egregore.Wire.PeerId" ? "Egregore" : Namespace;
 
+    /// <summary>Whether its schema declares the attribute <c>public</c>, and it lacks that attribute.</summary>
+    public bool IsInternal { get; set; }
+
     /// <summary>Whether only the engine uses it, although games refer to its assembly.</summary>
-    public bool IsHidden =>
-        Namespace is "Egregore" or "Egregore.Wire" or "Egregore.World" && CSharpNamespace == Namespace;
+    public bool IsHidden => CSharpNamespace == "Egregore.Wire";
 
     /// <summary>The name of the type in C#, assigned by <see cref="CSharpNames"/>.</summary>
     public string TypeName { get; set; } = "";

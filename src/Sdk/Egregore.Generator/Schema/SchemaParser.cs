@@ -20,6 +20,8 @@ internal sealed class SchemaParser
     {
         var parser = new SchemaParser(text);
         parser.ReadFile();
+        foreach (var type in parser._file.Declarations)
+            type.IsInternal = parser._userAttributes.Contains("public") && !type.Attributes.ContainsKey("public");
         return parser._file;
     }
 
