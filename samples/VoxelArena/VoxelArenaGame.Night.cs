@@ -125,10 +125,10 @@ public partial class VoxelArenaGame
         if (ctx.IsNpc(player) || (Villages.Count > 0 && VillagePlan.IsSafe(at)))
             throw ctx.Reject("That target cannot be bitten.");
         var victim = AdventurerOf(player);
-        if (ctx.WorldTimeMs < victim.SparedUntilMs)
+        if (ctx.WorldTimeMs < victim.InvulnerableUntilMs)
             return;
         var graceMs = victim.QuestsDone < NewcomerQuests ? NewcomerGraceMs : BiteGraceMs;
-        victim = victim with { SparedUntilMs = ctx.WorldTimeMs + graceMs };
+        victim = victim with { InvulnerableUntilMs = ctx.WorldTimeMs + graceMs };
         if (ctx.Random.Chance((victim.HasArmour ? 3 : 0) + (ItemsOf(player).Defence > 0 ? 1 : 0), 6))
         {
             Save(victim);

@@ -47,7 +47,7 @@ public partial class VoxelArenaGame
     /// <param name="SellsAtMs">When the smith buys its stone again.</param>
     /// <param name="WorksAtMs">When it can take another repeatable quest.</param>
     /// <param name="HasBlade">Whether it has a steel blade, which kills a goblin with one strike.</param>
-    /// <param name="SparedUntilMs">When it can be bitten again.</param>
+    /// <param name="InvulnerableUntilMs">When it can be bitten again.</param>
     [Table(Version = 2)]
     public partial record Adventurer(
         [Key, Owner] PeerId Player,
@@ -67,7 +67,7 @@ public partial class VoxelArenaGame
         long SellsAtMs = 0,
         long WorksAtMs = 0,
         bool HasBlade = false,
-        long SparedUntilMs = 0
+        [RenamedFrom("SparedUntilMs")] long InvulnerableUntilMs = 0
     );
 
     /// <summary>

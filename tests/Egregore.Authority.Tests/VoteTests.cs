@@ -169,7 +169,7 @@ public sealed class VoteTests
     [InlineData("dig", 0, "the server observed use of hidden information", true)]
     public void Reducers_feed_the_detectors_and_aim_stays_a_suspicion(
         string reducer,
-        uint noted,
+        uint reported,
         string? incident,
         bool isPenalised
     )
@@ -179,7 +179,7 @@ public sealed class VoteTests
         for (var request = 1u; request <= 20; request++)
         {
             // One call in five is a lucky guess, which any player could make.
-            ada.SendCall(request, reducer, new SetMark { Id = request % 5 == 0 ? 0 : noted }.ToArray());
+            ada.SendCall(request, reducer, new SetMark { Id = request % 5 == 0 ? 0 : reported }.ToArray());
             ada.Receive(Kind.CallResult);
         }
 

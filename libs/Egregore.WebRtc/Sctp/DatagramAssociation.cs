@@ -80,7 +80,7 @@ internal sealed class DatagramAssociation(RtcDatagramHandler send)
         }
     }
 
-    /// <summary>Sends a message, with the acknowledgement if one is owed. An empty one sends only that.</summary>
+    /// <summary>Sends a message, with the acknowledgement if one is pending. An empty one sends only that.</summary>
     public void Send(ReadOnlySpan<byte> message)
     {
         (var owesAck, AckDueUs) = (AckDueUs != long.MaxValue, long.MaxValue);

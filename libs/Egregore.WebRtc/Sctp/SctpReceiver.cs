@@ -43,7 +43,7 @@ internal sealed class SctpReceiver(uint initialTsn, SctpMessageHandler deliver)
     private bool _discardsFragments;
     private (int Packets, int Bytes) _unacknowledged;
 
-    /// <summary>When an acknowledgement is due; <see cref="long.MaxValue"/> if none is owed.</summary>
+    /// <summary>When an acknowledgement is due; <see cref="long.MaxValue"/> if none is pending.</summary>
     public long AckAtUs { get; private set; } = long.MaxValue;
 
     /// <summary>Handles a DATA chunk. Returns false if it violates the protocol.</summary>

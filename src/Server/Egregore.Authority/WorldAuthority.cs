@@ -576,10 +576,10 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
                 world.Sender.SendOrDefer(found, kind, payload);
         }
 
-        public void Noted(ulong session, int? hitAfterMs, bool? couldKnow)
+        public void ObservationReported(ulong session, int? hitAfterMs, bool? wasVisible)
         {
             if (world.Sessions.Find(session) is { } found)
-                world.Moderation?.RecordObservation(found, hitAfterMs, couldKnow, world.NowMs);
+                world.Moderation?.RecordObservation(found, hitAfterMs, wasVisible, world.NowMs);
         }
 
         public void ReducerRejected(string reducer, string reason) => world.Log.ReducerRejected(reducer, reason);

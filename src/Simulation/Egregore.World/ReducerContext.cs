@@ -199,18 +199,18 @@ public sealed partial class ReducerContext
     /// rejected.
     /// </summary>
     /// <param name="visibleMs">How long the target was visible to the sender, in milliseconds.</param>
-    public void NoteHit(int visibleMs) => HitAfterMs = visibleMs;
+    public void ReportHit(int visibleMs) => HitAfterMs = visibleMs;
 
     /// <summary>
     /// Reports to the server's wallhack detector that the sender acted on something that may be hidden. The player is
-    /// convicted when unknown targets outnumber known ones by twelve. Only the last report in a reducer call counts,
+    /// convicted when hidden targets outnumber visible ones by twelve. Only the last report in a reducer call counts,
     /// even if the call is rejected.
     /// </summary>
-    /// <param name="couldKnow">
-    /// Whether the sender could know the target. Pass false only for cases that honest players reach less than one time
+    /// <param name="wasVisible">
+    /// Whether the sender could see the target. Pass false only for cases that honest players reach less than one time
     /// in five.
     /// </param>
-    public void NoteKnowledge(bool couldKnow) => CouldKnow = couldKnow;
+    public void ReportTarget(bool wasVisible) => WasTargetVisible = wasVisible;
 
     internal ReducerDefinition? Running { get; set; }
 
@@ -223,7 +223,7 @@ public sealed partial class ReducerContext
 
     internal int? HitAfterMs { get; private set; }
 
-    internal bool? CouldKnow { get; private set; }
+    internal bool? WasTargetVisible { get; private set; }
 
     /// <summary>Makes a context the current one, and returns the previous one.</summary>
     internal static ReducerContext? Enter(ReducerContext? context)
@@ -275,7 +275,7 @@ public sealed partial class ReducerContext
     )
     {
         BeginPlayers(states);
-        (HitAfterMs, CouldKnow, CrossedAtMs) = (null, null, 0);
+        (HitAfterMs, WasTargetVisible, CrossedAtMs) = (null, null, 0);
         Sender = _actor = sender;
         WorldTimeMs = worldTimeMs;
         Db.HasOpenedHiddenRows = false;

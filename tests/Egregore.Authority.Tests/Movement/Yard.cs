@@ -126,7 +126,7 @@ internal sealed partial class Yard : Game
     [Reducer]
     private void Peek(ReducerContext ctx)
     {
-        ctx.NoteKnowledge(couldKnow: false);
+        ctx.ReportTarget(wasVisible: false);
         Doors.Delete(0);
     }
 

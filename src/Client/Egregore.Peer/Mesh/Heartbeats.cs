@@ -44,8 +44,8 @@ internal sealed class Heartbeats(IMeshHost host, LinkTable links, LinkChooser ch
     /// <summary>A link has opened, or has become direct.</summary>
     public void OnOpened(PeerLink link)
     {
-        link.OwedIntroductions.Clear();
-        link.OwedIntroductions.AddRange(links.All.FindAll(other => other != link));
+        link.PendingIntroductions.Clear();
+        link.PendingIntroductions.AddRange(links.All.FindAll(other => other != link));
         Request(link);
     }
 
@@ -114,20 +114,20 @@ internal sealed class Heartbeats(IMeshHost host, LinkTable links, LinkChooser ch
         (link.AnnouncementDueMs, link.AnnouncedPosition) = (host.NowMs + ReintroduceMs, link.Member.Position);
         foreach (var other in links.All)
         {
-            if (other != link && !other.OwedIntroductions.Contains(link))
-                other.OwedIntroductions.Add(link);
+            if (other != link && !other.PendingIntroductions.Contains(link))
+                other.PendingIntroductions.Add(link);
         }
     }
 
-    /// <summary>Sends a peer the introductions that it is owed, a few at a time.</summary>
+    /// <summary>Sends a peer the introductions that are pending for it, a few at a time.</summary>
     private void Introduce(PeerLink to)
     {
-        var owed = to.OwedIntroductions;
-        owed.RemoveAll(static link => link.Member.Link != link || !link.Member.HasPosition);
-        for (var i = 0; i < IntroductionsEach && owed.Count > 0; i++)
+        var pending = to.PendingIntroductions;
+        pending.RemoveAll(static link => link.Member.Link != link || !link.Member.HasPosition);
+        for (var i = 0; i < IntroductionsEach && pending.Count > 0; i++)
         {
-            var member = owed[0].Member;
-            owed.RemoveAt(0);
+            var member = pending[0].Member;
+            pending.RemoveAt(0);
             links.Send(to, Kind.PeerJoin, Introduction(member.Id, member.Name, member.Position), Reliability.Reliable);
         }
     }

@@ -64,7 +64,7 @@ public sealed class PeerLink
     internal long HeartbeatDueMs { get; set; }
 
     /// <summary>The other links whose peers this peer has yet to be introduced to, oldest first.</summary>
-    internal List<PeerLink> OwedIntroductions { get; } = [];
+    internal List<PeerLink> PendingIntroductions { get; } = [];
 
     /// <summary>When its peer is introduced to the other neighbours again, even if it has not moved.</summary>
     internal long AnnouncementDueMs { get; set; }

@@ -184,11 +184,11 @@ internal sealed class Moderation(
     /// <summary>
     /// Records a reducer's observation of how quickly a player hit, or whether it could know what it acted on.
     /// </summary>
-    public void RecordObservation(Session session, int? hitAfterMs, bool? couldKnow, long nowMs)
+    public void RecordObservation(Session session, int? hitAfterMs, bool? wasVisible, long nowMs)
     {
         if (hitAfterMs is { } visibleMs && session.Suspicions.Aim.Add(visibleMs < ReactionMsMin, nowMs))
             reputation.Suspect(session, Offence.Aim, nowMs);
-        if (couldKnow is not { } isKnown || !session.Suspicions.Knowledge.Add(!isKnown, nowMs))
+        if (wasVisible is not { } isKnown || !session.Suspicions.Knowledge.Add(!isKnown, nowMs))
             return;
         reputation.Convict(session, Offence.Clairvoyance, nowMs);
         // This runs within a reducer call, so the next tick enforces it.

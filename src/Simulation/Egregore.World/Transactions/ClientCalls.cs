@@ -121,8 +121,8 @@ public sealed class ClientCalls
         if (outcome.Code != RefusalCode.None && _transactor.Zone?.TryRedirect(state, view.Request) == true)
             return true;
         var context = _transactor.Context;
-        if (context.HitAfterMs is not null || context.CouldKnow is not null)
-            _output.Noted(state.Id, context.HitAfterMs, context.CouldKnow);
+        if (context.HitAfterMs is not null || context.WasTargetVisible is not null)
+            _output.ObservationReported(state.Id, context.HitAfterMs, context.WasTargetVisible);
         state.Request = view.Request;
         foreach (var change in _transactor.Db.Changes)
         {

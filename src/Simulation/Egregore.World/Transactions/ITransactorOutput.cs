@@ -34,7 +34,7 @@ public interface ITransactorOutput
 
     /// <summary>A reducer's observation of a player, for the host's cheat detectors.</summary>
     /// <param name="session">The session's id.</param>
-    /// <param name="hitAfterMs">The value passed to <see cref="ReducerContext.NoteHit"/>, or null.</param>
-    /// <param name="couldKnow">The value passed to <see cref="ReducerContext.NoteKnowledge"/>, or null.</param>
-    void Noted(ulong session, int? hitAfterMs, bool? couldKnow) { }
+    /// <param name="hitAfterMs">The value passed to <see cref="ReducerContext.ReportHit"/>, or null.</param>
+    /// <param name="wasVisible">The value passed to <see cref="ReducerContext.ReportTarget"/>, or null.</param>
+    void ObservationReported(ulong session, int? hitAfterMs, bool? wasVisible) { }
 }

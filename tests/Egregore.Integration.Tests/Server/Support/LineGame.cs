@@ -51,8 +51,8 @@ internal sealed class LineGame : Game
         world.Reducer<Teleport>("teleport", (context, to) =>
             context.Teleport(context.Sender, Position.FromRaw(to.X, 0, to.Z))
         );
-        world.Reducer<SetMark>("hit", (context, arguments) => context.NoteHit((int)arguments.Id));
-        world.Reducer<SetMark>("dig", (context, arguments) => context.NoteKnowledge(arguments.Id == 1));
+        world.Reducer<SetMark>("hit", (context, arguments) => context.ReportHit((int)arguments.Id));
+        world.Reducer<SetMark>("dig", (context, arguments) => context.ReportTarget(arguments.Id == 1));
         world.Reducer<SetMark>("fail", (_, _) => throw new InvalidOperationException("a bug of the game"));
     }
 

@@ -12,10 +12,10 @@ internal sealed partial class Arena : Game
 
     /// <summary>A real game computes both arguments on the server. Here the simulator picks them at random.</summary>
     [Reducer]
-    private void Shoot(ReducerContext ctx, int visibleMs, bool couldKnow)
+    private void Shoot(ReducerContext ctx, int visibleMs, bool wasVisible)
     {
-        ctx.NoteHit(visibleMs);
-        ctx.NoteKnowledge(couldKnow);
+        ctx.ReportHit(visibleMs);
+        ctx.ReportTarget(wasVisible);
     }
 }
 
