@@ -6,7 +6,7 @@ internal static class Directions
     /// <summary>The angle of a full turn. Angles run clockwise from the right.</summary>
     public const int FullTurn = 65_536;
 
-    public static Vector2 OfAngle(ushort angle) => new Vector2(IntegerMath.Cos(angle), IntegerMath.Sin(angle)).Unit();
+    public static Vector2 OfAngle(ushort angle) => new Aim(angle).Direction;
 
     /// <summary>Like <see cref="Vector2.Normalize"/>, but a zero vector stays zero instead of becoming NaN.</summary>
     public static Vector2 Unit(this Vector2 vector)

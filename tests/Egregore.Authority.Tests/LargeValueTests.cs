@@ -221,7 +221,7 @@ public sealed partial class LargeValueTests
             eve.SendCall(
                 repeatsRequest ? 1 : request,
                 "view",
-                Gallery.Calls.View(default).ToReducerCall().Arguments.ToArray()
+                ((ReducerCall)Gallery.Calls.View(default)).Arguments.ToArray()
             );
             world.Advance(seconds: 0.05);
         }

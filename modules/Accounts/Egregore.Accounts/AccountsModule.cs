@@ -22,7 +22,7 @@ public sealed class AccountsModule : Module, IAccountRules
     /// <inheritdoc/>
     public string? Refusal(PlayerAccount account, long nowMs)
     {
-        if (RequiredProvider is { } provider && !account.HasProvider(provider))
+        if (RequiredProvider is { } provider && !account.Providers.Contains(provider))
             return $"Sign in with {(provider is "passkey" or "token" ? "a " : "")}{provider} to play this game.";
         var wait = AgeMin - account.AgeAt(nowMs);
         return wait <= TimeSpan.Zero ? null

@@ -21,9 +21,6 @@ public sealed class ResidentInstance : IDisposable
         (_alloc, _run) = (instance.GetFunction<int, int>("alloc")!, instance.GetFunction<int, int, long>("run")!);
     }
 
-    /// <summary>The size of its memory.</summary>
-    public long MemoryBytes => _memory.GetLength();
-
     /// <summary>Returns the output's length; -1 if the kernel refuses the input, traps or returns too much.</summary>
     public int Call(Span<byte> input, Span<byte> output, int fuel)
     {

@@ -226,9 +226,9 @@ internal sealed class BodyTable<TRow, TKey>(
     internal override void Write(ReducerContext ctx, object row, in RigidBody body, bool isDeleted)
     {
         if (isDeleted)
-            ctx.Table(table).Delete(table.Key((TRow)row));
+            ctx.Db.Table(table).Delete(table.Key((TRow)row));
         else
-            ctx.Table(table).Put(with((TRow)row, body));
+            ctx.Db.Table(table).Put(with((TRow)row, body));
     }
 
     protected override void AddCells(bool isFlat)
@@ -239,7 +239,7 @@ internal sealed class BodyTable<TRow, TKey>(
 
     protected override void Move(ReducerContext ctx, BodyMoves moves)
     {
-        var rows = ctx.Table(table);
+        var rows = ctx.Db.Table(table);
         var keys = moves.Keys.Span;
         foreach (var move in moves.Moves)
         {
@@ -256,11 +256,11 @@ internal sealed class BodyTable<TRow, TKey>(
     }
 
     protected override object? Newest(ReducerContext ctx, ReadOnlySpan<byte> row) =>
-        TRow.TryRead(row, out var last) == VerifyError.None ? ctx.Table(table).Find(table.Key(last!)) ?? last : null;
+        TRow.TryRead(row, out var last) == VerifyError.None ? ctx.Db.Table(table).Find(table.Key(last!)) ?? last : null;
 
     protected override void Notify(ReducerContext ctx, ReadOnlySpan<byte> key, Contact contact)
     {
-        if (table.Codec.TryRead(key, out var read) && ctx.Table(table).Find(read) is { } row)
+        if (table.Codec.TryRead(key, out var read) && ctx.Db.Table(table).Find(read) is { } row)
             onContact?.Invoke(ctx, row, contact);
     }
 }

@@ -405,9 +405,6 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         }
     }
 
-    /// <summary>Returns the socket's traffic since the last call.</summary>
-    public (long BytesIn, long BytesOut, long MessagesIn) TakeMetrics() => _host.TakeMetrics();
-
     /// <summary>
     /// Leaves the world, so that other players no longer see this one. Unanswered calls are cancelled.
     /// </summary>

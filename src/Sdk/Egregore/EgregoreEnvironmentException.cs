@@ -5,16 +5,9 @@ namespace Egregore;
 /// cannot be recovered. <see cref="Exception.Message"/> is one line for the operator. The command line prints it and
 /// exits with <see cref="ExitCode"/>.
 /// </summary>
-public sealed class EgregoreEnvironmentException : Exception
+public sealed class EgregoreEnvironmentException(string message, Exception? innerException = null)
+    : Exception(message, innerException)
 {
     /// <summary>Exit code of a process that could not run in its environment (EX_UNAVAILABLE of sysexits.h).</summary>
     public const int ExitCode = 69;
-
-    public EgregoreEnvironmentException() { }
-
-    public EgregoreEnvironmentException(string message)
-        : base(message) { }
-
-    public EgregoreEnvironmentException(string message, Exception? innerException)
-        : base(message, innerException) { }
 }

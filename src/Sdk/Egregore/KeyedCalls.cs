@@ -23,7 +23,7 @@ internal static class KeyedCalls
         var receipts = world
             .SystemTable<CallReceipt, long>("$receipts", static receipt => receipt.Number)
             .Index(KeyIndex, static receipt => receipt.Key);
-        world.SystemReducer<KeyedCall>(ReducerName, (ctx, call) => Run(ctx, ctx.Table(receipts), call));
+        world.SystemReducer<KeyedCall>(ReducerName, (ctx, call) => Run(ctx, ctx.Db.Table(receipts), call));
     }
 
     /// <param name="call">The call to run once.</param>

@@ -26,7 +26,7 @@ internal static class LeaderboardViews
         var views = world.Table<LeaderboardView, string>(TableName, view => view.Id).OwnedBy(ViewerOf).NotDurable();
         views.IsDerived = true;
         world
-            .Reducer<LeaderboardWatch>(ReducerName, (ctx, watch) => Watch(ctx, ctx.Table(views), watch))
+            .Reducer<LeaderboardWatch>(ReducerName, (ctx, watch) => Watch(ctx, ctx.Db.Table(views), watch))
             .ForSpectators();
     }
 

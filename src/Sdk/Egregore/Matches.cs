@@ -72,7 +72,7 @@ public static class Matches
             Members(ctx.Db).Delete(IdOf(member));
         foreach (var member in placement.Members)
         {
-            var expiry = ctx.Schedule(ExpireName, member, ctx.WorldTimeMs + placement.JoinMs);
+            var expiry = ctx.Schedule(new(ExpireName, member.ToArray()), ctx.WorldTimeMs + placement.JoinMs);
             Members(ctx.Db).Put(member);
             Reservations(ctx.Db)
                 .Put(
@@ -102,7 +102,7 @@ public static class Matches
             ctx.CloseRoom("A player did not come, so the match does not count.");
         Reservations(ctx.Db).Delete(IdOf(member));
         Members(ctx.Db).Delete(IdOf(member));
-        ctx.Schedule(NoShowName, member, ctx.WorldTimeMs);
+        ctx.Schedule(new(NoShowName, member.ToArray()), ctx.WorldTimeMs);
         return null;
     }
 }

@@ -23,7 +23,7 @@ internal static class Presence
         _ = hasSpectators ? spectators.WasPrivate() : spectators.Hidden();
         world.Lifecycle<KeptSpectator>(SpectateName, (ctx, spectator) =>
         {
-            ctx.Table(spectators).Put(spectator);
+            ctx.Db.Table(spectators).Put(spectator);
             onSpectatorJoin(ctx);
             return null;
         });

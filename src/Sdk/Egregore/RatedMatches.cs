@@ -40,7 +40,7 @@ public static class RatedMatches
         }
 
         // In a transaction of its own, which waits while the shared tables cannot be stored.
-        ctx.Schedule(EndName, new MatchPlacement(), ctx.WorldTimeMs);
+        ctx.Schedule(new(EndName, new MatchPlacement().ToArray()), ctx.WorldTimeMs);
 
         long RankOf(MatchMember member) =>
             member.HasForfeited ? long.MaxValue : rankOf(Matches.PlayerOf(ctx.Db, member));

@@ -84,8 +84,8 @@ public static class Saves
                     Id = call.Number,
                     At = call.At - load.Save.SavedAt + ctx.WorldTimeMs,
                 };
-                ctx.Table(moved).Put(row);
-                ctx.Table(ctx.Db.Definition.Scheduled)
+                ctx.Db.Table(moved).Put(row);
+                ctx.Db.Table(ctx.Db.Definition.Scheduled)
                     .Put(row with { Reducer = call.Reducer, Arguments = call.Arguments });
             }
 

@@ -25,10 +25,10 @@ internal static class StoredNames
     public static void Register(WorldBuilder world)
     {
         var names = world.Table<KeptName, string>(TableName, name => name.Player);
-        world.Reducer<KeptName>(ReducerName, (ctx, name) => Put(ctx.Table(names), name)).Internal();
+        world.Reducer<KeptName>(ReducerName, (ctx, name) => Put(ctx.Db.Table(names), name)).Internal();
         world.Lifecycle<KeptName>(DeleteName, (ctx, name) =>
         {
-            ctx.Table(names).Delete(name.Player);
+            ctx.Db.Table(names).Delete(name.Player);
             return null;
         });
     }

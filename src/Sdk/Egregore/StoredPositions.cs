@@ -23,7 +23,7 @@ public static class StoredPositions
     {
         var positions = world.Table<KeptPlace, PeerId>(TableName, PlayerOf).Hidden();
         world
-            .Reducer<KeptPlace>(ReducerName, (ctx, position) => Put(ctx.Table(positions), position, positionsMax))
+            .Reducer<KeptPlace>(ReducerName, (ctx, position) => Put(ctx.Db.Table(positions), position, positionsMax))
             .Internal();
     }
 

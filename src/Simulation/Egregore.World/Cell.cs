@@ -19,12 +19,4 @@ public readonly record struct Cell(int X, int Z) : IComparable<Cell>
 
     /// <summary>Compares by X, then by Z.</summary>
     public int CompareTo(Cell other) => X != other.X ? X.CompareTo(other.X) : Z.CompareTo(other.Z);
-
-    public static bool operator <(Cell left, Cell right) => left.CompareTo(right) < 0;
-
-    public static bool operator >(Cell left, Cell right) => left.CompareTo(right) > 0;
-
-    public static bool operator <=(Cell left, Cell right) => left.CompareTo(right) <= 0;
-
-    public static bool operator >=(Cell left, Cell right) => left.CompareTo(right) >= 0;
 }

@@ -25,12 +25,6 @@ public sealed class PlayerAccount
 
     internal static PlayerAccount Guest { get; } = new(0, [], []);
 
-    /// <summary>Whether <see cref="Roles"/> has this name. Case matters.</summary>
-    public bool HasRole(string role) => Roles.Contains(role);
-
-    /// <summary>Whether <see cref="Providers"/> has this name. Case matters.</summary>
-    public bool HasProvider(string provider) => Providers.Contains(provider);
-
     /// <summary>The account's age at a time such as <c>ctx.WorldTimeMs</c>; zero for a guest.</summary>
     public TimeSpan AgeAt(long timeMs) =>
         IsGuest ? TimeSpan.Zero : TimeSpan.FromMilliseconds((double)Math.Max(0, timeMs - CreatedMs));

@@ -43,10 +43,7 @@ public sealed class ReducerCall<TValue>
     internal ReducerCall(ReducerCall call, Func<ReadOnlyMemory<byte>, TValue> read) => (_call, _read) = (call, read);
 
     /// <summary>Returns the same call without the type of its return value.</summary>
-    public static implicit operator ReducerCall(ReducerCall<TValue> call) => call.ToReducerCall();
-
-    /// <summary>Returns the same call without the type of its return value.</summary>
-    public ReducerCall ToReducerCall() => _call;
+    public static implicit operator ReducerCall(ReducerCall<TValue> call) => call._call;
 
     /// <summary>Decodes a return value, such as <see cref="CallOutcome.Value"/>.</summary>
     /// <exception cref="InvalidOperationException">The bytes are not a return value of this reducer.</exception>

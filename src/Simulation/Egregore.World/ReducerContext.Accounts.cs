@@ -22,7 +22,7 @@ public sealed partial class ReducerContext
     /// </summary>
     internal void RequireRole(string role)
     {
-        if (!IsPrediction && !Sender.IsNone && !Account.HasRole(role))
+        if (!IsPrediction && !Sender.IsNone && !Account.Roles.Contains(role))
         {
             throw new ReducerRejectedException($"This needs the role {role}.");
         }

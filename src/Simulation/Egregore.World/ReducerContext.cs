@@ -45,11 +45,6 @@ public sealed partial class ReducerContext
     /// <summary>The tables.</summary>
     public Database Db { get; }
 
-    /// <summary>Returns a table by its handle, the same as <c>Db.Table(table)</c>.</summary>
-    public Table<TRow, TKey> Table<TRow, TKey>(TableDefinition<TRow, TKey> table)
-        where TRow : class, IFlatTable<TRow>
-        where TKey : notnull => Db.Table(table);
-
     /// <summary>The caller; the default value for scheduled reducers.</summary>
     public PeerId Sender { get; private set; }
 
@@ -135,25 +130,10 @@ public sealed partial class ReducerContext
 
     /// <summary>
     /// Schedules a reducer call for a world time, in milliseconds. It runs in its own transaction, at once if the time
-    /// has passed. Scheduled calls are stored in the journal.
+    /// has passed. Scheduled calls are stored in the journal. Does nothing in a prediction.
     /// </summary>
     /// <returns>The call's id, for <see cref="Cancel"/>.</returns>
-    /// <exception cref="ReducerRejectedException">
-    /// The transaction or the world has reached its limit of scheduled calls.
-    /// </exception>
-    public ScheduledId Schedule<TArgs>(string reducer, TArgs arguments, long atMs)
-        where TArgs : class, IFlatTable<TArgs>
-    {
-        if (Db.Definition.FindReducer(reducer) is not ReducerDefinition<TArgs>)
-        {
-            throw new InvalidOperationException($"No reducer {reducer} with arguments {typeof(TArgs)}.");
-        }
-        return Schedule(new ReducerCall(reducer, arguments.ToArray()), atMs);
-    }
-
-    /// <summary>
-    /// Schedules a generated, typed call for a world time, in milliseconds. Does nothing in a prediction.
-    /// </summary>
+    /// <exception cref="ReducerRejectedException">The limit of scheduled calls is reached.</exception>
     public ScheduledId Schedule(ReducerCall call, long atMs)
     {
         RequireReducer("ctx.Schedule");

@@ -11,14 +11,6 @@ public readonly record struct ScheduledId(long AtMs, ulong Number) : IComparable
 {
     public int CompareTo(ScheduledId other) =>
         AtMs != other.AtMs ? AtMs.CompareTo(other.AtMs) : Number.CompareTo(other.Number);
-
-    public static bool operator <(ScheduledId left, ScheduledId right) => left.CompareTo(right) < 0;
-
-    public static bool operator >(ScheduledId left, ScheduledId right) => left.CompareTo(right) > 0;
-
-    public static bool operator <=(ScheduledId left, ScheduledId right) => left.CompareTo(right) <= 0;
-
-    public static bool operator >=(ScheduledId left, ScheduledId right) => left.CompareTo(right) >= 0;
 }
 
 internal sealed class ScheduledIdCodec : KeyCodec<ScheduledId>

@@ -21,9 +21,9 @@ internal static class StoredAccounts
             .Reducer<KeptAccount>(ReducerName, (ctx, account) =>
             {
                 if (account.Providers.IsEmpty)
-                    ctx.Table(accounts).Delete(PlayerOf(account));
+                    ctx.Db.Table(accounts).Delete(PlayerOf(account));
                 else
-                    ctx.Table(accounts).Put(account);
+                    ctx.Db.Table(accounts).Put(account);
             })
             .Internal();
     }

@@ -8,7 +8,7 @@ namespace Egregore.World;
 
 /// <summary>
 /// A table that a game has registered. Games hold the typed <see cref="TableDefinition{TRow, TKey}"/> as the handle to
-/// its rows: <c>ctx.Table(blocks)</c>.
+/// its rows: <c>ctx.Db.Table(blocks)</c>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class TableDefinition
@@ -263,7 +263,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         : Mirroring.None;
 
     /// <summary>
-    /// Adds a secondary index (not unique): <c>ctx.Table(items).Where("owner", id)</c>.
+    /// Adds a secondary index (not unique): <c>ctx.Db.Table(items).Where("owner", id)</c>.
     /// </summary>
     /// <param name="name">The index's name, unique in the table.</param>
     /// <param name="selector">The indexed value; a pure function of the row.</param>

@@ -44,8 +44,6 @@ public sealed record RecoveredWorld(
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SchemaRefusedException : Exception
 {
-    public SchemaRefusedException() { }
-
     public SchemaRefusedException(string message)
         : base(message) { }
 

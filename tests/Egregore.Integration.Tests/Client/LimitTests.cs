@@ -140,11 +140,11 @@ public sealed class LimitTests
 
         private void Fill(ReducerContext ctx)
         {
-            var table = ctx.Table(First);
+            var table = ctx.Db.Table(First);
             for (var i = 0; i < RowsPerCall && table.Count < rows; i++)
                 table.Insert(new Mark { Id = (uint)table.Count, Text = Text });
             if (table.Count < rows)
-                ctx.Schedule("fill", new Ping(), ctx.WorldTimeMs + 25);
+                ctx.Schedule(new("fill", new Ping().ToArray()), ctx.WorldTimeMs + 25);
             else
                 Filled.TrySetResult();
         }

@@ -231,7 +231,7 @@ public sealed partial class GameRoomTests
             world.Reducer<SetMark>("play", (_, _) => { });
             world.Reducer<SetMark>("keep", (ctx, _) => ctx.KeepRoom());
             world.Reducer<SetMark>("schedule", (ctx, args) =>
-                ctx.Schedule("play", args, ctx.WorldTimeMs + (30 * 86_400_000L))
+                ctx.Schedule(new("play", args.ToArray()), ctx.WorldTimeMs + (30 * 86_400_000L))
             );
         }
     }

@@ -81,7 +81,7 @@ public sealed partial class TypeTests
     {
         var ada = new TestWorld<Hoard>().Join("Ada");
         var items = Enumerable.Range(0, 8_000).Select(count => new Item("pebble", count)).ToImmutableArray();
-        Assert.InRange(Calls.Weigh(items).ToReducerCall().Arguments.Length, 256 << 10, 400_000);
+        Assert.InRange(((ReducerCall)Calls.Weigh(items)).Arguments.Length, 256 << 10, 400_000);
         Assert.Equal(items.Sum(item => item.Count), ada.Call(Calls.Weigh(items)));
     }
 
@@ -235,7 +235,7 @@ public sealed partial class TypeTests
     public void Each_type_has_a_form_in_TypeScript(string line) =>
         Assert.Contains(line, PageTypes.Write(new Hoard()), StringComparison.Ordinal);
 
-    private static byte[] Bytes(Chest chest) => Calls.Put(chest).ToReducerCall().Arguments.ToArray();
+    private static byte[] Bytes(Chest chest) => ((ReducerCall)Calls.Put(chest)).Arguments.ToArray();
 
     private static GameRun Joined()
     {

@@ -37,7 +37,7 @@ public sealed partial class MatchTests
         public override int SaveSlots => 1;
 
         protected override MatchRules OnMatch(ReducerContext ctx) =>
-            ctx.Account.HasRole("member") ? new() { Players = 1 } : throw ctx.Reject("Members only.");
+            ctx.Account.Roles.Contains("member") ? new() { Players = 1 } : throw ctx.Reject("Members only.");
 
         protected override void OnLoad(ReducerContext ctx, SavedRoom save) => OnMatch(ctx);
 

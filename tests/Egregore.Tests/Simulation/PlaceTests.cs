@@ -134,7 +134,7 @@ public sealed class PlaceTests : IDisposable
                 .Reducer<PutItem>("put-item", (ctx, args) =>
                 {
                     var name = $"{ctx.Here.RawX} near {ctx.PeersNear(ctx.Here, 1).Count}";
-                    ctx.Table(items).Put(new Item { Id = args.Id, Name = name });
+                    ctx.Db.Table(items).Put(new Item { Id = args.Id, Name = name });
                 })
                 .Predicted();
             world.Motion(this);

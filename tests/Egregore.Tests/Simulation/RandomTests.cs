@@ -135,7 +135,7 @@ public sealed class RandomTests
                 }
                 if (args.Id == 0)
                     ctx.Reject("no");
-                ctx.Table(items).Put(new Item { Id = sum });
+                ctx.Db.Table(items).Put(new Item { Id = sum });
             });
         }
     }

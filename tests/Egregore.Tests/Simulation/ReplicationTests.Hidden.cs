@@ -124,7 +124,7 @@ public sealed partial class ReplicationTests
             var definition = WorldDefinition.Create("owned", 1, world =>
             {
                 var items = world.Table<Item, ulong>("item", item => item.Id).OwnedBy(OwnerOf);
-                world.Reducer<Item>("put", (ctx, item) => ctx.Table(items).Put(item));
+                world.Reducer<Item>("put", (ctx, item) => ctx.Db.Table(items).Put(item));
             });
             var output = new Output();
             var transactor = new Transactor(definition, new TransactorOptions(), output);

@@ -47,11 +47,11 @@ public sealed class TestGame
                 {
                     ctx.Reject("air is not placed");
                 }
-                if (ctx.Table(Blocks).Contains(args.Key))
+                if (ctx.Db.Table(Blocks).Contains(args.Key))
                 {
                     ctx.Reject("occupied");
                 }
-                ctx.Table(Blocks)
+                ctx.Db.Table(Blocks)
                     .Insert(
                         new Block
                         {
@@ -66,7 +66,7 @@ public sealed class TestGame
         world
             .Reducer<TakeBlock>("take-block", (ctx, args) =>
             {
-                if (!ctx.Table(Blocks).Delete(args.Key))
+                if (!ctx.Db.Table(Blocks).Delete(args.Key))
                 {
                     ctx.Reject("no block");
                 }
@@ -75,7 +75,7 @@ public sealed class TestGame
         world
             .Reducer<PutItem>("put-item", (ctx, args) =>
             {
-                ctx.Table(Items)
+                ctx.Db.Table(Items)
                     .Put(
                         new Item
                         {
@@ -95,15 +95,15 @@ public sealed class TestGame
                 }
             })
             .Predicted();
-        world.Reducer<TakeItem>("take-item", (ctx, args) => ctx.Table(Items).Delete(args.Id));
+        world.Reducer<TakeItem>("take-item", (ctx, args) => ctx.Db.Table(Items).Delete(args.Id));
         world.Reducer<PutSecret>("put-secret", (ctx, args) =>
         {
             if (args.Delete)
             {
-                ctx.Table(Secrets).Delete(args.Id);
+                ctx.Db.Table(Secrets).Delete(args.Id);
                 return;
             }
-            ctx.Table(Secrets)
+            ctx.Db.Table(Secrets)
                 .Put(
                     new Secret
                     {
@@ -117,10 +117,10 @@ public sealed class TestGame
         {
             if (args.Delete)
             {
-                ctx.Table(Friends).Delete(args.Id);
+                ctx.Db.Table(Friends).Delete(args.Id);
                 return;
             }
-            ctx.Table(Friends)
+            ctx.Db.Table(Friends)
                 .Put(
                     new Friend
                     {
@@ -132,13 +132,13 @@ public sealed class TestGame
         });
         world.Reducer<Later>("later", (ctx, args) =>
         {
-            ctx.Schedule("ring", args, args.At);
+            ctx.Schedule(new("ring", args.ToArray()), args.At);
         });
         world
             .Reducer<Later>("ring", (ctx, args) =>
             {
-                var count = ctx.Table(Items).Find(args.Id)?.Count ?? 0;
-                ctx.Table(Items)
+                var count = ctx.Db.Table(Items).Find(args.Id)?.Count ?? 0;
+                ctx.Db.Table(Items)
                     .Put(
                         new Item
                         {
@@ -149,12 +149,12 @@ public sealed class TestGame
                     );
                 if (args.Times > 1)
                 {
-                    ctx.Schedule("ring", args with { Times = args.Times - 1 }, ctx.WorldTimeMs + 100);
+                    ctx.Schedule(new("ring", (args with { Times = args.Times - 1 }).ToArray()), ctx.WorldTimeMs + 100);
                 }
             })
             .Internal();
         world.Reducer<Roll>("roll", (ctx, args) =>
-            ctx.Table(Items).Put(new Item { Id = args.Id, Count = ctx.Random.Next(args.Sides) })
+            ctx.Db.Table(Items).Put(new Item { Id = args.Id, Count = ctx.Random.Next(args.Sides) })
         );
         world.OnConnect(ctx =>
         {
@@ -162,7 +162,7 @@ public sealed class TestGame
             {
                 ctx.Reject("banned");
             }
-            ctx.Table(Items)
+            ctx.Db.Table(Items)
                 .Put(
                     new Item
                     {
@@ -172,7 +172,7 @@ public sealed class TestGame
                     }
                 );
         });
-        world.OnDisconnect(ctx => ctx.Table(Items).Delete(ctx.Sender.Low + 1_000_000));
+        world.OnDisconnect(ctx => ctx.Db.Table(Items).Delete(ctx.Sender.Low + 1_000_000));
     }
 
     public bool SeesSecret(PeerId viewer, Secret secret, Database db)

@@ -486,7 +486,7 @@ public sealed class TransactorTests
         private void Define(WorldBuilder world) => world.Reducer<Later>("step", (ctx, args) =>
             {
                 Times.Add(ctx.WorldTimeMs);
-                ctx.Schedule("step", args, ctx.WorldTimeMs + 50);
+                ctx.Schedule(new("step", args.ToArray()), ctx.WorldTimeMs + 50);
             });
     }
 }

@@ -116,7 +116,7 @@ public sealed partial class ZoneTests
     private static WorldDefinition LitCoinGame() => WorldDefinition.Create("coins", 1, world =>
         {
             var coins = world.Table<Two.Block, long>("coin", coin => coin.Key).Cell(coin => new Cell(coin.X, coin.Z));
-            world.Reducer<Two.Block>("mint", (ctx, coin) => ctx.Table(coins).Insert(coin));
+            world.Reducer<Two.Block>("mint", (ctx, coin) => ctx.Db.Table(coins).Insert(coin));
             world.Zones(SideCells);
         });
 

@@ -89,10 +89,10 @@ public sealed partial class ZoneTests
             Purses = world.Table<Purse, PeerId>("purse", purse => new PeerId(purse.High, purse.Low));
             world.Reducer<PutBlock>("drop", (ctx, args) =>
             {
-                var purse = ctx.Table(Purses).Find(ctx.Sender);
+                var purse = ctx.Db.Table(Purses).Find(ctx.Sender);
                 if (purse is not { Coins: > 0 })
                     throw ctx.Reject("nothing to drop");
-                ctx.Table(Purses).Put(purse with { Coins = purse.Coins - 1 });
+                ctx.Db.Table(Purses).Put(purse with { Coins = purse.Coins - 1 });
                 PlaceCoin(
                     ctx,
                     new Block
@@ -105,10 +105,10 @@ public sealed partial class ZoneTests
             });
             world.Reducer<TakeBlock>("take", (ctx, args) =>
             {
-                if (!ctx.Table(Coins).Delete(args.Key))
+                if (!ctx.Db.Table(Coins).Delete(args.Key))
                     throw ctx.Reject("no coin");
-                var coins = (ctx.Table(Purses).Find(ctx.Sender)?.Coins ?? 0) + 1;
-                ctx.Table(Purses)
+                var coins = (ctx.Db.Table(Purses).Find(ctx.Sender)?.Coins ?? 0) + 1;
+                ctx.Db.Table(Purses)
                     .Put(
                         new Purse
                         {
@@ -121,16 +121,16 @@ public sealed partial class ZoneTests
             world.Reducer<Block>("mint", PlaceCoin).Internal();
             world.Reducer<TakeBlock>("polish", (ctx, args) =>
             {
-                if (ctx.Table(Coins).Find(args.Key) is { } coin)
-                    ctx.Table(Coins).Put(coin with { Kind = (byte)(coin.Kind + 1) });
+                if (ctx.Db.Table(Coins).Find(args.Key) is { } coin)
+                    ctx.Db.Table(Coins).Put(coin with { Kind = (byte)(coin.Kind + 1) });
             });
             world.Zones(SideCells);
         }
 
         private void PlaceCoin(ReducerContext ctx, Block coin)
         {
-            ctx.Table(Coins).Insert(coin);
-            ctx.Schedule("polish", new TakeBlock { Key = coin.Key }, ctx.WorldTimeMs + ctx.Random.Next(PolishMsMax));
+            ctx.Db.Table(Coins).Insert(coin);
+            ctx.Schedule(new("polish", new TakeBlock { Key = coin.Key }.ToArray()), ctx.WorldTimeMs + ctx.Random.Next(PolishMsMax));
         }
     }
 

@@ -101,12 +101,4 @@ public readonly record struct KernelHash : IComparable<KernelHash>
     /// <summary>64 lower-case hexadecimal digits.</summary>
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{_a:x16}{_b:x16}{_c:x16}{_d:x16}");
-
-    public static bool operator <(KernelHash left, KernelHash right) => left.CompareTo(right) < 0;
-
-    public static bool operator >(KernelHash left, KernelHash right) => left.CompareTo(right) > 0;
-
-    public static bool operator <=(KernelHash left, KernelHash right) => left.CompareTo(right) <= 0;
-
-    public static bool operator >=(KernelHash left, KernelHash right) => left.CompareTo(right) >= 0;
 }

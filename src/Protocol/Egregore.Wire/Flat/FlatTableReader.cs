@@ -122,12 +122,6 @@ public readonly ref struct FlatTableReader
         return table == 0 ? default : new FlatTableReader(_buffer, table);
     }
 
-    /// <summary>Where its vtable begins.</summary>
-    internal int VtablePosition => _vtable;
-
-    /// <summary>The vtable's length.</summary>
-    internal int VtableBytes => _vtableBytes;
-
     /// <summary>The position that a field's offset points to; 0 if the field is absent.</summary>
     internal int Target(int id)
     {

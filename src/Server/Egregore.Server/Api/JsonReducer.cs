@@ -88,7 +88,7 @@ internal sealed class JsonReducer(ReducerDefinition definition, MethodInfo facto
         if (body is null && unknown is not null)
             throw new FormatException($"{Signature} has no parameter {unknown[..Math.Min(unknown.Length, 64)]}.");
         var typed = Encode([.. _parameters.Select(parameter => ValueOf(parameter, members, body))]);
-        var call = typed as ReducerCall? ?? (ReducerCall)Invoke(nameof(ReducerCall<>.ToReducerCall))!;
+        var call = typed as ReducerCall? ?? (ReducerCall)Invoke("op_Implicit", typed)!;
         var arguments = definition.ReadArguments(call.Arguments.Span);
         if ((arguments is null ? "The arguments are too large." : definition.Validate(arguments)) is { } problem)
             throw new FormatException(problem);

@@ -59,13 +59,8 @@ public sealed class StepBudgetException : Exception
 {
     private const int TraceLinesMax = 24;
 
-    public StepBudgetException() { }
-
-    public StepBudgetException(string message)
+    internal StepBudgetException(string message)
         : base(message) { }
-
-    public StepBudgetException(string message, Exception innerException)
-        : base(message, innerException) { }
 
     /// <summary>The stack trace, without the middle of a deep recursion.</summary>
     public override string? StackTrace =>

@@ -68,8 +68,6 @@ public readonly record struct StoredGroup(ulong Group, ReadOnlyMemory<byte> Byte
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class JournalStoreException : Exception
 {
-    public JournalStoreException() { }
-
     public JournalStoreException(string message)
         : base(message) { }
 

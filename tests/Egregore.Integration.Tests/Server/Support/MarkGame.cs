@@ -14,7 +14,7 @@ internal sealed class MarkGame : Game
         var marks = world.Table<Mark, uint>("marks", mark => mark.Id);
         world.Table<SetMark, uint>("secrets", mark => mark.Id).Hidden();
         world.Reducer<SetMark>("set_mark", (ctx, args) =>
-            ctx.Table(marks).Put(new Mark { Id = args.Id, Text = args.Text })
+            ctx.Db.Table(marks).Put(new Mark { Id = args.Id, Text = args.Text })
         );
         world.Reducer<SetMark>("sweep", (_, _) => { }).Internal();
     }

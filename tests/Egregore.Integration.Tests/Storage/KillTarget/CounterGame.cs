@@ -20,7 +20,7 @@ public sealed class CounterGame : Game
             {
                 ctx.Reject("nothing to add");
             }
-            var counters = ctx.Table(Counters);
+            var counters = ctx.Db.Table(Counters);
             var value = counters.Find(args.Id)?.Value ?? 0;
             counters.Put(
                 new Counter

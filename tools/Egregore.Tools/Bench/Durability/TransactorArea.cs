@@ -227,7 +227,7 @@ public sealed class TransactorArea : IBenchArea
             var accounts = world.Table<Account, ulong>("account", account => account.Id);
             world.Reducer<Deposit>("deposit", (ctx, args) =>
             {
-                var table = ctx.Table(accounts);
+                var table = ctx.Db.Table(accounts);
                 var balance = table.Find(args.Id)?.Balance ?? 0;
                 table.Put(new Account { Id = args.Id, Balance = balance + args.Amount });
             });
