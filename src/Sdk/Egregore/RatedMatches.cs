@@ -1,3 +1,4 @@
+using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore;
