@@ -5,6 +5,7 @@ apiRules:
         uidRegex: '^Egregore\.((Modules|Photos|Physics|Server|Server\.Access|Testing|Voice|Voxels)\.)?\w+(`\d)?$',
         type: Type,
       }
+  - include: { uidRegex: '^Egregore\.(Module|Motion`2|Database)\.', type: Member }
   - include: { uidRegex: ^Egregore\.Client\.Game }
   - include: { uidRegex: '^Egregore\.Authority\.[\w.]*Options$', type: Type }
   - exclude: { uidRegex: .*, type: Type }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json.Serialization;
@@ -14,6 +15,7 @@ namespace Egregore;
 public readonly partial record struct PeerId : IComparable<PeerId>
 {
     /// <summary>The length of <see cref="ToString"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public const int TextLength = 32;
 
     /// <summary>Whether this is the default value, which identifies no peer.</summary>
@@ -25,6 +27,7 @@ public readonly partial record struct PeerId : IComparable<PeerId>
     /// result is the player that the certificate names; it is not verified here.
     /// </param>
     /// <exception cref="ArgumentException">It has another length.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static PeerId FromPublicKey(ReadOnlySpan<byte> rawPoint)
     {
         if (rawPoint.Length == Wire.PlayerKeys.CertifiedBytes)

@@ -8,7 +8,7 @@ namespace Egregore;
 /// The operator's reducers for effects that have failed without an <c>OnFailure</c> method, as in
 /// <c>egregore call retry_effects</c>. Every game with an effect has them; do not list this module.
 /// </summary>
-public sealed partial class FailedEffects : Module
+internal sealed partial class FailedEffects : Module
 {
     // Keeps the list small enough for a return value.
     private const int ListedMax = 6;

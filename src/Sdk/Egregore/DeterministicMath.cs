@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 
 namespace Egregore;
@@ -41,13 +42,16 @@ public static class DeterministicMath
 
     /// <summary>The sine of an angle in radians.</summary>
     /// <remarks>Beyond a million radians, the absolute error grows to 4e-17 times the angle.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static double Sin(double radians) => radians == 0 ? radians : Sin(radians, quarterTurns: 0);
 
     /// <summary>The cosine of an angle in radians.</summary>
     /// <remarks>Beyond a million radians, the absolute error grows to 4e-17 times the angle.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static double Cos(double radians) => Sin(radians, quarterTurns: 1);
 
     /// <summary>The angle from the x axis to the point (x, y), in radians from -π to π.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static double Atan2(double y, double x)
     {
         if (double.IsNaN(x) || double.IsNaN(y))
@@ -62,12 +66,15 @@ public static class DeterministicMath
     }
 
     /// <summary>e raised to a power.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static double Exp(double power) => Exp(new Wide(power));
 
     /// <summary>The natural logarithm.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static double Log(double x) => WideLog(x).High;
 
     /// <summary>A number raised to a power. Integer results up to 2^53, such as <c>Pow(10, 3)</c>, are exact.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static double Pow(double x, double power)
     {
         if (power == 0 || x == 1)
@@ -84,6 +91,7 @@ public static class DeterministicMath
     /// Rounds towards zero, as a cast does. NaN becomes 0, and a value out of range becomes the nearest <c>int</c>.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static int ToInt(double x) =>
         x is > int.MinValue and < int.MaxValue ? (int)x
         : x > 0 ? int.MaxValue
@@ -93,6 +101,7 @@ public static class DeterministicMath
     /// <summary>
     /// Rounds towards zero, as a cast does. NaN becomes 0, and a value out of range becomes the nearest <c>long</c>.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static long ToLong(double x) =>
         double.IsNaN(x) ? 0
         : x >= long.MaxValue ? long.MaxValue

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Egregore;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace Egregore;
 /// cannot be recovered. <see cref="Exception.Message"/> is one line for the operator. The command line prints it and
 /// exits with <see cref="ExitCode"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EgregoreEnvironmentException(string message, Exception? innerException = null)
     : Exception(message, innerException)
 {

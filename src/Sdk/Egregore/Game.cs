@@ -244,6 +244,7 @@ public abstract partial class Game : GameSystem
     }
 
     /// <summary>Registers tables and reducers. The source generator writes it.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     protected abstract override void Register(WorldBuilder world);
 
     internal override void Declare(WorldBuilder world)

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Egregore.Modules;
 using Egregore.World;
 
@@ -139,6 +140,7 @@ public abstract partial class GameSystem
     protected virtual void OnOutage(ReducerContext ctx, long durationMs) { }
 
     /// <summary>Registers tables and reducers. The source generator writes it.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     protected virtual void Register(WorldBuilder world) { }
 
     /// <summary>Registers its declarations under its name, which errors show.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Reflection;
 using Egregore.Modules;
 using Egregore.Wire;
@@ -57,6 +58,7 @@ public interface IMotion : IMotionRules, IMotionStore
 }
 
 /// <summary>The surfaces of a 3D world on which a player can walk. It is immutable, and safe on any thread.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface INavMesh
 {
     /// <summary>The radius of a player, in units. Its edges keep this distance from walls and drops.</summary>
@@ -85,6 +87,7 @@ internal interface IValidatedMotion
 /// <param name="Name">The field's name in the game's struct, or its path, such as <c>Move.X</c>.</param>
 /// <param name="Type">The FlatBuffers type of a number, such as ubyte or float.</param>
 /// <param name="Offset">The field's offset in bytes.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MotionField(string Name, string Type, int Offset)
 {
     /// <summary>Whether it is an enum of flags, each of which is a button of its own.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Egregore;
 
-/// <summary>Fixed-point sine, cosine and square root, with identical results on every machine.</summary>
+/// <summary>Fixed-point sine, cosine and square root for motions. Games use <see cref="Math"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class IntegerMath
 {
     /// <summary>The fixed-point value of 1 in the results of <see cref="Sin"/> and <see cref="Cos"/>.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Egregore.Modules;
 using Egregore.World;
 
@@ -47,12 +48,15 @@ public abstract class Module : GameSystem
 
     /// <summary>Creates the part that <c>egregore lend</c> runs for a server. Default: there is none.</summary>
     /// <param name="define">Returns the game's definition for a world's seed.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public virtual IGameKernel? CreateKernel(Func<ulong, WorldDefinition> define) => null;
 
     /// <summary>Whether this module pays the authors of assets, so that authorship is worth stealing.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public virtual bool PaysAuthors => false;
 
     /// <summary>Returns the game's modules, with any that this one needs appended.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public virtual IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) => modules;
 
     /// <summary>The name of one of the module's bots; null for any other id. Default null.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
@@ -15,6 +16,7 @@ namespace Egregore;
 /// <typeparam name="TInput">
 /// A player's input for one tick: <see cref="Stick"/>, <see cref="Aim"/>, numbers, bools, enums and structs.
 /// </typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class Motion<
     [DynamicallyAccessedMembers(MotionLayout.Members)] TState,
     [DynamicallyAccessedMembers(MotionLayout.Members)] TInput
@@ -46,16 +48,17 @@ public abstract class Motion<
         _inputs = MotionNormalizer.Of(InputFields, InputSizeBytes, isInput: true);
     }
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public IReadOnlyList<MotionField> StateFields { get; } = MotionLayout.FieldsOf<TState>();
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public IReadOnlyList<MotionField> InputFields { get; } = MotionLayout.FieldsOf<TInput>();
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public int InputSizeBytes => Unsafe.SizeOf<TInput>();
 
     /// <summary>The size of a state in bytes, including the input at its end.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public int StateSizeBytes => StateBytes + InputSizeBytes;
 
     /// <summary>The tick rate in Hz, 10 to 60. Default 20.</summary>
@@ -73,7 +76,7 @@ public abstract class Motion<
     /// <inheritdoc/>
     public virtual bool FollowsOrders => false;
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public virtual INavMesh? NavMesh => null;
 
     /// <inheritdoc/>

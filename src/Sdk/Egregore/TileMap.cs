@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Egregore;
 
 /// <summary>Says whether the door in a tile is open at a step's tick, usually by reading a row.</summary>
@@ -343,6 +345,7 @@ public sealed class TileMap
     }
 
     /// <summary>Whether a tile stops obstacles: a wall, a closed door, or a platform if those count.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public bool StopsObstacles(in StepContext step, int x, int y, bool hasPlatforms) =>
         At(step)[x, y] switch
         {

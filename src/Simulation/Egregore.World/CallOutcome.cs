@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -10,6 +11,7 @@ namespace Egregore;
 /// The transaction's number, or 0 if the call was refused. The transaction is durable once
 /// <see cref="Transactor.DurableTransaction"/> has reached this number.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct CallOutcome(RefusalCode Code, string Text, ulong Transaction)
 {
     /// <summary>

@@ -59,6 +59,7 @@ public sealed partial class Database
     /// <summary>
     /// Set whenever code opens a table with hidden rows, to read or to write. Clear it before the code to be watched.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public bool HasOpenedHiddenRows { get; set; }
 
     /// <summary>
@@ -71,15 +72,18 @@ public sealed partial class Database
     internal IReadOnlyList<ReducerCall> FollowUps { get; set; } = [];
 
     /// <summary>Set by a module whose rows stop players. Default null.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public IObstacles? Obstacles { get; set; }
 
     /// <summary>
     /// A callback that modules subscribe to. It is called with the table, the old row and the new row after every
     /// change, including the undoing of one. Null stands for no row. It must neither write nor throw.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public Action<Table, object?, object?>? RowChanged { get; set; }
 
     /// <summary>Creates the definition's tables, all empty.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public Database(WorldDefinition definition)
     {
         Definition = definition;
@@ -100,6 +104,7 @@ public sealed partial class Database
     }
 
     /// <summary>The game's registered tables and reducers.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public WorldDefinition Definition { get; }
 
     /// <summary>Keeps the game's code that runs on these tables within its budget. For hosts.</summary>
@@ -107,6 +112,7 @@ public sealed partial class Database
     public StepMeter Meter { get; }
 
     /// <summary>All tables, including the engine's own.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public ReadOnlySpan<Table> Tables => _tables;
 
     /// <summary>For encoding one row or key at a time.</summary>
@@ -127,6 +133,7 @@ public sealed partial class Database
     internal List<RowChange> Changes => _log;
 
     /// <summary>Returns a table by its handle.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public Table<TRow, TKey> Table<TRow, TKey>(TableDefinition<TRow, TKey> table)
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull => (Table<TRow, TKey>)Resolve(_tables[table.Ordinal]);
@@ -167,6 +174,7 @@ public sealed partial class Database
         );
 
     /// <summary>Returns a table by its name, or null.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public Table? Find(string name) => _byName.TryGetValue(name, out var table) ? Resolve(table) : null;
 
     /// <summary>Copies all rows of a table, in the order of their keys.</summary>
@@ -184,7 +192,7 @@ public sealed partial class Database
     /// hash, regardless of history. The cost is linear in the number of rows.
     /// </summary>
     /// <returns>32 bytes.</returns>
-    public byte[] StateHash()
+    internal byte[] StateHash()
     {
         UsedSecret ??= nameof(StateHash);
         return StateHash(publicOnly: false);

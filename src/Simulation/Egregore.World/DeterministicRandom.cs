@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Numerics;
 using Egregore.World;
 
@@ -24,6 +25,7 @@ public sealed class DeterministicRandom
     public DeterministicRandom(ulong seed) => Reset(seed);
 
     /// <summary>Restarts the generator from a seed.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public void Reset(ulong seed)
     {
         Source = null;

@@ -51,7 +51,7 @@ public sealed class OrderedMap<TKey, TValue>(World.KeyCodec<TKey> keys) : IEnume
     /// <summary>
     /// Sets a key's value, or removes the key if the value is null. Returns the previous value, or null.
     /// </summary>
-    public TValue? Set(TKey key, TValue? value)
+    internal TValue? Set(TKey key, TValue? value)
     {
         if (value is null)
         {

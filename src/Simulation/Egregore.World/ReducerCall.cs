@@ -47,5 +47,6 @@ public sealed class ReducerCall<TValue>
 
     /// <summary>Decodes a return value, such as <see cref="CallOutcome.Value"/>.</summary>
     /// <exception cref="InvalidOperationException">The bytes are not a return value of this reducer.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public TValue Read(ReadOnlyMemory<byte> value) => _read(value);
 }

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Egregore;
 
 /// <content>What a reducer asks of the server beyond rows: effects and log lines.</content>
@@ -55,6 +57,7 @@ public sealed partial class ReducerContext
     /// Lets this room write a shared table even if it was loaded from a save. A save can be loaded many times, so use
     /// it only for a table that the room charges, never for one that it pays into.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public void AllowInLoadedRoom<TRow>() => Db.Shared?.AllowInCopy(typeof(TRow));
 
     /// <summary>Runs another reducer within this transaction, and returns its encoded result.</summary>

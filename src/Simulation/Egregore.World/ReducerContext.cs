@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using Egregore.Wire;
 using Egregore.World;
@@ -43,6 +44,7 @@ public sealed partial class ReducerContext
         ?? throw new InvalidOperationException("A game's tables can be used only inside a reducer or query.");
 
     /// <summary>The tables.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public Database Db { get; }
 
     /// <summary>The caller; the default value for scheduled reducers.</summary>
@@ -198,6 +200,7 @@ public sealed partial class ReducerContext
     internal Func<ulong>? RandomSource { get; set; }
 
     /// <summary>Whether the running reducer has had access to hidden rows, or to positions under fog of war.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public bool HasSeenSecrets =>
         Db.HasOpenedHiddenRows || (HasReadStates && Db.Definition.HidesPositions?.Value == true);
 

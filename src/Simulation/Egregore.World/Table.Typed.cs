@@ -1,4 +1,5 @@
 using System.Collections;
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Egregore.Wire;
 using Egregore.World;
@@ -67,7 +68,7 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
         }
     }
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public override IEnumerable<object> Objects => Rows;
 
     /// <summary>All rows, in ascending key order.</summary>
@@ -189,6 +190,7 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
 
     /// <summary>The rows whose indexed value equals <paramref name="value"/>, in ascending key order.</summary>
     /// <exception cref="ArgumentException">The table has no index with that name and type.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public OrderedMap<TKey, TRow> Where<TIndex>(string index, TIndex value)
         where TIndex : notnull
     {
@@ -206,7 +208,7 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
     /// <param name="field">The field's name in the schema.</param>
     /// <param name="group">The value of the field that groups the ranking, as text; empty if there is none.</param>
     /// <exception cref="ArgumentException">The table has no ranked field of that name.</exception>
-    [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public Ranking<TRow, TKey> RankedBy(string field, string group)
     {
         BeginRead();
@@ -396,10 +398,10 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
     internal override int WriteKey(in RowChange change, Span<byte> destination) =>
         Typed.Codec.Write(_key((TRow)(change.Before ?? change.After)!), destination);
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public override int RowSizeMax(object row) => ((TRow)row).SizeMax;
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public override int WriteRow(object row, Span<byte> destination) => ((TRow)row).Write(destination);
 
     internal override bool TryPutBytes(ReadOnlySpan<byte> row)
@@ -445,14 +447,14 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
 
     internal override TableImage Image() => new TableImage<TRow, TKey>(Typed, _rows.ToArray());
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public override object? FindBytes(ReadOnlySpan<byte> key) =>
         Typed.Codec.TryRead(key, out var value) ? Lookup(value) : null;
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public override Cell? CellOf(object row) => Typed.CellOf?.Invoke((TRow)row);
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public override IEnumerable<object> RowsIn(Cell cell) => _cells is null ? [] : Lookup(_cells, cell);
 
     internal override byte[] KeyBytes(object row) => Typed.Codec.ToArray(_key((TRow)row));
@@ -506,7 +508,7 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
 
     internal override Feed CreateFeed(Publisher publisher) => new Feed<TRow, TKey>(publisher, this);
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public override List<object> VisibleAmong(IEnumerable<object> rows, PeerId viewer, StepThrottle throttle)
     {
         if (Typed.Rule is not null)
@@ -524,7 +526,7 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
             );
     }
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public override PeerId? NearPlayerOf(object row) => Typed.NearPlayerOf?.Invoke((TRow)row);
 
     /// <summary>In a table whose rows follow players: those of one player.</summary>
@@ -559,7 +561,7 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
         return [.. Typed.Rule!.Select!(observer).Select(row => _rows.Find(_key(row))).OfType<TRow>()];
     }
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public override IEnumerable<object> RowsFor(PeerId viewer) =>
         _byOwner is not null && Typed.Rule is null ? _byOwner.Rows(viewer) : _rows;
 

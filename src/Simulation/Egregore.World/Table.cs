@@ -21,6 +21,7 @@ public abstract class Table
     }
 
     /// <summary>The table's definition.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public TableDefinition Definition { get; }
 
     /// <summary>The number of rows.</summary>
@@ -41,6 +42,7 @@ public abstract class Table
     internal Queue<object>? SeenRows { get; set; }
 
     /// <summary>Whether a <see cref="StepContext"/> has opened the table, so that walls may depend on it.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public bool IsReadBySteps { get; internal set; }
 
     /// <summary>The cells in which this copy is complete. The server has all rows.</summary>
@@ -50,6 +52,7 @@ public abstract class Table
     /// Whether all rows of a cell are present: always on the server, and in a client's copy once the server has sent
     /// them. Until then, a missing row may still exist.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public bool Knows(Cell cell) => Known.Contains(cell);
 
     /// <summary>Records a published change of a table with smoothed fields, for <see cref="Rewind"/>.</summary>

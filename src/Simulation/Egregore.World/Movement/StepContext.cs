@@ -71,6 +71,7 @@ public readonly ref struct StepContext
     }
 
     /// <summary>How far the world's <see cref="IObstacles"/> let a player move along an axis, in 1/4096 unit.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public int Sweep(in Extent player, int axis, int distance) =>
         distance == 0 ? 0 : Obstacles?.Sweep(TimeMs, player, axis, distance) ?? distance;
 
