@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Text;
 using System.Text.RegularExpressions;
+using System.Xml.Linq;
 using Egregore.Generator;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -108,6 +109,36 @@ public sealed partial class DocumentedCodeTests
         Assert.NotEmpty(tests);
         foreach (var test in tests)
             await (Task)test.Invoke(Activator.CreateInstance(test.DeclaringType!), [Array.Empty<string>()])!;
+    }
+
+    /// <summary>Each example is compiled in a small game: as a declaration, or else as a reducer's body.</summary>
+    [Fact]
+    public void The_examples_of_the_most_used_members_compile()
+    {
+        const string Game = """
+            [Table] public partial record Coin([Key(Auto = true)] int Id, [Cell] Position At);
+            [Table] public partial record Score([Key] PeerId Player, int Points);
+            [Event] public partial record Bang(Position At);
+            [Reducer(Internal = true)] private void Respawn(ReducerContext ctx, int id) { }
+            """;
+        const string MostUsed =
+            @":Egregore\.((ReducerContext|Table`2|Position|GameSystem)\.|Game\.Motion"
+            + "|(Table|Key|Index|Reducer|Event)Attribute)";
+        var examples = CompletionTests
+            .Assemblies.Select(assembly => XDocument.Load(Path.ChangeExtension(assembly.Location, "xml")))
+            .Descendants("member")
+            .Where(member => Regex.IsMatch(member.Attribute("name")!.Value, MostUsed))
+            .Elements("example")
+            .Select(example => example.Value.Trim())
+            .Select((code, i) => Regex.IsMatch(code, @"^(\[|protected )") ? code : AsMethod(code, i))
+            .ToArray();
+
+        Assert.InRange(examples.Length, 24, int.MaxValue);
+        var page = $"<!-- members -->\n```csharp\n{Game}\n{string.Join('\n', examples)}\n```";
+        Assert.Empty(Compile("examples", page, out _));
+
+        static string AsMethod(string body, int number) =>
+            $"void Example{number}(ReducerContext ctx, int id, PeerId player) {{ {body}\n}}";
     }
 
     [Theory]

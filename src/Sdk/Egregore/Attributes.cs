@@ -8,6 +8,7 @@ namespace Egregore;
 /// The record's parameters are the row's fields, in order. If the table already has stored rows, add new parameters at
 /// the end and give them a default.
 /// </remarks>
+/// <example><code>[Table] public partial record Tree([Key] int Id, Position At, int Apples);</code></example>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 public sealed class TableAttribute : Attribute
 {
@@ -156,6 +157,7 @@ public sealed class RemovedTableAttribute(params string[] names) : Attribute
 }
 
 /// <summary>Marks a table's primary key. Several fields make a composite key, which is a tuple.</summary>
+/// <example><code>[Table] public partial record Tile([Key] int X, [Key] int Y, PeerId Owner);</code></example>
 [AttributeUsage(AttributeTargets.Parameter)]
 public sealed class KeyAttribute : Attribute
 {
@@ -211,6 +213,7 @@ public sealed class RoomListingAttribute : Attribute;
 /// Indexes a field or a computed property, so that rows can be found by its value, as in <c>ItemsByOwner(player)</c>.
 /// A property that returns a tuple makes a composite index.
 /// </summary>
+/// <example><code>[Table] public partial record Item([Key] int Id, [Index] PeerId Owner);</code></example>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
 public sealed class IndexAttribute : Attribute;
 
@@ -259,6 +262,7 @@ public sealed class GoneAttribute(params int[] fields) : Attribute
 /// parameter is the <see cref="ReducerContext"/>; the others are what the player sends. A return value goes to the
 /// caller alone.
 /// </summary>
+/// <example><code>[Reducer] private void Take(ReducerContext ctx, int id) => Coins.Delete(id);</code></example>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class ReducerAttribute : Attribute
 {
@@ -308,6 +312,7 @@ public sealed class ReducerAttribute : Attribute
 /// <c>ctx.Emit</c>, and that is not stored. Its parameters have the types of a row's fields. A page receives a record
 /// <c>Bang</c> with <c>world.onBang(listener)</c>.
 /// </summary>
+/// <example><code>[Event] public partial record Goal(PeerId Scorer, int Team);</code></example>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 public sealed class EventAttribute : Attribute
 {

@@ -95,6 +95,7 @@ public abstract partial class Game : GameSystem
     public virtual int SpectatorDelaySeconds => 0;
 
     /// <summary>How players move. Default: they do not.</summary>
+    /// <example><code>protected override IMotion Motion => new TopDown { Speed = 8 };</code></example>
     protected virtual IMotion Motion => new Still();
 
     /// <summary>

@@ -50,6 +50,9 @@ public abstract partial class GameSystem
     /// page reload or a reconnect, <see cref="OnReturn"/> runs instead. After a restart, it
     /// <see cref="ReducerContext.IsRebuild">rebuilds</see> the non-durable rows of each player who still has a seat.
     /// </summary>
+    /// <example><code>
+    /// protected override void OnJoin(ReducerContext ctx) => ctx.Teleport(ctx.Sender, Position.At(20, 20));
+    /// </code></example>
     protected virtual void OnJoin(ReducerContext ctx) { }
 
     /// <summary>

@@ -80,6 +80,7 @@ public readonly record struct Position
     /// The position at coordinates in units. Each is rounded to the nearest 1/256 unit and clamped to the range; NaN
     /// becomes 0.
     /// </summary>
+    /// <example><code>var ahead = Position.At(ctx.Here.X + 2, ctx.Here.Y);</code></example>
     public static Position At(double x, double y, double z = 0) => FromRaw(ToRaw(x), ToRaw(y), ToRaw(z));
 
     /// <summary>The position at coordinates in 1/256 unit.</summary>
@@ -96,6 +97,7 @@ public readonly record struct Position
 
     /// <summary>The distance to a point, in units.</summary>
     /// <remarks>The same on every machine: IEEE 754 rounds each of these operations exactly.</remarks>
+    /// <example><code>if (ctx.Here.DistanceTo(20, 20) > 1.5) throw ctx.Reject("Too far away.");</code></example>
     public double DistanceTo(double x, double y, double z = 0)
     {
         (var dx, var dy, var dz) = (X - x, Y - y, Z - z);

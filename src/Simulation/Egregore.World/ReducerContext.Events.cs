@@ -21,6 +21,7 @@ public sealed partial class ReducerContext
     /// <param name="value">A record with the attribute <c>[Event]</c>.</param>
     /// <exception cref="ReducerRejectedException">The events of this call take more than 32 KiB.</exception>
     /// <exception cref="InvalidOperationException">The record is not an event of the game or its modules.</exception>
+    /// <example><code>ctx.Emit(new Bang(ctx.Here));</code></example>
     public void Emit<TEvent>(TEvent value)
         where TEvent : class, IFlatTable<TEvent> => Emit(value, new EventAudience(EventAudience.Everybody));
 

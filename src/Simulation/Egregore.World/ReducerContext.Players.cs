@@ -21,6 +21,7 @@ public sealed partial class ReducerContext
 
     /// <summary>The sender's position when it made the call, as the server has computed it from its inputs.</summary>
     /// <exception cref="ReducerRejectedException">The sender is not a connected player.</exception>
+    /// <example><code>var coin = Coins.Nearest(ctx.Here, radius: 1.5);</code></example>
     public Position Here => PositionOf(Sender) ?? throw new ReducerRejectedException("You are not in the world yet.");
 
     /// <summary>Called with each player that a committed transaction has kicked. It must not run a reducer.</summary>
@@ -39,6 +40,7 @@ public sealed partial class ReducerContext
     /// A player's newest position on the server. Null if the player is not in the world: it has left, or has been
     /// disconnected for longer than the server's <c>LingerSeconds</c> (default 5).
     /// </summary>
+    /// <example><code>var distance = ctx.PositionOf(player)?.DistanceTo(ctx.Here);</code></example>
     public Position? PositionOf(PeerId player) =>
         State(player) is { IsEmpty: false } state ? _states.PositionOf(state) : null;
 
@@ -233,6 +235,7 @@ public sealed partial class ReducerContext
     /// <see cref="IsLocal"/>.
     /// </summary>
     /// <exception cref="NotSupportedException">The game's motion does not override <c>Teleport</c>.</exception>
+    /// <example><code>ctx.Teleport(ctx.Sender, Position.At(20, 20));</code></example>
     public void Teleport(PeerId player, Position destination)
     {
         if (BeginMove(player) is not { } move)

@@ -48,12 +48,14 @@ public sealed partial class ReducerContext
     public Database Db { get; }
 
     /// <summary>The caller; the default value for scheduled reducers.</summary>
+    /// <example><code>var score = Scores.Find(ctx.Sender);</code></example>
     public PeerId Sender { get; private set; }
 
     /// <summary>
     /// The server's time, in milliseconds since the Unix epoch. It never decreases. In a prediction, it is the client's
     /// estimate.
     /// </summary>
+    /// <example><code>var reloadedAtMs = ctx.WorldTimeMs + 400;</code></example>
     public long WorldTimeMs { get; private set; }
 
     /// <summary>
@@ -92,6 +94,7 @@ public sealed partial class ReducerContext
     /// Cryptographic random numbers: players cannot predict them, and a replay draws the same ones. A client-side
     /// prediction draws different numbers from the server's, so keep what depends on them out of predicted reducers.
     /// </summary>
+    /// <example><code>var die = ctx.Random.Next(1, 7);</code></example>
     public DeterministicRandom Random
     {
         get
@@ -126,6 +129,7 @@ public sealed partial class ReducerContext
     /// <summary>Aborts the reducer: its transaction is rolled back, and the caller receives the reason.</summary>
     /// <returns>Never returns. Write <c>throw ctx.Reject(…)</c> where the compiler needs a value.</returns>
     /// <exception cref="ReducerRejectedException">Always.</exception>
+    /// <example><code>var coin = Coins.Find(id) ?? throw ctx.Reject("Somebody was faster.");</code></example>
     [DoesNotReturn]
     [SuppressMessage("Performance", "CA1822", Justification = "An instance method reads better at the call site.")]
     public Exception Reject(string reason) => throw new ReducerRejectedException(reason);
@@ -136,6 +140,7 @@ public sealed partial class ReducerContext
     /// </summary>
     /// <returns>The call's id, for <see cref="Cancel"/>.</returns>
     /// <exception cref="ReducerRejectedException">The limit of scheduled calls is reached.</exception>
+    /// <example><code>ctx.Schedule(Calls.Respawn(id), ctx.WorldTimeMs + 5_000);</code></example>
     public ScheduledId Schedule(ReducerCall call, long atMs)
     {
         RequireReducer("ctx.Schedule");

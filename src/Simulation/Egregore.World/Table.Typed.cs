@@ -72,6 +72,7 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
     public override IEnumerable<object> Objects => Rows;
 
     /// <summary>All rows, in ascending key order.</summary>
+    /// <example><code>var leader = Scores.Rows.MaxBy(score => score.Points);</code></example>
     public OrderedMap<TKey, TRow> Rows
     {
         get
@@ -100,6 +101,7 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
         field ??= Array.FindAll<TableIndex<TRow, TKey>>([.. _indexes, _byOwner!, _cells!], index => index is not null);
 
     /// <summary>The row of a key, or null.</summary>
+    /// <example><code>var points = Scores.Find(player)?.Points ?? 0;</code></example>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public TRow? Find(TKey key)
     {
@@ -110,11 +112,13 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
     }
 
     /// <summary>Whether a key has a row.</summary>
+    /// <example><code>if (!Scores.Contains(player)) Scores.Insert(new Score(player, 0));</code></example>
     public bool Contains(TKey key) => Find(key) is not null;
 
     /// <summary>Adds a row. With <c>[Key(Auto = true)]</c>, a row whose key is 0 gets the next key.</summary>
     /// <returns>The row as it was added.</returns>
     /// <exception cref="ReducerRejectedException">A row with this key already exists.</exception>
+    /// <example><code>var newId = Coins.Insert(new Coin(Id: 0, ctx.Here)).Id;</code></example>
     public TRow Insert(TRow row)
     {
         if (Typed.HasAutoKey && Typed.Codec.Compare(_key(row), default) == 0)
@@ -156,6 +160,10 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
     }
 
     /// <summary>Adds a row or replaces the one with the same key.</summary>
+    /// <example><code>
+    /// var score = Scores.Find(player) ?? new Score(player, 0);
+    /// Scores.Put(score with { Points = score.Points + 1 });
+    /// </code></example>
     public void Put(TRow row)
     {
         var key = _key(row = AsStored(row));
@@ -163,6 +171,7 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
     }
 
     /// <summary>Deletes a key's row. Returns false if there was none.</summary>
+    /// <example><code>foreach (var coin in Coins.Near(ctx.Here, radius: 2)) Coins.Delete(coin.Id);</code></example>
     public bool Delete(TKey key)
     {
         var before = Find(key);
