@@ -7,5 +7,6 @@ apiRules:
       }
   - include: { uidRegex: '^Egregore\.(Module|Motion`2|Database)\.', type: Member }
   - include: { uidRegex: ^Egregore\.Client\.Game }
+  - include: { uidRegex: ^Egregore\.Peer\.PlayerClient }
   - include: { uidRegex: '^Egregore\.Authority\.[\w.]*Options$', type: Type }
   - exclude: { uidRegex: .*, type: Type }

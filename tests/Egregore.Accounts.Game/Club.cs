@@ -34,7 +34,8 @@ public sealed partial class Club : Game
         Members.Put(new(ctx.Sender, Members.Find(ctx.Sender)?.Wins ?? 0, ctx.Account.IsGuest));
 
     [Visibility]
-    private static bool Sees(PeerId viewer, Note note) => ReducerContext.Current.AccountOf(viewer).Roles.Contains("moderator");
+    private static bool Sees(PeerId viewer, Note note) =>
+        ReducerContext.Current.AccountOf(viewer).Roles.Contains("moderator");
 
     [Reducer]
     private int Win(ReducerContext ctx)

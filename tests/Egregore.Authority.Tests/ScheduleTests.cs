@@ -21,7 +21,9 @@ public sealed class ScheduleTests
     {
         protected override void Register(WorldBuilder world)
         {
-            world.Reducer<SetMark>("start", (ctx, args) => ctx.Schedule(new("spawn", args.ToArray()), ctx.WorldTimeMs + 50));
+            world.Reducer<SetMark>("start", (ctx, args) =>
+                ctx.Schedule(new("spawn", args.ToArray()), ctx.WorldTimeMs + 50)
+            );
             world.Reducer<SetMark>("spawn", (ctx, args) =>
             {
                 ctx.Schedule(new("spawn", args.ToArray()), ctx.WorldTimeMs + 50);

@@ -2,7 +2,7 @@ using Egregore.Wire;
 
 namespace Egregore.Client;
 
-/// <content>The server's time, events and smoothed rows.</content>
+/// <content>The server's time, and events.</content>
 public sealed partial class GameClient
 {
     private readonly Queue<(object Value, bool IsCancelled)> _events = new();
@@ -10,16 +10,7 @@ public sealed partial class GameClient
     private event Action<object, bool>? Emitted;
 
     /// <summary>The estimated time of the server, in milliseconds since the Unix epoch.</summary>
-    public double TimeMs => _loop.Clock.TimeMs;
-
-    /// <summary>
-    /// The rows of a table for drawing, in key order: its <c>[Smooth]</c> fields are interpolated, and all others are
-    /// current. Call it in every frame. <see cref="Table{TRow, TKey}"/> has the newest values.
-    /// </summary>
-    /// <exception cref="KeyNotFoundException">The game has no such table.</exception>
-    public IReadOnlyList<TRow> Smoothed<TRow, TKey>()
-        where TRow : class, IFlatTable<TRow>
-        where TKey : notnull => _loop.Smooth.Of<TRow, TKey>();
+    public double TimeMs => Clock.TimeMs;
 
     /// <summary>
     /// Calls a listener with each later event of one type, in <see cref="Update"/>, after the rows of its transaction

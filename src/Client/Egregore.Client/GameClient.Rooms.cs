@@ -41,10 +41,6 @@ public sealed partial class GameClient
             ),
         ];
 
-    /// <summary>Moves a spectator's camera. It receives the players, rows and events around that position.</summary>
-    /// <exception cref="InvalidOperationException">This client is not a spectator.</exception>
-    public void LookAt(Position position) => ClientCore.Player.LookAt(position);
-
     private static Task<ListReply[]> FetchRoomsAsync(Uri server, CancellationToken cancel) =>
         RequestAsync(server, login => login.RoomsAsync(cancel), cancel);
 

@@ -3,8 +3,6 @@ using System.Security.Cryptography;
 using Egregore.Peer;
 using Egregore.WebRtc;
 using Egregore.Wire;
-using Egregore.World;
-using Egregore.World.Journal;
 
 namespace Egregore.Client;
 
@@ -17,7 +15,7 @@ namespace Egregore.Client;
 /// last update. If the server goes down, players still see each other move, reducer calls wait, and the client
 /// reconnects automatically.
 /// </remarks>
-public sealed partial class GameClient : IAsyncDisposable, IDisposable
+public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDisposable
 {
     private const int JoinPollMs = 10;
     private const int JoinTimeoutMs = 20_000;
@@ -30,13 +28,11 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     private readonly HttpClient _http;
     private readonly EcdsaP256 _key;
     private readonly RtcHost? _rtc;
-    private readonly PlayerLoop _loop;
     private readonly TimeProvider _time;
     private readonly long _startMs;
     private readonly long _startStamp;
     private readonly ConcurrentDictionary<uint, TaskCompletionSource<ReadOnlyMemory<byte>>> _calls = [];
     private readonly Queue<(TaskCompletionSource<ReadOnlyMemory<byte>> Call, CallResult Result)> _answered = new();
-    private readonly string[] _moduleNames;
     private readonly HashSet<string> _failedRules = [];
     private readonly ModuleStore? _store;
     private readonly ITimer _idleTimer;
@@ -54,14 +50,18 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         GameClientOptions options,
         TimeProvider time
     )
+        : base(game, seed, room)
     {
-        (_http, _key, _time, Room) = (http, key, time, room);
+        (_http, _key, _time) = (http, key, time);
         (_startMs, _startStamp) = (time.GetUtcNow().ToUnixTimeMilliseconds(), time.GetTimestamp());
-        var world = WorldDefinition.Of(game, new WorldOptions { Seed = seed, Room = room });
-        foreach (var load in world.ClientKernels.Values)
+        foreach (var load in Definition.ClientKernels.Values)
             load();
-        _moduleNames = [.. game.ActiveModules.Select(module => module.Name)];
-        var roomOptions = game.EncodeOptions(options.RoomOptions);
+        var joining = new ClientCoreOptions
+        {
+            Cache = options.Cache,
+            IsSpectator = options.Spectate,
+            RoomOptions = game.EncodeOptions(options.RoomOptions),
+        };
         _rtc = options is { Direct: true, Spectate: false } ? OpenRtc(server) : null;
         _host = new NativeHost(
             room,
@@ -71,27 +71,10 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
                 ? null
                 : new DirectLinks(_rtc, RtcCertificate.Generate(), OnLinkProblem) { HidesAddress = options.HideAddress }
         );
-        ClientCore = new ClientCore(
-            playerKey,
-            PlayerName.Clean(options.Name),
-            world,
-            new ClientCoreOptions
-            {
-                Cache = options.Cache,
-                Schemas = new GameLayouts(world).Bytes,
-                IsSpectator = options.Spectate,
-                RoomOptions = roomOptions,
-            },
-            BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)),
-            _host,
-            (long)NowMs
-        )
-        {
-            LinkWithStrangers = options.LinkWithStrangers,
-        };
-        _host.ClientCore = ClientCore;
+        var randomSeed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
+        _host.ClientCore = CreateCore(_host, playerKey, options.Name, joining, randomSeed);
+        ClientCore.LinkWithStrangers = options.LinkWithStrangers;
         ClientCore.Cache.Db.Meter.Clock = time;
-        ClientCore.Modules.MessageReceived += (module, message) => ModuleMessageReceived?.Invoke(module, message);
         ClientCore.Modules.Failed += OnModuleFailed;
         ClientCore.Modules.Start(game);
         _store = options.ModulesFolder is { } folder ? new ModuleStore(folder) : null;
@@ -101,16 +84,12 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         ClientCore.RefusedByServer += refusal => NoticeReceived?.Invoke(refusal.Text);
         ClientCore.Announced += text => NoticeReceived?.Invoke(text);
         ClientCore.ChatReceived += (speaker, text) => Said?.Invoke(speaker, text);
-        _loop = new PlayerLoop(ClientCore, game);
         ClientCore.Events.Received += (_, value, _) => _events.Enqueue((value, false));
         ClientCore.Events.Cancelled += value => _events.Enqueue((value, true));
         ClientCore.Rollback?.Replica.Differed = Console.Error.WriteLine;
         var period = TimeSpan.FromSeconds(IdleCheckSeconds);
         _idleTimer = time.CreateTimer(_ => CheckIdle(), null, period, period);
     }
-
-    /// <summary>The client core, for what this class does not expose: the mesh, metrics and events.</summary>
-    public ClientCore ClientCore { get; }
 
     /// <summary>The player's own id.</summary>
     public PeerId Self => ClientCore.Self;
@@ -121,17 +100,8 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     /// <summary>All visible players, the local player first. A spectator is not among them.</summary>
     public IReadOnlyList<GamePlayer> Players { get; private set; } = [];
 
-    /// <summary>The room's name, or the code of a private one; empty in the server's main world.</summary>
-    public string Room { get; }
-
     /// <summary>Whether there is a connection to the server.</summary>
     public bool IsLive => ClientCore.IsLive;
-
-    /// <summary>
-    /// Why the server refuses to let the player reconnect, or null. For example, the same player has joined from
-    /// elsewhere, or the server runs another version of the game.
-    /// </summary>
-    public string? Refusal => _loop.Refusal;
 
     /// <summary>The number of open direct links to other players.</summary>
     public int DirectLinkCount => _host.Links?.OpenCount ?? 0;
@@ -147,7 +117,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     /// </summary>
     public string? ModulesProblem => _store?.Problem;
 
-    private double NowMs => _startMs + _time.GetElapsedTime(_startStamp).TotalMilliseconds;
+    protected override double NowMs => _startMs + _time.GetElapsedTime(_startStamp).TotalMilliseconds;
 
     /// <summary>Joins a world. Completes when the player has a position and the initial rows have arrived.</summary>
     /// <param name="server">The server's URL, <c>http://HOST:PORT</c>, including any path prefix.</param>
@@ -240,35 +210,10 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         }
     }
 
-    /// <summary>
-    /// Sets the player's input until the next call. Use the motion's input type, such as <see cref="TopDownInput"/>.
-    /// A press lasts for at least one tick, however soon it is released.
-    /// </summary>
-    /// <exception cref="ArgumentException">The size differs from that of the game's input.</exception>
-    public void Move<TInput>(TInput input)
-        where TInput : unmanaged
-    {
-        _loop.Move(input, (long)NowMs);
-        _host.Flush();
-    }
-
-    /// <summary>Sets the player's input from its serialized bytes, until the next call.</summary>
-    /// <exception cref="ArgumentException">The size differs from that of the game's input.</exception>
-    public void Move(ReadOnlySpan<byte> input)
-    {
-        _loop.Move(input, "this one", (long)NowMs);
-        _host.Flush();
-    }
-
     /// <summary>The cached rows of a table, including the changes of this client's predicted reducer calls.</summary>
     public Table<TRow, TKey> Table<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull => ClientCore.Cache.Db.Table<TRow, TKey>();
-
-    /// <summary>Watches a leaderboard until it is disposed of. Its entries change in <see cref="Update"/>.</summary>
-    /// <inheritdoc cref="Leaderboards.Open" path="/*[not(self::summary)]"/>
-    public Leaderboard Leaderboard(string name, int top = 10, int around = 2, object? per = null) =>
-        _loop.Leaderboards.Open(name, top, around, per);
 
     /// <summary>
     /// Returns the name of a current player or of one of the last 1,000. If the name is unknown, returns the first six
@@ -329,40 +274,16 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     }
 
     /// <summary>
-    /// Raised for each chat message: in <see cref="Update"/> for other players, and in <see cref="Say"/> for the local
+    /// Raised for each chat message: in <see cref="Update"/> for other players, and in <c>Say</c> for the local
     /// player, unless the game filters chat. Messages are not stored, so players who join later do not receive them.
     /// </summary>
     public event Action<PeerId, string>? Said;
-
-    /// <summary>Sends a chat message to all players.</summary>
-    /// <returns>False if the text is empty or longer than 1,024 bytes, or the rate limit is reached.</returns>
-    public bool Say(string text) => Flushed(ClientCore.Say(text, (long)NowMs));
-
-    /// <summary>
-    /// Raised in <see cref="Update"/> with a module's name and a message from its part on the server.
-    /// </summary>
-    public event Action<string, ReadOnlyMemory<byte>>? ModuleMessageReceived;
 
     /// <summary>
     /// Raised with a module's name when its client part throws. The client keeps running. Without a handler, the
     /// exception is written to standard error.
     /// </summary>
     public event Action<string, Exception>? ModuleFailed;
-
-    /// <summary>
-    /// Sends a message to a module's part on the server. Messages share the rate limit of reducer calls, and are not
-    /// repeated after a lost connection.
-    /// </summary>
-    /// <param name="module">The module's name, such as <c>ghost-book</c>.</param>
-    /// <param name="message">At most 60,000 bytes.</param>
-    /// <returns>False if there is no connection, the message is too long, or the rate limit is reached.</returns>
-    /// <exception cref="ArgumentException">The game has no such module.</exception>
-    public bool SendToModule(string module, ReadOnlySpan<byte> message)
-    {
-        if (!_moduleNames.Contains(module))
-            throw new ArgumentException($"The game has no module '{module}'.", nameof(module));
-        return Flushed(ClientCore.Modules.SendToServer(module, message, (long)NowMs));
-    }
 
     /// <summary>
     /// Reports a player to the operator for breaking the rules. A report never leads to a sanction by itself.
@@ -380,10 +301,9 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         var now = NowMs;
         Volatile.Write(ref _idleChecks, 0);
         _host.Pump((long)now);
-        _loop.Run((long)now, now);
-        _host.Flush();
+        RunFrame((long)now, now);
         UpdatePlayers(now);
-        _loop.Clock.Advance(now);
+        Clock.Advance(now);
         RaiseEvents();
 
         if (Refusal is { } refusal)
@@ -429,11 +349,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     /// </summary>
     public void Dispose() => Task.Run(() => DisposeAsync().AsTask()).GetAwaiter().GetResult();
 
-    private bool Flushed(bool isSent)
-    {
-        _host.Flush();
-        return isSent;
-    }
+    protected override void Flush() => _host.Flush();
 
     private void UpdatePlayers(double nowMs)
     {
@@ -485,7 +401,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
                 );
             }
 
-            if (_loop.IsReady && IsLive)
+            if (ClientCore.IsReady && IsLive)
                 return;
             // The timeout bounds the wait for the next rows, not the time that all of them take.
             if (ClientCore.Stats.PartBytesIn > receivedBytes)

@@ -144,6 +144,9 @@ public sealed class ClientCore
     /// <summary>Whether the first rows have arrived, and in a rollback room the first keyframe.</summary>
     public bool HasRows => Cache.IsLoaded && Rollback is not { Replica.Tick: 0 };
 
+    /// <summary>Whether the player has a position, and its rows have arrived.</summary>
+    public bool IsReady => Player.HasBegun && HasRows;
+
     /// <summary>The events that the game's reducers emit.</summary>
     public GameEvents Events { get; }
 

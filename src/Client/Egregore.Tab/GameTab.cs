@@ -219,7 +219,7 @@ internal sealed class GameTab
         var head = new StatusHead
         {
             Code = failure?.Code ?? RefusalCode.None,
-            IsReady = Core.Player.HasBegun && Core.HasRows,
+            IsReady = Core.IsReady,
             IsSilent = Core.IsServerSilent,
             RttMs = (float)Core.ServerRttMs,
         };

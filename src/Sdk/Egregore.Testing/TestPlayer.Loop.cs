@@ -45,17 +45,11 @@ public sealed partial class TestPlayer
     public IReadOnlyList<TEvent> CancelledEvents<TEvent>()
         where TEvent : class, IFlatTable<TEvent> => [.. _cancelledEvents.OfType<TEvent>()];
 
-    /// <summary>
-    /// The rows of a table as the player draws them now, with interpolated <c>[Smooth]</c> fields. Interpolation starts
-    /// with the first call for a table.
-    /// </summary>
-    /// <exception cref="KeyNotFoundException">The game has no such table.</exception>
-    public IReadOnlyList<TRow> Smoothed<TRow, TKey>()
-        where TRow : class, IFlatTable<TRow>
-        where TKey : notnull
+    /// <inheritdoc/>
+    public override IReadOnlyList<TRow> Smoothed<TRow, TKey>()
     {
-        _loop.Clock.Advance(Client.NowMs);
-        return _loop.Smooth.Of<TRow, TKey>();
+        Clock.Advance(NowMs);
+        return base.Smoothed<TRow, TKey>();
     }
 
     private void OnDesync(StateDifference difference)

@@ -7,13 +7,6 @@ namespace Egregore.Testing;
 // Queries and module messages.
 public sealed partial class TestPlayer
 {
-    /// <summary>Raised with a module's name and a message from its part on the server.</summary>
-    public event Action<string, ReadOnlyMemory<byte>>? ModuleMessageReceived
-    {
-        add => ClientCore.Modules.MessageReceived += value;
-        remove => ClientCore.Modules.MessageReceived -= value;
-    }
-
     /// <summary>Raised with a module's name when its client part emits an event for the page.</summary>
     public event Action<string, ReadOnlyMemory<byte>>? ModuleEmitted
     {
@@ -21,25 +14,10 @@ public sealed partial class TestPlayer
         remove => ClientCore.Modules.Emitted -= value;
     }
 
-    /// <summary>Sends a message to a module's part on the server, without advancing time.</summary>
-    /// <returns>
-    /// False if the player is not connected, the message has more than 60,000 bytes, or the rate limit is reached.
-    /// </returns>
-    public bool SendToModule(string module, ReadOnlySpan<byte> message)
-    {
-        var isSent = IsConnected && ClientCore.Modules.SendToServer(module, message, Client.NowMs);
-        Client.Flush();
-        return isSent;
-    }
-
     /// <summary>Calls a module's client part, as a page's <c>world.module(name).request(bytes)</c> does.</summary>
     /// <exception cref="ArgumentException">The game has no such module, or it has no client part.</exception>
-    public byte[] RequestModule(string module, ReadOnlySpan<byte> request)
-    {
-        var answer = ClientCore.Modules.Request(module, request, Client.NowMs);
-        Client.Flush();
-        return answer;
-    }
+    public byte[] RequestModule(string module, ReadOnlySpan<byte> request) =>
+        Flushed(ClientCore.Modules.Request(module, request, Client.NowMs));
 
     /// <summary>Runs a <c>[Query]</c> of the game or of a module on the rows that this player has.</summary>
     /// <typeparam name="TResult">The method's return type.</typeparam>

@@ -13,7 +13,7 @@ public sealed partial class TestPlayer
 
     /// <summary>
     /// Starts a private room from one of the player's slots, leaves its current room, and joins the new one. Returns
-    /// the same player with its new client. Others join by its <see cref="Room"/>.
+    /// the same player with its new client. Others join by its <c>Room</c>.
     /// </summary>
     /// <exception cref="ReducerRejectedException">The game's <c>OnLoad</c> has rejected it.</exception>
     /// <exception cref="SchemaRefusedException">This version of the game cannot read the save.</exception>

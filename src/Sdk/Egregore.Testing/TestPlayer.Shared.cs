@@ -15,9 +15,9 @@ public sealed partial class TestPlayer
     /// Watches a leaderboard, and advances time until its entries have arrived. They stay up to date as time passes.
     /// </summary>
     /// <inheritdoc cref="Leaderboards.Open" path="/*[not(self::summary)]"/>
-    public Leaderboard Leaderboard(string name, int top = 10, int around = 2, object? per = null)
+    public override Leaderboard Leaderboard(string name, int top = 10, int around = 2, object? per = null)
     {
-        var board = _loop.Leaderboards.Open(name, top, around, per);
+        var board = base.Leaderboard(name, top, around, per);
         _world.AdvanceUntil(() => board.IsLoaded);
         return board;
     }

@@ -1,46 +1,32 @@
 using System.Runtime.InteropServices;
 using Egregore.Peer;
 using Egregore.Wire;
-using Egregore.World;
-using Egregore.World.Journal;
 
 namespace Egregore.Testing;
 
 /// <summary>A player of a <see cref="TestWorld"/>: the production client core, with prediction and the mesh.</summary>
-public sealed partial class TestPlayer
+public sealed partial class TestPlayer : PlayerClient
 {
     private readonly TestWorld _world;
-    private readonly string _room;
     private readonly IMotion _motion;
-    private readonly PlayerLoop _loop;
     private readonly SortedDictionary<uint, TestCall> _calls = [];
     private readonly Action _frame;
 
     internal TestPlayer(TestWorld world, VirtualClient client, Game game, string name, string room, Entry entry)
+        : base(game, world.Options.Server.Seed, room)
     {
-        (_world, Client, _room) = (world, client, room);
-        var definition = WorldDefinition.Of(game, new WorldOptions { Seed = world.Options.Server.Seed, Room = room });
-        _motion = (IMotion)definition.Motion!;
+        (_world, Client) = (world, client);
+        _motion = (IMotion)Definition.Motion!;
         FrameMs = 1_000.0 / _motion.TickRateHz;
         var options = new ClientCoreOptions
         {
-            Schemas = new GameLayouts(definition).Bytes,
             IsSpectator = entry.IsSpectator,
             RoomOptions = game.EncodeOptions(entry.Options),
         };
-        ClientCore = client.ClientCore = new ClientCore(
-            client.PlayerKey,
-            PlayerName.Clean(name),
-            definition,
-            options,
-            world.Random.NextUInt64(),
-            client,
-            client.NowMs
-        );
+        client.ClientCore = CreateCore(client, client.PlayerKey, name, options, world.Random.NextUInt64());
         ClientCore.Modules.Start(game);
 
         ClientCore.Cache.Settled = OnSettled;
-        _loop = new PlayerLoop(ClientCore, game);
         ClientCore.Events.Received += (_, value, _) => Collect(_events, value);
         ClientCore.Events.Cancelled += value => Collect(_cancelledEvents, value);
         if (ClientCore.Rollback?.Replica is { } replica)
@@ -57,14 +43,8 @@ public sealed partial class TestPlayer
     /// <summary>The name that others see.</summary>
     public string Name => ClientCore.Name;
 
-    /// <summary>The name of the player's room; empty in the main world.</summary>
-    public string Room => _room;
-
     /// <summary>Whether the player has a session with the server now.</summary>
     public bool IsConnected => !Client.HasEnded && ClientCore.IsLive;
-
-    /// <summary>Why the server has refused or removed the player permanently; null if it has not.</summary>
-    public string? Refusal => _loop.Refusal;
 
     /// <summary>Where the player sees itself.</summary>
     public Position Position => ClientCore.Player.Position;
@@ -98,8 +78,6 @@ public sealed partial class TestPlayer
         get => Client.IsOffline;
         set => Client.IsOffline = value;
     }
-
-    internal ClientCore ClientCore { get; }
 
     internal VirtualClient Client { get; }
 
@@ -142,18 +120,6 @@ public sealed partial class TestPlayer
     }
 
     /// <summary>
-    /// Holds an input of the game's motion, such as a <see cref="TopDownInput"/>, until the next call. A press
-    /// lasts for at least one tick.
-    /// </summary>
-    /// <exception cref="ArgumentException">The game's motion takes a different input type.</exception>
-    public void Move<TInput>(TInput input)
-        where TInput : unmanaged
-    {
-        _loop.Move(input, Client.NowMs);
-        Client.Flush();
-    }
-
-    /// <summary>
     /// The player's own motion state, such as a <see cref="TopDownState"/>, as its client predicts it.
     /// </summary>
     /// <exception cref="ArgumentException">The game's motion has a different state type.</exception>
@@ -164,13 +130,6 @@ public sealed partial class TestPlayer
             : throw new ArgumentException(
                 $"The state of the game's motion is {_motion.StateType?.Name}, not {typeof(TState).Name}."
             );
-
-    /// <summary>Releases all input.</summary>
-    public void Stop()
-    {
-        _loop.Move(new byte[_motion.InputSizeBytes], "none", Client.NowMs);
-        Client.Flush();
-    }
 
     /// <summary>
     /// The rows of a table that the player has, with its own predictions, in the order of their keys.
@@ -252,13 +211,13 @@ public sealed partial class TestPlayer
     {
         End(mayReturn: true);
         _world.Advance(2 * (Network.LatencyMs + Network.JitterMs) / 1_000);
-        return _world.Add(Name, _room, Network, Client.Key, entry: new(ClientCore.IsSpectator)).WaitUntilJoined();
+        return _world.Add(Name, Room, Network, Client.Key, entry: new(ClientCore.IsSpectator)).WaitUntilJoined();
     }
 
     internal TestPlayer WaitUntilJoined()
     {
         // Before the first pong, the lead is a guess, and an input could be late.
-        _world.AdvanceUntil(() => IsRefused() || (IsConnected && _loop.IsReady && ClientCore.ServerRttMs >= 0));
+        _world.AdvanceUntil(() => IsRefused() || (IsConnected && ClientCore.IsReady && ClientCore.ServerRttMs >= 0));
         if (!IsRefused())
             return this;
         var refusal = ClientCore.ServerRefusal!;
@@ -268,6 +227,10 @@ public sealed partial class TestPlayer
 
         bool IsRefused() => ClientCore is { MovedTo: null, ServerRefusal: not null };
     }
+
+    protected override double NowMs => Client.NowMs;
+
+    protected override void Flush() => Client.Flush();
 
     private void End(bool mayReturn)
     {
@@ -289,8 +252,7 @@ public sealed partial class TestPlayer
     internal void RunFrame()
     {
         Client.Poll();
-        _loop.Run(Client.NowMs, MotionClock?.Invoke() ?? Client.NowMs);
-        Client.Flush();
+        RunFrame(Client.NowMs, MotionClock?.Invoke() ?? Client.NowMs);
         if (Refusal is { } refusal)
             FailCalls(ClientCore.ServerRefusal?.Code ?? RefusalCode.Forbidden, refusal);
     }

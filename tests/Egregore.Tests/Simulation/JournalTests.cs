@@ -248,7 +248,8 @@ public sealed class JournalTests
             world.Table<Friend, ulong>("friend", friend => friend.Id);
             world.Table<Secret, ulong>("secret", secret => secret.Id);
             var items = world.Table<Item, ulong>("item", item => item.Id);
-            world.Reducer<PutItem>("put-item", (ctx, args) => ctx.Db.Table(items)
+            world.Reducer<PutItem>("put-item", (ctx, args) => ctx
+                    .Db.Table(items)
                     .Put(
                         new Item
                         {

@@ -130,7 +130,10 @@ public sealed partial class ZoneTests
         private void PlaceCoin(ReducerContext ctx, Block coin)
         {
             ctx.Db.Table(Coins).Insert(coin);
-            ctx.Schedule(new("polish", new TakeBlock { Key = coin.Key }.ToArray()), ctx.WorldTimeMs + ctx.Random.Next(PolishMsMax));
+            ctx.Schedule(
+                new("polish", new TakeBlock { Key = coin.Key }.ToArray()),
+                ctx.WorldTimeMs + ctx.Random.Next(PolishMsMax)
+            );
         }
     }
 
