@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World;
@@ -34,10 +35,10 @@ public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, IC
     public ClickToMove(TopDown walking) =>
         (_walking, TickRateHz, RewindMs) = (walking, walking.TickRateHz, walking.RewindMs);
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public override bool FollowsOrders => true;
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public override ushort Fingerprint => (ushort)~_walking.Fingerprint;
 
     int ICollidingMotion.ObstacleGravity => 0;
@@ -228,18 +229,18 @@ public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, IC
 public readonly record struct ClickToMoveState(
     int RawX,
     int RawY,
-    short RawPushX = 0,
-    short RawPushY = 0,
+    [property: EditorBrowsable(EditorBrowsableState.Never)] short RawPushX = 0,
+    [property: EditorBrowsable(EditorBrowsableState.Never)] short RawPushY = 0,
     ushort StunMs = 0,
     short BoostPercent = 0,
-    int RawOrderX = 0,
-    int RawOrderY = 0,
-    ushort WayX = 0,
-    ushort WayY = 0,
-    ushort EndX = 0,
-    ushort EndY = 0,
-    ushort SearchTicks = 0,
-    ushort NeedsPath = 0
+    [property: EditorBrowsable(EditorBrowsableState.Never)] int RawOrderX = 0,
+    [property: EditorBrowsable(EditorBrowsableState.Never)] int RawOrderY = 0,
+    [property: EditorBrowsable(EditorBrowsableState.Never)] ushort WayX = 0,
+    [property: EditorBrowsable(EditorBrowsableState.Never)] ushort WayY = 0,
+    [property: EditorBrowsable(EditorBrowsableState.Never)] ushort EndX = 0,
+    [property: EditorBrowsable(EditorBrowsableState.Never)] ushort EndY = 0,
+    [property: EditorBrowsable(EditorBrowsableState.Never)] ushort SearchTicks = 0,
+    [property: EditorBrowsable(EditorBrowsableState.Never)] ushort NeedsPath = 0
 )
 {
     /// <summary>The same state without its walk, for <c>ctx.Change</c>.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Egregore.World;
 
 namespace Egregore;
@@ -6,6 +7,7 @@ namespace Egregore;
 /// A motion that shares its walls and its players' shapes with a module that has <see cref="IObstacles"/>. Its step
 /// should limit each move with <see cref="StepContext.Sweep"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ICollidingMotion
 {
     /// <summary>The default gravity of obstacles, in units per second squared; 0 in a top-down game.</summary>

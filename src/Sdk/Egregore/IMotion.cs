@@ -14,14 +14,17 @@ namespace Egregore;
 public interface IMotion : IMotionRules, IMotionStore
 {
     /// <summary>The fields of an input.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     IReadOnlyList<MotionField> InputFields { get; }
 
     /// <summary>The fields of a state, excluding the input at its end.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     IReadOnlyList<MotionField> StateFields { get; }
 
     /// <summary>Writes the spawn state of a new player.</summary>
     /// <param name="peer">A pseudonym of the player, which it cannot predict.</param>
     /// <param name="state">Receives <see cref="IMotionRules.StateSizeBytes"/> bytes.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     void Start(PeerId peer, Span<byte> state);
 
     /// <summary>Writes the input that moves a player straight toward a point. Bots walk with it.</summary>
@@ -29,6 +32,7 @@ public interface IMotion : IMotionRules, IMotionStore
     /// <param name="target">The point.</param>
     /// <param name="input">Receives <see cref="IMotionRules.InputSizeBytes"/> bytes.</param>
     /// <exception cref="NotSupportedException">By default.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     void Steer(ReadOnlySpan<byte> state, Position target, Span<byte> input) => throw CannotSteer(this);
 
     /// <summary>
@@ -40,9 +44,11 @@ public interface IMotion : IMotionRules, IMotionStore
     /// <param name="z">Its row: y in a flat game, and z otherwise.</param>
     /// <param name="nearHeight">Selects the floor where there are several. 0 in a flat game.</param>
     /// <returns>The height at which a player stands there, in units, or null for a wall.</returns>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     int? GroundHeight(in StepContext step, int x, int z, int nearHeight) => nearHeight;
 
     /// <summary>The navmesh on which bots walk, in place of <see cref="GroundHeight"/>. Default null.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     INavMesh? NavMesh => null;
 
     internal static NotSupportedException CannotSteer(IMotion motion) =>
@@ -54,6 +60,7 @@ public interface IMotion : IMotionRules, IMotionStore
     /// <param name="previous">The earlier state.</param>
     /// <param name="fraction">0 at the earlier state, and 1 at the later one.</param>
     /// <param name="state">Holds the later state, and receives the state to draw.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     void Interpolate(ReadOnlySpan<byte> previous, double fraction, Span<byte> state) { }
 }
 

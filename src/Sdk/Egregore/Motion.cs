@@ -70,10 +70,10 @@ public abstract class Motion<
     /// </summary>
     public int RewindMs { get; init; }
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public virtual bool IsFlat => true;
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public virtual bool FollowsOrders => false;
 
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -93,6 +93,7 @@ public abstract class Motion<
     /// include anything that this simulation may not reach, such as a level's distant walls: see
     /// <see cref="TileMap.Hash"/>.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public virtual ushort Fingerprint => (ushort)(_fingerprint < 0 ? _fingerprint = HashTrialWalk() : _fingerprint);
 
     /// <summary>The maximum distance that a player can move in one tick, in units. It must be above 0.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Egregore.Modules;
 using Egregore.Wire;
@@ -62,7 +63,7 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IColl
     /// <summary>Whether players and bots block and stand on each other. Default false: they do not.</summary>
     public bool SolidPlayers { get; init; }
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public override ushort Fingerprint
     {
         get
@@ -281,11 +282,11 @@ public readonly record struct PlatformerState(
     int RawX,
     int RawY,
     int RawFall,
-    int RawPushX = 0,
+    [property: EditorBrowsable(EditorBrowsableState.Never)] int RawPushX = 0,
     ushort StunMs = 0,
     short BoostPercent = 0,
-    ushort CoyoteMs = 0,
-    ushort JumpBufferMs = 0
+    [property: EditorBrowsable(EditorBrowsableState.Never)] ushort CoyoteMs = 0,
+    [property: EditorBrowsable(EditorBrowsableState.Never)] ushort JumpBufferMs = 0
 );
 
 /// <summary>A player's input. X is -127 (left) to 127 (right); set Jump to 1 to jump.</summary>

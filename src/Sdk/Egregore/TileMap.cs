@@ -258,6 +258,7 @@ public sealed class TileMap
 
     /// <summary>Mixes the tiles into a motion's fingerprint, as in <c>Map.Hash(base.Fingerprint)</c>.</summary>
     /// <param name="hash">The fingerprint without the map.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public ushort Hash(int hash)
     {
         foreach (var row in _rows)

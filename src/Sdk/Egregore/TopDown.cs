@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Egregore.Modules;
 using Egregore.Wire;
@@ -41,7 +42,7 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, ICollidingMoti
     /// <summary>Whether players and bots block each other. Default false: they pass through each other.</summary>
     public bool SolidPlayers { get; init; }
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public override ushort Fingerprint =>
         (ushort)((Map?.Hash(base.Fingerprint) ?? base.Fingerprint) + (_hasObstacles ? 1 : 0) + (SolidPlayers ? 2 : 0));
 
@@ -203,8 +204,8 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, ICollidingMoti
 public readonly record struct TopDownState(
     int RawX,
     int RawY,
-    short RawPushX = 0,
-    short RawPushY = 0,
+    [property: EditorBrowsable(EditorBrowsableState.Never)] short RawPushX = 0,
+    [property: EditorBrowsable(EditorBrowsableState.Never)] short RawPushY = 0,
     ushort StunMs = 0,
     short BoostPercent = 0
 );
