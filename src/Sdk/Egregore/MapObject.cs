@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Egregore;
@@ -11,6 +12,7 @@ namespace Egregore;
 /// <param name="points">Its corners; at least one.</param>
 /// <param name="isArea">Whether the corners enclose an area.</param>
 /// <param name="properties">Its custom properties.</param>
+[method: EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MapObject(
     int id,
     string name,

@@ -36,6 +36,7 @@ public abstract class Module : GameSystem
     /// <summary>
     /// The maximum number of bots that it adds to one world with <see cref="IWorldHost.AddBot"/>. Default 0.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public virtual int BotsMax => 0;
 
     /// <summary>Creates the part that runs on a client, once for each client. Default: there is none.</summary>
@@ -60,9 +61,11 @@ public abstract class Module : GameSystem
     public virtual IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) => modules;
 
     /// <summary>The name of one of the module's bots; null for any other id. Default null.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public virtual string? NameOf(Database db, PeerId player) => null;
 
     /// <summary>Whether a player is controlled by this module rather than by a person.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public virtual bool Controls(ReducerContext ctx, PeerId player) => false;
 
     /// <summary>Returns a game's list of modules, with those that they need, if it is valid.</summary>

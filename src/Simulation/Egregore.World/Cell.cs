@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Egregore;
 
 /// <summary>The coordinates of a cell in the interest management grid, counted in cells.</summary>
@@ -18,5 +20,6 @@ public readonly record struct Cell(int X, int Z) : IComparable<Cell>
     public long DistanceTo(Cell other) => Math.Max(Math.Abs((long)X - other.X), Math.Abs((long)Z - other.Z));
 
     /// <summary>Compares by X, then by Z.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public int CompareTo(Cell other) => X != other.X ? X.CompareTo(other.X) : Z.CompareTo(other.Z);
 }

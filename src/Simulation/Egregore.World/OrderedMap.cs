@@ -1,4 +1,5 @@
 using System.Collections;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 
@@ -14,6 +15,7 @@ namespace Egregore;
 /// copied on write. The map may be modified during iteration, which then continues after the last key returned. Not
 /// thread-safe.
 /// </remarks>
+[method: EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OrderedMap<TKey, TValue>(World.KeyCodec<TKey> keys) : IEnumerable<TValue>
     where TKey : notnull
     where TValue : class

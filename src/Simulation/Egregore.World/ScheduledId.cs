@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using Egregore.World;
 
 namespace Egregore;
@@ -9,6 +10,7 @@ namespace Egregore;
 /// </summary>
 public readonly record struct ScheduledId(long AtMs, ulong Number) : IComparable<ScheduledId>
 {
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public int CompareTo(ScheduledId other) =>
         AtMs != other.AtMs ? AtMs.CompareTo(other.AtMs) : Number.CompareTo(other.Number);
 }

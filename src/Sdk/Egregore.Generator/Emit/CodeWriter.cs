@@ -8,6 +8,8 @@ namespace Egregore.Generator.Emit;
 /// <summary>Lines of C# with indentation.</summary>
 internal sealed class CodeWriter
 {
+    private const string Browsable = "global::System.ComponentModel.EditorBrowsable";
+
     private readonly StringBuilder _text = new();
     private int _depth;
 
@@ -46,12 +48,12 @@ internal sealed class CodeWriter
     public void OpenType(Declaration declaration, string head)
     {
         if (declaration.IsHidden)
-        {
-            const string Browsable = "global::System.ComponentModel.EditorBrowsable";
-            Line($"[{Browsable}({Browsable}State.Never)]");
-        }
+            Hide();
         Open((declaration.IsInternal ? "internal " : "public ") + head);
     }
+
+    /// <summary>Hides the next type or member from completion.</summary>
+    public void Hide() => Line($"[{Browsable}({Browsable}State.Never)]");
 
     public void Close(string tail = "}")
     {

@@ -24,6 +24,7 @@ internal static class StructEmitter
         );
         code.OpenType(declaration, $"readonly partial record struct {name}");
         code.Line("/// <summary>The struct's size in a buffer, in bytes.</summary>");
+        code.Hide();
         code.Line($"public const int SizeBytes = {declaration.Size};");
         code.Line();
         foreach (var field in fields)
@@ -52,12 +53,14 @@ internal static class StructEmitter
         }
         code.Line();
         code.Line("/// <summary>Reads the first <see cref=\"SizeBytes\"/> bytes.</summary>");
+        code.Hide();
         code.Line(
             $"public static {declaration.CSharp} Read({ByteSpan} source) => "
                 + $"global::Egregore.Wire.FlatReader.Read<{declaration.CSharp}>(source);"
         );
         code.Line();
         code.Line("/// <summary>Writes <see cref=\"SizeBytes\"/> bytes; padding is zero.</summary>");
+        code.Hide();
         code.Open("public void Write(global::System.Span<byte> destination)");
         code.Line($"destination = destination.Slice(0, {declaration.Size});");
         if (declaration.HasPadding || fields.Count != declaration.Fields.Count)
