@@ -37,7 +37,6 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     private readonly ModuleStore? _store;
     private readonly ITimer _idleTimer;
     private int _idleChecks;
-    private bool _hasLeft;
 
     private GameClient(
         Uri server,
@@ -59,6 +58,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         var joining = new ClientCoreOptions
         {
             Cache = options.Cache,
+            Schemas = Schemas,
             IsSpectator = options.Spectate,
             RoomOptions = game.EncodeOptions(options.RoomOptions),
         };
@@ -330,9 +330,9 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     /// </summary>
     public async ValueTask DisposeAsync()
     {
-        if (_hasLeft)
+        if (HasLeft)
             return;
-        _hasLeft = true;
+        HasLeft = true;
         _idleTimer.Dispose();
         await _host.LeaveAsync((long)NowMs);
         await _host.DisposeAsync();

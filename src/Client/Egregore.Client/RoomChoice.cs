@@ -18,7 +18,7 @@ public sealed class RoomChoice
     /// <summary>A new public room, with a random name from the server.</summary>
     public static RoomChoice NewPublic { get; } = new(RoomSource.NewPublic);
 
-    /// <summary>A new private room. <see cref="GameClient.Room"/> is then the code for joining it.</summary>
+    /// <summary>A new private room. The client's <c>Room</c> is then the code for joining it.</summary>
     public static RoomChoice NewPrivate { get; } = new(RoomSource.NewPrivate);
 
     internal RoomSource Source { get; }

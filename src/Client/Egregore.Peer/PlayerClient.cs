@@ -39,6 +39,12 @@ public abstract class PlayerClient
     /// <summary>The game.</summary>
     protected WorldDefinition Definition { get; }
 
+    /// <summary>The value for <see cref="ClientCoreOptions.Schemas"/>.</summary>
+    protected ReadOnlyMemory<byte> Schemas => new GameLayouts(Definition).Bytes;
+
+    /// <summary>Whether the host has closed its connections for good.</summary>
+    protected bool HasLeft { get; set; }
+
     /// <summary>The server's time, for drawing. The host advances it.</summary>
     protected ServerClock Clock { get; private set; } = null!;
 
@@ -78,7 +84,7 @@ public abstract class PlayerClient
     /// <exception cref="ArgumentException">The game has no such module.</exception>
     public bool SendToModule(string module, ReadOnlySpan<byte> message) =>
         _game.ActiveModules.Any(one => one.Name == module)
-            ? Flushed(ClientCore.Modules.SendToServer(module, message, (long)NowMs))
+            ? !HasLeft && Flushed(ClientCore.Modules.SendToServer(module, message, (long)NowMs))
             : throw new ArgumentException($"The game has no module '{module}'.", nameof(module));
 
     /// <summary>Watches a leaderboard until it is disposed of. Its entries change with the client's frames.</summary>
@@ -104,7 +110,6 @@ public abstract class PlayerClient
         ulong seed
     )
     {
-        options = options with { Schemas = new GameLayouts(Definition).Bytes };
         ClientCore = new ClientCore(key, PlayerName.Clean(name), Definition, options, seed, host, (long)NowMs);
         ClientCore.Modules.MessageReceived += (module, message) => ModuleMessageReceived?.Invoke(module, message);
         _leaderboards = new Leaderboards(ClientCore);

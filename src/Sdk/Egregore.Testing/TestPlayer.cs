@@ -20,6 +20,7 @@ public sealed partial class TestPlayer : PlayerClient
         FrameMs = 1_000.0 / _motion.TickRateHz;
         var options = new ClientCoreOptions
         {
+            Schemas = Schemas,
             IsSpectator = entry.IsSpectator,
             RoomOptions = game.EncodeOptions(entry.Options),
         };
@@ -237,6 +238,7 @@ public sealed partial class TestPlayer : PlayerClient
         if (Client.HasEnded)
             return;
         ClientCore.Leave(Client.NowMs, mayReturn);
+        HasLeft = true;
         Client.End();
         FailCalls(RefusalCode.Stopping, $"{Name} has left");
     }

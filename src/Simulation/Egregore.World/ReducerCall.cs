@@ -10,7 +10,10 @@ namespace Egregore;
 /// <param name="Reducer">The reducer's name.</param>
 /// <param name="Arguments">The arguments, serialized as a FlatBuffers table.</param>
 [method: EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ReducerCall(string Reducer, [property: EditorBrowsable(EditorBrowsableState.Never)] ReadOnlyMemory<byte> Arguments)
+public readonly record struct ReducerCall(
+    string Reducer,
+    [property: EditorBrowsable(EditorBrowsableState.Never)] ReadOnlyMemory<byte> Arguments
+)
 {
     /// <summary>
     /// Returns the type's name. The compiler's version would add unused code to the browser's download.
