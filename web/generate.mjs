@@ -128,7 +128,7 @@ function tableOf(name, body, types) {
 }
 
 for (const [path, schema] of Object.entries(SCHEMAS)) {
-  const found = read(schema).matchAll(/\b(enum|union|struct|table) (\w+)(?: : (\w+))? \{([^}]*)\}/g);
+  const found = read(schema).matchAll(/\b(enum|union|struct|table) (\w+)(?: : (\w+))?(?: \(public\))? \{([^}]*)\}/g);
   const types = new Map([...found].map(([, kind, name, base, body]) => [name, { kind, base, body }]));
   write(path, schema, [
     `import { table, type Table } from './${posix.relative(posix.dirname(path), 'src/wire/table')}';`,
