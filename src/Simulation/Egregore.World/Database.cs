@@ -192,7 +192,8 @@ public sealed partial class Database
     /// hash, regardless of history. The cost is linear in the number of rows.
     /// </summary>
     /// <returns>32 bytes.</returns>
-    internal byte[] StateHash()
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public byte[] StateHash()
     {
         UsedSecret ??= nameof(StateHash);
         return StateHash(publicOnly: false);

@@ -70,7 +70,7 @@ public sealed class WorldBuilder
 
     internal bool HasLeaderboards => _tables.Exists(table => table is { IsHidden: false, Rankings.Count: > 0 });
 
-    /// <summary>Registers a table. Keep the result: it is the handle to the rows (<c>ctx.Db.Table(handle)</c>).</summary>
+    /// <summary>Registers a table. The result is the handle to its rows: <c>ctx.Db.Table(handle)</c>.</summary>
     /// <param name="name">Lower-case letters, digits, <c>-</c> and <c>_</c>, at most 48; never changed once a world has
     /// rows.</param>
     /// <param name="key">The primary key; a pure function of the row.</param>
