@@ -1,7 +1,9 @@
+import type { NetworkBundle } from './network';
+
 interface Bundles {
   runtime: typeof import('../runtime/main');
   replay: typeof import('../runtime/replay');
-  network: typeof import('../network/main');
+  network: NetworkBundle;
   maps: typeof import('../maps/main');
 }
 

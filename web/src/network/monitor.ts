@@ -1,4 +1,5 @@
 import type { Ghost, NetworkReport } from '../../npm/api';
+import type { NetworkSource } from '../client/network';
 import { clockNow } from '../edge/clock';
 import type { RuntimeCore } from '../runtime/core';
 import { Kind } from '../wire/egregore_generated';
@@ -6,7 +7,7 @@ import * as wire from '../wire/messages';
 import { Breakdown, type Share } from './breakdown';
 import { Ledger, listTraffic } from './ledger';
 import { PROBE_ID_MIN, Probes, readLinkProbe, type Probe } from './probes';
-import { readGhosts, readLayouts, readStatus, type CoreStatus, type NetworkSource } from './sources';
+import { readGhosts, readLayouts, readStatus, type CoreStatus } from './sources';
 
 /** The length of a sample, and so the time between two probes. */
 export const SAMPLE_MS = 200;

@@ -1,3 +1,4 @@
+import type { NetworkSource } from '../client/network';
 import { button, h } from '../ui/dom';
 import { conditions, simulate, type Amount } from './conditions';
 import { drawGraph } from './graph';
@@ -5,7 +6,6 @@ import { GhostMap } from './map';
 import type { Monitor } from './monitor';
 import css from './overlay.css?inline';
 import { briefOf, linksOf, tilesOf, trafficOf } from './readings';
-import type { NetworkSource } from './sources';
 
 /** Numbers change at every third sample, so that they can be read. */
 const SAMPLES_PER_TEXT = 3;

@@ -1,16 +1,13 @@
 // Reads the same things from either client core.
 import type { Ghost, NetworkLink } from '../../npm/api';
-import type { Connection } from '../client/connection';
 import type { Cores } from '../client/cores';
-import { camelCase, type GameDescription } from '../client/description';
+import { camelCase } from '../client/description';
+import type { NetworkSource } from '../client/network';
 import type { Point } from '../client/players';
 import { RowFormat, type Row } from '../client/rows';
-import type { Smoother } from '../client/smooth';
 import { comparable, keyOf } from '../client/table';
 import { fixedValue } from '../client/values';
-import type { World } from '../client/world';
 import { viewOf } from '../edge/bytes';
-import type { Transmit } from '../edge/carry';
 import { readRecords } from '../edge/queue';
 import { RecordType } from '../runtime/frame_generated';
 import { Reader } from '../thin/delta';
@@ -19,17 +16,6 @@ import { readLayout, type Layout } from './deltas';
 /** The most rows that {@link readGhosts} looks at. */
 const ROWS_MAX = 512;
 const ID_BYTES = 16;
-
-/** The parts of a world that the monitor reads. */
-export interface NetworkSource {
-  world: World;
-  game: GameDescription;
-  connection: Connection;
-  cores: Cores;
-  /** By the index of their table. */
-  smoothers: readonly (Smoother | undefined)[];
-  setTransmit(transmit: Transmit): void;
-}
 
 /** Counters run from the core's start. NetworkFeed.cs writes this for .NET. */
 export interface CoreStatus {
