@@ -61,6 +61,7 @@ const client: Plugin = {
       runtime: await emit('runtime.js', 'src/runtime/main.ts'),
       replay: await emit('replay.js', 'src/runtime/replay.ts'),
       network: await emit('network.js', 'src/network/main.ts'),
+      leaderboard: await emit('leaderboard.js', 'src/client/leaderboard.ts'),
       maps: await emit('maps.js', 'src/maps/main.ts'),
     };
     this.emitFile({ type: 'asset', fileName: 'egregore.js', source: await bundle('src/client/main.ts', { BUNDLES }) });

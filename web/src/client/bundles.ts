@@ -4,6 +4,7 @@ interface Bundles {
   runtime: typeof import('../runtime/main');
   replay: typeof import('../runtime/replay');
   network: NetworkBundle;
+  leaderboard: typeof import('./leaderboard');
   maps: typeof import('../maps/main');
 }
 

@@ -1,3 +1,4 @@
+// A bundle of its own, which /egregore.js loads with a game that has leaderboards.
 import type { Row } from './rows';
 import { call, logError, type Table } from './table';
 
@@ -71,8 +72,7 @@ export class Leaderboard {
   #isClosed = false;
 
   constructor(world: LeaderboardWorld, name: string, { top = 10, around = 2, per = '' }: LeaderboardOptions) {
-    const views = world.tables['leaderboardViews'];
-    if (!views) throw new TypeError('The game has no leaderboard: write [Ranked] before a field of a shared table.');
+    const views = world.tables['leaderboardViews']!;
     checkCount('top', top, TOP_MAX);
     checkCount('around', around, AROUND_MAX);
     this.#slots = slotsByWorld.get(world) ?? new Set();

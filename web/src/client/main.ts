@@ -126,6 +126,7 @@ let joined: Joined | null = null;
 let world: World | null = null;
 /** The player of the current join. It outlasts `signed-out`, since the server may notice a sign-in before the page. */
 let player: string | null = null;
+let leaderboards: typeof import('./leaderboard') | undefined;
 let helper: Promise<Helping> | null = null;
 /** The room that the page's address names, until the player has left it or it was refused. */
 let invited = new URLSearchParams(location.search).get('room');
@@ -328,6 +329,11 @@ function start(): Promise<GameDescription> {
   return loaded;
 }
 
+/** `World.leaderboard` is synchronous, so its code has to be there before the world is. */
+async function loadLeaderboards({ tables }: GameDescription): Promise<void> {
+  if (tables.some(({ name }) => name === 'leaderboard_views')) leaderboards = await importBundle('leaderboard');
+}
+
 /** Decides when .NET is loaded. */
 function runtimeOf(game: GameDescription, { runtime, early }: JoinOptions): NonNullable<JoinOptions['runtime']> {
   if (runtime && !['first', 'later', 'never'].includes(runtime))
@@ -377,6 +383,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
       (next) => dev && world?.replaceRules(next),
     ),
     run: runInPage,
+    Leaderboard: leaderboards?.Leaderboard,
     runtime: runtime === 'never' ? undefined : dotnet.loaded,
     loadRuntime: () => sleep(FIRST_FRAMES_MS).then(() => loadRuntime(game)),
     early,
@@ -452,7 +459,7 @@ async function startWithRetry(options: JoinOptions, progress: Progress): Promise
     progress.begin('Loading the game…');
     try {
       const game = await start();
-      if (runtimeOf(game, options) === 'first') await loadRuntime(game);
+      await Promise.all([runtimeOf(game, options) === 'first' && loadRuntime(game), loadLeaderboards(game)]);
       return game;
     } catch (error) {
       if (startError(error).code === 'rate-limited') {

@@ -5,6 +5,7 @@ import { createKeys, exportKey, signWith } from '../edge/crypto';
 import { EgregoreError } from '../edge/errors';
 import { post, request, sessionAddress, sessionTicketFor, type RoomInfo } from '../edge/session';
 import type { Login } from './connection';
+import { Leaderboard } from './leaderboard';
 import { describe } from './login';
 import type { Program } from './loop';
 import { playerId } from './players';
@@ -52,6 +53,7 @@ async function enter(server: string, options: ConnectOptions, progress: Progress
     { game, self, name, room: found?.room ?? null, isSpectator: spectate, roomOptions },
     {
       login,
+      Leaderboard,
       run: (program) => run(program, options.frameMs ?? FRAME_MS),
       onStatus,
       progress,

@@ -16,7 +16,7 @@ import type { Core, CoreHost, Frame, Identity, LinkMetrics } from './core';
 import { Cores } from './cores';
 import { camelCase, type GameDescription } from './description';
 import { GameEvent, type OnEvent } from './events';
-import { Leaderboard, type LeaderboardOptions } from './leaderboard';
+import type { Leaderboard, LeaderboardOptions } from './leaderboard';
 import type { Program } from './loop';
 import { Module } from './module';
 import type { NetworkSource } from './network';
@@ -90,6 +90,8 @@ export interface EnterOptions {
   /** .NET, if it is to run the session from the start. */
   runtime?: Runtime;
   loadRuntime: () => Promise<Runtime>;
+  /** Only a game with leaderboards needs this class. */
+  Leaderboard: typeof Leaderboard | undefined;
   /** Whether `join` resolves before the server has answered. */
   early?: boolean;
   /** Whether the player hides its IP address from other players. */
@@ -382,7 +384,9 @@ export class World {
 
   /** Watches a leaderboard, such as `records.wins`, until it is closed. */
   leaderboard(name: string, options: LeaderboardOptions = {}): Leaderboard {
-    return new Leaderboard(this, name, options);
+    if (!this.tables['leaderboardViews'])
+      throw new TypeError('The game has no leaderboard: write [Ranked] before a field of a shared table.');
+    return new this.#options.Leaderboard!(this, name, options);
   }
 
   /** Calls back before each frame that the browser draws. */
