@@ -1,4 +1,5 @@
 // A bundle of its own, which /egregore.js loads with a game that has leaderboards.
+import type { LeaderboardEntry, LeaderboardOptions } from '../../npm/api';
 import type { Row } from './rows';
 import { call, logError, type Table } from './table';
 
@@ -8,20 +9,6 @@ const TOP_MAX = 100;
 const AROUND_MAX = 10;
 /** How long a request waits after a transient failure. */
 const RETRY_MS = 2_000;
-
-export interface LeaderboardOptions {
-  top?: number;
-  around?: number;
-  per?: string | number | bigint;
-}
-
-export interface LeaderboardEntry {
-  readonly rank: number;
-  readonly player: string | null;
-  readonly name: string;
-  readonly score: number;
-  readonly key: string;
-}
 
 /** A row of the engine's table `leaderboard_views`. */
 interface View extends Row {

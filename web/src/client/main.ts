@@ -1,4 +1,4 @@
-import type { Account, Helping, TiledMap } from '../../npm/api';
+import type { Account, Helping, LoadOptions, SavedRoom, TiledMap } from '../../npm/api';
 import { startError } from '../edge/away';
 import { sleep } from '../edge/clock';
 import { cryptoStart, playerKey } from '../edge/crypto';
@@ -26,7 +26,7 @@ import { Progress } from './progress';
 import { pollRooms, roomSource, writeRoomOptions, type ListedRoom } from './rooms';
 import { setResumed } from './resume';
 import { dotnet, loadRuntime } from './runtime';
-import { fetchSaveFile, fetchSaves, loadSave, type SavedRoom } from './saves';
+import { fetchSaveFile, fetchSaves, loadSave } from './saves';
 import { connectScript, lacksScript } from './scripts';
 import { SIGN_IN_REDIRECT, rememberName, restoreQuery, tabValue } from '../edge/store';
 import { enterWorld, type EnterOptions, type World } from './world';
@@ -36,11 +36,6 @@ export { resumed } from './resume';
 export type { Player } from './players';
 export type { Module } from './module';
 export type { World } from './world';
-
-export interface LoadOptions {
-  /** The server's address, with its path prefix; by default, the folder that this script came from. */
-  server?: string | URL;
-}
 
 /**
  * The player and the room. The default room is the one in the page's address (`?room=NAME`), or else the main world.

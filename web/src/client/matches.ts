@@ -1,5 +1,5 @@
 import { startError } from '../edge/away';
-import { toBase64Url } from '../edge/bytes';
+import { toBase64, toBase64Url } from '../edge/bytes';
 import { Refused, request, sessionFind, sessionTicket } from '../edge/session';
 import { RefusalCode } from '../wire/egregore_generated';
 import type { Progress } from './progress';
@@ -22,7 +22,7 @@ export interface Party {
 export function matchSearch(options: Uint8Array, party: Party | undefined, progress: Progress): () => Promise<string> {
   const { signal } = progress;
   const search = toBase64Url(crypto.getRandomValues(new Uint8Array(12)));
-  const criteria = { search, options: btoa(String.fromCharCode(...options)), party };
+  const criteria = { search, options: toBase64(options), party };
   progress.tell(SEARCHING);
   return async () => {
     progress.begin(SEARCHING);

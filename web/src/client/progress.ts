@@ -1,6 +1,6 @@
+import type { StatusChange } from '../../npm/api';
 import { EgregoreError } from '../edge/errors';
 import { showBanner } from './banner';
-import type { StatusChange } from './world';
 
 /** A step of joining that takes longer than this many milliseconds is shown to the player. */
 const SLOW_MS = 5_000;

@@ -1,15 +1,9 @@
+import type { SavedRoom } from '../../npm/api';
 import { startError } from '../edge/away';
 import { request, sessionTicket } from '../edge/session';
 
 /** Transferring a save file can take a long time. */
 const FILE_MS_MAX = 120_000;
-
-export interface SavedRoom {
-  slot: number;
-  id: number;
-  title: string;
-  savedAtMs: number;
-}
 
 export const fetchSaves = () => requestSaves<SavedRoom[]>('');
 

@@ -1,4 +1,4 @@
-import type { NetworkMonitor } from '../../npm/api';
+import type { LeaderboardOptions, NetworkMonitor, Said, Status, StatusChange, Trace } from '../../npm/api';
 import { awayText, endMessage, endText, readRefusal } from '../edge/away';
 import { fromBase64 } from '../edge/bytes';
 import { setTransmit } from '../edge/carry';
@@ -6,7 +6,7 @@ import { clockNow } from '../edge/clock';
 import { callCode, EgregoreError, isTransient, messageOf, type ErrorCode } from '../edge/errors';
 import type { LinkStats } from '../edge/rtc';
 import { storeOnDegraded } from '../edge/store';
-import type { StateTrace, TabExports } from '../runtime/frame';
+import type { TabExports } from '../runtime/frame';
 import type { Runtime } from '../runtime/main';
 import type { Replay, ReplayOptions } from '../runtime/replay';
 import { importBundle } from './bundles';
@@ -16,7 +16,7 @@ import type { Core, CoreHost, Frame, Identity, LinkMetrics } from './core';
 import { Cores } from './cores';
 import { camelCase, type GameDescription } from './description';
 import { GameEvent, type OnEvent } from './events';
-import type { Leaderboard, LeaderboardOptions } from './leaderboard';
+import type { Leaderboard } from './leaderboard';
 import type { Program } from './loop';
 import { Module } from './module';
 import type { NetworkSource } from './network';
@@ -35,28 +35,6 @@ const REFUSALS_MAX = 3;
 const NOTICES_MAX = 8;
 /** How long a page without a listener for notices shows an announcement. */
 const ANNOUNCEMENT_MS = 15_000;
-
-export type Status = 'live' | 'connecting' | 'refused';
-
-export interface StatusChange {
-  status: Status;
-  /** A sentence for the player; empty while all is well. */
-  text: string;
-  /** The reason, if the status is `refused`. */
-  code?: ErrorCode;
-  /** The texts for an error screen, once the world is closed to this page. Its button reloads the page. */
-  end?: { title: string; text: string; button: string };
-}
-
-/** A chat message. */
-export interface Said {
-  /** The speaker's id. */
-  id: string;
-  /** The speaker's name. */
-  name: string;
-  /** Untrusted text: show it with `textContent`, never as HTML. */
-  text: string;
-}
 
 /** A value that another player's page has broadcast. */
 export interface Broadcast {
@@ -509,8 +487,8 @@ export class World {
    * The send and receive times of motion states since the last call, at most 4,096 of each. The first call starts
    * tracing.
    */
-  trace(): StateTrace {
-    return this.hasRuntime ? (JSON.parse(this.#tab.trace()) as StateTrace) : { sent: [], heard: [] };
+  trace(): Trace {
+    return this.hasRuntime ? (JSON.parse(this.#tab.trace()) as Trace) : { sent: [], heard: [] };
   }
 
   /** Leaves the world; `join` can then enter another one. */

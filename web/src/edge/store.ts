@@ -1,4 +1,5 @@
 import type { ByteView } from './bytes';
+import { messageOf } from './errors';
 
 /**
  * A key-value store in IndexedDB: identities, and the data of modules. If IndexedDB is refused (private windows),
@@ -122,7 +123,7 @@ async function run<T>(
     warn(
       isFull
         ? 'This device has no room left. New data will be lost when you close the page; existing data is safe.'
-        : `Some of this page's stored data cannot be read or written (${text(error)}). You can keep playing.`,
+        : `Some of this page's stored data cannot be read or written (${messageOf(error)}). You can keep playing.`,
     );
     return null;
   }
@@ -137,7 +138,7 @@ function open(): Promise<IDBDatabase | null> {
   return new Promise((resolve) => {
     const refuse = (error: unknown) => {
       clearTimeout(timer);
-      warn(`Browser storage is unavailable (${text(error)}). You can play, but a reload makes you a new player.`);
+      warn(`Browser storage is unavailable (${messageOf(error)}). You can play, but a reload makes you a new player.`);
       resolve(null);
     };
     const timer = setTimeout(refuse, SILENT_MS, 'it does not answer');
@@ -159,8 +160,4 @@ function warn(reason: string): void {
   if (reason === degraded) return;
   degraded = reason;
   onDegraded(reason);
-}
-
-function text(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -51,7 +51,7 @@ export interface TabExports {
   ghosts(rowsMax: number): Uint8Array;
   /** Ends the recording that the calls above have begun. */
   stopInspecting(): void;
-  /** JSON of {@link StateTrace}. */
+  /** JSON of `Trace` in npm/api.d.ts. */
   trace(): string;
   /** Reports a player. Returns false if there is no connection, the player is not near, or the reason is invalid. */
   report(id: string, reason: string): boolean;
@@ -68,10 +68,4 @@ export interface TabExports {
   requestModule(module: string, request: Uint8Array): Uint8Array;
   /** Tells the server and the other players that this player leaves. */
   leave(nowMs: number, mayReturn: boolean): void;
-}
-
-/** When local motion states were sent and other players' latest were read, in milliseconds since the Unix epoch. */
-export interface StateTrace {
-  sent: { tick: number; atMs: number }[];
-  heard: { peer: string; tick: number; atMs: number; path: 'Direct' | 'Server' }[];
 }
