@@ -155,8 +155,6 @@
       href: concepts/work.md
     - name: The physics cascade
       href: concepts/cascade.md
-    - name: Scale
-      href: concepts/scale.md
     - name: Threat model
       href: threat-model.md
 - name: Reference

@@ -57,7 +57,6 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
         ["serve"] = new("--url LISTEN --data NEW"),
         ["simulate"] = new(),
         ["simulate cheats"] = new("--seeds 1 --games prize --cheaters late-inputs"),
-        ["simulate cluster"] = new("--seeds 1 --players 10000 --worlds 100 --nodes 3"),
         ["simulate content"] = new("--seeds 1 --peers 50 --warmup 10000 --things 2 --seeks 0"),
         ["simulate honest"] = new("--seeds 1 --minutes 1"),
         ["simulate immunity"] = new("--seeds 1 --peers 20 --seconds 10"),

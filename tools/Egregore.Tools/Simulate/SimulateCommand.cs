@@ -61,7 +61,6 @@ internal sealed class SimulateCommand : Command
         Add(new SimulateCheatsCommand());
         Add(new SimulateHonestCommand());
         Add(new SimulateContentCommand());
-        Add(new SimulateClusterCommand());
         Add(new SimulateMoneyCommand());
         Add(new SimulateNpcsCommand());
         // The less common options (--jitter, --duplicate, --reorder, --replay, --liars, ...) are read by the simulator
