@@ -155,8 +155,16 @@ internal sealed class Swarm
             ? null
             : World.Options.Network with
             {
-                LatencyMs = VirtualLink.LatencyUs(_settings, a, b) / 1_000.0,
+                LatencyMs = LatencyUs(a, b) / 1_000.0,
             };
+    }
+
+    /// <summary>The one-way latency between two peers without jitter, in microseconds.</summary>
+    private long LatencyUs(int a, int b)
+    {
+        var width = (ulong)(_settings.LatencyMaxMs - _settings.LatencyMinMs - _settings.JitterMs) * 1_000;
+        var offset = SimulationRandom.Of(_settings.Seed, (ulong)a, (ulong)b) % (width + 1);
+        return (_settings.LatencyMinMs * 1_000L) + (long)offset;
     }
 
     private void Check()

@@ -3,7 +3,6 @@ using System.Net;
 using Egregore.Authority.Shared;
 using Egregore.Cluster;
 using Egregore.Cluster.Storage;
-using Egregore.Scenarios;
 using Egregore.Server;
 using Npgsql;
 
@@ -34,13 +33,7 @@ internal static class AccountLoads
         context.Log($"cluster: {accounts:N0} accounts are stored");
         using var links = new DelayedLinks();
         var far = new NpgsqlConnectionStringBuilder(postgres.Database);
-        var delay = new SimulationSettings
-        {
-            ServerLatencyMs = RoundTripMs / 2,
-            JitterMs = 0,
-            Loss = 0,
-        };
-        far.Port = links.ForwardTcp(new IPEndPoint(IPAddress.Loopback, far.Port), VirtualLink.ToServer(delay, 0));
+        far.Port = links.ForwardTcp(new IPEndPoint(IPAddress.Loopback, far.Port), RoundTripMs / 2);
 
         var started = Stopwatch.GetTimestamp();
         await using var node = ChildProcess.StartCli("bench-net", "accounts", far.ToString(), postgres.Data + "-node");
