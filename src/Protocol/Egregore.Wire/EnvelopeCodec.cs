@@ -14,12 +14,7 @@ public static class EnvelopeCodec
     /// <summary>The length of a signature: ECDSA P-256, r then s.</summary>
     public const int SignatureBytes = 64;
 
-    /// <summary>The length of the canonical bytes around a payload, see <c>WriteSigningBytes</c>.</summary>
-    public const int SigningOverheadBytes = 16 + 1 + 4 + 16 + 16 + 8;
-
     private const int TtlOffset = 5;
-
-    private static ReadOnlySpan<byte> SigningDomain => "egregore/env/1\0\0"u8;
 
     /// <summary>A buffer size that is always enough for an envelope with every field present.</summary>
     public static int SizeMax(int payloadBytes) => checked(EnvelopeView.StartOf(EnvelopeFields.Payload) + payloadBytes);
@@ -33,7 +28,7 @@ public static class EnvelopeCodec
     /// <param name="sender">If none, the sender is the peer at the other end of the link.</param>
     /// <param name="target">If none, the target is the receiving peer.</param>
     /// <param name="time">Hybrid logical clock; 0: none.</param>
-    /// <param name="signature">64 bytes over <c>WriteSigningBytes</c>; empty: unsigned.</param>
+    /// <param name="signature">64 bytes, or empty. What they cover depends on the kind.</param>
     /// <returns>Bytes written.</returns>
     /// <exception cref="ArgumentException">The destination is too small.</exception>
     public static int Write(
@@ -115,49 +110,4 @@ public static class EnvelopeCodec
         envelope[TtlOffset]--;
         return true;
     }
-
-    /// <summary>
-    /// Writes the canonical bytes that a signature covers: <c>"egregore/env/1\0\0" | kind u8 | sequence u32 | sender 16
-    /// | target 16 | time u64 | payload</c>, integers little-endian, a peer id as its two little-endian words, high
-    /// first. They leave out the TTL, which relays lower.
-    /// </summary>
-    /// <returns>Bytes written: <see cref="SigningOverheadBytes"/> and the payload.</returns>
-    public static int WriteSigningBytes(
-        Span<byte> destination,
-        Kind kind,
-        uint sequence,
-        ReadOnlySpan<byte> payload,
-        PeerId sender,
-        PeerId target = default,
-        ulong time = 0
-    )
-    {
-        var length = SigningOverheadBytes + payload.Length;
-        if (destination.Length < length)
-        {
-            throw new ArgumentException("The destination is too small for the signing bytes", nameof(destination));
-        }
-        SigningDomain.CopyTo(destination);
-        destination[16] = (byte)kind;
-        BinaryPrimitives.WriteUInt32LittleEndian(destination[17..], sequence);
-        sender.Write(destination[21..]);
-        target.Write(destination[37..]);
-        BinaryPrimitives.WriteUInt64LittleEndian(destination[53..], time);
-        payload.CopyTo(destination[SigningOverheadBytes..]);
-        return length;
-    }
-
-    /// <summary>
-    /// The canonical bytes of a verified envelope; <paramref name="sender"/> is used if the envelope names no sender.
-    /// </summary>
-    public static int WriteSigningBytes(Span<byte> destination, in EnvelopeView envelope, PeerId sender = default) =>
-        WriteSigningBytes(
-            destination,
-            envelope.Header.Kind,
-            envelope.Header.Sequence,
-            envelope.Payload,
-            envelope.HasSender ? envelope.Sender : sender,
-            envelope.Target,
-            envelope.Time
-        );
 }

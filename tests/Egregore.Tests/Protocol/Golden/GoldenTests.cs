@@ -59,31 +59,6 @@ public sealed class GoldenTests
     }
 
     [Fact]
-    public void The_canonical_bytes()
-    {
-        var buffer = new byte[100];
-        var length = EnvelopeCodec.WriteSigningBytes(
-            buffer,
-            Kind.Gossip,
-            7,
-            [0xAA, 0xBB],
-            Alice,
-            new PeerId(1, 2),
-            0x1122334455667788
-        );
-        Assert.Equal(
-            Convert.ToHexString("egregore/env/1\0\0"u8)
-                + "18"
-                + "07000000"
-                + "EFCDAB89674523011032547698BADCFE"
-                + "01000000000000000200000000000000"
-                + "8877665544332211"
-                + "AABB",
-            Convert.ToHexString(buffer.AsSpan(0, length))
-        );
-    }
-
-    [Fact]
     public void A_batch()
     {
         var buffer = new byte[20];

@@ -7,7 +7,7 @@ public sealed record FuzzReport(int Inputs, int Envelopes, int Payloads, SortedD
 
 /// <summary>
 /// A fuzz target that handles mutated messages as a host handles bytes from a peer. It decodes each input as an
-/// envelope, lowers its TTL, reads its payload or batch, and writes its canonical bytes. Any exception is a failure.
+/// envelope, lowers its TTL, and reads its payload or batch. Any exception is a failure.
 /// </summary>
 public static class EnvelopeFuzz
 {
@@ -21,7 +21,6 @@ public static class EnvelopeFuzz
         var random = new Random(seed);
         var honest = Honest(seed);
         var scratch = new byte[4096];
-        var signing = new byte[8192];
         var envelopes = 0;
         var payloads = 0;
         var refused = new SortedDictionary<VerifyError, int>();
@@ -30,7 +29,7 @@ public static class EnvelopeFuzz
             var length = Mutate(random, honest, scratch);
             try
             {
-                var error = Handle(scratch.AsSpan(0, length), signing, depth: 0, ref payloads);
+                var error = Handle(scratch.AsSpan(0, length), depth: 0, ref payloads);
                 envelopes += error == VerifyError.None ? 1 : 0;
                 refused[error] = refused.GetValueOrDefault(error) + 1;
             }
@@ -45,7 +44,7 @@ public static class EnvelopeFuzz
         return new FuzzReport(count, envelopes, payloads, refused);
     }
 
-    private static VerifyError Handle(Span<byte> bytes, Span<byte> signing, int depth, ref int payloads)
+    private static VerifyError Handle(Span<byte> bytes, int depth, ref int payloads)
     {
         var error = EnvelopeCodec.TryRead(bytes, out var view);
         if (error != VerifyError.None)
@@ -58,19 +57,12 @@ public static class EnvelopeFuzz
         {
             throw new InvalidOperationException("lowering the TTL changed something else");
         }
-        if (
-            EnvelopeCodec.WriteSigningBytes(signing, view, new PeerId(1, 2))
-            != EnvelopeCodec.SigningOverheadBytes + view.Payload.Length
-        )
-        {
-            throw new InvalidOperationException("the canonical bytes are wrong");
-        }
         if (view.Header.Kind == Kind.Batch && depth == 0)
         {
             var batch = new BatchReader(view.Payload.ToArray());
             while (batch.TryNext(out var inner))
             {
-                Handle(inner.ToArray(), signing, depth + 1, ref payloads);
+                Handle(inner.ToArray(), depth + 1, ref payloads);
             }
             return error;
         }
