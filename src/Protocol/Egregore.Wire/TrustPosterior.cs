@@ -35,9 +35,6 @@ public struct TrustPosterior
     /// <summary>The expected probability of honest behaviour.</summary>
     public readonly double Mean => Alpha / (Alpha + Beta);
 
-    /// <summary>Variance.</summary>
-    public readonly double Variance => Alpha * Beta / ((Alpha + Beta) * (Alpha + Beta) * (Alpha + Beta + 1));
-
     /// <summary>Adds evidence.</summary>
     /// <param name="right">Good evidence, at least 0.</param>
     /// <param name="wrong">Bad evidence, at least 0.</param>

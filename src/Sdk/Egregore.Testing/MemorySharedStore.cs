@@ -17,8 +17,6 @@ internal sealed class MemorySharedStore(Func<bool> isFull, Action<Action> perfor
     /// <summary>The end of the log, of which it keeps nothing else.</summary>
     public long Position { get; private set; }
 
-    public int Count => _entries.Count;
-
     /// <summary>Whether reads fail, as while a database is down.</summary>
     public bool IsDown { get; set; }
 

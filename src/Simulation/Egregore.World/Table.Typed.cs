@@ -85,8 +85,6 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
 
     internal TableDefinition<TRow, TKey> Typed { get; }
 
-    internal TableIndex<TRow, TKey>[] Indexes => _indexes;
-
     internal TableIndex<TRow, TKey, Cell>? Cells => _cells;
 
     /// <summary>When not null: the row that each key had when it was first written, in that order.</summary>

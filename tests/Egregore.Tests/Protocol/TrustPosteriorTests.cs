@@ -6,16 +6,15 @@ public sealed class TrustPosteriorTests
     private const long Hour = 3_600_000_000;
 
     [Theory]
-    [InlineData(0, 0, 0.5, 1.0 / 12)]
-    [InlineData(8, 0, 0.9, 9.0 / 1_100)]
-    [InlineData(98, 0, 0.99, 99.0 / (100.0 * 100 * 101))]
-    [InlineData(3, 5, 0.4, 24.0 / 1_100)]
-    public void Moments_are_those_of_the_distribution(double right, double wrong, double mean, double variance)
+    [InlineData(0, 0, 0.5)]
+    [InlineData(8, 0, 0.9)]
+    [InlineData(98, 0, 0.99)]
+    [InlineData(3, 5, 0.4)]
+    public void The_mean_is_that_of_the_distribution(double right, double wrong, double mean)
     {
         var trust = default(TrustPosterior);
         trust.Add(right, wrong, 1, Hour);
         Assert.Equal(mean, trust.Mean, 12);
-        Assert.Equal(variance, trust.Variance, 12);
     }
 
     [Fact]

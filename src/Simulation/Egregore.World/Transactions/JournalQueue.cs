@@ -49,9 +49,6 @@ public sealed class JournalQueue
     /// <summary>The number of the next group to be written.</summary>
     internal ulong NextGroup { get; private set; }
 
-    /// <summary>The hash of the last durable group.</summary>
-    internal ReadOnlySpan<byte> Head => _head;
-
     /// <summary>Rows of tables that this version of the game no longer has.</summary>
     internal RetainedTables Retained { get; }
 
