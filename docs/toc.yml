@@ -81,6 +81,8 @@
       href: guides/3d.md
     - name: Players as helpers
       href: guides/players-help.md
+    - name: Bots
+      href: guides/bots.md
     - name: NPCs
       href: guides/npcs.md
     - name: Dialogs, rumours and language models

@@ -1,11 +1,10 @@
 using Egregore;
-using Egregore.Npcs;
 using Egregore.Physics;
 using static Entrants;
 using static Machinery;
 
-/// <summary>Steers the bots, with a player's inputs. Every client computes them, so they cost no traffic.</summary>
-public sealed class Autopilot : GameSystem
+/// <summary>Plays for bots and for dropped players. Every client runs it, so it costs no traffic.</summary>
+public sealed partial class Autopilot : GameSystem
 {
     /// <summary>Bots take turns, so each one reacts within a seventh of a second.</summary>
     private const int ThinkEveryTicks = 4;
@@ -32,9 +31,6 @@ public sealed class Autopilot : GameSystem
     private const double LookAheadMin = 0.5;
     private const double LookAheadMax = 4;
 
-    /// <summary>It has no goals, since <c>OnTick</c> steers it.</summary>
-    internal sealed class Bot : NpcKind;
-
     /// <summary>A bot heads for the nearest floor ahead, waits until it can jump there, and hops over bars.</summary>
     /// <remarks>Higher seats are faster. With little <c>luck</c>, which is 0 to 99, it misses a hop.</remarks>
     public static CharacterInput Think(int round, int seat, CharacterState own, IEnumerable<Obstacle> all, int luck)
@@ -49,20 +45,19 @@ public sealed class Autopilot : GameSystem
         return luck < ShovesBelowLuck ? Press(input, CharacterButtons.Primary) : input;
     }
 
-    protected override void OnTick(ReducerContext ctx)
+    [Bot]
+    private CharacterInput? Drive(ReducerContext ctx, PeerId player)
     {
         var race = Racing.Current;
-        foreach (var racer in Racers.Rows)
-        {
-            var thinks = racer.IsBot && (race.TicksLeft + racer.Seat) % ThinkEveryTicks == 0;
-            if (!thinks || ctx.State<CharacterState>(racer.Player) is not { } state)
-                continue;
-            var luck = ctx.PredictableRandom.Next(LuckMax + 1);
-            if (Racing.IsRunning(race, racer))
-                ctx.Steer(racer.Player, Think(race.Round, racer.Seat, state, Obstacles.Rows, luck));
-            else
-                ctx.Steer(racer.Player, racer.Place > 0 ? new CharacterInput(X: 0, Y: -JogPace) : default);
-        }
+        if (Racers.Find(player) is not { } racer)
+            return null;
+        if (!Racing.IsRunning(race, racer))
+            return new CharacterInput(X: 0, Y: (sbyte)(racer.Place > 0 ? -JogPace : 0));
+        if ((race.TicksLeft + racer.Seat) % ThinkEveryTicks != 0)
+            return ctx.Input<CharacterInput>(player);
+
+        var luck = ctx.PredictableRandom.Next(LuckMax + 1);
+        return Think(race.Round, racer.Seat, ctx.State<CharacterState>(player)!.Value, Obstacles.Rows, luck);
     }
 
     /// <summary>Returns null on the last floor.</summary>

@@ -1,7 +1,6 @@
 using Egregore;
-using Egregore.Npcs;
 
-/// <summary>Seats the players. Bots take the free seats, and leave with the last person.</summary>
+/// <summary>Seats the players. Bots take the free seats, race on for leavers, and leave with the last person.</summary>
 public sealed partial class Entrants(bool hasBots) : GameSystem
 {
     public const int Seats = 12;
@@ -28,8 +27,10 @@ public sealed partial class Entrants(bool hasBots) : GameSystem
 
     protected override void OnJoin(ReducerContext ctx)
     {
-        var isBot = ctx.IsNpc(ctx.Sender);
-        if (!Racers.Contains(ctx.Sender))
+        var isBot = ctx.IsBot(ctx.Sender);
+        if (Racers.Find(ctx.Sender) is { } racer)
+            Racers.Put(racer with { IsBot = isBot });
+        else
             Admit(ctx, isBot);
         if (!isBot)
             AddBots(ctx);
@@ -37,24 +38,17 @@ public sealed partial class Entrants(bool hasBots) : GameSystem
 
     protected override void OnLeave(ReducerContext ctx)
     {
-        if (!Racers.Delete(ctx.Sender) || ctx.IsNpc(ctx.Sender))
-            return;
-        if (Racers.Rows.Any(racer => !racer.IsBot))
-            AddBots(ctx);
+        if (hasBots && Racers.Find(ctx.Sender) is { } leaver && ctx.KeepAsBot())
+            Racers.Put(leaver with { IsBot = true });
         else
+            Racers.Delete(ctx.Sender);
+        if (Racers.Rows.All(racer => racer.IsBot))
             CloseRace(ctx);
     }
 
     private static void Admit(ReducerContext ctx, bool isBot)
     {
-        var isFull = Racers.Count == Seats;
-        if (isFull && isBot)
-        {
-            ctx.Despawn(ctx.Sender);
-            return;
-        }
-
-        if (isFull)
+        if (Racers.Count == Seats)
             RemoveLastBot(ctx);
         var taken = Racers.Rows.Select(racer => racer.Seat);
         var seat = Enumerable.Range(0, Seats).Except(taken).First();
@@ -64,23 +58,22 @@ public sealed partial class Entrants(bool hasBots) : GameSystem
     private static void RemoveLastBot(ReducerContext ctx)
     {
         var bot = Placings.Standings().LastOrDefault(racer => racer.IsBot) ?? throw ctx.Reject("The race is full.");
-        ctx.Despawn(bot.Player);
-        Racers.Delete(bot.Player);
+        ctx.RemoveBot(bot.Player);
     }
 
     private void AddBots(ReducerContext ctx)
     {
         if (!hasBots)
             return;
-        var taken = Racers.Rows.Select(racer => ctx.FindNpc(racer.Player)?.Name).ToArray();
+        var taken = Racers.Rows.Select(racer => NameOf(racer.Player)).ToArray();
         foreach (var name in BotNames.Except(taken).Take(Seats - Racers.Count))
-            ctx.Spawn<Autopilot.Bot>(name);
+            ctx.AddBot(name);
     }
 
     private static void CloseRace(ReducerContext ctx)
     {
-        foreach (var bot in Racers.Rows)
-            ctx.Despawn(bot.Player);
+        foreach (var bot in ctx.Bots())
+            ctx.RemoveBot(bot);
         Racing.Races.Clear();
     }
 }

@@ -1,8 +1,8 @@
 using Egregore;
-using Egregore.Npcs;
 using Egregore.Physics;
 
 /// <summary>An obstacle race for twelve, in three rounds. Every client simulates it, including the bots.</summary>
+[RemovedTable("Npcs", "NpcRecords")]
 public partial class Scramble : Game
 {
     public const int TicksPerSecond = 30;
@@ -15,7 +15,7 @@ public partial class Scramble : Game
 
     public override int PlayersMax => Entrants.Seats;
     public override int ReplaySeconds => 60;
-    public override IReadOnlyList<Module> Modules => [new PhysicsModule(), new NpcsModule(new Autopilot.Bot())];
+    public override IReadOnlyList<Module> Modules => [new PhysicsModule()];
 
     protected override Netcode Netcode => IsReplicated ? Netcode.Replicated : Netcode.Rollback;
     protected override IReadOnlyList<Area> Areas => Course.Level.Areas;

@@ -7,11 +7,8 @@ using static Teams;
 /// One tick of the fight. All its steps share one list of the living, so a fighter who dies in this tick still attacks,
 /// and the order of the seats decides no duel.
 /// </summary>
-public sealed class Battle(Shooting shooting, Explosives explosives, BotControl bots, MonsterControl monsters)
-    : GameSystem
+public sealed class Battle(Shooting shooting, Explosives explosives, BotControl bots) : GameSystem
 {
-    private const int ThinkEveryTicks = 3;
-
     /// <summary>A fighter that is alive and connected, with its newest position.</summary>
     public sealed record Target(int Seat, PeerId Player, Team Team, Vector2 At);
 
@@ -55,23 +52,7 @@ public sealed class Battle(Shooting shooting, Explosives explosives, BotControl 
         {
             if (fighter.Team != Team.Monsters)
                 shooting.Attack(ctx, fighter, living);
-            if (IsThinking(ctx, fighter.Seat))
-                Think(ctx, fighter, living);
+            bots.Observe(ctx, fighter, living);
         }
-    }
-
-    /// <summary>NPCs take turns, which spreads their cost over the ticks.</summary>
-    private static bool IsThinking(ReducerContext ctx, int seat)
-    {
-        var tick = ctx.WorldTimeMs / Skirmish.TickMs;
-        return (tick + seat) % ThinkEveryTicks == 0;
-    }
-
-    private void Think(ReducerContext ctx, Target fighter, List<Target> living)
-    {
-        if (fighter.Team == Team.Monsters)
-            monsters.Think(ctx, fighter, living);
-        else if (BotControl.Brains.Find(fighter.Seat) is { } brain)
-            bots.Think(ctx, fighter, brain, living);
     }
 }

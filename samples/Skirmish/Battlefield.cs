@@ -44,7 +44,7 @@ public sealed class Battlefield(string tiles)
         ########################################
         """;
 
-    private const float NpcSight = 8;
+    private const float BotSight = 8;
 
     /// <summary>The map for the motion, which reads the doors and the room's tiles at each step.</summary>
     public TileMap Map { get; } = new(tiles) { IsOpen = Doorways.IsOpenInStep, Layout = Workshop.TilesInStep };
@@ -76,17 +76,17 @@ public sealed class Battlefield(string tiles)
 
     public bool IsClear(ReducerContext ctx, Vector2 from, Vector2 to) => Impact(ctx, from, to) is null;
 
-    /// <summary>The nearest enemy that an NPC can see, or null.</summary>
-    public Target? FindEnemy(ReducerContext ctx, Target npc, List<Target> living)
+    /// <summary>The nearest enemy that a bot can see, or null.</summary>
+    public Target? FindEnemy(ReducerContext ctx, Target bot, List<Target> living)
     {
         Target? enemy = null;
-        var nearest = NpcSight;
+        var nearest = BotSight;
         foreach (var other in living)
         {
-            if (other.Team == npc.Team)
+            if (other.Team == bot.Team)
                 continue;
-            var distance = Vector2.Distance(npc.At, other.At);
-            if (distance < nearest && IsClear(ctx, npc.At, other.At))
+            var distance = Vector2.Distance(bot.At, other.At);
+            if (distance < nearest && IsClear(ctx, bot.At, other.At))
             {
                 enemy = other;
                 nearest = distance;

@@ -1,14 +1,15 @@
 using System.Collections.Immutable;
 using System.Numerics;
 using Egregore;
-using Egregore.Npcs;
 using static Battle;
 using static Skirmish;
 using static Teams;
 
-/// <summary>Steers the bots, with a player's inputs. Every client computes them, so they cost no traffic.</summary>
+/// <summary>Plays the bots and the monsters. Every client runs it, so they cost no traffic.</summary>
 public sealed partial class BotControl(Battlefield battlefield) : GameSystem
 {
+    private const int ThinkEveryTicks = 3;
+    private const int ThoughtMs = ThinkEveryTicks * 1_000 / TicksPerSecond;
     private const int StrafeMs = 900;
     private const float StrafeWeight = 2;
     private const int ShotsPerRocket = 8;
@@ -18,12 +19,9 @@ public sealed partial class BotControl(Battlefield battlefield) : GameSystem
 
     public static readonly IReadOnlyList<string> Names = ["Bolt", "Fang", "Echo", "Grit", "Nova", "Hex", "Pip", "Rust"];
 
-    /// <summary>An NPC without goals: it has a body and a name, but no mind on the server.</summary>
-    internal sealed class Bot : NpcKind;
-
-    /// <summary>Each bot has one. Its memory is in rows, so that a rollback undoes it too.</summary>
+    /// <summary>The enemy that a bot sees. Its memory is in rows, so that a rollback undoes it too.</summary>
     [Table(Durable = false)]
-    public partial record Brain([Key] int Seat, long? FiresAtMs = null);
+    public partial record Sighting([Key] int Seat, PeerId Enemy, long SinceMs);
 
     /// <summary>A bot's path to a pickup, and the corner that it walks to. A blocked bot gives up.</summary>
     [Table(Durable = false)]
@@ -34,46 +32,69 @@ public sealed partial class BotControl(Battlefield battlefield) : GameSystem
     /// <summary>Clears the memory of a seat's bot, if it has one.</summary>
     public static void Forget(int seat)
     {
-        if (Brains.Contains(seat))
-            Brains.Put(new Brain(seat));
+        Sightings.Delete(seat);
         Routes.Delete(seat);
     }
 
-    /// <summary>Fights the nearest enemy in sight, and otherwise walks from pickup to pickup.</summary>
-    public void Think(ReducerContext ctx, Target bot, Brain brain, List<Target> living)
+    /// <summary>Updates a bot's memory in the tick before it thinks, since <see cref="Think"/> cannot write.</summary>
+    public void Observe(ReducerContext ctx, Target bot, List<Target> living)
     {
-        if (battlefield.FindEnemy(ctx, bot, living) is { } enemy)
+        if (TurnOf(ctx, bot.Seat) != ThinkEveryTicks - 1 || !ctx.IsBot(bot.Player))
+            return;
+        if (battlefield.FindEnemy(ctx, bot, living) is not { } enemy)
         {
-            Routes.Delete(bot.Seat);
-            ctx.Steer(bot.Player, Fight(ctx, brain, enemy.At - bot.At));
+            Sightings.Delete(bot.Seat);
+            if (bot.Team != Team.Monsters)
+                Roam(ctx, bot);
             return;
         }
 
-        if (brain.FiresAtMs is not null)
-            Brains.Put(brain with { FiresAtMs = null });
-        ctx.Steer(bot.Player, new TopDownInput(Roam(ctx, bot).ToStick(Tuning.Bot.Pace)));
+        Routes.Delete(bot.Seat);
+        var last = Sightings.Find(bot.Seat);
+        if (last?.Enemy != enemy.Player)
+            Sightings.Put(new Sighting(bot.Seat, enemy.Player, last?.SinceMs ?? ctx.WorldTimeMs));
+        if (bot.Team == Team.Monsters)
+            MonsterControl.Bite(ctx, bot, enemy);
     }
 
-    // NPCs join too, and again after a restart.
-    protected override void OnJoin(ReducerContext ctx)
+    /// <summary>Fights the nearest enemy in sight, and otherwise walks from pickup to pickup.</summary>
+    [Bot]
+    private TopDownInput? Think(ReducerContext ctx, PeerId bot)
     {
-        if (ctx.IsNpc(ctx.Sender) && Members.Find(ctx.Sender) is { } npc && Teams.Of(npc.Seat) != Team.Monsters)
-            Brains.Put(new Brain(npc.Seat));
+        // No bot stands in for a dropped player, who forfeits a life instead.
+        if (!ctx.IsBot(bot) || Roster.Find(bot) is not { Seat: var seat })
+            return null;
+        if (TurnOf(ctx, seat) != 0)
+            return ctx.Input<TopDownInput>(bot);
+        if (!Referee.IsPlaying || Spawning.Fighters.Find(seat) is not { Health: > 0 })
+            return null;
+
+        var at = ctx.Here.XY;
+        var isMonster = Teams.Of(seat) == Team.Monsters;
+        if (Sightings.Find(seat) is { } sighting && ctx.PositionOf(sighting.Enemy) is { } enemy)
+            return isMonster ? MonsterControl.Charge(enemy.XY - at) : Fight(ctx, sighting, enemy.XY - at);
+        if (isMonster)
+            return MonsterControl.Prowl(ctx, battlefield);
+        if (Routes.Find(seat) is not { } route)
+            return null;
+        return new TopDownInput((route.Corners[route.Next].XY - at).ToStick(Tuning.Bot.Pace));
+    }
+
+    /// <summary>Bots take turns, which spreads their cost over the ticks. A bot thinks when this is 0.</summary>
+    private static long TurnOf(ReducerContext ctx, int seat)
+    {
+        var tick = (ctx.WorldTimeMs + (TickMs / 2)) * TicksPerSecond / 1_000;
+        return (tick + seat) % ThinkEveryTicks;
     }
 
     /// <summary>After each pause, a bot presses a button for one thought.</summary>
-    private static TopDownInput Fight(ReducerContext ctx, Brain brain, Vector2 toEnemy)
+    private static TopDownInput Fight(ReducerContext ctx, Sighting sighting, Vector2 toEnemy)
     {
-        var move = Strafe(ctx, brain.Seat, toEnemy);
-        if (ctx.WorldTimeMs >= brain.FiresAtMs)
-        {
-            Brains.Put(brain with { FiresAtMs = ctx.WorldTimeMs + Tuning.Bot.ReloadMs });
-            return new TopDownInput(move, TakeAim(ctx, toEnemy), ChooseWeapon(ctx, brain.Seat));
-        }
-
-        if (brain.FiresAtMs is null)
-            Brains.Put(brain with { FiresAtMs = ctx.WorldTimeMs + Tuning.Bot.ReactionMs });
-        return new TopDownInput(move);
+        var move = Strafe(ctx, sighting.Seat, toEnemy);
+        var firingMs = ctx.WorldTimeMs - sighting.SinceMs - Tuning.Bot.ReactionMs;
+        if (firingMs < 0 || firingMs % Tuning.Bot.ReloadMs >= ThoughtMs)
+            return new TopDownInput(move);
+        return new TopDownInput(move, TakeAim(ctx, toEnemy), ChooseWeapon(ctx, sighting.Seat));
     }
 
     /// <summary>Keeps its distance, and steps from side to side.</summary>
@@ -99,28 +120,30 @@ public sealed partial class BotControl(Battlefield battlefield) : GameSystem
         return firesRocket ? TopDownButtons.Secondary : TopDownButtons.Primary;
     }
 
-    /// <summary>Returns the direction to walk in. A search is costly, so it runs once for each route.</summary>
-    private Vector2 Roam(ReducerContext ctx, Target bot)
+    /// <summary>Chooses the corner to walk to. A search is costly, so it runs once for each route.</summary>
+    private void Roam(ReducerContext ctx, Target bot)
     {
         if (Routes.Find(bot.Seat) is { } route && ctx.WorldTimeMs < route.GivesUpAtMs)
         {
             var toCorner = route.Corners[route.Next].XY - bot.At;
             if (toCorner.Length() > CornerRadius)
-                return toCorner;
+                return;
             if (route.Next + 1 < route.Corners.Length)
-                return HeadFor(ctx, bot, route.Corners, route.Next + 1);
+            {
+                HeadFor(ctx, bot, route.Corners, route.Next + 1);
+                return;
+            }
         }
 
         var pickup = ctx.PredictableRandom.Pick(Supplies.Pickups.Rows);
         var corners = battlefield.Level.FindPath(bot.At, pickup.At, isDoorOpen: (_, _) => true);
-        return HeadFor(ctx, bot, [.. corners], next: 0);
+        HeadFor(ctx, bot, [.. corners], next: 0);
     }
 
-    private static Vector2 HeadFor(ReducerContext ctx, Target bot, ImmutableArray<Position> corners, int next)
+    private static void HeadFor(ReducerContext ctx, Target bot, ImmutableArray<Position> corners, int next)
     {
         var toCorner = corners[next].XY - bot.At;
         var patienceMs = (int)(PatienceMsPerUnit * (1 + toCorner.Length()));
         Routes.Put(new Route(bot.Seat, corners, next, ctx.WorldTimeMs + patienceMs));
-        return toCorner;
     }
 }

@@ -1,6 +1,5 @@
 using System.Numerics;
 using Egregore;
-using Egregore.Npcs;
 using static Battle;
 using static Spawning;
 using static Teams;
@@ -46,7 +45,7 @@ public sealed partial class Injuries : GameSystem
             killer = Fighters.Find(bySeat);
         }
 
-        if (killer is null && !ctx.IsNpc(fighter.Player))
+        if (killer is null && !ctx.IsBot(fighter.Player))
             Referee.Score(fighter.Team == Team.Blue ? Team.Red : Team.Blue);
         Kill(ctx, fighter, killer);
     }

@@ -1,6 +1,5 @@
 using Egregore;
 using Egregore.Content;
-using Egregore.Npcs;
 using static Skirmish;
 using static Spawning;
 using static Teams;
@@ -38,7 +37,7 @@ public sealed partial class Referee(Battlefield battlefield, Spawning spawning, 
 
     protected override void OnTick(ReducerContext ctx)
     {
-        if (Members.Count == 0)
+        if (Roster.Count == 0)
             return;
         var round = Rounds.Find(0);
         if (round is null || (round.Winner is not null && ctx.WorldTimeMs >= round.EndsAtMs))
@@ -83,7 +82,7 @@ public sealed partial class Referee(Battlefield battlefield, Spawning spawning, 
         Doorways.Place(battlefield.Level);
         Cover.Place(battlefield.Level);
         Wounds.Clear();
-        foreach (var member in Members.Rows)
+        foreach (var member in Roster.Rows)
             spawning.Spawn(ctx, new Fighter(member.Seat, member.Player, Teams.Of(member.Seat)));
     }
 
@@ -93,8 +92,6 @@ public sealed partial class Referee(Battlefield battlefield, Spawning spawning, 
         Rounds.Put(round with { Winner = winner, EndsAtMs = ctx.WorldTimeMs + Tuning.Round.BreakMs });
         Explosives.Rockets.Clear();
         Explosives.Grenades.Clear();
-        foreach (var fighter in Fighters.Rows)
-            ctx.Steer(fighter.Player, default(TopDownInput));
         ctx.OnServer(Calls.Reward(winner));
     }
 }

@@ -5,7 +5,7 @@ using static Skirmish;
 using static Spawning;
 
 /// <summary>The buttons, reloading, and the rifle, which hits at once.</summary>
-public sealed partial class Shooting(Battlefield battlefield, bool isReplicated) : GameSystem
+public sealed partial class Shooting(Battlefield battlefield) : GameSystem
 {
     private const int JitterMs = 100;
     private const int AnglePerAimStep = Directions.FullTurn / 256;
@@ -48,24 +48,6 @@ public sealed partial class Shooting(Battlefield battlefield, bool isReplicated)
             Explosives.ThrowGrenade(ctx, shooter, self.At, angle);
     }
 
-    /// <summary>
-    /// Fires the rifle with lag compensation, for the replicated game, whose clients draw their rivals in the past.
-    /// </summary>
-    [Reducer]
-    private void Shoot(ReducerContext ctx, ushort angle)
-    {
-        if (!isReplicated)
-            throw ctx.Reject("With rollback, a shot is an input.");
-        var shooter = Teams.Members.Find(ctx.Sender) is { } member ? Fighters.Find(member.Seat) : null;
-        if (!Referee.IsPlaying || shooter is not { Health: > 0 })
-            throw ctx.Reject("You are not in the fight.");
-        if (!IsDue(ctx, shooter.ReloadedAtMs))
-            throw ctx.Reject("You are reloading.");
-
-        var seen = Living(ctx).ConvertAll(target => target with { At = ctx.SeenBySender(target.Player)!.Value.XY });
-        FireRifle(ctx, shooter, ctx.Here.XY, angle, seen);
-    }
-
     // Jitter can make a shot early. Reload then counts from when it was due, so the rate of fire stays the same.
     private static bool IsDue(ReducerContext ctx, long atMs) => ctx.WorldTimeMs >= atMs - JitterMs;
 
@@ -78,22 +60,31 @@ public sealed partial class Shooting(Battlefield battlefield, bool isReplicated)
         var aim = Directions.OfAngle(angle);
         var impact = battlefield.Impact(ctx, from, from + (aim * rifle.Range));
         var range = impact is { } at ? Vector2.Distance(from, at) : rifle.Range;
-        if (FirstInLine(shooter, from, aim, range, targets) is { } victim)
+        if (FirstInLine(ctx, shooter, from, aim, range, targets) is { } victim)
             Injuries.Hurt(ctx, shooter.Seat, victim, rifle.Damage, aim * Tuning.Bullet.Push);
         else
             Cover.Push(from + (aim * range), BulletRadius, _ => aim * Tuning.Bullet.CratePush);
     }
 
-    /// <summary>The nearest enemy in the line of fire, or null.</summary>
-    private static Target? FirstInLine(Fighter shooter, Vector2 from, Vector2 aim, float range, List<Target> targets)
+    /// <summary>The nearest enemy in the line of fire on the shooter's screen, or null.</summary>
+    private static Target? FirstInLine(
+        ReducerContext ctx,
+        Fighter shooter,
+        Vector2 from,
+        Vector2 aim,
+        float range,
+        List<Target> targets
+    )
     {
         Target? nearest = null;
         foreach (var target in targets)
         {
-            var along = Vector2.Dot(target.At - from, aim);
-            var across = Vector2.Dot(target.At - from, aim.Sideways());
-            var isInLine = along >= 0 && along <= range && Math.Abs(across) < Tuning.Bullet.HitRadius;
-            if (isInLine && target.Team != shooter.Team)
+            if (target.Team == shooter.Team)
+                continue;
+            var toTarget = ctx.SeenBy(shooter.Player, target.Player)!.Value.XY - from;
+            var along = Vector2.Dot(toTarget, aim);
+            var across = Vector2.Dot(toTarget, aim.Sideways());
+            if (along >= 0 && along <= range && Math.Abs(across) < Tuning.Bullet.HitRadius)
             {
                 nearest = target;
                 range = along;

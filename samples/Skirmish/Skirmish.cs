@@ -1,9 +1,9 @@
 using Egregore;
 using Egregore.Content;
-using Egregore.Npcs;
 using Egregore.Physics;
 
 /// <summary>A top-down team shooter. Blue fights red, bots fill the empty seats, and monsters bite everybody.</summary>
+[RemovedTable("Members", "Npcs", "NpcRecords")]
 public sealed partial class Skirmish : Game
 {
     public const int TicksPerSecond = 30;
@@ -38,13 +38,7 @@ public sealed partial class Skirmish : Game
     public override int? RoomKeepMinutes => 0;
     public override int ReplaySeconds => 60;
 
-    public override IReadOnlyList<Module> Modules =>
-        [
-            new PhysicsModule(),
-            new NpcsModule(new BotControl.Bot(), new MonsterControl.Monster()),
-            Workshop.Maps,
-            Workshop.Weapons,
-        ];
+    public override IReadOnlyList<Module> Modules => [new PhysicsModule(), Workshop.Maps, Workshop.Weapons];
 
     protected override Netcode Netcode => IsReplicated ? Netcode.Replicated : Netcode.Rollback;
 
@@ -63,7 +57,7 @@ public sealed partial class Skirmish : Game
         get
         {
             var spawning = new Spawning(_battlefield);
-            var shooting = new Shooting(_battlefield, IsReplicated);
+            var shooting = new Shooting(_battlefield);
             var explosives = new Explosives(_battlefield);
             var bots = new BotControl(_battlefield);
             return
@@ -72,7 +66,7 @@ public sealed partial class Skirmish : Game
                 new Teams(_battlefield, spawning),
                 new Referee(_battlefield, spawning, KillsToWin),
                 spawning,
-                new Battle(shooting, explosives, bots, new MonsterControl(_battlefield)),
+                new Battle(shooting, explosives, bots),
                 new Doorways(),
                 new Supplies(),
                 new Cover(),

@@ -1,5 +1,4 @@
 using Egregore;
-using Egregore.Npcs;
 using static Skirmish;
 using static Teams;
 
@@ -78,6 +77,5 @@ public sealed partial class Spawning(Battlefield battlefield) : GameSystem
     {
         Spawn(ctx, fighter, Wounds.Find(fighter.Seat));
         Wounds.Delete(fighter.Seat);
-        ctx.Steer(fighter.Player, default(TopDownInput));
     }
 }

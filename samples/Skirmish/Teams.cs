@@ -1,5 +1,4 @@
 using Egregore;
-using Egregore.Npcs;
 using static Spawning;
 
 /// <summary>Seats the players, and gives the other seats to bots and monsters.</summary>
@@ -22,8 +21,8 @@ public sealed partial class Teams(Battlefield battlefield, Spawning spawning) : 
         Monsters,
     }
 
-    /// <summary>The seat of a player or an NPC. It is durable, so the teams survive a restart.</summary>
-    [Table]
+    /// <summary>The seat of a player, a bot or a monster. It is durable, so the teams survive a restart.</summary>
+    [Table(Name = "Roster")]
     public partial record Member([Key] PeerId Player, int Seat);
 
     /// <summary>A player who has lost its connection.</summary>
@@ -33,11 +32,11 @@ public sealed partial class Teams(Battlefield battlefield, Spawning spawning) : 
     public static Team Of(int seat) => seat >= FirstMonsterSeat ? Team.Monsters : (Team)(seat % TeamCount);
 
     public static IEnumerable<Member> People(ReducerContext ctx) =>
-        Members.Rows.Where(member => !ctx.IsNpc(member.Player));
+        Roster.Rows.Where(member => !ctx.IsBot(member.Player));
 
     protected override void OnJoin(ReducerContext ctx)
     {
-        if (Members.Contains(ctx.Sender))
+        if (ctx.IsBot(ctx.Sender) || Roster.Contains(ctx.Sender))
             return;
         // The engine limits the seats in rooms, but not in the main world of a replicated game.
         if (People(ctx).Count() == Seats)
@@ -45,15 +44,19 @@ public sealed partial class Teams(Battlefield battlefield, Spawning spawning) : 
 
         var taken = People(ctx).Select(member => member.Seat);
         var seat = Enumerable.Range(0, Seats).Except(taken).First();
-        if (Members.Rows.FirstOrDefault(member => member.Seat == seat) is { } bot)
+        if (Roster.Rows.FirstOrDefault(member => member.Seat == seat) is { } bot)
             Unseat(ctx, bot);
         Seat(ctx, seat, ctx.Sender);
-        SeatNpcs(ctx);
+        SeatBots(ctx);
     }
 
     protected override void OnDrop(ReducerContext ctx) => Absences.Put(new Absence(ctx.Sender));
 
-    protected override void OnReturn(ReducerContext ctx) => Absences.Delete(ctx.Sender);
+    protected override void OnReturn(ReducerContext ctx)
+    {
+        Absences.Delete(ctx.Sender);
+        OnJoin(ctx);
+    }
 
     protected override void OnLeave(ReducerContext ctx) => Remove(ctx, ctx.Sender);
 
@@ -67,53 +70,53 @@ public sealed partial class Teams(Battlefield battlefield, Spawning spawning) : 
     private void Remove(ReducerContext ctx, PeerId player)
     {
         Absences.Delete(player);
-        if (Members.Find(player) is not { } member)
+        if (Roster.Find(player) is not { } member)
             return;
         if (Fighters.Find(member.Seat) is { } fighter)
             Injuries.Forfeit(ctx, fighter);
         Unseat(ctx, member);
         if (People(ctx).Any())
-            SeatNpcs(ctx);
+            SeatBots(ctx);
         else
             CloseArena(ctx);
     }
 
     /// <summary>Gives each spawn point's seat to a bot or a monster, unless it is taken.</summary>
-    private void SeatNpcs(ReducerContext ctx)
+    private void SeatBots(ReducerContext ctx)
     {
-        var taken = Members.Rows.Select(member => member.Seat).ToList();
+        var taken = Roster.Rows.Select(member => member.Seat).ToList();
         var botSeats = Enumerable.Range(0, TeamCount * battlefield.Level.Find(Battlefield.BlueTile).Count);
         foreach (var seat in botSeats.Except(taken))
-            Seat(ctx, seat, ctx.Spawn<BotControl.Bot>(BotControl.NameFor(seat), battlefield.SpawnPoint(seat)));
+            Seat(ctx, seat, ctx.AddBot(BotControl.NameFor(seat)));
 
         var monsterSeats = Enumerable.Range(FirstMonsterSeat, battlefield.Level.Find(Battlefield.MonsterTile).Count);
         foreach (var seat in monsterSeats.Except(taken))
-            Seat(ctx, seat, ctx.Spawn<MonsterControl.Monster>("Monster", battlefield.SpawnPoint(seat)));
+            Seat(ctx, seat, ctx.AddBot("Monster"));
     }
 
     /// <summary>During a round, a seat's new fighter waits to respawn, so a new key gives no extra life.</summary>
     private void Seat(ReducerContext ctx, int seat, PeerId player)
     {
-        Members.Put(new Member(player, seat));
+        Roster.Put(new Member(player, seat));
         var team = Of(seat);
         spawning.Spawn(ctx, new Fighter(seat, player, team, HasJoinedLeaders: Referee.IsLeading(team)));
         if (Referee.IsPlaying)
             Spawning.AwaitRespawn(ctx, Fighters.Find(seat)!);
     }
 
-    /// <summary>Frees a seat. An NPC leaves the world with it.</summary>
+    /// <summary>Frees a seat. A bot leaves the world with it.</summary>
     private static void Unseat(ReducerContext ctx, Member member)
     {
-        Members.Delete(member.Player);
+        Roster.Delete(member.Player);
         Fighters.Delete(member.Seat);
-        BotControl.Brains.Delete(member.Seat);
-        ctx.Despawn(member.Player);
+        BotControl.Forget(member.Seat);
+        ctx.RemoveBot(member.Player);
     }
 
     private static void CloseArena(ReducerContext ctx)
     {
-        foreach (var npc in Members.Rows)
-            Unseat(ctx, npc);
+        foreach (var bot in Roster.Rows)
+            Unseat(ctx, bot);
         Referee.Rounds.Clear();
     }
 }

@@ -12,7 +12,6 @@ using static Spawning;
 using static Supplies;
 using static Teams;
 using static Workshop;
-using Npc = Egregore.Npcs.NpcsModule.Npc;
 
 namespace Egregore.Authority.Tests;
 
@@ -322,7 +321,7 @@ public abstract class SkirmishTests(bool isReplicated)
 
         _world.AdvanceUntil(() => _ada.Sees<Round>(0)?.Winner is not null);
 
-        Assert.Equal(7, _world.Rows<Npc>().Count(npc => npc.Kind == "bot"));
+        Assert.Equal(7, _world.Rows<KeptBot>().Count(bot => bot.Name != "Monster"));
         Assert.Empty(_world.Log);
         Assert.True(
             JournalReplay
@@ -341,9 +340,12 @@ public abstract class SkirmishTests(bool isReplicated)
         _bob.IsOffline = true;
 
         _world.Restart();
-        _world.AdvanceUntil(() => _world.Rows<Npc>().Count == 1, secondsMax: 180);
+        _world.AdvanceUntil(() => _world.Rows<KeptBot>().Count == 1, secondsMax: 180);
 
-        Assert.Equal([_ada.Id, _world.Rows<Npc>()[0].Id], _world.Rows<Fighter>().Select(fighter => fighter.Player));
+        Assert.Equal(
+            [_ada.Id, Presence.IdOf(_world.Rows<KeptBot>()[0].Id)],
+            _world.Rows<Fighter>().Select(fighter => fighter.Player)
+        );
     }
 
     [Fact]
@@ -358,7 +360,7 @@ public abstract class SkirmishTests(bool isReplicated)
         Assert.Equal(1, Assert.Single(_ada.Events<Gain>()).Seat);
         _ada.Leave();
 
-        _world.AdvanceUntil(() => _world.Rows<Npc>().Count == 0 && _world.Rows<Round>().Count == 0);
+        _world.AdvanceUntil(() => _world.Rows<KeptBot>().Count == 0 && _world.Rows<Round>().Count == 0);
     }
 
     [Fact]
@@ -436,28 +438,13 @@ public abstract class SkirmishTests(bool isReplicated)
         _world.Advance(seconds);
     }
 
-    private void Shoot()
-    {
-        if (isReplicated)
-            _ada.Call(Shooting.Calls.Shoot(Right));
-        else
-            Press(_ada, RifleButton, Right);
-    }
+    private void Shoot() => Press(_ada, RifleButton, Right);
 
     private void AssertCannotAttack(TestPlayer player)
     {
         var before = Of(player);
         Press(player, RocketButton, Left, seconds: 0.1);
-        if (isReplicated)
-        {
-            var error = Assert.Throws<ReducerRejectedException>(() => player.Call(Shooting.Calls.Shoot(Right)));
-            Assert.Equal("You are not in the fight.", error.Message);
-        }
-        else
-        {
-            Press(player, RifleButton, Right);
-        }
-
+        Press(player, RifleButton, Right);
         Assert.Equal(before, Of(player));
     }
 
@@ -476,23 +463,6 @@ public abstract class SkirmishTests(bool isReplicated)
 
     public sealed class Replicated() : SkirmishTests(isReplicated: true)
     {
-        [Fact]
-        public void A_client_that_calls_as_fast_as_it_can_keeps_the_rate_of_fire()
-        {
-            Duel("b...r");
-
-            var calls = new List<TestCall>();
-            for (var i = 0; i < 40; i++)
-            {
-                calls.Add(_ada.BeginCall(Shooting.Calls.Shoot(Left << 8)));
-                _world.Advance(seconds: 0.05);
-            }
-
-            _world.AdvanceUntil(() => calls[^1].IsDone);
-            Assert.InRange(_ada.Events<Shot>().Count, 9, 10);
-            Assert.Contains(calls, call => call.Error == "You are reloading.");
-        }
-
         [Fact]
         public void Shots_at_the_drawn_position_of_a_running_monster_hit()
         {
@@ -519,7 +489,7 @@ public abstract class SkirmishTests(bool isReplicated)
                 var (x, y) = (at.X - here.X, at.Y - here.Y);
                 if ((x * x) + (y * y) is < 4 or > 81 || at.Y > 4.5)
                     continue;
-                _ada.Call(Shooting.Calls.Shoot((ushort)(int)Math.Round(Math.Atan2(y, x) / Math.Tau * 65_536)));
+                Press(_ada, RifleButton, (byte)(int)Math.Round(Math.Atan2(y, x) / Math.Tau * 256));
                 shots++;
             }
 
@@ -530,14 +500,6 @@ public abstract class SkirmishTests(bool isReplicated)
 
     public sealed class WithRollback() : SkirmishTests(isReplicated: false)
     {
-        [Fact]
-        public void A_call_cannot_shoot()
-        {
-            Duel("b...r");
-
-            Assert.Throws<ReducerRejectedException>(() => _ada.Call(Shooting.Calls.Shoot(Right)));
-        }
-
         [Fact]
         public void A_grenade_and_a_pushed_crate_move_in_the_next_tick_of_a_client_with_a_round_trip_of_120_ms()
         {

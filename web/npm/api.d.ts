@@ -397,6 +397,8 @@ export interface Members {
    * hidden tab, and at each key, button and touch. A press counts however short it is.
    */
   move(wish: Input | (() => Input)): void;
+  /** Whether the game's `[Bot]` method plays a seat: a bot's, or a dropped player's. `onChange` reports changes. */
+  botPlays(id: string): boolean;
   /** The name of a current or former player, or of one in a shared row; the start of the id if it is unknown. */
   nameOf(id: string): string;
   /**

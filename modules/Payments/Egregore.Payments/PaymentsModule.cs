@@ -93,7 +93,9 @@ public sealed partial class PaymentsModule : Module
     /// <inheritdoc/>
     protected override void OnJoin(ReducerContext ctx)
     {
-        if (!SellsPlayTime || ctx.Db.Definition.Modules.OfType<Module>().Any(one => one.Controls(ctx, ctx.Sender)))
+        if (!SellsPlayTime || ctx.IsBot(ctx.Sender))
+            return;
+        if (ctx.Db.Definition.Modules.OfType<Module>().Any(one => one.Controls(ctx, ctx.Sender)))
             return;
         if (!ctx.IsRebuild && PayMinute(ctx, ctx.Sender) == 0)
             throw ctx.Reject(NoPlayTime);

@@ -14,6 +14,9 @@ public sealed partial class GameClient
     /// <summary>Whether this client only watches.</summary>
     public bool IsSpectator => ClientCore.IsSpectator;
 
+    /// <summary>Whether the game's <c>[Bot]</c> method plays a seat: a bot's, or a dropped player's.</summary>
+    public bool BotPlays(PeerId seat) => BotSeats.Find(ClientCore.Cache.Db, seat) is not null;
+
     /// <summary>The spectators of this world, by id. <see cref="NameOf"/> gives their names.</summary>
     public IReadOnlyList<PeerId> Spectators =>
         [.. Table<KeptSpectator, PeerId>().Rows.Select(spectator => Presence.IdOf(spectator.Id))];

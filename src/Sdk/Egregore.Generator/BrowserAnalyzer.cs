@@ -203,7 +203,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
             }
         }
 
-        var simulated = Reach(nodes.Where(node => node.Name == "OnTick" && IsSimulated(node)), node =>
+        var simulated = Reach(nodes.Where(node => RunsInEachTick(node) && IsSimulated(node)), node =>
             node is not ITypeSymbol
         );
         foreach (var body in all.Where(body => simulated.Contains(body.Node)))
@@ -282,9 +282,12 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
         && method.Parameters.FirstOrDefault()?.Type.Name == "ReducerContext"
         && !HasFlag(method, "Predicted");
 
+    private static bool RunsInEachTick(ISymbol rule) => rule.Name == "OnTick" || Symbols.Find(rule, "Bot") is not null;
+
     /// <summary>Whether it is a hook that the clients of a rollback game run.</summary>
     private static bool IsSimulatedHook(ISymbol symbol) =>
         symbol is IMethodSymbol { IsOverride: true, Name: "OnTick" or "OnEnter" or "OnExit" }
+        || Symbols.Find(symbol, "Bot") is not null
         || (symbol is IMethodSymbol && ManagedFields.HandlerAttributeOf(symbol) is not null);
 
     /// <summary>Whether it is a game whose <c>Netcode</c> is not just the constant <c>Replicated</c>.</summary>
@@ -301,7 +304,8 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
         if (symbol is IMethodSymbol { IsExtensionMethod: true, ContainingType: var owner })
         {
             return owner
-                is { ContainingNamespace.Name: "Egregore", Name: "Matches" or "Rooms" or "Sanctions" or "Saves" };
+                    is { ContainingNamespace.Name: "Egregore", Name: "Matches" or "Rooms" or "Sanctions" or "Saves" }
+                || (owner.Name == "BotSeats" && symbol.Name is "AddBot" or "RemoveBot");
         }
         if (!IsTable(symbol))
         {

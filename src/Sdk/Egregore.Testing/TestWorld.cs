@@ -218,6 +218,12 @@ public partial class TestWorld
             ? World(room).Definition.Motion!.Position(state)
             : null;
 
+    /// <summary>Whether the game's <c>[Bot]</c> method plays a seat: a bot's, or a dropped player's.</summary>
+    /// <param name="seat">Its id.</param>
+    /// <param name="room">Null for the main world.</param>
+    public bool BotPlays(PeerId seat, string? room = null) =>
+        BotSeats.Find(World(room).Transactor.Db, seat) is not null;
+
     /// <summary>Runs a reducer as the server, even an internal one, and advances time until it is durable.</summary>
     /// <param name="call">As in <c>MyGame.Calls.Grant(player, 10)</c>.</param>
     /// <param name="room">Null for the main world.</param>

@@ -203,11 +203,14 @@ public abstract partial class Game : GameSystem
         world.Modules = ActiveModules;
         foreach (var module in ActiveModules)
             module.Declare(world);
+        BotSeats.Register(world, _motion ??= Motion, Hooks);
         LeaderboardViews.Register(world);
         StoredNames.RegisterLists(world);
         world.OnConnect(ctx =>
         {
-            Matches.Arrive(ctx);
+            BotSeats.HandBack(ctx);
+            if (!ctx.IsBot(ctx.Sender))
+                Matches.Arrive(ctx);
             Hooks.OnJoin(ctx);
         });
         world.OnDisconnect(ctx =>
@@ -217,6 +220,7 @@ public abstract partial class Game : GameSystem
             else
                 Hooks.OnLeave(ctx);
             Presence.Forget(ctx);
+            BotSeats.AfterLeave(ctx);
         });
         world.Motion(_motion ??= Motion);
         world.IsStill = _motion is Still;

@@ -136,7 +136,7 @@ public static class Saves
             .OfType<SaveFile>();
 
     private static bool IsSaved(TableDefinition table) =>
-        table.Name is "$keys" or StoredNames.TableName or StoredPositions.TableName
+        table.Name is "$keys" or StoredNames.TableName or StoredPositions.TableName or BotSeats.TableName
         || (!table.IsSystem && !IsOfEngine(table.GetType().GenericTypeArguments[0]));
 
     private static bool IsOfEngine(Type row) =>

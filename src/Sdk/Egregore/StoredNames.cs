@@ -82,6 +82,8 @@ internal static class StoredNames
     /// <summary>A player's name, or else the start of its id.</summary>
     public static string NameOf(Database world, PeerId player)
     {
+        if (BotSeats.Find(world, player) is { Name.Length: > 0 } bot)
+            return bot.Name;
         var id = player.ToString();
         return world.Table<KeptName, string>().Find(id) is { Name.Length: > 0 } stored
             ? stored.Name

@@ -128,6 +128,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
             Motion = new MotionHost(this, Game, rules, options, (uint)Random.Next(int.MaxValue));
             Moderation = new Moderation(Transactor, Sessions, services.Reputation, Motion, Suspects);
             Transactor.Context.Kicked = Moderation.Kick;
+            Bots = Definition.Bot is null ? null : new BotHost(this, Motion);
         }
 
         var loopOptions = new WorldLoopOptions
@@ -257,6 +258,9 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     /// <summary>Null if the game has no motion.</summary>
     public Moderation? Moderation { get; }
 
+    /// <summary>Null if the game has no <c>[Bot]</c> method.</summary>
+    public BotHost? Bots { get; }
+
     /// <summary>Null if the world is not divided into zones.</summary>
     public ZoneHost? Zone { get; }
 
@@ -310,6 +314,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         foreach (var session in Sessions.All)
             Motion?.Store(session);
         Transactor.Journal.StoreSteps();
+        Bots?.StorePositions();
     }
 
     void ILoopWork.Take(long nowMs)
@@ -327,6 +332,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Modules.Poll(nowMs);
         Requests.RunQueued();
         Departures.RemoveKicked(nowMs);
+        Bots?.Update();
         if (!Loop.IsFinishing)
             return;
         Effects?.Settle(nowMs);
@@ -473,6 +479,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Admission.RebuildRows(nowMs);
         Motion?.Ticks.Rollback?.Recover((IMotion)Definition.Motion!, nowMs);
         _carried?.Restore(this);
+        Bots?.Update();
         Outages.End(Game, Transactor, downSinceMs, nowMs);
         // A restart has dropped everybody.
         Departures.ReportPresence(nowMs);

@@ -15,7 +15,7 @@ public sealed partial class ReducerContext
     private readonly HashSet<PeerId> _seenPeers = [];
     private readonly List<(PeerId Player, Position At)> _positions = [];
     private readonly Dictionary<PeerId, Move> _moves = [];
-    private readonly List<(PeerId Bot, byte[] Input)> _steered = [];
+    private readonly List<(PeerId Seat, bool IsAdded)> _botChanges = [];
     private readonly List<(PeerId Player, string Reason)> _removals = [];
     private Avatars _states;
 
@@ -221,6 +221,22 @@ public sealed partial class ReducerContext
     }
 
     /// <summary>
+    /// Lag compensation for a shot that is an input: about where a player's screen showed another one when it chose
+    /// this tick's input. Use it in <c>OnTick</c>. It rewinds by at most the motion's <c>RewindMs</c>.
+    /// </summary>
+    /// <returns>Null if the target is not in the world. Its newest position with rollback, and for a bot.</returns>
+    /// <exception cref="InvalidOperationException">The motion's <c>RewindMs</c> is 0.</exception>
+    public Position? SeenBy(PeerId player, PeerId target)
+    {
+        RequireRewind();
+        var newest = PositionOf(target);
+        if (newest is null || player == target || Db.Definition.IsRollback || FindMove(target) is { IsTeleport: true })
+            return newest;
+        var at = _states.Rewind?.SeenBy(player, target) ?? _states.Rewind?.SeenInTick(player, target) ?? newest.Value;
+        return Position.FromRaw(Db.RecordOrReplay(at.RawX), Db.RecordOrReplay(at.RawY), Db.RecordOrReplay(at.RawZ));
+    }
+
+    /// <summary>
     /// Whether a player belongs to the zone in which the reducer runs. Moving any other player is a write across the
     /// border. Always true in a game without zones, and in a prediction.
     /// </summary>
@@ -276,18 +292,29 @@ public sealed partial class ReducerContext
         _states.Rules.Normalize(state);
     }
 
-    /// <summary>
-    /// Makes an NPC hold an input from its next step on, in place of its mind's. With rollback, every client runs
-    /// <c>OnTick</c>, so an NPC that is steered there costs no traffic and is never mispredicted. It has no effect on a
-    /// person.
-    /// </summary>
-    /// <exception cref="ArgumentException">The game's motion has an input of a different size.</exception>
-    public void Steer<TInput>(PeerId npc, TInput input)
-        where TInput : unmanaged
+    /// <summary>Gives a new bot its state, which this transaction can read and change.</summary>
+    internal void AddSeat(PeerId bot, byte[] state)
     {
-        var bytes = new byte[SizeOfInput<TInput>()];
-        MemoryMarshal.Write(bytes, input);
-        _steered.Add((npc, bytes));
+        _moves[bot] = new Move(state);
+        _botChanges.Add((bot, true));
+    }
+
+    /// <summary>Takes a seat that a bot has played out of the world, at the commit.</summary>
+    internal void RemoveSeat(PeerId seat) => _botChanges.Add((seat, false));
+
+    /// <summary>Runs a hook with another sender, within this transaction and its budget.</summary>
+    internal void RunAs(PeerId sender, Action<ReducerContext> hook)
+    {
+        var outer = (Sender, _actor);
+        Sender = _actor = sender;
+        try
+        {
+            hook(this);
+        }
+        finally
+        {
+            (Sender, _actor) = outer;
+        }
     }
 
     /// <summary>Ends a player's session after the commit.</summary>
@@ -296,13 +323,19 @@ public sealed partial class ReducerContext
     internal void DiscardMoves()
     {
         _moves.Clear();
-        _steered.Clear();
+        _botChanges.Clear();
         _removals.Clear();
     }
 
     /// <summary>Applies the changes of motion states. Call it after the transaction has been committed.</summary>
     internal void CommitMoves()
     {
+        foreach (var (seat, isAdded) in _botChanges)
+        {
+            if (isAdded)
+                _states.Add(new Avatar(seat, _states.Rules.StateSizeBytes) { IsBot = true, RunsBot = true });
+            _states.Get(seat)?.IsPresent = isAdded;
+        }
         foreach (var (player, move) in _moves)
         {
             var avatar = _states.Get(player)!;
@@ -310,14 +343,6 @@ public sealed partial class ReducerContext
             avatar.Changes |= move.IsTeleport ? AvatarChanges.Edited | AvatarChanges.Teleported : AvatarChanges.Edited;
             avatar.IsMispredicted = true;
             avatar.Teleports += move.IsTeleport ? (byte)1 : (byte)0;
-        }
-        foreach (var (bot, input) in _steered)
-        {
-            if (_states.Get(bot) is not { IsBot: true } avatar)
-                continue;
-            avatar.Changes |= avatar.State.AsSpan().EndsWith(input) ? 0 : AvatarChanges.Steered;
-            input.CopyTo(avatar.State.AsSpan(^input.Length));
-            avatar.IsSteered = true;
         }
         foreach (var (player, reason) in _removals)
         {

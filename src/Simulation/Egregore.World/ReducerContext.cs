@@ -120,7 +120,7 @@ public sealed partial class ReducerContext
         {
             field ??= new(0);
             if (!_isPredictableSeeded)
-                field.Reset(Db.Definition.Options.Seed ^ (ulong)WorldTimeMs);
+                field.Reset(Db.Definition.Options.Seed ^ (ulong)WorldTimeMs ^ PredictableSalt);
             _isPredictableSeeded = true;
             return field;
         }
@@ -199,6 +199,9 @@ public sealed partial class ReducerContext
     /// </param>
     public void ReportTarget(bool wasVisible) => WasTargetVisible = wasVisible;
 
+    /// <summary>Gives each bot its own <see cref="PredictableRandom"/>.</summary>
+    internal ulong PredictableSalt { get; set; }
+
     internal ReducerDefinition? Running { get; set; }
 
     /// <summary>The source of <see cref="Random"/>. It is null in predictions, which use a seed.</summary>
@@ -229,7 +232,7 @@ public sealed partial class ReducerContext
         if (IsPure)
         {
             throw new InvalidOperationException(
-                $"{what} works only in a reducer or a hook, such as OnTick. A step can read tables and "
+                $"{what} works only in a reducer or a hook, such as OnTick. A step or a bot can read tables and "
                     + "ctx.PredictableRandom, and return its result."
             );
         }

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.InteropServices;
 using Egregore.Wire;
 
 namespace Egregore.World;
@@ -62,6 +63,8 @@ public sealed class WorldBuilder
 
     /// <summary>The game's <c>TeamOf</c>; null if it has none.</summary>
     internal Func<PeerId, int?>? TeamOf { get; set; }
+
+    internal BotRule? BotRule { get; private set; }
 
     internal bool UsesMesh { get; set; } = true;
 
@@ -161,6 +164,18 @@ public sealed class WorldBuilder
     {
         Claim(name, "query");
         _queries.Add(new QueryDefinition<TArgs, TResult>(name, body));
+    }
+
+    /// <summary>Registers the method that chooses the inputs of bots.</summary>
+    public void Bot<TInput>(Func<ReducerContext, PeerId, TInput?> think)
+        where TInput : unmanaged
+    {
+        if (BotRule is not null)
+            throw new ArgumentException($"A second [Bot] method is in {Owner}: keep one, and call the other from it.");
+        BotRule = new BotRule(
+            (ctx, seat, bytes) => think(ctx, seat) is { } input && MemoryMarshal.TryWrite(bytes, input),
+            typeof(TInput)
+        );
     }
 
     /// <summary>Registers an event, which reducers can then emit.</summary>
@@ -335,6 +350,7 @@ public sealed class WorldBuilder
             HidesPositions = HidesPositions,
             TeamOf = TeamOf,
             Triggers = Triggers,
+            Bot = BotRule,
             Budget = Budget,
             RemovedTables = _removedTables,
             Modules = Modules,

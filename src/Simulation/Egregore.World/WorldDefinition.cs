@@ -97,6 +97,9 @@ public sealed class WorldDefinition
     /// <inheritdoc cref="WorldBuilder.TeamOf"/>
     internal Func<PeerId, int?>? TeamOf { get; init; }
 
+    /// <summary>Null in a game without bots.</summary>
+    internal BotRule? Bot { get; init; }
+
     /// <summary>Null in a game without areas.</summary>
     internal AreaTriggers? Triggers { get; init; }
 

@@ -169,6 +169,8 @@ public sealed class GameErrorTests
     [Theory]
     [InlineData("EGGAME035", "1 to 1048576", "[Reducer(BytesMax = 1_048_577)] void |Draw(ReducerContext ctx) { }")]
     [InlineData("EGGAME035", "is 0", "[Table(BytesMax = 0)] public partial record |Sketch([Key] int Id);")]
+    [InlineData("EGGAME037", "PeerId seat", "[Bot] Stick |Think(ReducerContext ctx) => default;")]
+    [InlineData("EGGAME037", "motion's input", "[Bot] void |Think(ReducerContext ctx, PeerId seat) { }")]
     [InlineData("EGGAME014", "EveryMs is 9;", "[Reducer(EveryMs = 9)] void |Tick(ReducerContext ctx) { }")]
     [InlineData("EGGAME014", "10 to 86400000", "[Reducer(EveryMs = 86_400_001)] void |Tick(ReducerContext ctx) { }")]
     [InlineData("EGGAME014", "no caller", "[Reducer(EveryMs = 10)] void |Tick(ReducerContext ctx, int x) { }")]

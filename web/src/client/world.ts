@@ -353,11 +353,17 @@ export class World {
 
   /** The name of a current or former player, or of one in a shared row; the start of the id if it is unknown. */
   nameOf(id: string): string {
-    const row = ['keptSpectators', 'keptNames', 'npcs'].map((table) => this.tables[table]?.get(id)).find(Boolean);
+    const row = ['keptSpectators', 'keptNames', 'keptBots', 'npcs']
+      .map((table) => this.tables[table]?.get(id))
+      .find(Boolean);
     let name = row?.['name'] as string | undefined;
     for (const { players, names } of this.tables['keptNameLists'] ?? [])
       name ||= (names as string[])[(players as string[]).indexOf(id)];
     return name || id.slice(0, 6);
+  }
+
+  botPlays(id: string): boolean {
+    return !!this.tables['keptBots']?.get(id);
   }
 
   /** Watches a leaderboard, such as `records.wins`, until it is closed. */

@@ -110,7 +110,7 @@ export class Replay {
   }
 
   nameOf(id: string): string {
-    const row = this.tables['keptNames']?.get(id) ?? this.tables['npcs']?.get(id);
+    const row = this.tables['keptNames']?.get(id) ?? this.tables['keptBots']?.get(id) ?? this.tables['npcs']?.get(id);
     return (row?.['name'] as string | undefined) || id.slice(0, 6);
   }
 

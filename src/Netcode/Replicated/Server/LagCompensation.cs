@@ -35,17 +35,8 @@ internal sealed class LagCompensation(IMotion motion, WorldAuthority world, Simu
 
     public Position? SeenBy(PeerId sender, PeerId target)
     {
-        var other = world.Sessions.FindBody(target) ?? world.Zone?.Ghosts.Find(target);
-        // An earlier call of this tick may have teleported the target.
-        if (
-            _caller?.Peer != sender
-            || _count == 0
-            || other is not { History: { } history, Handle: not 0 }
-            || other.Avatar!.Changes.HasFlag(AvatarChanges.Teleported)
-        )
-        {
+        if (_caller?.Peer != sender || _count == 0 || FindTarget(target) is not { History: { } history } other)
             return null;
-        }
 
         // An unlisted player was drawn at about the same time as the last listed one.
         var index = 0;
@@ -54,6 +45,15 @@ internal sealed class LagCompensation(IMotion motion, WorldAuthority world, Simu
         var ticksPerMs = motion.TickRateHz / 1_000.0;
         var oldest = simulation.Tick - (motion.RewindMs * ticksPerMs);
         return history.At(Math.Max(_callTick - (_seen[index].AgoMs * ticksPerMs), oldest));
+    }
+
+    public Position? SeenInTick(PeerId player, PeerId target)
+    {
+        if (world.Sessions.Find(player) is not { DetachedMs: 0 } || ViewDelayMsOf(player) is not { } delayMs)
+            return null;
+        // Players are drawn one snapshot behind the newest.
+        var agoMs = Math.Min(motion.RewindMs, delayMs + (1_000.0 / world.SendRateHz));
+        return FindTarget(target)?.History?.At(simulation.Tick - (agoMs * motion.TickRateHz / 1_000));
     }
 
     public int? ViewDelayMsOf(PeerId player) =>
@@ -65,6 +65,14 @@ internal sealed class LagCompensation(IMotion motion, WorldAuthority world, Simu
                     motion.RewindMs
                 )
             : world.Sessions.Find(player)?.ViewDelayMs;
+
+    /// <summary>Null also if an earlier transaction of this tick has teleported it.</summary>
+    private Session? FindTarget(PeerId target) =>
+        (world.Sessions.FindBody(target) ?? world.Zone?.Ghosts.Find(target))
+            is { Handle: not 0, Avatar: { } body } found
+        && !body.Changes.HasFlag(AvatarChanges.Teleported)
+            ? found
+            : null;
 }
 
 /// <summary>An avatar's positions in the newest ticks, back to its last teleport.</summary>

@@ -13,19 +13,33 @@ internal sealed partial class MotionHost
     /// <inheritdoc cref="Modules.IWorldHost.AddBot"/>
     public ServerBot AddBot(PeerId id, string name, Position? at, ReadOnlySpan<byte> state)
     {
-        var recovered = Ticks.Rollback?.TakeRecoveredBot(id);
-        state = recovered?.State ?? state;
+        if (_bots == _botsMax || AddBody(id, name, at, state) is not { Bot: { } bot })
+            throw new InvalidOperationException($"The world has no room for another bot: BotsMax is {_botsMax}.");
+        _bots++;
+        return bot;
+    }
+
+    public void RemoveBot(Session session)
+    {
+        RemoveBody(session);
+        _bots--;
+    }
+
+    /// <summary>Puts a seat without a connection into the world; null if that is full.</summary>
+    public Session? AddBody(PeerId id, string name, Position? at, ReadOnlySpan<byte> state)
+    {
+        state = Ticks.Rollback?.TakeRecoveredBot(id)?.State ?? state;
         using (_world.Transactor.Db.Meter.Begin())
         {
-            _rules.Start(id, _state);
-            if (!state.IsEmpty)
-                state.CopyTo(_state);
-            else if (at is { } position && position != _rules.Position(_state))
+            if (state.Length < _state.Length)
+                _rules.Start(id, _state);
+            state.CopyTo(_state);
+            if (state.IsEmpty && at is { } position && position != _rules.Position(_state))
                 _rules.Teleport(_state, position);
         }
 
-        if (_bots == _botsMax || !_motion.TryJoin(out var handle))
-            throw new InvalidOperationException($"The world has no room for another bot: BotsMax is {_botsMax}.");
+        if (!_motion.TryJoin(out var handle))
+            return null;
         var nowMs = _world.NowMs;
         var session = new Session(0, id, name, nowMs)
         {
@@ -34,24 +48,21 @@ internal sealed partial class MotionHost
             Handle = handle,
         };
         session.Bot = new ServerBot(_world, session);
-        _bots++;
         _byHandle[handle] = session;
         _world.Sessions.AddBot(session);
         SetState(session, _state);
         Ticks.Add(session, session.Bot);
-        session.Avatar!.IsSteered = recovered?.IsSteered == true;
         UpdateBody(session, AvatarChanges.Edited);
         InvalidateViewersOf(session);
-        return session.Bot;
+        return session;
     }
 
-    public void RemoveBot(Session session)
+    public void RemoveBody(Session session)
     {
         InvalidateViewersOf(session);
         Remove(session);
         session.IsOpen = false;
         _world.Sessions.RemoveBot(session);
-        _bots--;
     }
 
     /// <inheritdoc cref="Modules.IBot.FindNearby"/>

@@ -73,15 +73,16 @@ internal sealed partial class MotionHost
         var rate = world.SendRateHz;
         _botsMax = game.ActiveModules.Sum(module => module.BotsMax);
         var isRollback = world.Definition.IsRollback;
+        var botSeats = world.Definition.Bot is null ? 0 : BotSeats.CountMax;
         if (isRollback)
-            _botsMax = Math.Min(_botsMax, RollbackHost.BotsMax);
+            _botsMax = Math.Min(_botsMax, RollbackHost.BotsMax - botSeats);
         _motion = new InterestManager(
             options.Interest with
             {
                 Radius = game.SightRange,
                 RelevantMax = isRollback ? byte.MaxValue : options.Interest.RelevantMax,
             },
-            capacity: Math.Min(ushort.MaxValue, options.SessionsMax + world.SpectatorsMax + _botsMax),
+            capacity: Math.Min(ushort.MaxValue, options.SessionsMax + world.SpectatorsMax + _botsMax + botSeats),
             rate,
             _states.PackedBytes + 1
         )
@@ -91,7 +92,7 @@ internal sealed partial class MotionHost
             // A shot counts only if its target was drawn from a recent state.
             NearRateHz = rules.RewindMs > 0 ? rate : InterestManager.NearRateHzDefault,
         };
-        _byHandle = new Session?[options.SessionsMax + world.SpectatorsMax + _botsMax + 1];
+        _byHandle = new Session?[options.SessionsMax + world.SpectatorsMax + _botsMax + botSeats + 1];
         _state = new byte[rules.StateSizeBytes];
         _packed = new byte[_states.PackedBytes + 1];
         Ticks = new TickRunner(world, rules, OnChanged);
@@ -166,7 +167,7 @@ internal sealed partial class MotionHost
     public void Detach(Session session, bool lingers)
     {
         Store(session);
-        if (!lingers || _options.LingerSeconds == 0)
+        if ((!lingers || _options.LingerSeconds == 0) && session.Avatar?.RunsBot != true)
             Leave(session);
     }
 
@@ -184,6 +185,8 @@ internal sealed partial class MotionHost
     /// </summary>
     public void Remove(Session session)
     {
+        if (session is { Bot: null, Avatar.RunsBot: true })
+            Store(session);
         Leave(session);
         Ticks.Remove(session);
         if (session.Avatar is { IsPresent: false } avatar && _simulation.Avatars.Get(session.Peer) == avatar)
@@ -237,6 +240,7 @@ internal sealed partial class MotionHost
     /// <returns>The time of the stored state; 0 if there is none.</returns>
     public long Prepare(PeerId player, Session? old)
     {
+        _world.Bots?.HandBack(player);
         // A reducer may have moved its ghost since the last tick.
         if (old is null && _simulation.Avatars.Get(player) is { Changes: not AvatarChanges.None })
             Ticks.CollectChanges(hasStepped: false);
@@ -292,7 +296,7 @@ internal sealed partial class MotionHost
         StoreNow(session);
     }
 
-    private void StoreNow(Session session)
+    public void StoreNow(Session session)
     {
         session.MovedSinceStored = session.NeedsStoring = false;
         _rules.Keep(
@@ -331,7 +335,7 @@ internal sealed partial class MotionHost
         foreach (var session in _world.Sessions.All)
         {
             var hasLingered =
-                session is { Connection: null, Handle: not 0 }
+                session is { Connection: null, Handle: not 0, Avatar.RunsBot: false }
                 && nowMs - session.DetachedMs >= _options.LingerSeconds * 1_000;
             if (hasLingered || session.NeedsStoring)
                 Store(session);

@@ -65,7 +65,11 @@ internal sealed class TickRunner
         _simulation.Tick = _clock.TickAt(world.NowMs);
         Rewind = new LagCompensation(motion, world, _simulation);
         _simulation.StepFailed = exception => world.Log.RuleFailed("the motion's step", exception);
-        _runCalls = tick => DequeueCalls(only: null, runsThem: true, tick);
+        _runCalls = tick =>
+        {
+            DequeueCalls(only: null, runsThem: true, tick);
+            world.Bots?.Update();
+        };
         // In a rollback room, a player acts in the tick that it sees, so there is nothing to rewind.
         if (world.Definition.IsRollback)
             Rollback = new RollbackHost(world, this, _runCalls);
@@ -88,6 +92,7 @@ internal sealed class TickRunner
     public bool IsBusy =>
         _calls.Count > 0
         || ((_simulation.TickRule is not null || _simulation.Rows is not null) && _stepped.Count > 0)
+        || _world.Bots is { IsBusy: true }
         || _stepped.Exists(static session =>
             session.Connection is not null
             && session.Inputs is { IsWaiting: true } or { NeedsCorrection: true } or { IsOwedAck: true }
@@ -118,6 +123,7 @@ internal sealed class TickRunner
         var avatar = session.Avatar!;
         FollowJump(avatar);
         (avatar.Changes, avatar.IsMispredicted) = (AvatarChanges.None, false);
+        avatar.RunsBot = false;
         // A returning player has entered its areas before.
         if (owedSinceMs is not null)
             _simulation.ResetAreas(avatar);
@@ -352,7 +358,7 @@ internal sealed class TickRunner
         return tick <= inputs.NewestTick;
     }
 
-    private void EndCatchUp(Session session)
+    public void EndCatchUp(Session session)
     {
         if (session.Inputs is not { CatchUp: not null } inputs)
             return;

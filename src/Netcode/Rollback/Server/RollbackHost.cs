@@ -53,7 +53,7 @@ internal sealed class RollbackHost
         _clock = new MotionClock(world.Definition.Motion!.TickRateHz);
         world.Transactor.Simulation.Recorder = Recorder = new TickRecorder(world.Transactor, runCalls)
         {
-            TickUsedSecret = secret => world.Log.TickUsedSecret(secret, world.NowMs),
+            TickUsedSecret = (rule, secret) => world.Log.TickUsedSecret(rule, secret, world.NowMs),
         };
         _journal = new MatchJournal(world.Transactor, Recorder, world.Game.ReplaySeconds);
     }
@@ -78,14 +78,14 @@ internal sealed class RollbackHost
             if (_world.Transactor.Sessions.Find(avatar.Id) is null)
                 continue;
             motion.Keep(_world.Transactor, avatar.Id, avatar.State, nowMs);
-            if (avatar.IsPresent)
+            if (avatar is { IsPresent: true, RunsBot: false })
                 _awaited.Add(avatar.Id);
         }
 
         _awaitedUntilMs = nowMs + ReturnMsMax;
     }
 
-    /// <summary>A bot as the recovered match has left it, which is newer than what its module has stored.</summary>
+    /// <summary>A bot as the recovered match has left it, which is newer than its stored state.</summary>
     public Avatar? TakeRecoveredBot(PeerId id) => _recoveredBots.Remove(id, out var avatar) ? avatar : null;
 
     /// <summary>Whether the recovered match is still paused, so that no player misses a part of it.</summary>

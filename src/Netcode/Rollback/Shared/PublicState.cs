@@ -12,7 +12,7 @@ namespace Egregore.World.Rollback;
 /// <code>
 /// patch  = u8 avatars | (u8 0: the avatar at this index is unchanged, or u8 1 | avatar)* | row changes
 /// avatar = id | u8 slot | u8 flags | u8 teleports | a bit for each area that it is inside | motion state
-/// flags  = 1: present, 2: a bot, 4: steered by the rules
+/// flags  = 1: present, 2: a bot, 4: played by the [Bot] method
 /// </code>
 /// </remarks>
 internal sealed class PublicState(Simulation simulation)
@@ -145,7 +145,7 @@ internal sealed class PublicState(Simulation simulation)
     {
         MemoryMarshal.Write(bytes, avatar.Id);
         bytes[IdBytes] = (byte)(avatar.Slot ??= FreeSlot());
-        bytes[IdBytes + 1] = (byte)((avatar.IsPresent ? 1 : 0) | (avatar.IsBot ? 2 : 0) | (avatar.IsSteered ? 4 : 0));
+        bytes[IdBytes + 1] = (byte)((avatar.IsPresent ? 1 : 0) | (avatar.IsBot ? 2 : 0) | (avatar.RunsBot ? 4 : 0));
         bytes[IdBytes + 2] = avatar.Teleports;
         for (var area = 0; area < avatar.IsInside?.Length; area++)
             bytes[HeadBytes + (area / 8)] |= (byte)(avatar.IsInside[area] ? 1 << (area % 8) : 0);
@@ -160,7 +160,7 @@ internal sealed class PublicState(Simulation simulation)
             Inputs = inputs[bytes[IdBytes]],
             IsPresent = (bytes[IdBytes + 1] & 1) != 0,
             IsBot = (bytes[IdBytes + 1] & 2) != 0,
-            IsSteered = (bytes[IdBytes + 1] & 4) != 0,
+            RunsBot = (bytes[IdBytes + 1] & 4) != 0,
             Teleports = bytes[IdBytes + 2],
             IsInside = new bool[_areas],
         };

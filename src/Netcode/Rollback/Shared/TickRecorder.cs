@@ -100,8 +100,8 @@ internal sealed class TickRecorder : ISimulationHost
     /// <summary>Whether an event that waits for its confirmation was emitted since this was cleared.</summary>
     public bool HasHeldEvent { get; set; }
 
-    /// <summary>Called with the name of the server-only data that <c>OnTick</c> has used.</summary>
-    public Action<string>? TickUsedSecret { get; init; }
+    /// <summary>Called with a rule of the tick, and the name of the server-only data that it has used.</summary>
+    public Action<string, string>? TickUsedSecret { get; init; }
 
     /// <summary>Clients run <c>OnTick</c> in every step, so they cannot compute one without it.</summary>
     bool ISimulationHost.RunsLoops
@@ -170,7 +170,7 @@ internal sealed class TickRecorder : ISimulationHost
         _wasSimulated =
             (IsInStep || caller is not null) && db.UsedSecret is null && _simulation.WorldTimeMs == _clock.TimeOf(Tick);
         if (db.UsedSecret is { } secret && call.Reducer?.Name == Simulation.TickName)
-            TickUsedSecret?.Invoke(secret);
+            TickUsedSecret?.Invoke("OnTick", secret);
         for (var i = 0; _wasSimulated && i < events.Count; i++)
         {
             events[i] = events[i] with { IsSimulated = true };

@@ -27,6 +27,7 @@ internal static class GameNames
         "kept_mutes",
         "kept_spectators",
         "kept_bans",
+        "kept_bots",
         "kept_accounts",
         "keep_account",
         "cross_area",

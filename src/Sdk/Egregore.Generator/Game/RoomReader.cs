@@ -46,8 +46,32 @@ internal sealed class RoomReader(DeclarationContext context)
             IsGame(context.Game)
                 ? ReadMatch([.. methods.Where(method => method.Name == "OnMatch")], creators.FirstOrDefault())
                 : null,
+            .. methods.Where(method => Find(method, "Bot") is not null).Select(ReadBot),
         ];
         return new ValueList<string>(statements.OfType<string>());
+    }
+
+    private string? ReadBot(IMethodSymbol method, int index)
+    {
+        var input = method.ReturnType is INamedTypeSymbol { Name: "Nullable", TypeArguments.Length: 1 } nullable
+            ? nullable.TypeArguments[0]
+            : method.ReturnType;
+        var isValid =
+            method is { Arity: 0, ReturnsVoid: false, Parameters.Length: 2 }
+            && TakesContext(method)
+            && method.Parameters[1].Type.ToDisplayString() == PlayerType
+            && method.Parameters.All(parameter => parameter.RefKind == RefKind.None)
+            && input.IsUnmanagedType
+            && Find(method, "Reducer") is null;
+        if (isValid && index == 0)
+        {
+            return $"world.Bot<{GameTypes.CSharp(input)}>((ctx, seat) => @{method.Name}(ctx, seat));";
+        }
+        var advice = isValid
+            ? $"a game has one [Bot] method: remove the attribute, and call {method.Name} from the other one"
+            : $"declare it as '[Bot] TInput {method.Name}(ReducerContext ctx, PeerId seat)', with the motion's input";
+        context.Fail(GameErrorKind.Bot, method, advice);
+        return null;
     }
 
     private string? ReadOptions(IMethodSymbol method)

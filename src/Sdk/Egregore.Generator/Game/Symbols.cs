@@ -23,6 +23,7 @@ internal static class Symbols
         "Effect",
         "Migration",
         "Data",
+        "Bot",
     ];
 
     /// <summary>Whether a class is a game that the server can instantiate.</summary>

@@ -114,7 +114,7 @@ internal sealed class Admission(
             return;
         Rooms.Rebuild(_transactor, nowMs);
         var names = _transactor.Db.Table<KeptName, string>();
-        var peers = _transactor.Sessions.All.Select(state => state.Peer).Distinct();
+        var peers = _transactor.Sessions.All.Select(state => state.Peer).Union(BotSeats.Of(_transactor.Db));
         foreach (var peer in peers.OrderBy(peer => names.Find(peer.ToString())?.Came).ToArray())
         {
             if (Presence.Spectators(_transactor.Db).Find(peer) is { } spectator)
@@ -186,7 +186,9 @@ internal sealed class Admission(
             world.Motion?.Hide(old);
         if (opening.Code != RefusalCode.None)
         {
-            _transactor.Simulation.Avatars.Remove(peer);
+            // A bot may be playing the former seat of a refused spectator.
+            if (!hello.IsSpectator)
+                _transactor.Simulation.Avatars.Remove(peer);
             if (old is not null && _transactor.Sessions.PeerOf(old.Id) is null)
                 world.Departures.Remove(old);
             if (opening.Code == RefusalCode.StorageUnavailable && world.Shared?.IsHealthy == true)

@@ -65,6 +65,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options,
             return;
         }
 
+        world.Bots?.StandIn(session);
         Detach(session, nowMs, lingers);
         if (!session.IsMoving && _transactor.Sessions.PeerOf(session.Id) is not null)
             ReportPresence(session.Peer, isDropped: true, nowMs);

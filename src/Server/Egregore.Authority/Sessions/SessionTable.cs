@@ -42,7 +42,7 @@ internal sealed class SessionTable(AuthorityOptions options)
     public Session? Find(ulong id) => _byId.GetValueOrDefault(id);
 
     /// <summary>A player's session, or a bot's. No other member returns bots. For the world's loop only.</summary>
-    public Session? FindBody(PeerId peer) => Find(peer) ?? _bots.GetValueOrDefault(peer);
+    public Session? FindBody(PeerId peer) => _bots.GetValueOrDefault(peer) ?? Find(peer);
 
     public void AddBot(Session session) => _bots.Add(session.Peer, session);
 

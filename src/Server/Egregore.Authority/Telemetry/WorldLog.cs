@@ -86,18 +86,18 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
     [LoggerMessage(LogLevel.Warning, "the stored match starts again from its durable rows: {Reason}")]
     public partial void MatchLost(string reason);
 
-    public void TickUsedSecret(string secret, long nowMs)
+    public void TickUsedSecret(string rule, string secret, long nowMs)
     {
         if (IsDue(nameof(TickUsedSecret), nowMs))
-            LogTickUsedSecret(secret);
+            LogTickUsedSecret(rule, secret);
     }
 
     [LoggerMessage(
         LogLevel.Warning,
-        "OnTick has used {Secret}, which only the server has, so clients could not predict that tick. Move that code "
+        "{Rule} has used {Secret}, which only the server has, so clients could not predict that tick. Move that code "
             + "into a reducer, and call it with ctx.OnServer"
     )]
-    private partial void LogTickUsedSecret(string secret);
+    private partial void LogTickUsedSecret(string rule, string secret);
 
     public void ChecksumDiffered(PeerId player, long tick, long nowMs)
     {

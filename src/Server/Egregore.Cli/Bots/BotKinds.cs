@@ -45,7 +45,7 @@ internal static class BotKinds
     }
 
     /// <summary>Changes its input at random every 20 ticks.</summary>
-    private sealed class RandomBot(ulong seed) : IClientBotFactory, IClientBot
+    internal sealed class RandomBot(ulong seed) : IClientBotFactory, IClientBot
     {
         private readonly DeterministicRandom _random = new(seed);
         private int _tick;

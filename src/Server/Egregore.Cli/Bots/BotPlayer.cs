@@ -96,7 +96,16 @@ internal sealed class BotPlayer : IAsyncDisposable
                 ClientCore.Call(call, nowMs);
         }
 
-        _bot.Steer(_player.Now, _input, nowMs);
+        var (rows, timeMs) = (ClientCore.Cache.Db, new MotionClock(_motion.TickRateHz).TimeOf(_player.Tick + 1));
+        if (_bot is not BotKinds.RandomBot || !BotSeats.TryPlay(rows, States(), ClientCore.Self, timeMs, _input))
+            _bot.Steer(_player.Now, _input, nowMs);
+    }
+
+    private IEnumerable<(PeerId, byte[])> States()
+    {
+        yield return (ClientCore.Self, _player.Now.ToArray());
+        foreach (var other in ClientCore.Neighbours.Where(other => !other.Track.IsEmpty))
+            yield return (other.Peer, other.Track.Newest.ToArray());
     }
 
     public async ValueTask DisposeAsync()

@@ -51,7 +51,7 @@ internal sealed class BotsCommand : Command
     };
     private readonly Option<string?> _kind = new("--kind")
     {
-        Description = "The class that controls the bots [default: the Bot class, or else random inputs]",
+        Description = "The class that controls the bots [default: the Bot class, the Bot method, or random inputs]",
     };
     private readonly Option<bool> _json = new("--json") { Description = "Print metrics as one JSON line each second" };
 

@@ -230,6 +230,7 @@ internal sealed class ServerCodeStripper
     /// <summary>Whether the clients of a rollback room run it.</summary>
     private static bool IsSimulated(MethodDefinition method) =>
         method is { IsVirtual: true, Name: "OnTick" or "OnEnter" or "OnExit" }
+        || method.CustomAttributes.Any(attribute => attribute.AttributeType.FullName == typeof(BotAttribute).FullName)
         || (
             method.Parameters.Count == 3
             && method

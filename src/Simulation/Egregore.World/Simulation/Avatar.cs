@@ -44,11 +44,11 @@ internal sealed class Avatar(PeerId id, int stateBytes)
     /// <summary>Whether it has no client.</summary>
     public bool IsBot { get; set; }
 
-    /// <summary>
-    /// Whether it keeps the input at the end of its state, which the rules have put there, and ignores
-    /// <see cref="Inputs"/>.
-    /// </summary>
-    public bool IsSteered { get; set; }
+    /// <summary>Whether the game's <c>[Bot]</c> method plays it, in place of <see cref="Inputs"/>.</summary>
+    public bool RunsBot { get; set; }
+
+    /// <summary>What that method has chosen for the running tick.</summary>
+    public byte[]? BotInput { get; set; }
 
     /// <summary>Null if another machine steps it.</summary>
     public IInputSource? Inputs { get; set; }

@@ -164,6 +164,9 @@ internal interface IRewind
     /// <summary>Where the sender of the running call drew the target; null if the call does not say.</summary>
     Position? SeenBy(PeerId sender, PeerId target);
 
+    /// <summary>Where a player drew the target, by the delay that its client reports; null for a bot.</summary>
+    Position? SeenInTick(PeerId player, PeerId target);
+
     /// <summary>
     /// How far behind its own tick a player draws the server's rows, in milliseconds; null for a bot.
     /// </summary>

@@ -98,6 +98,9 @@ public sealed class Simulation
 
     internal Timers Timers => field ??= new Timers(this, _server?.LoopCatchUpMsMax ?? 0);
 
+    /// <summary>Null if the game has no <c>[Bot]</c> method.</summary>
+    internal BotInputs? Bots => Db.Definition.Bot is { } rule ? field ??= new BotInputs(this, rule) : null;
+
     /// <summary>The game's <c>OnTick</c>; null if it has none.</summary>
     internal ReducerDefinition? TickRule => Db.Definition.FindReducer(TickName);
 
@@ -174,6 +177,7 @@ public sealed class Simulation
         var isPaused = Db.Definition.IsRollback && isEmpty;
         if (!isPaused)
             RunStepRules(host);
+        Bots?.ChooseAll();
         for (var i = 0; i < Avatars.All.Count; i++)
         {
             if (Avatars.All[i] is { IsPresent: true } avatar && TryReadInput(avatar, tick))
@@ -333,8 +337,8 @@ public sealed class Simulation
 
     private bool TryReadInput(Avatar avatar, long tick)
     {
-        if (avatar.IsSteered)
-            return avatar.State.AsSpan(^_input.Length).TryCopyTo(_input);
+        if (avatar.RunsBot && Bots is not null)
+            return avatar.BotInput.AsSpan().TryCopyTo(_input);
         if (avatar.Inputs?.TryRead(tick, avatar.State, _input) != true)
         {
             // The record of a rollback room has an input for every avatar.

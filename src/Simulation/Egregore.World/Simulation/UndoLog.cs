@@ -18,7 +18,6 @@ internal sealed class UndoLog(Simulation simulation, Table[] tables, int ticksMa
             [.. avatar.State],
             (bool[]?)avatar.IsInside?.Clone(),
             avatar.IsPresent,
-            avatar.IsSteered,
             avatar.Teleports
         ));
         _entries.Add(
@@ -50,11 +49,10 @@ internal sealed class UndoLog(Simulation simulation, Table[] tables, int ticksMa
         simulation.Random?.Counter = before.RandomCounter;
         before.LoopsDueMs.CopyTo(simulation.Timers.LoopsDueMs, 0);
         simulation.Avatars.Clear();
-        foreach (var (avatar, state, isInside, isPresent, isSteered, teleports) in before.Avatars)
+        foreach (var (avatar, state, isInside, isPresent, teleports) in before.Avatars)
         {
             state.CopyTo(avatar.State, 0);
             (avatar.IsInside, avatar.IsPresent, avatar.Teleports) = (isInside, isPresent, teleports);
-            avatar.IsSteered = isSteered;
             simulation.Avatars.Add(avatar);
         }
 
@@ -67,14 +65,7 @@ internal sealed class UndoLog(Simulation simulation, Table[] tables, int ticksMa
             ? table.ObjectsIn(before.Tables[index])
             : null;
 
-    private sealed record SavedAvatar(
-        Avatar Avatar,
-        byte[] State,
-        bool[]? IsInside,
-        bool IsPresent,
-        bool IsSteered,
-        byte Teleports
-    );
+    private sealed record SavedAvatar(Avatar Avatar, byte[] State, bool[]? IsInside, bool IsPresent, byte Teleports);
 
     private sealed record Entry(
         long Tick,

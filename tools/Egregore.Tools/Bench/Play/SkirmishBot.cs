@@ -2,8 +2,7 @@ namespace Egregore.Bench.Play;
 
 /// <summary>
 /// Runs at the nearest enemy and sidesteps, follows it with the mouse in every frame, and fires in bursts while it is
-/// in range. As on the page, the aim leaves the client only with a shot. That is a press of a button, or on a central
-/// server a call with lag compensation.
+/// in range. As on the page, the aim leaves the client only with a shot.
 /// </summary>
 internal sealed class SkirmishBot(IBotClient client, int seed) : Bot(client, seed)
 {
@@ -51,12 +50,6 @@ internal sealed class SkirmishBot(IBotClient client, int seed) : Bot(client, see
         if (!_fires || NowMs < _reloadedAtMs)
             return;
         _reloadedAtMs = NowMs + ReloadMs;
-        if (Core.Rollback is null)
-        {
-            Call("calls", Shooting.Calls.Shoot((ushort)(long)(_aim / Math.Tau * 65_536)));
-            return;
-        }
-
         var aim = (byte)(long)Math.Round(_aim / Math.Tau * 256);
         Client.Move(_keys with { Aim = aim, Buttons = TopDownButtons.Primary });
         Client.Move(_keys);

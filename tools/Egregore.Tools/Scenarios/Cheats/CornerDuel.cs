@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Scenarios.Cheats;
@@ -25,6 +24,7 @@ internal sealed class CornerDuel() : SkirmishContest(isReplicated: true)
     private static readonly double[] BodyOffsets = [0, 0.2, -0.2, 0.35, -0.35, 0.45, -0.45, 0.53, -0.53];
     private static readonly int[] ShotIntervalsMs = [230, 300];
 
+    private readonly long[] _shotMs = new long[2];
     private TestPlayer? _bystander;
     private long _peekTick;
     private bool _hasFired;
@@ -55,8 +55,12 @@ internal sealed class CornerDuel() : SkirmishContest(isReplicated: true)
         return null;
     }
 
-    public static void Shoot(Contestant player, double radians) =>
-        player.Call(Shooting.Calls.Shoot((ushort)(int)Math.Round(radians / Math.Tau * 65_536)));
+    public static TopDownInput WithShot(TopDownInput held, double radians) =>
+        held with
+        {
+            Aim = (byte)(int)Math.Round(radians / Math.Tau * 256),
+            Buttons = TopDownButtons.Primary,
+        };
 
     public override double Score(Database server, Contestant player) =>
         FighterOf(server, player.Test.Id) is { } fighter
@@ -93,13 +97,15 @@ internal sealed class CornerDuel() : SkirmishContest(isReplicated: true)
             (_frames, _visibleFrames) = (_frames + 1, _visibleFrames + (aim is null ? 0 : 1));
         else if (_hasFired || IsPeekForged)
             return;
-        if (aim is not { } angle || player.World.NowMs - player.CalledMs < ShotIntervalsMs[player.Seat])
+        if (aim is not { } angle || player.World.NowMs - _shotMs[player.Seat] < ShotIntervalsMs[player.Seat])
             return;
         _hasFired |= player.Seat == 0;
-        Shoot(player, angle);
+        _shotMs[player.Seat] = player.World.NowMs;
+        player.Press<TopDownInput>(held => WithShot(held, angle));
     }
 
-    public override bool IsDecisive(Contestant player) => NewestInput(player) == Out;
+    public override bool IsDecisive(Contestant player) =>
+        NewestInput(player) is var input && (input.X, input.Y) == (Out.X, Out.Y);
 
     public override double? Visible(Contestant player) =>
         player.Seat == 0 ? _visibleFrames / Math.Max(1.0, _frames) : null;
@@ -141,20 +147,17 @@ internal sealed class GhostPeek : Modification
         var state = own.Now.ToArray();
         for (var step = 0; step < 2; step++)
             _player.Step(state, Bytes(CornerDuel.Out), own.Tick);
-        if (CornerDuel.Aim(_player.Rules.Position(state), drawn) is { } angle)
-            CornerDuel.Shoot(_player, angle);
-    }
-
-    public override bool MaySend(in EnvelopeView envelope, PeerId to)
-    {
-        if (envelope.Header.Kind != Kind.Call)
-            return true;
-        CallRequest.TryRead(envelope.Payload, out var call);
-        var (peek, back, tick) = (Bytes(CornerDuel.Out), Bytes(CornerDuel.Back), _sentTick = _player.Core.Player.Tick);
-        _player.SendInputs(to, tick - 2, 0, [peek, peek]);
-        _player.Send(to, Kind.Call, envelope.Header.Sequence, (call! with { Tick = (uint)(tick - 1) }).ToArray());
-        _player.SendInputs(to, tick + 1, InputRuns.Checksum(_player.Core.Player.Now), [back, back, Bytes(default)]);
-        return false;
+        if (CornerDuel.Aim(_player.Rules.Position(state), drawn) is not { } angle)
+            return;
+        var (peek, back) = (Bytes(CornerDuel.Out), Bytes(CornerDuel.Back));
+        var shot = Bytes(CornerDuel.WithShot(CornerDuel.Out, angle));
+        _sentTick = own.Tick;
+        _player.SendInputs(
+            default,
+            own.Tick + 1,
+            InputRuns.Checksum(own.Now),
+            [peek, shot, back, back, Bytes(default)]
+        );
     }
 
     private static byte[] Bytes(TopDownInput input) => MemoryMarshal.AsBytes([input]).ToArray();

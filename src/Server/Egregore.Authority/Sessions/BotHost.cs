@@ -1,0 +1,165 @@
+using Egregore.Authority.Movement;
+using Egregore.World;
+
+namespace Egregore.Authority.Sessions;
+
+/// <summary>
+/// Lets the game's <c>[Bot]</c> method stand in for dropped players, and keeps a body for each row of
+/// <see cref="BotSeats"/> that has no session. Following the rows also covers restarts, saves and undone transactions.
+/// </summary>
+/// <remarks>Belongs to the world's loop. Call it between transactions.</remarks>
+internal sealed class BotHost
+{
+    // After a restart, players have this long to return before bots stand in.
+    private const int ReturnMs = 10_000;
+
+    private readonly WorldAuthority _world;
+    private readonly MotionHost _motion;
+    private readonly Transactor _transactor;
+    private readonly Simulation _simulation;
+    private readonly Table<KeptBot, PeerId> _rows;
+
+    // The seats that have had a row since the last update, each with its body unless it has a session.
+    private readonly OrderedDictionary<PeerId, Session?> _seats = [];
+    private long? _returnUntilMs;
+
+    public BotHost(WorldAuthority world, MotionHost motion)
+    {
+        (_world, _motion, _transactor, _simulation) = (world, motion, world.Transactor, world.Transactor.Simulation);
+        _rows = BotSeats.Rows(_transactor.Db);
+        _returnUntilMs = world.NowMs + ReturnMs;
+        _simulation.Bots!.Failed = exception => world.Log.RuleFailed("the [Bot] method", exception);
+        foreach (var row in _rows.Rows.OrderBy(row => row.Order))
+            _seats.Add(Presence.IdOf(row.Id), null);
+        _transactor.Db.RowChanged += (_, _, after) =>
+        {
+            if (after is KeptBot row)
+                _seats.TryAdd(Presence.IdOf(row.Id), null);
+        };
+    }
+
+    public bool IsBusy => _seats.Count > 0 && _world.Sessions.Count > 0;
+
+    /// <summary>Takes over for a player who has lost its connection, unless the game declines.</summary>
+    public void StandIn(Session session)
+    {
+        if (session.Avatar is not { IsPresent: true } avatar || _transactor.Sessions.PeerOf(session.Id) is null)
+            return;
+        avatar.RunsBot = avatar.RunsBot || Accepts(avatar);
+        if (avatar.RunsBot)
+            _motion.Ticks.EndCatchUp(session);
+    }
+
+    /// <summary>Stores and removes the body that has played for a player who is about to join.</summary>
+    public void HandBack(PeerId player)
+    {
+        if (_seats.GetValueOrDefault(player) is not { } body)
+            return;
+        _motion.StoreNow(body);
+        _motion.RemoveBody(body);
+        _seats[player] = null;
+    }
+
+    public void StorePositions()
+    {
+        foreach (var (seat, body) in _seats)
+        {
+            if (body is { MovedSinceStored: true } && _rows.Contains(seat))
+                _motion.StoreNow(body);
+        }
+    }
+
+    public void Update()
+    {
+        foreach (var session in _world.Sessions.All)
+        {
+            if (session.DetachedMs != 0)
+                FollowDropped(session);
+        }
+
+        if (_world.NowMs >= _returnUntilMs)
+            StandInAfterRestart();
+        for (var i = 0; i < _seats.Count; i++)
+        {
+            if (!FollowRow(_seats.GetAt(i).Key))
+                _seats.RemoveAt(i--);
+        }
+    }
+
+    private bool Accepts(Avatar avatar) =>
+        Matches.TermsOf(_transactor.Db) is not { Rated: true } && _simulation.Bots!.TryChoose(avatar);
+
+    private void FollowDropped(Session session)
+    {
+        StandIn(session);
+        if (_transactor.Sessions.PeerOf(session.Id) is null)
+            _world.Departures.Remove(session);
+        else if (session.Avatar is { RunsBot: true } && !_rows.Contains(session.Peer))
+            Run(BotSeats.StandInName, session.Peer);
+    }
+
+    private void StandInAfterRestart()
+    {
+        _returnUntilMs = null;
+        foreach (var player in _transactor.Sessions.All.Where(one => !one.HasEnded).Select(one => one.Peer))
+        {
+            var isAway = _world.Sessions.FindBody(player) is null && !_world.Room.IsSpectator(player);
+            if (!isAway || AddBody(player, name: "") is not { } body)
+                continue;
+            if (Accepts(body.Avatar!))
+                Run(BotSeats.StandInName, player);
+            _motion.RemoveBody(body);
+        }
+    }
+
+    /// <summary>Returns false if no bot plays the seat any more.</summary>
+    private bool FollowRow(PeerId seat)
+    {
+        var body = _seats[seat];
+        var person = _world.Sessions.Find(seat) is { IsSpectator: false } session ? session : null;
+        if (body is { Bot.IsKicked: true })
+        {
+            body.Bot.IsKicked = false;
+            Run(BotSeats.RemoveName, seat);
+        }
+
+        var isDropped = _rows.Find(seat) is { IsStandIn: true };
+        if (isDropped && (person is null ? _transactor.Sessions.Find(seat) is null : person.DetachedMs == 0))
+            Run(BotSeats.HandBackName, seat);
+        if (_rows.Find(seat) is not { } row)
+        {
+            if (body is not null)
+                _motion.RemoveBody(body);
+            else if (person is null)
+                _simulation.Avatars.Remove(seat);
+            return false;
+        }
+
+        if (person is null && (_seats[seat] = body ?? AddBody(seat, row.Name)) is { } playing)
+        {
+            // Its removal may have been undone.
+            playing.Avatar!.IsPresent = true;
+            if (playing.NeedsStoring)
+                _motion.StoreNow(playing);
+        }
+
+        return true;
+    }
+
+    /// <summary>Null if the motion fails, or the world is full.</summary>
+    private Session? AddBody(PeerId seat, string name)
+    {
+        var created = _simulation.Avatars.Get(seat);
+        if ((created?.State ?? _motion.Restore(seat).ToArray()) is not { Length: > 0 } state)
+            return null;
+        if (_motion.AddBody(seat, name, at: null, state) is not { } body)
+            return null;
+        body.Avatar!.RunsBot = true;
+        if (created is null)
+            _simulation.ResetAreas(body.Avatar);
+        return body;
+    }
+
+    private void Run(string reducer, PeerId seat) =>
+        _transactor.Run(new ReducerCall(reducer, default), seat, _transactor.HostTimeMs);
+}
