@@ -3,8 +3,8 @@ using Egregore;
 using static Football;
 using static Movement;
 
-/// <summary>Plays the free seats. Bots are part of the simulation, so they cost no traffic.</summary>
-internal static class Bots
+/// <summary>Plays the free seats, and for dropped players. Every client runs it, so it costs no traffic.</summary>
+public sealed partial class Bots : GameSystem
 {
     private const int FirstDefenderSeat = 2;
     private const float DefendedRadius = 9;
@@ -18,8 +18,12 @@ internal static class Bots
     /// <summary>The share of the ball's sideways movement that a waiting defender follows.</summary>
     private const float Tracking = 0.25f;
 
+    [Bot]
+    private Pad? Think(ReducerContext ctx, PeerId player) =>
+        DiscsByPlayer(player).FirstOrDefault() is { } disc ? Chase(disc, DiscOf(BallId)) : null;
+
     /// <summary>Gets behind the ball, and kicks it at the goal or off the touchline.</summary>
-    public static Pad Think(Disc bot, Disc ball)
+    private static Pad Chase(Disc bot, Disc ball)
     {
         var toGoal = (Pitch.TargetOf(bot.Id) - ball.At).Unit();
         var isAimed = Vector2.Dot((ball.At - bot.At).Unit(), toGoal) > AlignmentMin;

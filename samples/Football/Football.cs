@@ -29,7 +29,7 @@ public partial class Football : Game
 
     // Hooks such as OnJoin and OnTick run in this order, and OnLeave in reverse.
     protected override IReadOnlyList<GameSystem> Systems =>
-        [new Seating(), new Powers(), new RatedPlay(), new Movement(), new Scoring()];
+        [new Seating(), new Bots(), new Powers(), new RatedPlay(), new Movement(), new Scoring()];
 
     private MatchRules OnMatch(ReducerContext ctx, Mode mode)
     {

@@ -11,7 +11,6 @@ public sealed partial class Movement : GameSystem
 
     private const float PlayerRadius = 0.75f;
     private const float GiantRadius = 1.5f;
-    private const int TeamSizeMin = 2;
 
     private const float RunAcceleration = 0.008f;
     private const float SprintAcceleration = 0.013f;
@@ -29,7 +28,7 @@ public sealed partial class Movement : GameSystem
     private const float NetDamping = 0.5f;
     private const float KickDamping = 0.3f;
 
-    /// <summary>The disc of a seat, or the ball.</summary>
+    /// <summary>The disc of a seat, or the ball, which has no player.</summary>
     [Table(Durable = false)]
     public partial record Disc(
         [Key] int Id,
@@ -37,19 +36,20 @@ public sealed partial class Movement : GameSystem
         Vector2 Velocity,
         int KickTicks,
         Power Power,
-        int PowerTicks
+        int PowerTicks,
+        [Controlled] PeerId Player
     );
 
     /// <summary>Pages show it at once, even though a rollback may cancel it.</summary>
     [Event]
     public partial record Kick(int Seat);
 
-    public static Disc DiscOf(int id) => Discs.Find(id) ?? AtHome(id);
+    public static Disc DiscOf(int id) => Discs.Find(id) ?? AtHome(id, player: default);
 
-    public static Disc AtHome(int id)
+    public static Disc AtHome(int id, PeerId player)
     {
         var home = id == BallId ? Vector2.Zero : Pitch.HomeOf(id);
-        return new Disc(id, home, Velocity: Vector2.Zero, KickTicks: 0, Power.None, PowerTicks: 0);
+        return new Disc(id, home, Velocity: Vector2.Zero, KickTicks: 0, Power.None, PowerTicks: 0, player);
     }
 
     public static float RadiusOf(Disc disc)
@@ -59,64 +59,48 @@ public sealed partial class Movement : GameSystem
         return disc.Power == Power.Giant ? GiantRadius : PlayerRadius;
     }
 
+    /// <summary>A client predicts its own disc with it, under both kinds of netcode.</summary>
+    [Step]
+    private Disc Run(Disc disc, Pad pad)
+    {
+        if (disc.Id == BallId || RatedPlay.IsHalted)
+            return disc;
+        var acceleration = disc.Power == Power.Sprint ? SprintAcceleration : RunAcceleration;
+        var velocity = (disc.Velocity + (pad.Move.Direction * acceleration)) * PlayerDamping;
+        var kickTicks = Math.Max(0, disc.KickTicks - 1);
+        var powerTicks = Math.Max(0, disc.PowerTicks - 1);
+        var power = powerTicks > 0 ? disc.Power : Power.None;
+        var moved = new Disc(disc.Id, disc.At + velocity, velocity, kickTicks, power, powerTicks, disc.Player);
+        return Collisions.Confine(moved);
+    }
+
     // The server and every client run it, so it reads only public tables.
     protected override void OnTick(ReducerContext ctx)
     {
         if (RatedPlay.IsHalted)
             return;
-        var pads = ReadPads(ctx);
-        var seats = SeatsInPlay(pads);
-        for (var unused = seats; unused < Seating.Seats; unused++)
-            Discs.Delete(unused);
+        // The players, and then the ball.
+        var discs = new Disc[Discs.Contains(BallId) ? Discs.Count : Discs.Count + 1];
+        var ball = DiscOf(BallId);
+        for (var seat = 0; seat < discs.Length - 1; seat++)
+        {
+            var player = discs[seat] = DiscOf(seat);
+            if (!CanKick(player, ball) || ctx.Input<Pad>(player.Player) is not { Kick: true })
+                continue;
+            ball = KickBall(ctx, player, ball);
+            discs[seat] = player with { KickTicks = KickCooldownTicks };
+        }
 
-        var discs = Advance(ctx, pads, seats);
+        discs[^1] = Roll(ball);
         Collisions.Separate(discs);
         var isKickOff = Scoring.IsKickOff;
         foreach (var disc in discs)
-            Discs.Put(isKickOff ? AtHome(disc.Id) : Collisions.Confine(disc));
-    }
-
-    /// <summary>The input of each seat, or null where a bot plays.</summary>
-    private static Pad?[] ReadPads(ReducerContext ctx)
-    {
-        var pads = new Pad?[Seating.Seats];
-        if (RatedPlay.IsRated)
         {
-            // No bot plays for a rated player who is away.
-            for (var seat = 0; seat < RatedPlay.Players; seat++)
-                pads[seat] = new Pad();
+            if (isKickOff)
+                Discs.Put(AtHome(disc.Id, disc.Player));
+            else if (disc != Discs.Find(disc.Id))
+                Discs.Put(Collisions.Confine(disc));
         }
-
-        foreach (var (player, pad) in ctx.Inputs<Pad>())
-            pads[Seating.SeatOf(player)] = pad;
-        return pads;
-    }
-
-    /// <summary>Both teams have the same size.</summary>
-    private static int SeatsInPlay(Pad?[] pads)
-    {
-        var lastSeat = Array.FindLastIndex(pads, pad => pad is not null);
-        var teamSize = Math.Max(TeamSizeMin, (lastSeat / Seating.TeamCount) + 1);
-        return teamSize * Seating.TeamCount;
-    }
-
-    /// <summary>The players and then the ball, one tick later. They may overlap.</summary>
-    private static Disc[] Advance(ReducerContext ctx, Pad?[] pads, int seats)
-    {
-        var discs = new Disc[seats + 1];
-        var ball = DiscOf(BallId);
-        for (var seat = 0; seat < seats; seat++)
-        {
-            var player = DiscOf(seat);
-            var pad = pads[seat] ?? Bots.Think(player, ball);
-            var kicks = pad.Kick && CanKick(player, ball);
-            if (kicks)
-                ball = KickBall(ctx, player, ball);
-            discs[seat] = Run(player, pad.Move, kicks);
-        }
-
-        discs[seats] = Roll(ball);
-        return discs;
     }
 
     private static bool CanKick(Disc player, Disc ball) =>
@@ -130,16 +114,6 @@ public sealed partial class Movement : GameSystem
         var aim = (ball.At - player.At).Unit() + new Vector2(0, spin);
         var speed = player.Power == Power.Cannon ? CannonSpeed : KickSpeed;
         return ball with { Velocity = (ball.Velocity * KickDamping) + (aim.Unit() * speed) };
-    }
-
-    private static Disc Run(Disc player, Stick stick, bool hasKicked)
-    {
-        var acceleration = player.Power == Power.Sprint ? SprintAcceleration : RunAcceleration;
-        var velocity = (player.Velocity + (stick.Direction * acceleration)) * PlayerDamping;
-        var kickTicks = hasKicked ? KickCooldownTicks : Math.Max(0, player.KickTicks - 1);
-        var powerTicks = Math.Max(0, player.PowerTicks - 1);
-        var power = powerTicks > 0 ? player.Power : Power.None;
-        return new Disc(player.Id, player.At + velocity, velocity, kickTicks, power, powerTicks);
     }
 
     private static Disc Roll(Disc ball)

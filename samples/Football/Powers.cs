@@ -30,7 +30,7 @@ public sealed partial class Powers : GameSystem
 
     protected override void OnJoin(ReducerContext ctx)
     {
-        if (PowerUps.Contains(ctx.Sender))
+        if (ctx.IsBot(ctx.Sender) || PowerUps.Contains(ctx.Sender))
             return;
         var locker = Lockers.Find(Seating.SeatOf(ctx.Sender));
         PowerUps.Put(new PowerUp(ctx.Sender, locker?.Power ?? Draw(ctx)));
@@ -38,6 +38,8 @@ public sealed partial class Powers : GameSystem
 
     protected override void OnLeave(ReducerContext ctx)
     {
+        if (ctx.IsBot(ctx.Sender))
+            return;
         Lockers.Put(new Locker(Seating.SeatOf(ctx.Sender), PowerUps.Find(ctx.Sender)!.Power));
         PowerUps.Delete(ctx.Sender);
     }

@@ -33,7 +33,8 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
           await new Promise((resolve) => setTimeout(resolve, 3000));
           clearInterval(timer);
           if (errors.length > 0) throw new Error(`${errors}`);
-          return `${world.status} ${world.players.length} ${kicks.includes(true)}`;
+          const people = world.players.filter(({ id }) => !world.botPlays(id));
+          return `${world.status} ${people.length} ${kicks.includes(true)}`;
         }
         """;
 

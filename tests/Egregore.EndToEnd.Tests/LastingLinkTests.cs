@@ -19,7 +19,7 @@ public sealed class LastingLinkTests(ITestOutputHelper output) : IDisposable
         const monitor = await world.monitorNetwork();
         const wait = (ms) => new Promise((waited) => setTimeout(waited, ms));
         const key = () => Math.floor(3 * Math.random()) - 1;
-        while (world.players[1]?.way !== 'direct') await wait(100);
+        while (!world.players.some((one) => one !== world.me && one.way === 'direct')) await wait(100);
         for (let minute = 1; ; minute++) {
           let [moves, direct] = [0, 0];
           for (const endMs = performance.now() + 60_000; performance.now() < endMs; moves++) {

@@ -22,7 +22,8 @@ public sealed class WindowsTests(BrowserFixture browser) : IClassFixture<Browser
         }
         """;
 
-    private const string IsPlaying = "kicks > 0 && world.figures().datagrams && world.players.length === 3";
+    private const string IsPlaying =
+        "kicks > 0 && world.figures().datagrams && world.players.filter(({ id }) => !world.botPlays(id)).length === 3";
     private const string Seats = "[...world.members].map((one) => `${one.seat} ${one.player}`).sort().join()";
 
     private static readonly string[] ForWindows = ["-r", "win-x64", "--self-contained"];

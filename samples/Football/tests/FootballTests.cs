@@ -47,6 +47,24 @@ public sealed class FootballTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void On_a_central_server_a_player_runs_at_once_and_without_a_correction()
+    {
+        var world = Start(isCentral: true);
+        var ada = world.Join("Ada", network: new() { LatencyMs = 60 });
+        for (var i = 0; i < 3; i++)
+            world.Join($"Player {i}");
+        world.Advance(seconds: 15);
+        var corrections = ada.Corrections;
+
+        ada.Move(new Football.Pad(Stick.Of(0, 1), Kick: false));
+        world.Advance(seconds: 0.04);
+        Assert.True(ada.Sees<Movement.Disc>(0)!.Velocity.Y > 0.005f);
+        world.Advance(seconds: 3);
+
+        Assert.Equal(corrections, ada.Corrections);
+    }
+
+    [Fact]
     public void A_power_up_is_secret_until_it_is_used()
     {
         var world = new TestWorld<Football>();

@@ -93,7 +93,7 @@ function showPanels() {
   const ms = (time) => (time === null ? '…' : `${Math.round(time)} ms`);
   const { serverMs, viaServerMs } = world.figures();
   const lines = world.players
-    .filter((player) => player !== world.me)
+    .filter((player) => player !== world.me && !world.botPlays(player.id))
     .map(({ name, way, latencyMs }) =>
       way === 'direct' ? `${name}: ${ms(latencyMs)} direct, ${ms(viaServerMs)} via server` : `${name}: via server`,
     );
@@ -111,7 +111,8 @@ function showDuel() {
   if (duel.winner !== null) showEnd(duel.winner === ownSeat() ? 'You win' : 'You lose', $('#you').textContent);
   else if (world.status === 'refused') showEnd('The match is over', '');
   else if (!duel.isPlaying) announce('Waiting for your rival…', 0.5);
-  else if (world.players.length < 2) announce('Your rival is away, and will forfeit soon.', 0.5);
+  else if (world.players.filter(({ id }) => !world.botPlays(id)).length < 2)
+    announce('Your rival is away, and will forfeit soon.', 0.5);
 }
 
 function showEnd(title, text) {

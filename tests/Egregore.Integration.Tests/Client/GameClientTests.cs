@@ -133,12 +133,14 @@ public sealed class GameClientTests
         await using var ada = await server.JoinAsync("Ada");
         var bob = await server.JoinAsync("Bob");
         var seats = ada.Table<Seating.Member, PeerId>();
-        await GameServer.UntilAsync(() => seats.Count == 2 && ada.Players.Count == 2, [ada, bob]);
+        await GameServer.UntilAsync(() => seats.Count == 2 && SeesBob(), [ada, bob]);
 
         bob.Dispose();
         // The seat of a player whose connection is lost is kept for 30 seconds.
-        await GameServer.UntilAsync(() => seats.Count == 1 && ada.Players.Count == 1, [ada], seconds: 20);
+        await GameServer.UntilAsync(() => seats.Count == 1 && !SeesBob(), [ada], seconds: 20);
         Assert.Equal("Bob", ada.NameOf(bob.Self));
+
+        bool SeesBob() => ada.Players.Any(player => player.Id == bob.Self);
     }
 
     [Fact]

@@ -13,7 +13,7 @@ public partial class Football
     private void PlaceBall(ReducerContext ctx)
     {
         foreach (var disc in Discs.Rows)
-            Discs.Put(AtHome(disc.Id));
-        Discs.Put(AtHome(0) with { At = new Vector2(-1.5f, 0) });
+            Discs.Put(AtHome(disc.Id, disc.Player));
+        Discs.Put(DiscOf(0) with { At = new Vector2(-1.5f, 0) });
     }
 }

@@ -53,7 +53,7 @@ const browser = await launch(
 );
 const pages = [await open('Kicker'), await open('Rival')];
 const [kicker, rival] = pages;
-const isLinked = () => world.players[1]?.way === 'direct';
+const isLinked = () => world.players.some((one) => one !== world.me && one.way === 'direct');
 if (SnapshotHz === null) await rival.waitForFunction(isLinked);
 // The rival runs back and forth, so that there are rollbacks as in a match.
 await rival.evaluate(() => world.move(() => ({ move: { y: performance.now() % 500 < 250 ? 127 : -127 } })));
