@@ -1,6 +1,5 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
-using Egregore.Modules;
 using Egregore.World;
 
 namespace Egregore.Physics;
@@ -15,7 +14,7 @@ namespace Egregore.Physics;
 /// A character that falls off the level stops 64 units below it, so give the level an area that returns it. An invalid
 /// setting stops the server from starting.
 /// </remarks>
-public sealed class Character : Motion<CharacterState, CharacterInput>, ICollidingMotion, IModuleMotion
+public sealed class Character : Motion<CharacterState, CharacterInput>, ICollidingMotion
 {
     /// <summary>The limit of a character's speed along each axis, in units a second.</summary>
     internal const int SpeedMax = 60;
@@ -143,7 +142,8 @@ public sealed class Character : Motion<CharacterState, CharacterInput>, ICollidi
 
     Position ICollidingMotion.WishOf(ReadOnlySpan<byte> state) => WishOf(state).ToPosition();
 
-    void IModuleMotion.Complete(WorldBuilder world, IReadOnlyList<object>? modules)
+    /// <inheritdoc/>
+    protected override void Complete(WorldBuilder world, IReadOnlyList<object>? modules)
     {
         var problem =
             modules?.OfType<PhysicsModule>().FirstOrDefault() is var module && modules is not null && module is null

@@ -225,9 +225,8 @@ public abstract partial class Game : GameSystem
         world.Motion(_motion ??= Motion);
         world.IsStill = _motion is Still;
         world.UsesMesh = !world.IsStill || AreModulesDeferred || ActiveModules.Any(module => module.NeedsMesh);
-        (_motion as Modules.IModuleMotion)?.Complete(world, AreModulesDeferred ? null : ActiveModules);
+        _motion.Complete(world, AreModulesDeferred ? null : ActiveModules);
         world.CompleteExtensions(AreModulesDeferred ? null : ActiveModules);
-        (_motion as IValidatedMotion)?.Prepare(world.Budget);
     }
 
     private void DefineRollback(WorldBuilder world)

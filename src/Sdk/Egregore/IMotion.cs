@@ -3,7 +3,6 @@ using System.Reflection;
 using Egregore.Modules;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Interest;
 
 namespace Egregore;
 
@@ -11,7 +10,7 @@ namespace Egregore;
 /// A game's movement rules. The server computes every step with them, and clients run them for prediction. Derive from
 /// <see cref="Motion{TState, TInput}"/> instead of implementing this.
 /// </summary>
-public interface IMotion : IMotionRules, IMotionStore
+public interface IMotion : IMotionRules
 {
     /// <summary>The fields of an input.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -26,6 +25,26 @@ public interface IMotion : IMotionRules, IMotionStore
     /// <param name="state">Receives <see cref="IMotionRules.StateSizeBytes"/> bytes.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     void Start(PeerId peer, Span<byte> state);
+
+    /// <summary>Writes a joining player's stored state, or else its spawn state.</summary>
+    /// <param name="peer">The player. <c>OnJoin</c> has not run yet.</param>
+    /// <param name="world">The server's tables.</param>
+    /// <param name="state">Receives <see cref="IMotionRules.StateSizeBytes"/> bytes.</param>
+    /// <returns>The time that was passed to <see cref="Keep"/>; 0 for a spawn state.</returns>
+    long Restore(PeerId peer, Database world, Span<byte> state);
+
+    /// <summary>Stores a state: when the player leaves or is teleported, and periodically while it moves.</summary>
+    /// <param name="transactor">Runs the reducer that stores it.</param>
+    /// <param name="peer">The player.</param>
+    /// <param name="state">Its newest state.</param>
+    /// <param name="timeMs">The time of the state's tick.</param>
+    void Keep(Transactor transactor, PeerId peer, ReadOnlySpan<byte> state, long timeMs);
+
+    /// <summary>Called once, when the game and its modules have registered everything.</summary>
+    /// <param name="world">The game's definition.</param>
+    /// <param name="modules">The game's modules; null in a browser that has not created them yet.</param>
+    /// <exception cref="InvalidOperationException">A setting is invalid.</exception>
+    void Complete(WorldBuilder world, IReadOnlyList<object>? modules) { }
 
     /// <summary>Writes the input that moves a player straight toward a point. Bots walk with it.</summary>
     /// <param name="state">The player's state.</param>
@@ -80,14 +99,6 @@ public interface INavMesh
     /// <param name="corners">Receives the corners after the start, of which the last is that point.</param>
     /// <returns>The cost of the search, in visited polygons.</returns>
     int FindPath(Position from, Position target, List<Position> corners);
-}
-
-/// <summary>A motion with settings that its constructor cannot check, because they are not initialized yet.</summary>
-internal interface IValidatedMotion
-{
-    /// <summary>Checks the settings, and sets the budget within which the game's overrides run.</summary>
-    /// <exception cref="InvalidOperationException">A setting is invalid.</exception>
-    void Prepare(StepBudget budget);
 }
 
 /// <summary>A number in a motion's state or input.</summary>

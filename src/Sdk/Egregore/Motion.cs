@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Interest;
 
 namespace Egregore;
 
@@ -20,7 +19,7 @@ namespace Egregore;
 public abstract class Motion<
     [DynamicallyAccessedMembers(MotionLayout.Members)] TState,
     [DynamicallyAccessedMembers(MotionLayout.Members)] TInput
-> : IMotion, IValidatedMotion
+> : IMotion
     where TState : unmanaged
     where TInput : unmanaged
 {
@@ -148,6 +147,9 @@ public abstract class Motion<
     /// </summary>
     protected virtual bool IsOnCourse(in TState state, TInput last, Position target) => false;
 
+    /// <inheritdoc cref="IMotion.Complete"/>
+    protected virtual void Complete(WorldBuilder world, IReadOnlyList<object>? modules) { }
+
     /// <inheritdoc cref="IMotion.GroundHeight"/>
     protected virtual int? GroundHeight(in StepContext step, int x, int z, int nearHeight) => nearHeight;
 
@@ -211,9 +213,10 @@ public abstract class Motion<
     }
 
     /// <inheritdoc/>
-    void IValidatedMotion.Prepare(StepBudget budget)
+    void IMotion.Complete(WorldBuilder world, IReadOnlyList<object>? modules)
     {
-        _meter = GetType().Assembly == typeof(Game).Assembly ? null : new StepMeter(budget);
+        Complete(world, modules);
+        _meter = GetType().Assembly == typeof(Game).Assembly ? null : new StepMeter(world.Budget);
         if (ReachPerTick is not > 0 && this is not Still)
         {
             throw new InvalidOperationException(
@@ -240,11 +243,11 @@ public abstract class Motion<
     void IMotionRules.Normalize(Span<byte> state) => _states?.Apply(state);
 
     /// <inheritdoc/>
-    long IMotionStore.Restore(PeerId peer, Database world, Span<byte> state) =>
+    long IMotion.Restore(PeerId peer, Database world, Span<byte> state) =>
         StoredPositions.Restore(this, peer, world, state);
 
     /// <inheritdoc/>
-    void IMotionStore.Keep(Transactor transactor, PeerId peer, ReadOnlySpan<byte> state, long timeMs) =>
+    void IMotion.Keep(Transactor transactor, PeerId peer, ReadOnlySpan<byte> state, long timeMs) =>
         StoredPositions.Keep(this, transactor, peer, state, timeMs);
 
     private static T Read<T>(ReadOnlySpan<byte> bytes, MotionNormalizer? normalizer)

@@ -21,12 +21,3 @@ public static class ResidentKernels
     /// </summary>
     public static Func<string, ResidentKernel?>? OpenInBrowser { get; internal set; }
 }
-
-/// <summary>A motion that belongs to a module, and takes part in the definition of the world.</summary>
-public interface IModuleMotion
-{
-    /// <summary>Called once, when the game and its modules have registered everything.</summary>
-    /// <param name="world">The game's definition.</param>
-    /// <param name="modules">The game's modules; null in a browser that has not created them yet.</param>
-    void Complete(WorldBuilder world, IReadOnlyList<object>? modules);
-}
