@@ -23,17 +23,17 @@ public sealed class Character : Motion<CharacterState, CharacterInput>, ICollidi
     internal const int ForcedSpeedMax = 30;
 
     // A jump still works this long after the character has left the ground.
-    private const int CoyoteMs = 100;
+    internal const int CoyoteMs = 100;
     private const int FallUnitsMax = 64;
     private const double SlopeDegreesDefault = 46;
 
     private readonly IReadOnlyList<HitBox>? _hitBoxes;
 
+    /// <summary>Its default tick rate is 30 Hz.</summary>
+    public Character() => TickRateHz = 30;
+
     /// <summary>The ground, the walls and the spawn points.</summary>
     public required Level Level { get; init; }
-
-    /// <summary>The tick rate in Hz, 10 to 60. Default 30.</summary>
-    public override int TickRateHz { get; init; } = 30;
 
     /// <summary>The walking speed in units a second, 0.5 to 30. Default 6.</summary>
     public double Speed { get; init; } = 6;
@@ -208,11 +208,31 @@ public sealed class Character : Motion<CharacterState, CharacterInput>, ICollidi
             Level.Spawns is { Count: > 0 } spawns ? spawns[(int)((uint)peer.Low % (uint)spawns.Count)] : default
         );
 
+    /// <summary>Moves a row's body by one of the game's ticks. Call it in a <c>[Step]</c>.</summary>
+    /// <example><code>hero with { Body = Walk.Step(hero.Body, new(pad.Move.X, pad.Move.Y)) }</code></example>
+    /// <param name="body">The body before the tick.</param>
+    /// <param name="input">Where it walks, and whether it jumps.</param>
+    /// <param name="speed">In units per second, 0 to 30. Default: <see cref="Speed"/>.</param>
+    /// <remarks>Bodies in rows pass through each other, and push nothing.</remarks>
+    /// <exception cref="InvalidOperationException">No character is the terrain of the game's controls.</exception>
+    public Body Step(Body body, CharacterInput input, double? speed = null)
+    {
+        if (((IMotion)ReducerContext.Current.Db.Definition.Motion!).Terrain is not Character)
+            throw new InvalidOperationException("Character.Step needs new Controls<TInput> { Terrain = character }.");
+        var motion = (Character)InRunningGame(out var step);
+        var state = CharacterState.Of(body);
+        var share = speed is { } own ? (own > 0 ? Math.Min(own, 30) / Speed : 0) : 1;
+        return motion.Walk(state, input, WishOf(state, input) * share, step).ToBody();
+    }
+
     /// <inheritdoc/>
-    protected override CharacterState Step(CharacterState state, CharacterInput input, in StepContext step)
+    protected override CharacterState Step(CharacterState state, CharacterInput input, in StepContext step) =>
+        Walk(state, input, WishOf(state, input), step);
+
+    private CharacterState Walk(CharacterState state, CharacterInput input, Vec wish, in StepContext step)
     {
         var (seconds, tickMs) = (1.0 / TickRateHz, (1_000 + (TickRateHz / 2)) / TickRateHz);
-        var (wish, velocity) = (WishOf(state, input), state.Velocity);
+        var velocity = state.Velocity;
         var grip = state is { IsGrounded: true, StunMs: 0 } ? Acceleration : AirAcceleration;
         var level = velocity.Level + (wish - velocity.Level).Limited(grip * seconds);
         var (used, airMs, rise) = (state.UsedButtons & input.Buttons, (int)state.AirMs, velocity.Y);

@@ -77,6 +77,8 @@ public readonly record struct CharacterState(
     CharacterButtons UsedButtons = CharacterButtons.None
 )
 {
+    private const int NewAirMs = Character.CoyoteMs + 1;
+
     /// <summary>The point under the middle of its feet.</summary>
     public Position Position => Position.FromRaw((FineX + 8) >> 4, (FineY + 8) >> 4, (FineZ + 8) >> 4);
 
@@ -103,6 +105,32 @@ public readonly record struct CharacterState(
     internal Vec Velocity => new(RawVelocityX / 256.0, RawVelocityY / 256.0, RawVelocityZ / 256.0);
 
     internal Vec Ground => new(RawGroundX / 256.0, RawGroundY / 256.0, RawGroundZ / 256.0);
+
+    /// <summary>The memory holds what a position rounds away. A new or rising body is in the air.</summary>
+    internal static CharacterState Of(in Body body)
+    {
+        var (x, y, z, airMs, buttons) = body.Memory;
+        var feet = new Vec(body.At) + (new Vec((short)x, (short)y, (short)z) * (1.0 / 4096));
+        var ground = new Vec(Position.FromRaw(x >> 16, y >> 16, z >> 16));
+        return default(CharacterState).With(feet, new Vec(body.Velocity), ground) with
+        {
+            AirMs = (ushort)(NewAirMs + (airMs == -NewAirMs && body.Velocity.Y > 0 ? 0 : airMs)),
+            UsedButtons = (CharacterButtons)buttons,
+        };
+    }
+
+    internal Body ToBody() =>
+        new(
+            Position,
+            Position.FromRaw(RawVelocityX, RawVelocityY, RawVelocityZ),
+            new(
+                BodyMemory.Pair(FineX - (Position.RawX << 4), RawGroundX),
+                BodyMemory.Pair(FineY - (Position.RawY << 4), RawGroundY),
+                BodyMemory.Pair(FineZ - (Position.RawZ << 4), RawGroundZ),
+                AirMs - NewAirMs,
+                (int)UsedButtons
+            )
+        );
 
     internal CharacterState With(Vec feet, Vec velocity, Vec ground) =>
         new(

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World;
+using static Egregore.BodyMemory;
 
 namespace Egregore;
 
@@ -60,8 +61,23 @@ public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, IC
         return default(ClickToMoveState).With(walker);
     }
 
+    /// <summary>Moves a row's body by one of the game's ticks. Call it in a <c>[Step]</c>.</summary>
+    /// <example><code>hero with { Body = Walk.Step(hero.Body, pad.Order) }</code></example>
+    /// <param name="body">The body before the tick.</param>
+    /// <param name="order">A new destination, or the default value to walk on.</param>
+    /// <param name="speed">In units per second, 0 to 100. Default: that of its <see cref="TopDown"/>.</param>
+    public Body Step(Body body, ClickToMoveInput order, double? speed = null)
+    {
+        var walking = _walking.ForBody(out var step);
+        return Walk(ClickToMoveState.Of(body), order, walking, MotionEffects.RawSpeed(speed ?? walking.Speed), step)
+            .ToBody();
+    }
+
     /// <inheritdoc/>
-    protected override ClickToMoveState Step(ClickToMoveState state, ClickToMoveInput input, in StepContext step)
+    protected override ClickToMoveState Step(ClickToMoveState state, ClickToMoveInput input, in StepContext step) =>
+        Walk(state, input, _walking, _walking.SpeedOf(state.Walker), step);
+
+    private ClickToMoveState Walk(ClickToMoveState state, ClickToMoveInput input, TopDown walking, int rawSpeed, in StepContext step)
     {
         if (input == new ClickToMoveInput(state.RawX, state.RawY))
             state = state.Stopped;
@@ -69,11 +85,11 @@ public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, IC
             state = Head(state with { RawOrderX = input.RawX, RawOrderY = input.RawY }, OrderOf(input));
         if (state.SearchTicks > 0)
             state = state with { SearchTicks = (ushort)(state.SearchTicks - 1) };
-        if (state.NeedsPath != 0 && state.SearchTicks <= SearchBurstSeconds * TickRateHz)
-            state = Plan(state, isOrder: true, step);
+        if (state.NeedsPath != 0 && state.SearchTicks <= SearchBurstSeconds * walking.TickRateHz)
+            state = Plan(state, isOrder: true, walking.TickRateHz, step);
         var keys =
-            state.WayX == 0 ? default : _walking.InputToward(state.Walker, PointOf(state, state.WayX, state.WayY));
-        var next = state.With(_walking.Walk(state.Walker, keys, step));
+            state.WayX == 0 ? default : walking.InputToward(state.Walker, PointOf(state, state.WayX, state.WayY), rawSpeed);
+        var next = state.With(walking.Walk(state.Walker, keys, rawSpeed, step));
         // The order is forgotten only after its release, so a held button causes no further searches.
         if (state.WayX == 0)
             return input == default ? next with { RawOrderX = 0, RawOrderY = 0 } : next;
@@ -87,7 +103,7 @@ public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, IC
         var isBlocked = here == Position(state) && _walking.Map?.IsWalkable(step, here, way) == false;
         if (!hasArrived && !isBlocked)
             return next;
-        next = Plan(next, isOrder: false, step);
+        next = Plan(next, isOrder: false, walking.TickRateHz, step);
         return isBlocked && (next.WayX, next.WayY) == (state.WayX, state.WayY) ? next.Stopped : next;
     }
 
@@ -168,12 +184,12 @@ public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, IC
     }
 
     /// <summary>Finds the next waypoint. Only orders are charged, since the walking speed bounds the others.</summary>
-    private ClickToMoveState Plan(ClickToMoveState state, bool isOrder, in StepContext step)
+    private ClickToMoveState Plan(ClickToMoveState state, bool isOrder, int rateHz, in StepContext step)
     {
         var goal = PointOf(state, state.EndX, state.EndY);
         var (way, end, reads) = _walking.Map?.FindWay(step, Position(state), goal) ?? (goal, goal, 0);
         var ticks = isOrder
-            ? Math.Min(reads / (TileReadsPerSecond / TickRateHz), SearchPauseSecondsMax * TickRateHz)
+            ? Math.Min(reads / (TileReadsPerSecond / rateHz), SearchPauseSecondsMax * rateHz)
             : 0;
         return state with
         {
@@ -247,6 +263,25 @@ public readonly record struct ClickToMoveState(
     public ClickToMoveState Stopped => this with { WayX = 0, WayY = 0, EndX = 0, EndY = 0, NeedsPath = 0 };
 
     internal TopDownState Walker => new(RawX, RawY, RawPushX, RawPushY, StunMs, BoostPercent);
+
+    internal static ClickToMoveState Of(in Body body)
+    {
+        var (orderX, orderY, way, end, search) = body.Memory;
+        return default(ClickToMoveState).With(TopDownState.Of(body)) with
+        {
+            RawOrderX = orderX,
+            RawOrderY = orderY,
+            WayX = (ushort)way,
+            WayY = (ushort)(way >> 16),
+            EndX = (ushort)end,
+            EndY = (ushort)(end >> 16),
+            SearchTicks = (ushort)search,
+            NeedsPath = (ushort)(search >> 16),
+        };
+    }
+
+    internal Body ToBody() =>
+        Walker.ToBody() with { Memory = new(RawOrderX, RawOrderY, Pair(WayX, WayY), Pair(EndX, EndY), Pair(SearchTicks, NeedsPath)) };
 
     internal ClickToMoveState With(ReadOnlySpan<byte> walker) => With(MemoryMarshal.Read<TopDownState>(walker));
 

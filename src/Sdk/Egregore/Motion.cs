@@ -33,6 +33,8 @@ public abstract class Motion<
     private readonly MotionNormalizer? _inputs;
     private readonly StepThrottle _throttle = new();
     private int _fingerprint = -1;
+    private int _tickRateHz = 20;
+    private Motion<TState, TInput>? _atOtherRate;
 
     /// <summary>Null for the engine's own motions.</summary>
     private StepMeter? _meter;
@@ -61,7 +63,11 @@ public abstract class Motion<
     public int StateSizeBytes => StateBytes + InputSizeBytes;
 
     /// <summary>The tick rate in Hz, 10 to 60. Default 20.</summary>
-    public virtual int TickRateHz { get; init; } = 20;
+    public virtual int TickRateHz
+    {
+        get => _tickRateHz;
+        init => _tickRateHz = value;
+    }
 
     /// <summary>
     /// The limit of lag compensation, in milliseconds, 0 to 1,000; 250 is usual. Above 0, <c>ctx.SeenBySender</c>
@@ -146,6 +152,21 @@ public abstract class Motion<
     /// update. Default false.
     /// </summary>
     protected virtual bool IsOnCourse(in TState state, TInput last, Position target) => false;
+
+    /// <summary>For a step of a <see cref="Body"/>: this motion at the running game's tick rate. Any thread.</summary>
+    /// <param name="step">Receives the tables, the seat and the time of the running step or reducer.</param>
+    protected Motion<TState, TInput> InRunningGame(out StepContext step)
+    {
+        var ctx = ReducerContext.Current;
+        step = new(ctx.Db, ctx.Sender, ctx.WorldTimeMs) { Avatars = IsFlat ? ctx.Db.Simulation?.Avatars : null };
+        var rateHz = ctx.Db.Definition.Motion!.TickRateHz;
+        var motion = _atOtherRate ?? this;
+        if (motion._tickRateHz == rateHz)
+            return motion;
+        motion = (Motion<TState, TInput>)MemberwiseClone();
+        (motion._tickRateHz, motion._atOtherRate) = (rateHz, null);
+        return _atOtherRate = motion;
+    }
 
     /// <inheritdoc cref="IMotion.Complete"/>
     protected virtual void Complete(WorldBuilder world, IReadOnlyList<object>? modules) { }

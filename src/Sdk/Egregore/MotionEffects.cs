@@ -8,6 +8,7 @@ internal static class MotionEffects
     /// <summary>Half the width of a player among tiles, in 1/256 unit.</summary>
     public const int HalfWidth = 96;
 
+    private const int SpeedMax = 100;
     private const int BoostPercentMax = 400;
 
     // In 2D, a player's box spans the depth of every body.
@@ -21,6 +22,9 @@ internal static class MotionEffects
     /// <summary>The speed after a boost, in 1/256 unit per second.</summary>
     public static int Boosted(int speed, short boostPercent) =>
         speed * 256 * (100 + Math.Clamp((int)boostPercent, -100, BoostPercentMax)) / 100;
+
+    /// <summary>Limits a speed in units per second, and converts it to 1/256 unit per second.</summary>
+    public static int RawSpeed(double speed) => Position.At(Math.Clamp(speed, 0, SpeedMax), 0).RawX;
 
     /// <summary>A player's box from its centre's x and its upper and lower edges, in 1/256 unit.</summary>
     public static Extent Box(int x, int top, int bottom) =>

@@ -109,8 +109,32 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IColl
             ? new(spawn.RawX, spawn.RawY + (Unit / 2), 0)
             : new((Width * Unit / 3) + (int)((uint)peer.Low % (uint)Math.Max(1, Width * Unit / 3)), Height * Unit, 0);
 
+    /// <summary>Moves a row's body by one of the game's ticks. Call it in a <c>[Step]</c>.</summary>
+    /// <example><code>hero with { Body = Run.Step(hero.Body, pad.Move, pad.Jump) }</code></example>
+    /// <param name="body">The body before the tick.</param>
+    /// <param name="move">Where it runs. Only X counts.</param>
+    /// <param name="jump">Whether the button is held down.</param>
+    /// <param name="speed">In units per second, 0 to 100. Default: <see cref="Speed"/>.</param>
+    public Body Step(Body body, Stick move, bool jump, double? speed = null)
+    {
+        var motion = (Platformer)InRunningGame(out var step);
+        var (at, velocity, memory) = body;
+        var state = new PlatformerState(at.RawX, at.RawY, velocity.RawY / motion.TickRateHz, velocity.RawX)
+        {
+            // A late jump must not replace an upward push.
+            CoyoteMs = velocity.RawY < 0 ? default : (ushort)memory.A,
+            JumpBufferMs = (ushort)memory.B,
+        };
+        state = motion.Run(state, new(move.X, jump ? (byte)1 : (byte)0), RawSpeed(speed ?? Speed), step);
+        velocity = Egregore.Position.FromRaw(state.RawPushX, state.RawFall * motion.TickRateHz, 0);
+        return new(Position(state), velocity, new(state.CoyoteMs, state.JumpBufferMs));
+    }
+
     /// <inheritdoc/>
-    protected override PlatformerState Step(PlatformerState state, PlatformerInput input, in StepContext step)
+    protected override PlatformerState Step(PlatformerState state, PlatformerInput input, in StepContext step) =>
+        Run(state, input, Boosted(Speed, state.BoostPercent), step);
+
+    private PlatformerState Run(PlatformerState state, PlatformerInput input, int rawSpeed, in StepContext step)
     {
         var x = Math.Clamp(state.RawX, 0, Width * Unit);
         var y = Math.Clamp(state.RawY, 0, Height * Unit);
@@ -130,7 +154,7 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IColl
             : Math.Min(fall + GravityPerTick, FallSpeedMax);
 
         var wish = Math.Max(input.X, (sbyte)-sbyte.MaxValue);
-        var dx = (wish * Boosted(Speed, state.BoostPercent) / (sbyte.MaxValue * TickRateHz)) + (push / TickRateHz);
+        var dx = (wish * rawSpeed / (sbyte.MaxValue * TickRateHz)) + (push / TickRateHz);
         x = MoveHorizontally(step, x, y, dx);
         if (fall < 0 && Map is not null)
         {

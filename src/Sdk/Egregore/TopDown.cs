@@ -68,17 +68,30 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, ICollidingMoti
             ? Teleport(default, spawns[(int)((uint)peer.Low % (uint)spawns.Count)])
             : new(Middle(Width, (uint)peer.Low), Middle(Height, (uint)(peer.Low >> 32)));
 
+    /// <summary>Moves a row's body by one of the game's ticks. Call it in a <c>[Step]</c>.</summary>
+    /// <example><code>hero with { Body = Walk.Step(hero.Body, pad.Move, speed: pad.Run ? 12 : 6) }</code></example>
+    /// <param name="body">The body before the tick.</param>
+    /// <param name="move">Where it walks.</param>
+    /// <param name="speed">In units per second, 0 to 100. Default: <see cref="Speed"/>.</param>
+    public Body Step(Body body, Stick move, double? speed = null) =>
+        ForBody(out var step).Walk(TopDownState.Of(body), new(move), RawSpeed(speed ?? Speed), step).ToBody();
+
+    internal TopDown ForBody(out StepContext step) => (TopDown)InRunningGame(out step);
+
+    /// <summary>In 1/256 unit per second.</summary>
+    internal int SpeedOf(in TopDownState state) => Boosted(Speed, state.BoostPercent);
+
     /// <inheritdoc/>
     protected override TopDownState Step(TopDownState state, TopDownInput input, in StepContext step) =>
-        Walk(state, input, step);
+        Walk(state, input, SpeedOf(state), step);
 
     /// <summary>Simulates one tick, also for <see cref="ClickToMove"/>.</summary>
-    internal TopDownState Walk(TopDownState state, TopDownInput input, in StepContext step)
+    internal TopDownState Walk(TopDownState state, TopDownInput input, int rawSpeed, in StepContext step)
     {
         var (x, y) = Within(state.RawX, state.RawY);
         if (Map?.FindWayOut(step, x, y, Math.Min(HalfWidth, Speed * Unit / TickRateHz)) is var (outX, outY))
             return state with { RawX = x + outX, RawY = y + outY };
-        var (dx, dy) = Wish(state, input, TickRateHz);
+        var (dx, dy) = Wish(state, input, rawSpeed, TickRateHz);
         (dx, dy) = (dx + (state.RawPushX / TickRateHz), dy + (state.RawPushY / TickRateHz));
         if (Map is not null && dy == 0)
             (dx, dy) = RoundCorner(dx, Map.Sidestep(step, Around(x), Around(y), dx, isVertical: false, CornerMax));
@@ -122,18 +135,19 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, ICollidingMoti
     Position ICollidingMotion.WishOf(ReadOnlySpan<byte> state)
     {
         var input = MemoryMarshal.Read<TopDownInput>(state[^InputSizeBytes..]);
-        var (x, y) = Wish(MemoryMarshal.Read<TopDownState>(state), input, ticksPerSecond: 1);
+        var own = MemoryMarshal.Read<TopDownState>(state);
+        var (x, y) = Wish(own, input, SpeedOf(own), ticksPerSecond: 1);
         return Egregore.Position.FromRaw(x, y, 0);
     }
 
     private static Extent BoxAt(int x, int y) => Box(x, y - HalfWidth, y + HalfWidth);
 
-    private (int X, int Y) Wish(in TopDownState state, TopDownInput input, int ticksPerSecond)
+    private static (int X, int Y) Wish(in TopDownState state, TopDownInput input, int rawSpeed, int ticksPerSecond)
     {
         // A key gives 127 in one direction; two keys are no faster than one.
         var length = (int)IntegerMath.Sqrt((ulong)((input.X * input.X) + (input.Y * input.Y)));
         var full = Math.Max(length, sbyte.MaxValue) * ticksPerSecond;
-        var speed = state.StunMs > 0 ? 0 : Boosted(Speed, state.BoostPercent);
+        var speed = state.StunMs > 0 ? 0 : rawSpeed;
         return (input.X * speed / full, input.Y * speed / full);
     }
 
@@ -172,11 +186,11 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, ICollidingMoti
             && Math.Abs(aside) <= Math.Max(Unit / 16, ahead / 32);
     }
 
-    internal TopDownInput InputToward(in TopDownState state, Position target)
+    internal TopDownInput InputToward(in TopDownState state, Position target, int? rawSpeed = null)
     {
         var (dx, dy) = ((double)target.RawX - state.RawX, (double)target.RawY - state.RawY);
         // The last step is shorter, so that it ends at the target.
-        var step = Math.Max(1, Boosted(Speed, state.BoostPercent) / TickRateHz);
+        var step = Math.Max(1, (rawSpeed ?? SpeedOf(state)) / TickRateHz);
         var scale = sbyte.MaxValue / Math.Max(Math.Sqrt((dx * dx) + (dy * dy)), step);
         return new TopDownInput((sbyte)Math.Round(dx * scale), (sbyte)Math.Round(dy * scale));
     }
@@ -208,7 +222,13 @@ public readonly record struct TopDownState(
     [property: EditorBrowsable(EditorBrowsableState.Never)] short RawPushY = 0,
     ushort StunMs = 0,
     short BoostPercent = 0
-);
+)
+{
+    internal static TopDownState Of(in Body body) =>
+        new(body.At.RawX, body.At.RawY, Added(0, body.Velocity.RawX), Added(0, body.Velocity.RawY));
+
+    internal Body ToBody() => new(Position.FromRaw(RawX, RawY, 0), Position.FromRaw(RawPushX, RawPushY, 0));
+}
 
 /// <summary>A <see cref="TopDown"/> player's input. The motion reads X and Y, and <c>OnTick</c> the rest.</summary>
 /// <remarks>Clients quantize it like a <see cref="Stick"/> and an <see cref="Egregore.Aim"/>.</remarks>

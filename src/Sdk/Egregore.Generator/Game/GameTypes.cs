@@ -36,6 +36,11 @@ internal sealed class GameTypes(INamedTypeSymbol game, List<GameError> errors)
     /// <summary>Returns a type's full name for generated code.</summary>
     public static string CSharp(ITypeSymbol type) => type.ToDisplayString(SymbolDisplayFormat.FullyQualifiedFormat);
 
+    /// <summary>What <c>[Cell]</c>, <c>[Smooth]</c> and <c>[Precision]</c> apply to: of a body, its position.</summary>
+    public static string MarkedPath(ISymbol member) => member.Name + (IsBody(Symbols.TypeOf(member)) ? ".At" : "");
+
+    public static bool IsBody(ITypeSymbol type) => CSharp(type) == "global::Egregore.Body";
+
     /// <summary>The same, with a <c>?</c> after each nullable reference type.</summary>
     public static string Annotated(ITypeSymbol type) => type.ToDisplayString(WithNullability);
 

@@ -33,7 +33,7 @@ internal static class Smoothing
             if (Find(field, "Key") is null && Blend(field.Type, field.Name) is { } blend)
             {
                 smooth.Add((field.Name, blend));
-                paths.Add(field.Name);
+                paths.Add(GameTypes.MarkedPath(field));
                 continue;
             }
             context.Fail(
@@ -49,12 +49,14 @@ internal static class Smoothing
         }
         var names = string.Join(
             ", ",
-            paths.Select(path => $"\"{string.Join(".", path.Split('.').Select(GameNames.Snake))}\"")
+            paths.Select(path => $"\"{SchemaPath(path)}\"")
         );
         var differs = string.Join(" || ", paths.Select(path => $"!a.{path}.Equals(b.{path})"));
         var values = string.Join(", ", smooth.Select(field => $"{field.Name} = {field.Blend}"));
         return $"new[] {{ {names} }}, static (a, b) => {differs}, static (a, b, t, row) => row with {{ {values} }}";
     }
+
+    public static string SchemaPath(string path) => string.Join(".", path.Split('.').Select(GameNames.Snake));
 
     /// <summary>Code for a member's value at the fraction t between the rows a and b; null if it has none.</summary>
     public static string? Blend(ITypeSymbol type, string member)
@@ -70,6 +72,8 @@ internal static class Smoothing
             case SpecialType.None when GameTypes.CSharp(type) == GameTypes.Position:
                 var axes = "XYZ".Select(axis => Between($"{member}.{axis}"));
                 return $"{GameTypes.Position}.At({string.Join(", ", axes)})";
+            case SpecialType.None when GameTypes.IsBody(type):
+                return $"row.{member} with {{ At = {Blend(TypeOf(type.GetMembers("At")[0]), $"{member}.At")} }}";
             case SpecialType.None when GameTypes.CSharp(type) == Rotation:
                 return $"global::Egregore.World.FlatValues.Blend(a.{member}, b.{member}, t)";
             case SpecialType.None when GameTypes.IsFixed(type) && RecordShape.Of(type) is { } shape:

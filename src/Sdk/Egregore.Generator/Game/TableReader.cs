@@ -170,18 +170,19 @@ internal sealed class TableReader(DeclarationContext context)
             cells.Length == 1
             && TypeOf(cells[0]).ToDisplayString()
                 is "Egregore.Cell"
+                    or "Egregore.Body"
                     or "Egregore.Position"
                     or "System.Numerics.Vector2"
                     or "System.Numerics.Vector3"
         )
         {
-            return cells[0].Name;
+            return GameTypes.MarkedPath(cells[0]);
         }
         context.Fail(
             GameErrorKind.Key,
             cells[cells.Length - 1],
             $"a row of {record.Name} must have exactly one cell: write [Cell] before one field or property of type "
-                + "Vector2, Vector3, Position or Cell"
+                + "Body, Vector2, Vector3, Position or Cell"
         );
         return "";
     }
