@@ -42,13 +42,13 @@ internal sealed class BodyWorld : ITransactorOutput, IDisposable
     /// <summary>Ann's spawn state.</summary>
     public MoveState Feet { get; } = VoxelArenaGame.Spawn(Ann);
 
-    public Table<Body, ulong> Rows => Transactor.Db.Table<Body, ulong>();
+    public Table<VoxelArenaGame.Body, ulong> Rows => Transactor.Db.Table<VoxelArenaGame.Body, ulong>();
 
     public Table<Block, ulong> Blocks => Transactor.Db.Table<Block, ulong>();
 
-    public List<Body> Bodies => [.. Rows.Rows];
+    public List<VoxelArenaGame.Body> Bodies => [.. Rows.Rows];
 
-    public Body? Find(ulong id) => Rows.Find(id);
+    public VoxelArenaGame.Body? Find(ulong id) => Rows.Find(id);
 
     public BlockKind KindAt(BlockAt at) => new VoxelWorld(Game.Terrain, Blocks).KindAt(at.X, at.Y, at.Z);
 

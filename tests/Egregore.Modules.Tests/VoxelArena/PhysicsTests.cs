@@ -25,15 +25,15 @@ public sealed class PhysicsTests(Xunit.Abstractions.ITestOutputHelper output)
         Settle();
         ann.Call(Calls.DigBlock(x, Floor - 1, z));
         Settle();
-        Assert.Equal(Floor - 0.55, _world.Rows<Body>()[0].Rigid.At.Y, 0.03);
+        Assert.Equal(Floor - 0.55, _world.Rows<VoxelArenaGame.Body>()[0].Rigid.At.Y, 0.03);
 
         ann.Call(Calls.Blast(x, Floor - 1, z - 12, 3));
         Settle();
         _world.Advance(seconds: 25);
-        Assert.True(_world.Rows<Body>().Count > 10);
+        Assert.True(_world.Rows<VoxelArenaGame.Body>().Count > 10);
         _world.Advance(seconds: 30);
 
-        Assert.Equal(BodyKind.Crate, Assert.Single(_world.Rows<Body>()).Kind);
+        Assert.Equal(BodyKind.Crate, Assert.Single(_world.Rows<VoxelArenaGame.Body>()).Kind);
         Assert.Empty(_world.Log);
         var report = JournalReplay.Run(_world.World(null).Transactor.Definition, _world.Journal(""));
         Assert.True(report.IsEqual, string.Join('\n', report.Mismatches));
@@ -45,13 +45,13 @@ public sealed class PhysicsTests(Xunit.Abstractions.ITestOutputHelper output)
         var ann = _world.Join("Ann");
         ann.Call(Calls.Blast(0, Floor - 1, 14, 4));
         ann.Call(Calls.Blast(0, Floor - 1, -14, 4));
-        _world.AdvanceUntil(() => ann.Rows<Body>().All(body => body.Rigid.MovedAtMs > 0));
+        _world.AdvanceUntil(() => ann.Rows<VoxelArenaGame.Body>().All(body => body.Rigid.MovedAtMs > 0));
         var (bytes, moves) = (ann.ClientCore.Stats.ServerBytesIn, 0);
         for (var frame = 0; frame < 8; frame++)
         {
-            var last = ann.Rows<Body>().Max(body => body.Rigid.MovedAtMs);
-            _world.AdvanceUntil(() => ann.Rows<Body>().Any(body => body.Rigid.MovedAtMs > last));
-            moves += ann.Rows<Body>().Count(body => body.Rigid.MovedAtMs > last);
+            var last = ann.Rows<VoxelArenaGame.Body>().Max(body => body.Rigid.MovedAtMs);
+            _world.AdvanceUntil(() => ann.Rows<VoxelArenaGame.Body>().Any(body => body.Rigid.MovedAtMs > last));
+            moves += ann.Rows<VoxelArenaGame.Body>().Count(body => body.Rigid.MovedAtMs > last);
         }
 
         bytes = ann.ClientCore.Stats.ServerBytesIn - bytes;
@@ -60,13 +60,13 @@ public sealed class PhysicsTests(Xunit.Abstractions.ITestOutputHelper output)
         // Sent whole, they take 31,000 bytes and more.
         Assert.InRange(bytes * 200 / moves, 1, 12_500);
         Settle();
-        Assert.Equal(_world.Rows<Body>(), ann.Rows<Body>());
+        Assert.Equal(_world.Rows<VoxelArenaGame.Body>(), ann.Rows<VoxelArenaGame.Body>());
     }
 
     private void Settle()
     {
         _world.Advance(seconds: 0.5);
-        _world.AdvanceUntil(() => _world.Rows<Body>().All(body => body.Rigid.IsAsleep), secondsMax: 15);
+        _world.AdvanceUntil(() => _world.Rows<VoxelArenaGame.Body>().All(body => body.Rigid.IsAsleep), secondsMax: 15);
         _world.Advance(seconds: 0.5);
     }
 }
