@@ -21,6 +21,7 @@ public sealed partial class Adventuring : GameSystem
     /// <param name="WhirlMs">When that skill is ready again.</param>
     /// <param name="BoltMs">When that skill is ready again.</param>
     /// <param name="Wounds">The health that it lacked when it left, so that leaving does not heal.</param>
+    /// <param name="DashMs">When that skill is ready again.</param>
     [Table(Name = "Heroes")]
     public partial record Hero(
         [Key, Owner] PeerId Player,
@@ -32,7 +33,8 @@ public sealed partial class Adventuring : GameSystem
         int Sword = 1,
         long WhirlMs = 0,
         long BoltMs = 0,
-        int Wounds = 0
+        int Wounds = 0,
+        long DashMs = 0
     )
     {
         public int Level => Math.Min(Tuning.Hero.LevelMax, 1 + (int)Math.Sqrt(Xp / Tuning.Hero.XpScale));

@@ -26,7 +26,7 @@ public sealed record HeroStats(
 /// <summary>The basic attack. Monsters share its reach and its wait, but have their own damage.</summary>
 public sealed record StrikeStats(double Reach, int WaitMs, int Damage, int DamagePerLevel, int DamagePerSword);
 
-public sealed record SkillSet(SkillStats Whirl, SkillStats Bolt);
+public sealed record SkillSet(SkillStats Whirl, SkillStats Bolt, SkillStats Dash);
 
 /// <summary>A hero learns the skill at <c>Level</c>. Its damage is relative to a strike's.</summary>
 public sealed record SkillStats(int Level, int WaitMs, float Range, int DamagePercent);

@@ -5,11 +5,14 @@ using static Adventuring;
 using static Combat;
 using static Orchard;
 
-/// <summary>The attacks that heroes learn as they gain levels.</summary>
+/// <summary>The dash, and the attacks that heroes learn as they gain levels.</summary>
 public sealed partial class Skills : GameSystem
 {
     private const float WhirlPush = 14;
     private const float BoltRadius = 1;
+
+    // A push carries a hero a sixth of its velocity.
+    private const float PushPerTile = 6;
 
     /// <summary>A hero's skill has struck everything within a radius of a line.</summary>
     [Event]
@@ -51,6 +54,19 @@ public sealed partial class Skills : GameSystem
         ctx.Emit(new Blast(here, end, BoltRadius), here, Sight);
         foreach (var monster in ctx.PeersAlong(here, end, BoltRadius).Where(ctx.IsNpc))
             Combat.Hurt(ctx, monster, DamageWith(bolt, hero));
+    }
+
+    /// <summary>Leaps toward a point. It is predicted, so the hero does not wait for the server.</summary>
+    [Reducer(Predicted = true)]
+    private void Dash(ReducerContext ctx, Position aim)
+    {
+        var hero = HeroOf(ctx);
+        var dash = Tuning.Skills.Dash;
+        Heroes.Put(hero with { DashMs = StartCooldown(ctx, dash, hero.DashMs) });
+
+        // Otherwise, the hero would walk back to a destination that it has passed.
+        ctx.Change<ClickToMoveState>(ctx.Sender, state => state.Stopped);
+        ctx.Push(ctx.Sender, Direction(ctx.Here.XY, aim.XY) * dash.Range * PushPerTile);
     }
 
     /// <summary>Returns when the skill is ready again, or rejects the call if it is not ready now.</summary>

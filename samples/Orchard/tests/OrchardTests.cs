@@ -33,6 +33,29 @@ public sealed class OrchardTests
         Assert.Equal(5, ada.Sees<Hero>(ada.Id)?.Xp);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(8)]
+    public void A_dash_starts_in_the_next_frame_and_needs_no_correction(int walkTiles)
+    {
+        var ada = _world.Join("Ada", network: new() { LatencyMs = 60 });
+        _world.Advance(seconds: 2);
+        ada.Move(ClickToMoveInput.To(ada.Position with { Y = ada.Position.Y + walkTiles }));
+        _world.Advance(seconds: 0.3);
+        var (start, corrections) = (ada.Position, ada.Corrections);
+        var dash = Skills.Calls.Dash(start with { X = start.X + 1 });
+
+        ada.BeginCall(dash);
+        _world.Advance(seconds: 0.05);
+        Assert.InRange(ada.Position.X - start.X, 1, 2);
+
+        Assert.Equal("Not ready yet.", Refusal(ada, dash));
+        _world.Advance(seconds: 2);
+        Assert.Equal(Orchard.Tuning.Skills.Dash.Range, ada.Position.X - start.X, 0.2);
+        Assert.Equal(ada.Position, _world.PositionOf(ada.Id));
+        Assert.Equal(corrections, ada.Corrections);
+    }
+
     [Fact]
     public void Leaving_heals_no_wounds()
     {

@@ -22,6 +22,7 @@ const skills = {
   eat: () => world.eat(),
   forge: () => world.forge().then(() => tell('The smith hands you a better sword.')),
   home: () => world.goHome().then(() => (target = null)),
+  dash: () => world.dash(scene.ahead()),
 };
 voiceControl(world);
 for (const [name, { level }] of Object.entries(tuning.skills)) buttonOf(name).title += ` (level ${level})`;
@@ -49,7 +50,7 @@ for (const button of $('skills').children) button.addEventListener('click', () =
 addEventListener('keydown', (event) => {
   if (event.target.closest('input, .egregore-voice') || event.ctrlKey || event.metaKey) return;
   keys.add(event.code);
-  const skill = Object.keys(skills)[event.key - 1];
+  const skill = event.code === 'KeyQ' ? 'dash' : Object.keys(skills)[event.key - 1];
   if (skill) use(skill);
   else if (event.code === 'Space') target = nearestMonster();
   else if (event.code === 'Enter' && event.target === document.body) $('text').focus();

@@ -24,6 +24,7 @@ export class Scene {
   #chart;
   #chartImage = null;
   #scale = 1;
+  #heading = Math.PI / 2;
   #effects = [];
   #looks = new WeakMap();
 
@@ -49,6 +50,12 @@ export class Scene {
   tileAt({ clientX, clientY }) {
     const { x, y } = this.#world.me;
     return { x: x + (clientX - innerWidth / 2) / this.#scale, y: y + (clientY - innerHeight / 2) / this.#scale };
+  }
+
+  /** A point in the direction in which the local hero has last moved. */
+  ahead() {
+    const { x, y } = this.#world.me;
+    return { x: x + Math.cos(this.#heading), y: y + Math.sin(this.#heading) };
   }
 
   /** Marks a destination for a moment, and returns it. */
@@ -134,6 +141,8 @@ export class Scene {
     const [pen, look] = [this.#pen, this.#lookOf(player)];
     const isWalking = Math.hypot(player.x - look.x, player.y - look.y) > 0.005;
     if (Math.abs(player.x - look.x) > 0.005) look.facing = Math.sign(player.x - look.x);
+    if (isWalking && player === this.#world.me) this.#heading = Math.atan2(player.y - look.y, player.x - look.x);
+    if (isWalking && (player.rawPushX || player.rawPushY)) this.#raiseDust(look);
     Object.assign(look, { x: player.x, y: player.y });
     const swing = Math.max(0, 1 - (now - look.struckAt) / 250);
     const top = drawFighter(pen, fighter, { facing: look.facing, swing, step: isWalking ? Math.sin(now / 70) : 0 });
@@ -148,6 +157,11 @@ export class Scene {
     }
     if (fighter.kind === 'Hero') label(pen, player.name, 0, top - 0.15, player === this.#world.me ? '#ffe9a8' : '#fff');
     else if (isHurt) label(pen, `${fighter.kind}, level ${fighter.level}`, 0, top - 0.15, '#ffd9d0');
+  }
+
+  /** The trail of a hero who dashes, or of a monster that is thrown back. */
+  #raiseDust({ x, y }) {
+    this.#play(450, (pen, t) => oval(pen, x, y, 0.3 + 0.4 * t, 0.15 + 0.2 * t, `rgb(255 248 225 / ${0.35 * (1 - t)})`));
   }
 
   #drawChart() {
