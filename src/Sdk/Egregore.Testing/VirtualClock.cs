@@ -103,6 +103,9 @@ internal sealed class VirtualScheduler(VirtualClock clock, double delayMs) : ISc
     /// <summary>The load that its loops report, 0 to 100 percent. Work takes no virtual time.</summary>
     public int LoadPercent { get; set; }
 
+    /// <summary>Runs each iteration. A benchmark times them here.</summary>
+    public Action<Action> Iterate { get; set; } = static iteration => iteration();
+
     private long DelayUs => (long)(DelayMs * 1_000);
 
     public IScheduledLoop Add(Action iteration, Func<int> waitMs) => new Loop(this, iteration, waitMs);
@@ -149,7 +152,7 @@ internal sealed class VirtualScheduler(VirtualClock clock, double delayMs) : ISc
             if (_hasLeft || owner._isKilled || owner._clock.NowUs != _dueUs)
                 return;
             _dueUs = long.MaxValue;
-            iteration();
+            owner.Iterate(iteration);
             if (waitMs() is >= 0 and var ms)
                 RunAfter(ms * 1_000L);
         }

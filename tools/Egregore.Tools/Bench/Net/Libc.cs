@@ -11,6 +11,15 @@ internal static partial class Libc
     /// <summary>The time on <see cref="Stopwatch"/>'s clock, in microseconds.</summary>
     public static long NowUs => (long)Stopwatch.GetElapsedTime(0).TotalMicroseconds;
 
+    /// <summary>The CPU time of this thread, in nanoseconds.</summary>
+    public static long ThreadCpuNs()
+    {
+        const int ThreadClock = 3;
+        Span<long> time = stackalloc long[2];
+        _ = clock_gettime(ThreadClock, time);
+        return (time[0] * 1_000_000_000) + time[1];
+    }
+
     /// <summary>Waits for a time, or until a file is ready. .NET's own waits count whole milliseconds.</summary>
     public static void WaitUntil(long dueUs, Span<PollFile> files = default)
     {
@@ -33,6 +42,9 @@ internal static partial class Libc
 
     [LibraryImport("libc")]
     private static partial int ppoll(Span<PollFile> files, nuint count, ReadOnlySpan<long> timeout, nint signals);
+
+    [LibraryImport("libc")]
+    private static partial int clock_gettime(int clock, Span<long> time);
 
     /// <summary>struct pollfd.</summary>
     [StructLayout(LayoutKind.Sequential)]

@@ -20,6 +20,9 @@ public enum WorldPart
 
     /// <summary>How many players of Orchard one core serves.</summary>
     Crowd,
+
+    /// <summary>CoinRush with controlled rows, against its packed bodies. It needs no root.</summary>
+    Rows,
 }
 
 /// <summary>The traffic of replicated worlds: an online RPG, and a strategy game with fog of war.</summary>
@@ -44,7 +47,8 @@ public sealed class WorldArea : IBenchArea
         [EnumeratorCancellation] CancellationToken cancellation
     )
     {
-        await LossyLink.RequireAsync(cancellation).ConfigureAwait(false);
+        if (context.Parts<WorldPart>() is not [WorldPart.Rows])
+            await LossyLink.RequireAsync(cancellation).ConfigureAwait(false);
         var (rpg, rts) = (new WorldSetup(IsRts: false, context.IsQuick ? 10 : 100), new WorldSetup(IsRts: true, 2));
         foreach (var part in context.Parts<WorldPart>())
         {
@@ -52,6 +56,10 @@ public sealed class WorldArea : IBenchArea
             {
                 case WorldPart.Rpg:
                     foreach (var measure in await CompareAsync(rpg, context, cancellation).ConfigureAwait(false))
+                        yield return measure;
+                    break;
+                case WorldPart.Rows:
+                    foreach (var measure in RowCost.Compare(context))
                         yield return measure;
                     break;
                 case WorldPart.Thin:
