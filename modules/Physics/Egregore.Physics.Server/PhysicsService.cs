@@ -21,7 +21,7 @@ internal sealed class PhysicsService : IPhysicsService
     public WorldModule? Open(PhysicsModule module, IWorldHost world)
     {
         var definition = world.Transactor.Definition;
-        var (motion, options) = (definition.Motion!, module.Options);
+        var (motion, options) = (((IMotion)definition.Motion!).Terrain, module.Options);
         var isFlat = motion.IsFlat && !module.Is3D;
         var gravity = module.Gravity ?? (motion as ICollidingMotion)?.ObstacleGravity ?? (isFlat ? 0 : 20);
         var problem =

@@ -47,10 +47,11 @@ public sealed class BodyIndex : IObstacles
     internal BodyIndex(Database db)
     {
         _isFlat = db.Definition.Motion!.IsFlat;
-        _hasGravity = db.Definition.Motion is not ICollidingMotion { ObstacleGravity: 0 };
+        var terrain = (db.Definition.Motion as IMotion)?.Terrain;
+        _hasGravity = terrain is not ICollidingMotion { ObstacleGravity: 0 };
         DelayMs = db.Definition.SmoothDelayMs + RoundTripMs;
         (_db, Surroundings) = (db, new Surroundings(db.Definition));
-        _edgeHeight = (int)(Math.Max(1 / 16.0, (db.Definition.Motion as Character)?.StepHeight ?? 0) * Extent.PerUnit);
+        _edgeHeight = (int)(Math.Max(1 / 16.0, (terrain as Character)?.StepHeight ?? 0) * Extent.PerUnit);
         CountMax = Math.Min(
             Surroundings.Options.BodiesMax,
             db.Definition.IsRollback ? RollbackBodiesMax : int.MaxValue

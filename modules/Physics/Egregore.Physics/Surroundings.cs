@@ -14,7 +14,7 @@ public sealed class Surroundings
     internal Surroundings(WorldDefinition world)
     {
         _module = world.Modules.OfType<PhysicsModule>().FirstOrDefault();
-        _motion = world.Motion as ICollidingMotion;
+        _motion = (world.Motion as IMotion)?.Terrain as ICollidingMotion;
         IsFlat = world.Motion!.IsFlat && _module?.Is3D != true;
         Gravity = _module?.Gravity ?? _motion?.ObstacleGravity ?? (IsFlat ? 0 : 20);
         Level = (_motion as Character)?.Level ?? _module?.Level ?? Level.Empty;

@@ -70,6 +70,9 @@ public interface IMotion : IMotionRules
     [EditorBrowsable(EditorBrowsableState.Never)]
     INavMesh? NavMesh => null;
 
+    /// <summary>The motion that has the walls. See <see cref="Controls{TInput}.Terrain"/>.</summary>
+    IMotion Terrain => this;
+
     internal static NotSupportedException CannotSteer(IMotion motion) =>
         new($"A bot wants to walk, but {motion.GetType().Name} does not override Steer.");
 

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
 using Egregore.World;
@@ -34,7 +35,9 @@ internal sealed partial class MotionHost
             if (state.Length < _state.Length)
                 _rules.Start(id, _state);
             state.CopyTo(_state);
-            if (state.IsEmpty && at is { } position && position != _rules.Position(_state))
+            if (state.IsEmpty && at is { } start && _rules.FollowsRows)
+                MemoryMarshal.Write(_state, start);
+            else if (state.IsEmpty && at is { } position && position != _rules.Position(_state))
                 _rules.Teleport(_state, position);
         }
 

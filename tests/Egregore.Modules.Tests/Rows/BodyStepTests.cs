@@ -1,0 +1,148 @@
+using Egregore.Physics;
+using Egregore.Testing;
+
+namespace Egregore.Rows.Tests;
+
+/// <summary>A motion moves a row's body as it moves a player.</summary>
+public sealed partial class BodyStepTests
+{
+    private const int RateHz = 40;
+
+    private static readonly TileMap Map = new(
+        """
+        ############
+        #   #      #
+        #   # --   #
+        # @ +      #
+        ############
+        """
+    )
+    {
+        IsOpen = static (in step, _, _) => step.Table<Props.Crate, int>().Find(1) is not null,
+    };
+
+    private static readonly Level Level = new([
+        RigidBody.Box(Position.At(0, -1), 200, 2, 200),
+        RigidBody.Box(Position.At(3, 0), 2, 0.5, 20),
+    ]);
+
+    public enum Gait
+    {
+        TopDown,
+        Platformer,
+        ClickToMove,
+        Character,
+    }
+
+    [Theory]
+    [InlineData(Gait.TopDown, Netcode.Replicated)]
+    [InlineData(Gait.TopDown, Netcode.Rollback)]
+    [InlineData(Gait.Platformer, Netcode.Replicated)]
+    [InlineData(Gait.ClickToMove, Netcode.Replicated)]
+    [InlineData(Gait.Character, Netcode.Replicated)]
+    [InlineData(Gait.Character, Netcode.Rollback)]
+    public void A_body_takes_the_path_of_a_player_at_the_games_rate_and_the_steps_speed(Gait gait, Netcode netcode)
+    {
+        var path = Walk(gait, netcode, hasRows: true);
+
+        Assert.Equal(Walk(gait, netcode, hasRows: false), path);
+        Assert.Contains(path, at => at.X > 6);
+    }
+
+    private static List<Position> Walk(Gait gait, Netcode netcode, bool hasRows)
+    {
+        var world = new TestWorld(() => hasRows ? new RowMaze(gait, netcode) : new Maze(gait, netcode));
+        var (ada, random) = (world.Join("Ada"), new DeterministicRandom(1));
+        world.Advance(seconds: 3 - (world.NowMs % 1_000 / 1_000.0));
+        var corrections = ada.Corrections;
+        List<Position> path = [];
+        for (var i = 0; i < 30; i++)
+        {
+            var move = i < 5 ? Stick.Of(1, 0) : Stick.Of(random.Next(-1, 2), gait == Gait.Platformer ? 0 : random.Next(-1, 2));
+            var jump = (byte)(i < 5 ? 0 : random.Next(2));
+            var order = ClickToMoveInput.To(Position.At(random.Next(3, 12), random.Next(5)));
+            if (hasRows)
+                ada.Move(new Pad(move, jump, order));
+            else if (gait == Gait.TopDown)
+                ada.Move(new TopDownInput(move));
+            else if (gait == Gait.Platformer)
+                ada.Move(new PlatformerInput(move.X, jump));
+            else if (gait == Gait.ClickToMove)
+                ada.Move(order);
+            else
+                ada.Move(new CharacterInput(move.X, move.Y, Buttons: (CharacterButtons)jump));
+            world.Advance(seconds: 0.3);
+            path.Add(world.PositionOf(ada.Id)!.Value);
+        }
+
+        Assert.Equal(corrections, ada.Corrections);
+        return path;
+    }
+
+    public readonly record struct Pad(Stick Move, byte Jump, ClickToMoveInput Order);
+
+    private static IMotion MotionOf(Gait gait) =>
+        gait switch
+        {
+            Gait.TopDown => new TopDown { Map = Map, Speed = 12, TickRateHz = RateHz },
+            Gait.Platformer => new Platformer { Map = Map, Speed = 12, TickRateHz = RateHz },
+            Gait.ClickToMove => new ClickToMove((TopDown)MotionOf(Gait.TopDown)),
+            _ => new Character { Level = Level, Speed = 12, TickRateHz = RateHz },
+        };
+
+    /// <summary>An obstacle, which also opens the door.</summary>
+    internal sealed partial class Props : GameSystem
+    {
+        [Table]
+        public partial record Crate([Key] int Id, RigidBody Rigid);
+
+        protected override void OnJoin(ReducerContext ctx) =>
+            Crates.Put(new(1, RigidBody.Box(Position.At(9.5, 2), 1, 4, 4) with { IsKinematic = true }));
+    }
+
+    internal sealed partial class Maze(Gait gait, Netcode netcode) : Game
+    {
+        public override IReadOnlyList<Module> Modules => [new PhysicsModule()];
+
+        protected override IReadOnlyList<GameSystem> Systems => [new Props()];
+
+        protected override Netcode Netcode => netcode;
+
+        protected override IMotion Motion => MotionOf(gait);
+    }
+
+    internal sealed partial class RowMaze(Gait gait, Netcode netcode) : Game
+    {
+        private static readonly TopDown Walking = new() { Map = Map };
+        private static readonly Platformer Running = new() { Map = Map };
+        private static readonly ClickToMove Clicking = new(Walking);
+        private static readonly Character Climbing = new() { Level = Level };
+
+        [Table]
+        public partial record Pawn([Key, Controlled] PeerId Player, [Cell, Smooth, Precision(0.125)] Body Body);
+
+        public override IReadOnlyList<Module> Modules => [new PhysicsModule()];
+
+        protected override IReadOnlyList<GameSystem> Systems => [new Props()];
+
+        protected override Netcode Netcode => netcode;
+
+        protected override IMotion Motion => new Controls<Pad> { TickRateHz = RateHz, Terrain = MotionOf(gait) };
+
+        protected override void OnJoin(ReducerContext ctx) => Pawns.Put(new(ctx.Sender, new(ctx.Here)));
+
+        [Step]
+        private Pawn Move(Pawn pawn, Pad pad)
+        {
+            var keys = new CharacterInput(pad.Move.X, pad.Move.Y, Buttons: (CharacterButtons)pad.Jump);
+            var body = gait switch
+            {
+                Gait.TopDown => Walking.Step(pawn.Body, pad.Move, speed: 12),
+                Gait.Platformer => Running.Step(pawn.Body, pad.Move, pad.Jump != 0, speed: 12),
+                Gait.ClickToMove => Clicking.Step(pawn.Body, pad.Order, speed: 12),
+                _ => Climbing.Step(pawn.Body, keys, speed: 12),
+            };
+            return pawn with { Body = body };
+        }
+    }
+}
