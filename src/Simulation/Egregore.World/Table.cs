@@ -154,7 +154,22 @@ public abstract class Table
     internal abstract void Unload();
 
     /// <summary>The player that a row follows from zone to zone. Null if the row does not follow a player.</summary>
-    internal PeerId? OwnerOf(object row) => Definition.IsDerived ? null : PlayerOf(row);
+    internal PeerId? OwnerOf(object row) => Definition.IsDerived ? null : SeatOf(row) ?? PlayerOf(row);
+
+    /// <summary>The seat that controls a row, if any.</summary>
+    internal PeerId? SeatOf(object row) => Definition.Control?.SeatOf(row) is { IsNone: false } seat ? seat : null;
+
+    /// <summary>The cell that decides a row's zone. A row with a seat has none, since it follows that seat.</summary>
+    internal Cell? HomeCellOf(object row) => SeatOf(row) is null ? CellOf(row) : null;
+
+    internal IEnumerable<object> RowsAtHomeIn(Cell cell) => RowsIn(cell).Where(row => SeatOf(row) is null);
+
+    internal IEnumerable<object> RowsOfSeat(PeerId seat)
+    {
+        List<ControlledRow> rows = [];
+        Definition.Control?.List(this, seat, rows);
+        return rows.Select(static one => one.Row);
+    }
 
     /// <summary>Whether rows move between zones, with their cell or with their player.</summary>
     internal abstract bool Travels { get; }
@@ -163,7 +178,7 @@ public abstract class Table
     internal abstract object? ReadRow(ReadOnlySpan<byte> row);
 
     /// <summary>The rows that move between zones with a player.</summary>
-    internal IEnumerable<object> RowsOf(PeerId owner) => Definition.IsDerived ? [] : RowsOfPlayer(owner);
+    internal IEnumerable<object> RowsOf(PeerId owner) => Definition.IsDerived ? [] : RowsOfSeat(owner).Concat(RowsOfPlayer(owner).Where(row => SeatOf(row) is null));
 
     /// <summary>Deletes a row of this table, logging the write if a transaction is open.</summary>
     internal abstract void Drop(object row);

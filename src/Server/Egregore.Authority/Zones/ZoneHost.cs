@@ -251,6 +251,7 @@ internal sealed partial class ZoneHost
         foreach (var (peer, _) in _stays.Where(stay => stay.Value <= nowMs))
             _stays.Remove(peer);
         Ghosts.Sweep(nowMs);
+        _partition.Borders.ForgetAbsentSeats();
         _regions.DeleteCopies(nowMs);
         WatchNeighbours(nowMs);
     }

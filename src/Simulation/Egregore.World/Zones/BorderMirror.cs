@@ -33,13 +33,28 @@ public sealed class BorderMirror
         _transactor.Advance(nowMs);
         _transactor.Write(() =>
         {
-            Replace(news.Rows, from, table => news.Cells.SelectMany(table.RowsIn));
+            Replace(news.Rows, from, table => news.Cells.SelectMany(table.RowsAtHomeIn));
             foreach (var player in news.Players.Where(IsNewer))
             {
                 Replace(player.Rows, from, table => table.RowsOf(player.Peer));
                 UpdateGhost(player, from);
             }
         });
+    }
+
+    /// <summary>Deletes the copies of controlled rows whose seats are no longer in sight.</summary>
+    internal void ForgetAbsentSeats()
+    {
+        var copies = (
+            from table in _transactor.Db.Tables.ToArray()
+            where table.Definition.IsControlled
+            from row in table.Objects
+            where table.SeatOf(row) is { } seat && _transactor.Simulation.Avatars.Get(seat) is null
+            where !_transactor.Db.IsLocal!(table, row)
+            select (table, row)
+        ).ToArray();
+        if (copies.Length > 0)
+            _transactor.Write(() => ZonePartition.Drop(copies));
     }
 
     internal void Unwatch(BorderWatch watch) => _watches.Remove(watch);
@@ -102,10 +117,10 @@ public sealed class BorderMirror
             var before = table.FindBytes(changes.Key);
             if (changes.IsDelete)
             {
-                if (before is not null && ZoneOf(table, before) == from)
+                if (before is not null && table.SeatOf(before) is null && ZoneOf(table, before) == from)
                     table.Drop(before);
             }
-            else if (before is not null && (ZoneOf(table, before) == _map.Here || IsSame(table, before, changes.Row)))
+            else if (before is not null && (IsOwn(table, before) || IsSame(table, before, changes.Row)))
             {
                 named.Add(before);
             }
@@ -121,7 +136,10 @@ public sealed class BorderMirror
                 table.Drop(row);
         }
 
-        ZoneId ZoneOf(Table table, object row) => table.CellOf(row) is { } cell ? _map.Of(cell) : from;
+        bool IsOwn(Table table, object row) =>
+            table.SeatOf(row) is null ? ZoneOf(table, row) == _map.Here : _transactor.Db.IsLocal!(table, row);
+
+        ZoneId ZoneOf(Table table, object row) => table.HomeCellOf(row) is { } cell ? _map.Of(cell) : from;
     }
 
     private static bool IsSame(Table table, object row, ReadOnlySpan<byte> bytes)

@@ -66,7 +66,7 @@ public sealed class BorderWatch
             cells.Add(cell);
             foreach (var table in _db.Tables)
             {
-                Write(rows, table.RowsIn(cell).Select(row => (table, row)));
+                Write(rows, table.RowsAtHomeIn(cell).Select(row => (table, row)));
             }
         }
         var updates = new List<BorderPlayer>();
@@ -101,30 +101,25 @@ public sealed class BorderWatch
     /// <summary>Records a durable change.</summary>
     internal void Record(in RowChange change)
     {
-        var row = change.After ?? change.Before!;
-        if (change.Table.CellOf(row) is not null)
+        // A row that changes its seat leaves one player or cell, and joins another.
+        foreach (var row in (ReadOnlySpan<object?>)[change.Before, change.After])
         {
-            var isNear = IsNear(change.Table, change.After);
-            if (!isNear && !IsNear(change.Table, change.Before))
-            {
-                return;
-            }
-            if (_changes.Length > UpdateBytesMax)
-            {
-                Restart();
-            }
-            // A row that has moved out of range is deleted in the neighbour.
-            Write(_changes, isNear ? change : change with { Before = change.Before ?? row, After = null });
+            if (row is not null && change.Table.OwnerOf(row) is { } owner && _sent.ContainsKey(owner))
+                _changed.Add(owner);
         }
-        else if (change.Table.OwnerOf(row) is { } owner && _sent.ContainsKey(owner))
-        {
-            _changed.Add(owner);
-        }
+
+        var isNear = IsNear(change.Table, change.After);
+        if (!isNear && !IsNear(change.Table, change.Before))
+            return;
+        if (_changes.Length > UpdateBytesMax)
+            Restart();
+        // A row that has moved out of range is deleted in the neighbour.
+        Write(_changes, isNear ? change : change with { After = null });
     }
 
     private bool IsNear(Table table, object? row) =>
         row is not null
-        && table.CellOf(row) is { } cell
+        && table.HomeCellOf(row) is { } cell
         && _map.Of(cell) == _map.Here
         && _map.Outside(_neighbour, cell) <= _cells;
 

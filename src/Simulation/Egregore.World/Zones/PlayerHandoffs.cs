@@ -69,7 +69,8 @@ public sealed class PlayerHandoffs
                 Session = state.Id,
                 Write = () =>
                 {
-                    ZonePartition.Drop(rows);
+                    // Controlled rows stay as copies, or their viewers would miss them until the next zone reports.
+                    ZonePartition.Drop(rows.Where(one => one.Table.SeatOf(one.Row) is null));
                     Put(player, (moved?.Number ?? 0) + 1, zone.ToString(), handoff.Written);
                 },
             }
@@ -172,7 +173,8 @@ public sealed class PlayerHandoffs
         while (changes.MoveNext())
         {
             var (table, row) = ZonePartition.ReadLossless(_transactor.Db, changes.Table, changes.Row);
-            if (table.FindBytes(changes.Key) is not null)
+            // A copy of a controlled row may still have its previous seat.
+            if (table.FindBytes(changes.Key) is { } known && (!table.Definition.IsControlled || _transactor.Db.IsLocal!(table, known)))
             {
                 throw new ReducerRejectedException(
                     $"{table.Definition.Name}: a row of player {player} has a key that is already used in the next zone"

@@ -196,13 +196,13 @@ public sealed class RegionTransfers
         {
             var (table, row) = ZonePartition.ReadLossless(_db, changes.Table, changes.Row);
             var known = table.FindBytes(changes.Key);
-            if (table.CellOf(row) is { } cell && _map.OutsideSquare(quadrant, cell) > 0)
+            if (table.HomeCellOf(row) is { } cell && _map.OutsideSquare(quadrant, cell) > 0)
             {
                 if (known is null && _map.Of(cell) != _map.Here)
                     table.Put(row);
                 continue;
             }
-            clashes = known is not null && (table.CellOf(known) is not { } at || _map.Of(at) == _map.Here);
+            clashes = known is not null && _db.IsLocal!(table, known);
             if (clashes)
                 throw new ReducerRejectedException("a key is already in use");
             table.Put(row);
@@ -228,7 +228,7 @@ public sealed class RegionTransfers
         _db
             .Tables.ToArray()
             .SelectMany(table =>
-                table.Objects.Where(row => table.CellOf(row) is { } cell && isWanted(cell)).Select(row => (table, row))
+                table.Objects.Where(row => table.HomeCellOf(row) is { } cell && isWanted(cell)).Select(row => (table, row))
             );
 
     private IEnumerable<(Table Table, object Row)> CallsWhere(Func<Cell?, bool> isWanted)
@@ -273,7 +273,7 @@ public sealed class RegionTransfers
     {
         foreach (var change in _db.Changes)
         {
-            if (change.Table.CellOf(change.After ?? change.Before!) is { } cell)
+            if (change.Table.HomeCellOf(change.After ?? change.Before!) is { } cell)
                 return cell;
         }
         return CallCells.Find(running) is { } callCell

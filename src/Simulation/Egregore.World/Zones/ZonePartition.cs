@@ -99,7 +99,7 @@ public sealed class ZonePartition
             : throw new ReducerRejectedException("the other zone runs another version of the game");
 
     private void Guard(Table table, object row) =>
-        Guard(HomeOf(table, row), table.CellOf(row) is { } cell && Map.OutsideSquare(Map.Here, cell) == 0);
+        Guard(HomeOf(table, row), table.HomeCellOf(row) is { } cell && Map.OutsideSquare(Map.Here, cell) == 0);
 
     private void Guard(ZoneId home, bool isHandedOff)
     {
@@ -118,10 +118,10 @@ public sealed class ZonePartition
     }
 
     private ZoneId HomeOf(Table table, object row) =>
-        table.CellOf(row) is { } cell ? Map.Of(cell)
+        table.HomeCellOf(row) is { } cell ? Map.Of(cell)
         : table.OwnerOf(row) is { } owner ? HomeOf(owner)
         : Map.Here;
 
     private ZoneId HomeOf(PeerId player) =>
-        ZoneId.TryParse(Players.WhereIs(player)?.Zone ?? "", out var home) ? home : Map.Here;
+        Players.Moved.Find(player) is { Zone: not "" and var zone } && ZoneId.TryParse(zone, out var home) ? home : Map.Here;
 }
