@@ -533,8 +533,8 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
             );
     }
 
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public override PeerId? NearPlayerOf(object row) => Typed.NearPlayerOf?.Invoke((TRow)row);
+    /// <inheritdoc/>
+    public override PeerId? NearPlayerOf(object row) => (Typed.IsFogged ? SeatOf(row) : null) ?? Typed.NearPlayerOf?.Invoke((TRow)row);
 
     /// <summary>In a table whose rows follow players: those of one player.</summary>
     internal IEnumerable<TRow> RowsNear(PeerId player) =>

@@ -39,7 +39,15 @@ public abstract class TableDefinition
     public bool IsNearPlayer { get; private protected set; }
 
     /// <summary>Whether players may not know everything in it: some rows or some fields.</summary>
-    public bool HasSecrets => IsPrivate || HasPrivateFields;
+    public bool HasSecrets => IsPrivate || HasPrivateFields || IsFogged;
+
+    /// <summary>
+    /// On the server of a game that hides players: whether it is controlled. A row with a seat then goes only to those
+    /// who see that seat.
+    /// </summary>
+    internal bool IsFogged { get; set; }
+
+    internal bool FollowsPlayers => IsNearPlayer || IsFogged;
 
     /// <summary>Whether seats control its rows, through a step.</summary>
     public bool IsControlled => Control is not null;

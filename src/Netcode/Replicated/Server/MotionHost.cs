@@ -69,7 +69,7 @@ internal sealed partial class MotionHost
         _simulation = world.Transactor.Simulation;
         _states = UncompressedStates.Of(rules);
         _visibility = game.ActiveVisibility;
-        _hasNearbyTables = world.Definition.Tables.Any(table => table.IsNearPlayer);
+        _hasNearbyTables = world.Definition.Tables.Any(table => table.FollowsPlayers);
         var rate = world.SendRateHz;
         _botsMax = game.ActiveModules.Sum(module => module.BotsMax);
         var isRollback = world.Definition.IsRollback;
@@ -493,7 +493,8 @@ internal sealed partial class MotionHost
         List<PeerId> players = new(_motion.RelevantCount(session.Handle));
         for (var i = 0; i < _motion.RelevantCount(session.Handle); i++)
             players.Add(_byHandle[_motion.Relevant(session.Handle, i)]!.Peer);
-        _world.Transactor.Sessions.Find(session.Id)?.Viewer.NewNeighbours = players;
+        if (_world.Transactor.Sessions.Find(session.Id)?.Viewer is { } viewer)
+            (viewer.NewNeighbours, viewer.NeighboursAt) = (players, HidesPlayers ? _simulation.Transaction : 0);
     }
 
     /// <summary>The description of a player that is sent to viewers; null if the player has no position.</summary>

@@ -62,7 +62,7 @@ public readonly ref struct StepContext
             );
         }
 
-        return table is not { Definition.HasSecrets: true }
+        return table is not { Definition: { IsPrivate: true } or { HasPrivateFields: true } }
             ? new StepTable<TRow, TKey>(table)
             : throw new InvalidOperationException(
                 $"A step reads the table {table.Definition.Name}, which has hidden rows or fields. Clients predict "

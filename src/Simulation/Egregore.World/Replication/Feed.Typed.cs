@@ -187,8 +187,8 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
         || (_type.Rule is { Test: not null } rule && rule.InputsDiffer?.Invoke(before, after) != false);
 
     private Place PlaceOf(TRow row) =>
-        _type.Range > 0 ? Place.Of(_type.CellOf!(row))
-        : _type.NearPlayerOf is { } playerOf ? Place.Of(playerOf(row))
+        table.NearPlayerOf(row) is { } player ? Place.Of(player)
+        : _type.Range > 0 ? Place.Of(_type.CellOf!(row))
         : default;
 
     /// <summary>Decides which audiences see a changed row, and where. The row is null if it was deleted.</summary>
@@ -262,13 +262,15 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
     {
         Publisher.ShowDurableState();
         var rows =
-            _type.Range > 0 ? table.Cells!.Rows(channel.Place.Cell)
-            : _type.IsNearPlayer ? table.RowsNear(channel.Place.Player)
+            channel.Place.IsPlayer ? (_type.IsNearPlayer ? table.RowsNear(channel.Place.Player) : [])
+            : _type.Range > 0 ? table.Cells!.Rows(channel.Place.Cell)
             : _type.Rule is null && _type.IsPrivate ? table.RowsOwnedBy(channel.Audience.Observer.Player)
             : table.Rows;
+        if (_type.IsFogged && channel.Place.IsPlayer)
+            rows = rows.Concat(table.RowsOfSeat(channel.Place.Player).Cast<TRow>());
         foreach (var row in rows)
         {
-            if (Sees(channel.Audience, row))
+            if ((!_type.IsFogged || PlaceOf(row) == channel.Place) && Sees(channel.Audience, row))
                 Show(channel.Audience, row, channel, evaluation);
         }
     }

@@ -81,8 +81,10 @@ internal abstract class Feed(Publisher publisher, Table table)
     {
         var view = new View(viewer, this);
         Views.Add(view);
-        if (Definition.Range == 0)
-            view.Places.Add(Definition.IsNearPlayer ? Place.Of(viewer.Player) : default);
+        if (Definition is { Range: 0, IsNearPlayer: false })
+            view.Places.Add(default);
+        if (Definition.FollowsPlayers)
+            view.Places.Add(Place.Of(viewer.Player));
         SetAudience(view, ObserverOf(viewer.Player));
         // The cost must not depend on which hidden rows exist, or a player could search for them by its delay.
         viewer.LoadedBytes += Definition.HasRule ? table.Count * (long)BytesPerRead : 0;
@@ -123,7 +125,7 @@ internal abstract class Feed(Publisher publisher, Table table)
     }
 
     /// <summary>Moves a view of a table whose rows follow players.</summary>
-    public void Follow(View view, List<PeerId> neighbours)
+    public void Follow(View view, List<PeerId> neighbours, bool mayLoad)
     {
         var wanted = publisher.Places;
         wanted.Clear();
@@ -133,10 +135,12 @@ internal abstract class Feed(Publisher publisher, Table table)
         // A hash set may lose items while it is enumerated.
         foreach (var place in view.Places)
         {
-            if (!wanted.Remove(place))
+            if (place.IsPlayer && !wanted.Remove(place))
                 Leave(view, place);
         }
 
+        if (!mayLoad)
+            return;
         foreach (var place in wanted)
             Enter(view, place);
     }

@@ -45,6 +45,7 @@ internal sealed class Publisher
         (_feeds, _changedTables) = (new Feed?[db.Tables.Length], new bool[db.Tables.Length]);
         for (var i = 0; i < _feeds.Length; i++)
         {
+            db.Tables[i].Definition.IsFogged = db.Tables[i].Definition.IsControlled && db.Definition.HidesPositions?.Value == true;
             _feeds[i] = db.Tables[i].Definition is { IsSystem: false, IsHidden: false }
                 ? db.Tables[i].CreateFeed(this)
                 : null;
@@ -181,15 +182,17 @@ internal sealed class Publisher
         var at = ViewpointOf(viewer.Player);
         if (at == viewer.At && viewer.NewNeighbours is null)
             return;
+        // The durable rows of a player who has just left the fog still say where it was hiding.
+        var isEarly = viewer.NeighboursAt > transaction;
         foreach (var view in viewer.Views)
         {
             if (view.Feed.Definition.Range > 0 && at is not null && at != viewer.At)
                 view.Feed.Follow(view, at.Value, mayLoad);
-            else if (view.Feed.Definition.IsNearPlayer && viewer.NewNeighbours is { } neighbours)
-                view.Feed.Follow(view, neighbours);
+            if (view.Feed.Definition.FollowsPlayers && viewer.NewNeighbours is { } neighbours)
+                view.Feed.Follow(view, neighbours, mayLoad: !(isEarly && view.Feed.Definition.IsFogged));
         }
 
-        (viewer.At, viewer.NewNeighbours) = (mayLoad ? at : null, null);
+        (viewer.At, viewer.NewNeighbours) = (mayLoad ? at : null, isEarly ? viewer.NewNeighbours : null);
         HasBacklog |= !mayLoad;
     }
 
@@ -304,7 +307,7 @@ internal sealed class Publisher
                 continue;
             }
 
-            var distance = view.Feed.Definition.Range > 0 ? member.Channel.Place.Cell.DistanceTo(at) : 0;
+            var distance = view.Feed.Definition.Range > 0 && !member.Channel.Place.IsPlayer ? member.Channel.Place.Cell.DistanceTo(at) : 0;
             var age = 1 + FlushCount - pending.SinceFlush;
             _queue.Enqueue((view, member), -view.Feed.PriorityOf(member.Entry) * age / (1 + distance));
         }

@@ -1,11 +1,11 @@
 namespace Egregore.World.Replication;
 
 /// <summary>Where a row is relevant: in a cell, near a player, or everywhere (the default value).</summary>
-internal readonly record struct Place(ulong High, ulong Low)
+internal readonly record struct Place(ulong High, ulong Low, bool IsPlayer = false)
 {
     public static Place Of(Cell cell) => new((ulong)cell.X, (ulong)cell.Z);
 
-    public static Place Of(PeerId player) => new(player.High, player.Low);
+    public static Place Of(PeerId player) => new(player.High, player.Low, IsPlayer: true);
 
     public Cell Cell => new((int)High, (int)Low);
 
@@ -270,6 +270,9 @@ internal sealed class Viewer(ulong session, PeerId player)
 
     /// <summary>The players that it sees, or null if that has not changed since the last flush.</summary>
     public List<PeerId>? NewNeighbours { get; set; }
+
+    /// <summary>The transaction after which it saw them.</summary>
+    public ulong NeighboursAt { get; set; }
 
     /// <summary>Null until the connection's first rows are loaded.</summary>
     public List<View>? Views { get; set; }
