@@ -207,7 +207,7 @@ public abstract class Motion<
     {
         using var scope = BeginScope();
         Write(state, Conceal(Read(state)));
-        if (FollowsOrders)
+        if (FollowsOrders || ((IMotionRules)this).FollowsRows)
             WriteInput(state[StateBytes..], Release(Read(state)));
     }
 

@@ -49,6 +49,19 @@ public sealed partial class BodyStepTests
         Assert.Contains(path, at => at.X > 6);
     }
 
+    [Fact]
+    public void In_fog_a_viewer_does_not_learn_a_destination()
+    {
+        var world = new TestWorld(() => new RowMaze(Gait.ClickToMove, Netcode.Replicated));
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        ada.Move(new Pad(default, 0, ClickToMoveInput.To(Position.At(8, 1.5))));
+        world.AdvanceUntil(() => bob.Sees<RowMaze.Pawn>(ada.Id)?.Body.At.X > 3);
+
+        Assert.NotEqual(default, ada.Sees<RowMaze.Pawn>(ada.Id)!.Body.Memory);
+        Assert.Equal(default, bob.Sees<RowMaze.Pawn>(ada.Id)!.Body.Memory);
+        Assert.Equal(new byte[8], bob.ClientCore.FindNeighbour(ada.Id)!.Track.Newest[^8..].ToArray());
+    }
+
     private static List<Position> Walk(Gait gait, Netcode netcode, bool hasRows)
     {
         var world = new TestWorld(() => hasRows ? new RowMaze(gait, netcode) : new Maze(gait, netcode));
@@ -102,6 +115,8 @@ public sealed partial class BodyStepTests
 
     internal sealed partial class Maze(Gait gait, Netcode netcode) : Game
     {
+        public Maze() : this(default, default) { }
+
         public override IReadOnlyList<Module> Modules => [new PhysicsModule()];
 
         protected override IReadOnlyList<GameSystem> Systems => [new Props()];
@@ -117,6 +132,10 @@ public sealed partial class BodyStepTests
         private static readonly Platformer Running = new() { Map = Map };
         private static readonly ClickToMove Clicking = new(Walking);
         private static readonly Character Climbing = new() { Level = Level };
+
+        public RowMaze() : this(default, default) { }
+
+        protected override VisibilityRule? Visibility => gait == Gait.ClickToMove ? (_, _, _, _) => true : null;
 
         [Table]
         public partial record Pawn([Key, Controlled] PeerId Player, [Cell, Smooth, Precision(0.125)] Body Body);

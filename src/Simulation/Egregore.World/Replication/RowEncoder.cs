@@ -171,6 +171,9 @@ internal sealed class RowEncoder
         List<(Lane, Source)> others
     )
     {
+        // It holds the destination of a walk. The row's own seat gets it with its corrections.
+        if (table.IsFogged && number.Struct == "BodyMemory")
+            return;
         var (type, offset) = (number.Type, fieldOffset + number.Offset);
         var step = table.Precisions.FirstOrDefault(one => IsIn(one.Key)).Value * number.PerUnit;
         var isReal = type is LaneType.Float32 or LaneType.Float64;

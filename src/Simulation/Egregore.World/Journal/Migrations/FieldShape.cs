@@ -110,10 +110,11 @@ internal sealed class FieldShape
     {
         if (IsStruct)
         {
-            perUnit = Declared!.Name.Split('.')[^1] == nameof(Position) ? Position.RawPerUnit : 1;
+            var name = Declared!.Name.Split('.')[^1];
+            perUnit = name == nameof(Position) ? Position.RawPerUnit : 1;
             return _fields.SelectMany(
                 (field, i) => field.Shape.Numbers($"{path}.{Declared.Members[i].Name}", offset + field.Offset, perUnit)
-            );
+            ).Select(number => number with { Struct = number.Struct ?? name });
         }
 
         var type = (_encoding, Size) switch
@@ -188,5 +189,9 @@ internal sealed class FieldShape
     /// <param name="Size">In bytes.</param>
     /// <param name="Type">For an integer of 64 bits, that of 32.</param>
     /// <param name="PerUnit">256 for a coordinate of a position, which counts in such parts; otherwise 1.</param>
-    public readonly record struct Number(string Path, int Offset, int Size, LaneType Type, int PerUnit);
+    public readonly record struct Number(string Path, int Offset, int Size, LaneType Type, int PerUnit)
+    {
+        /// <summary>The name of the innermost struct that holds it, if any.</summary>
+        public string? Struct { get; init; }
+    }
 }
