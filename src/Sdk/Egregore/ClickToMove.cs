@@ -23,7 +23,8 @@ public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, IC
     // A concealed walk leads to a point this many times the input away: about 16 units.
     private const int DecoyScale = 32;
 
-    private const int WalkerBytes = 18;
+    // A TopDownState, and then a TopDownInput.
+    private const int WalkerBytes = 20;
 
     // About half of the longest search on open ground.
     private const int TileReadsPerSecond = 4_000;
@@ -166,7 +167,7 @@ public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, IC
         var own = MemoryMarshal.Read<ClickToMoveState>(state);
         var walker = Bytes(own.Walker, stackalloc byte[WalkerBytes]);
         if (own.WayX != 0)
-            MemoryMarshal.Write(walker[^2..], _walking.InputToward(own.Walker, PointOf(own, own.WayX, own.WayY)));
+            MemoryMarshal.Write(walker[^_walking.InputSizeBytes..], _walking.InputToward(own.Walker, PointOf(own, own.WayX, own.WayY)));
         return ((ICollidingMotion)_walking).WishOf(walker);
     }
 
