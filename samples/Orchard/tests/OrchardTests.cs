@@ -41,7 +41,9 @@ public sealed class OrchardTests
         var ada = _world.Join("Ada", network: new() { LatencyMs = 60 });
         _world.Advance(seconds: 2);
         ada.Move(ClickToMoveInput.To(ada.Position with { Y = ada.Position.Y + walkTiles }));
-        _world.Advance(seconds: 0.3);
+        _world.Advance(seconds: 0.2);
+        ada.Stop();
+        _world.Advance(seconds: 0.1);
         var (start, corrections) = (ada.Position, ada.Corrections);
         var dash = Skills.Calls.Dash(start with { X = start.X + 1 });
 

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Egregore.Physics;
 using Egregore.Testing;
 
@@ -43,53 +44,58 @@ public sealed partial class BodyStepTests
     [InlineData(Gait.Character, Netcode.Rollback)]
     public void A_body_takes_the_path_of_a_player_at_the_games_rate_and_the_steps_speed(Gait gait, Netcode netcode)
     {
-        var path = Walk(gait, netcode, hasRows: true);
+        var world = new TestWorld(() => new Maze(gait, netcode));
+        var (ada, random, motion) = (world.Join("Ada"), new DeterministicRandom(1), MotionOf(gait));
+        var (server, state) = (world.World(null).Transactor.Simulation, new byte[motion.StateSizeBytes]);
+        world.Advance(seconds: 2);
+        motion.Start(default, state);
+        for (var i = 0; i < RateHz; i++)
+            StepPlayer(default);
+        var (corrections, farthest) = (ada.Corrections, 0.0);
 
-        Assert.Equal(Walk(gait, netcode, hasRows: false), path);
-        Assert.Contains(path, at => at.X > 6);
+        for (var i = 0; i < 400; i++)
+        {
+            var order = ClickToMoveInput.To(Position.At(random.Next(3, 12), random.Next(5)));
+            var pad = new Pad(Stick.Of(random.Next(-1, 2), random.Next(-1, 2)), (byte)random.Next(2), order);
+            if (i % 12 == 0)
+                ada.Move(i < 60 ? new Pad(Stick.Of(1, 0), 0, order) : pad);
+            var tick = server.Tick;
+            world.AdvanceUntil(() => server.Tick > tick);
+            StepPlayer(MemoryMarshal.Read<Pad>(server.Avatars.Find(ada.Id)[^Marshal.SizeOf<Pad>()..]));
+            Assert.Equal(motion.Position(state), world.PositionOf(ada.Id));
+            Assert.InRange(((ICollidingMotion)motion).WishOf(state).DistanceTo(0, 0), 0, 12.2);
+            farthest = Math.Max(farthest, motion.Position(state).X);
+        }
+
+        Assert.True(farthest > 6);
+        Assert.Equal(corrections, ada.Corrections);
+
+        void StepPlayer(Pad pad)
+        {
+            var input = new byte[motion.InputSizeBytes];
+            if (gait == Gait.TopDown)
+                MemoryMarshal.Write(input, new TopDownInput(pad.Move));
+            else if (gait == Gait.Platformer)
+                MemoryMarshal.Write(input, new PlatformerInput(pad.Move.X, pad.Jump));
+            else if (gait == Gait.ClickToMove)
+                MemoryMarshal.Write(input, pad.Order);
+            else
+                MemoryMarshal.Write(input, new CharacterInput(pad.Move.X, pad.Move.Y, 0, 0, (CharacterButtons)pad.Jump));
+            motion.Step(state, input, new StepContext(server.Db, ada.Id, world.NowMs), state);
+        }
     }
 
     [Fact]
     public void In_fog_a_viewer_does_not_learn_a_destination()
     {
-        var world = new TestWorld(() => new RowMaze(Gait.ClickToMove, Netcode.Replicated));
+        var world = new TestWorld(() => new Maze(Gait.ClickToMove, Netcode.Replicated));
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         ada.Move(new Pad(default, 0, ClickToMoveInput.To(Position.At(8, 1.5))));
-        world.AdvanceUntil(() => bob.Sees<RowMaze.Pawn>(ada.Id)?.Body.At.X > 3);
+        world.AdvanceUntil(() => bob.Sees<Maze.Pawn>(ada.Id)?.Body.At.X > 3);
 
-        Assert.NotEqual(default, ada.Sees<RowMaze.Pawn>(ada.Id)!.Body.Memory);
-        Assert.Equal(default, bob.Sees<RowMaze.Pawn>(ada.Id)!.Body.Memory);
+        Assert.NotEqual(default, ada.Sees<Maze.Pawn>(ada.Id)!.Body.Memory);
+        Assert.Equal(default, bob.Sees<Maze.Pawn>(ada.Id)!.Body.Memory);
         Assert.Equal(new byte[8], bob.ClientCore.FindNeighbour(ada.Id)!.Track.Newest[^8..].ToArray());
-    }
-
-    private static List<Position> Walk(Gait gait, Netcode netcode, bool hasRows)
-    {
-        var world = new TestWorld(() => hasRows ? new RowMaze(gait, netcode) : new Maze(gait, netcode));
-        var (ada, random) = (world.Join("Ada"), new DeterministicRandom(1));
-        world.Advance(seconds: 3 - (world.NowMs % 1_000 / 1_000.0));
-        var corrections = ada.Corrections;
-        List<Position> path = [];
-        for (var i = 0; i < 30; i++)
-        {
-            var move = i < 5 ? Stick.Of(1, 0) : Stick.Of(random.Next(-1, 2), gait == Gait.Platformer ? 0 : random.Next(-1, 2));
-            var jump = (byte)(i < 5 ? 0 : random.Next(2));
-            var order = ClickToMoveInput.To(Position.At(random.Next(3, 12), random.Next(5)));
-            if (hasRows)
-                ada.Move(new Pad(move, jump, order));
-            else if (gait == Gait.TopDown)
-                ada.Move(new TopDownInput(move));
-            else if (gait == Gait.Platformer)
-                ada.Move(new PlatformerInput(move.X, jump));
-            else if (gait == Gait.ClickToMove)
-                ada.Move(order);
-            else
-                ada.Move(new CharacterInput(move.X, move.Y, Buttons: (CharacterButtons)jump));
-            world.Advance(seconds: 0.3);
-            path.Add(world.PositionOf(ada.Id)!.Value);
-        }
-
-        Assert.Equal(corrections, ada.Corrections);
-        return path;
     }
 
     public readonly record struct Pad(Stick Move, byte Jump, ClickToMoveInput Order);
@@ -115,25 +121,12 @@ public sealed partial class BodyStepTests
 
     internal sealed partial class Maze(Gait gait, Netcode netcode) : Game
     {
-        public Maze() : this(default, default) { }
-
-        public override IReadOnlyList<Module> Modules => [new PhysicsModule()];
-
-        protected override IReadOnlyList<GameSystem> Systems => [new Props()];
-
-        protected override Netcode Netcode => netcode;
-
-        protected override IMotion Motion => MotionOf(gait);
-    }
-
-    internal sealed partial class RowMaze(Gait gait, Netcode netcode) : Game
-    {
         private static readonly TopDown Walking = new() { Map = Map };
         private static readonly Platformer Running = new() { Map = Map };
         private static readonly ClickToMove Clicking = new(Walking);
         private static readonly Character Climbing = new() { Level = Level };
 
-        public RowMaze() : this(default, default) { }
+        public Maze() : this(default, default) { }
 
         protected override VisibilityRule? Visibility => gait == Gait.ClickToMove ? (_, _, _, _) => true : null;
 

@@ -178,12 +178,15 @@ public sealed class RanchTests
         var ada = Enter(30, room: "a");
         ada.Move(new Pad(false, Stick.Of(1, 0)));
         _world.Advance(seconds: 1);
+        ada.Stop();
+        _world.Advance(seconds: 0.2);
+        var saved = ada.Position;
         ada.Call(Calls.Save());
         _world.Advance(seconds: 1);
 
         ada = ada.Load(0);
-        Walk(ada, 1, 0, seconds: 1);
-        Assert.Equal(50, Assert.Single(_world.Rows<Rancher>(ada.Room)).Body.At.X, 0.5);
+        Assert.Equal(saved, Assert.Single(_world.Rows<Rancher>(ada.Room)).Body.At);
+        Assert.Equal(saved, _world.PositionOf(ada.Id, ada.Room));
     }
 
     private void Start(bool hasZones = false, bool hasFog = false)
