@@ -4,6 +4,8 @@ using Egregore.Modules;
 /// <summary>A game with every kind of type and member, and with names that C or the bindings use themselves.</summary>
 public sealed partial class Pantry : Game
 {
+    private static readonly TopDown Crawling = new();
+
     public enum Taste : sbyte
     {
         Sour = -1,
@@ -48,6 +50,9 @@ public sealed partial class Pantry : Game
     [Table(Scope = Scope.Account)]
     public partial record Cook([Key] PeerId Who, [Ranked] int Stars);
 
+    [Table]
+    public partial record Ant([Key] int Id, [Controlled] PeerId Rider, [Smooth] Body Body);
+
     [Event]
     public partial record Stored(string Label, Taste? Taste);
 
@@ -77,6 +82,11 @@ public sealed partial class Pantry : Game
         Recipes.Put(new(1, "known to the server: rule"));
         Players.Put(new(new Cell(1, -2), rules.Shelves));
     }
+
+    protected override void OnJoin(ReducerContext ctx) => Ants.Put(new(1, ctx.Sender, default));
+
+    [Step]
+    private static Ant Crawl(Ant ant, Pedal pedal) => ant with { Body = Crawling.Step(ant.Body, Stick.Of(1, 0)) };
 
     [RoomListing]
     private Door? Describe() => Recipes.Find(0) is { } recipe ? new(recipe.Text) : null;

@@ -67,12 +67,14 @@ static void rows_and_calls(egregore_client client) {
 
 static void motion(egregore_client client) {
   pantry_moth_list moths;
+  pantry_ant_list ants;
   OK(pantry_move(client, (egregore_input){.gear = 7, .push = -300, .grip_lean_y = 0.5f}));
   /* The game counts in whole steps, so only interpolation gives these values. */
   UNTIL(client, frame.players[0].position.x < -0.25 && frame.players[0].state->wheel % 1000 != 0);
   CHECK(frame.players[0].state->gear == 7 && frame.players[0].input->push == -300);
   CHECK(frame.players[0].input->grip_lean_y == 0.5f);
   UNTIL(client, !pantry_smooth_moths(client, &moths) && moths.count && moths.items->x != (int)moths.items->x);
+  UNTIL(client, !pantry_smooth_ants(client, &ants) && ants.count && ants.items->body.at.x > 1);
 }
 
 static void messages(egregore_client client) {
