@@ -78,7 +78,13 @@ public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, IC
     protected override ClickToMoveState Step(ClickToMoveState state, ClickToMoveInput input, in StepContext step) =>
         Walk(state, input, _walking, _walking.SpeedOf(state.Walker), step);
 
-    private ClickToMoveState Walk(ClickToMoveState state, ClickToMoveInput input, TopDown walking, int rawSpeed, in StepContext step)
+    private ClickToMoveState Walk(
+        ClickToMoveState state,
+        ClickToMoveInput input,
+        TopDown walking,
+        int rawSpeed,
+        in StepContext step
+    )
     {
         if (input == new ClickToMoveInput(state.RawX, state.RawY))
             state = state.Stopped;
@@ -89,7 +95,9 @@ public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, IC
         if (state.NeedsPath != 0 && state.SearchTicks <= SearchBurstSeconds * walking.TickRateHz)
             state = Plan(state, isOrder: true, walking.TickRateHz, step);
         var keys =
-            state.WayX == 0 ? default : walking.InputToward(state.Walker, PointOf(state, state.WayX, state.WayY), rawSpeed);
+            state.WayX == 0
+                ? default
+                : walking.InputToward(state.Walker, PointOf(state, state.WayX, state.WayY), rawSpeed);
         var next = state.With(walking.Walk(state.Walker, keys, rawSpeed, step));
         // The order is forgotten only after its release, so a held button causes no further searches.
         if (state.WayX == 0)
@@ -167,7 +175,13 @@ public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, IC
         var own = MemoryMarshal.Read<ClickToMoveState>(state);
         var walker = Bytes(own.Walker, stackalloc byte[WalkerBytes]);
         if (own.WayX != 0)
-            MemoryMarshal.Write(walker[^_walking.InputSizeBytes..], _walking.InputToward(own.Walker, PointOf(own, own.WayX, own.WayY)));
+        {
+            MemoryMarshal.Write(
+                walker[^_walking.InputSizeBytes..],
+                _walking.InputToward(own.Walker, PointOf(own, own.WayX, own.WayY))
+            );
+        }
+
         return ((ICollidingMotion)_walking).WishOf(walker);
     }
 
@@ -189,9 +203,7 @@ public sealed class ClickToMove : Motion<ClickToMoveState, ClickToMoveInput>, IC
     {
         var goal = PointOf(state, state.EndX, state.EndY);
         var (way, end, reads) = _walking.Map?.FindWay(step, Position(state), goal) ?? (goal, goal, 0);
-        var ticks = isOrder
-            ? Math.Min(reads / (TileReadsPerSecond / rateHz), SearchPauseSecondsMax * rateHz)
-            : 0;
+        var ticks = isOrder ? Math.Min(reads / (TileReadsPerSecond / rateHz), SearchPauseSecondsMax * rateHz) : 0;
         return state with
         {
             SearchTicks = (ushort)(state.SearchTicks + ticks),
@@ -282,7 +294,10 @@ public readonly record struct ClickToMoveState(
     }
 
     internal Body ToBody() =>
-        Walker.ToBody() with { Memory = new(RawOrderX, RawOrderY, Pair(WayX, WayY), Pair(EndX, EndY), Pair(SearchTicks, NeedsPath)) };
+        Walker.ToBody() with
+        {
+            Memory = new(RawOrderX, RawOrderY, Pair(WayX, WayY), Pair(EndX, EndY), Pair(SearchTicks, NeedsPath)),
+        };
 
     internal ClickToMoveState With(ReadOnlySpan<byte> walker) => With(MemoryMarshal.Read<TopDownState>(walker));
 

@@ -20,7 +20,9 @@ namespace Egregore;
 /// <typeparam name="TInput">
 /// A player's input for one tick: <see cref="Stick"/>, <see cref="Aim"/>, numbers, bools, enums and structs.
 /// </typeparam>
-public sealed class Controls<[DynamicallyAccessedMembers(MotionLayout.Members)] TInput> : Motion<ControlsState, TInput>, IMotion
+public sealed class Controls<[DynamicallyAccessedMembers(MotionLayout.Members)] TInput>
+    : Motion<ControlsState, TInput>,
+        IMotion
     where TInput : unmanaged
 {
     /// <summary>The tick rate in Hz, 10 to 60. Default 60.</summary>
@@ -50,7 +52,8 @@ public sealed class Controls<[DynamicallyAccessedMembers(MotionLayout.Members)] 
     public override ushort Fingerprint => (ushort)(base.Fingerprint ^ (Terrain?.Fingerprint ?? 0));
 
     /// <summary>The field with which an NPC walks: the first order or stick.</summary>
-    private MotionField? Steered => field ??= InputFields.FirstOrDefault(static one => IsOrder(one) || one.Analog == AnalogKind.Stick);
+    private MotionField? Steered =>
+        field ??= InputFields.FirstOrDefault(static one => IsOrder(one) || one.Analog == AnalogKind.Stick);
 
     /// <inheritdoc/>
     protected override double ReachPerTick => 1;
@@ -65,7 +68,8 @@ public sealed class Controls<[DynamicallyAccessedMembers(MotionLayout.Members)] 
     }
 
     /// <inheritdoc/>
-    protected override void Complete(WorldBuilder world, IReadOnlyList<object>? modules) => Terrain?.Complete(world, modules);
+    protected override void Complete(WorldBuilder world, IReadOnlyList<object>? modules) =>
+        Terrain?.Complete(world, modules);
 
     /// <inheritdoc/>
     protected override int? GroundHeight(in StepContext step, int x, int z, int nearHeight) =>
@@ -74,7 +78,8 @@ public sealed class Controls<[DynamicallyAccessedMembers(MotionLayout.Members)] 
     /// <inheritdoc/>
     protected override TInput Steer(in ControlsState state, Position target)
     {
-        var steered = Steered ?? throw new NotSupportedException($"An NPC wants to walk: give {typeof(TInput).Name} a Stick.");
+        var steered = Steered
+            ?? throw new NotSupportedException($"An NPC wants to walk: give {typeof(TInput).Name} a Stick.");
         var input = default(TInput);
         var bytes = MemoryMarshal.AsBytes(new Span<TInput>(ref input))[steered.Offset..];
         var offset = target - Position(state);

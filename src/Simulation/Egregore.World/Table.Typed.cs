@@ -534,7 +534,8 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
     }
 
     /// <inheritdoc/>
-    public override PeerId? NearPlayerOf(object row) => (Typed.IsFogged ? SeatOf(row) : null) ?? Typed.NearPlayerOf?.Invoke((TRow)row);
+    public override PeerId? NearPlayerOf(object row) =>
+        (Typed.IsFogged ? SeatOf(row) : null) ?? Typed.NearPlayerOf?.Invoke((TRow)row);
 
     /// <summary>In a table whose rows follow players: those of one player.</summary>
     internal IEnumerable<TRow> RowsNear(PeerId player) =>

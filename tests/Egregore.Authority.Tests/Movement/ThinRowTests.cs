@@ -13,7 +13,15 @@ public sealed class ThinRowTests
     {
         var world = new TestWorld<Rally>();
         var thin = new RawClient(world);
-        thin.Send(Kind.Hello, new Hello { Ticket = thin.Ticket(), Protocol = ProtocolLimits.Version, IsThin = true });
+        thin.Send(
+            Kind.Hello,
+            new Hello
+            {
+                Ticket = thin.Ticket(),
+                Protocol = ProtocolLimits.Version,
+                IsThin = true,
+            }
+        );
         world.Advance(seconds: 0.5);
 
         // No checksum, and ten ticks to the right.

@@ -80,7 +80,10 @@ public sealed partial class BodyStepTests
             else if (gait == Gait.ClickToMove)
                 MemoryMarshal.Write(input, pad.Order);
             else
-                MemoryMarshal.Write(input, new CharacterInput(pad.Move.X, pad.Move.Y, 0, 0, (CharacterButtons)pad.Jump));
+                MemoryMarshal.Write(
+                    input,
+                    new CharacterInput(pad.Move.X, pad.Move.Y, 0, 0, (CharacterButtons)pad.Jump)
+                );
             motion.Step(state, input, new StepContext(server.Db, ada.Id, world.NowMs), state);
         }
     }
@@ -103,10 +106,25 @@ public sealed partial class BodyStepTests
     private static IMotion MotionOf(Gait gait) =>
         gait switch
         {
-            Gait.TopDown => new TopDown { Map = Map, Speed = 12, TickRateHz = RateHz },
-            Gait.Platformer => new Platformer { Map = Map, Speed = 12, TickRateHz = RateHz },
+            Gait.TopDown => new TopDown
+            {
+                Map = Map,
+                Speed = 12,
+                TickRateHz = RateHz,
+            },
+            Gait.Platformer => new Platformer
+            {
+                Map = Map,
+                Speed = 12,
+                TickRateHz = RateHz,
+            },
             Gait.ClickToMove => new ClickToMove((TopDown)MotionOf(Gait.TopDown)),
-            _ => new Character { Level = Level, Speed = 12, TickRateHz = RateHz },
+            _ => new Character
+            {
+                Level = Level,
+                Speed = 12,
+                TickRateHz = RateHz,
+            },
         };
 
     /// <summary>An obstacle, which also opens the door.</summary>
@@ -126,7 +144,8 @@ public sealed partial class BodyStepTests
         private static readonly ClickToMove Clicking = new(Walking);
         private static readonly Character Climbing = new() { Level = Level };
 
-        public Maze() : this(default, default) { }
+        public Maze()
+            : this(default, default) { }
 
         protected override VisibilityRule? Visibility => gait == Gait.ClickToMove ? (_, _, _, _) => true : null;
 

@@ -13,7 +13,9 @@ public sealed partial class Ranch : Game
     private static readonly TopDown Walk = new()
     {
         Speed = 10,
-        Map = new(string.Join('\n', Enumerable.Range(0, 40).Select(y => (y < 8 ? "@.........#" : "").PadRight(600, '.')))),
+        Map = new(
+            string.Join('\n', Enumerable.Range(0, 40).Select(y => (y < 8 ? "@.........#" : "").PadRight(600, '.')))
+        ),
     };
 
     public readonly record struct Pad(bool Waves, Stick Move);
@@ -63,7 +65,10 @@ public sealed partial class Ranch : Game
 
     [Step]
     private Cart Drive(Cart cart, Pad pad) =>
-        cart with { At = cart.At with { X = cart.At.X + cart.Roll + (pad.Move.Direction.X / 2) } };
+        cart with
+        {
+            At = cart.At with { X = cart.At.X + cart.Roll + (pad.Move.Direction.X / 2) },
+        };
 
     [Step]
     private Breath Wave(Breath breath, Pad pad) => pad.Waves ? breath with { Waves = breath.Waves + 1 } : breath;

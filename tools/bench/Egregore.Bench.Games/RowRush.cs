@@ -3,7 +3,12 @@ namespace Egregore.Bench.Worlds;
 /// <summary>CoinRush with each player as a controlled row, in its cheapest form.</summary>
 internal sealed partial class RowRush : Game
 {
-    private static readonly TopDown Walk = new() { Speed = 8, Width = 40, Height = 40 };
+    private static readonly TopDown Walk = new()
+    {
+        Speed = 8,
+        Width = 40,
+        Height = 40,
+    };
 
     [Table]
     public partial record Coin([Key] int Id, int X, int Y);

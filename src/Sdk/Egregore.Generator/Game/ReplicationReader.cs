@@ -76,9 +76,7 @@ internal static class ReplicationReader
         {
             var step = Find(field, "Precision")!.ConstructorArguments.FirstOrDefault().Value as double? ?? 0;
             var path = Smoothing.SchemaPath(GameTypes.MarkedPath(field));
-            code.Append(
-                $".Precision(\"{path}\", {step.ToString("R", CultureInfo.InvariantCulture)})"
-            );
+            code.Append($".Precision(\"{path}\", {step.ToString("R", CultureInfo.InvariantCulture)})");
             Check(field, step is > 0 and < double.PositiveInfinity, $"the precision of {field.Name} must be above 0");
             Check(
                 field,

@@ -47,10 +47,7 @@ internal static class Smoothing
         {
             return "";
         }
-        var names = string.Join(
-            ", ",
-            paths.Select(path => $"\"{SchemaPath(path)}\"")
-        );
+        var names = string.Join(", ", paths.Select(path => $"\"{SchemaPath(path)}\""));
         var differs = string.Join(" || ", paths.Select(path => $"!a.{path}.Equals(b.{path})"));
         var values = string.Join(", ", smooth.Select(field => $"{field.Name} = {field.Blend}"));
         return $"new[] {{ {names} }}, static (a, b) => {differs}, static (a, b, t, row) => row with {{ {values} }}";

@@ -45,7 +45,8 @@ internal sealed class Publisher
         (_feeds, _changedTables) = (new Feed?[db.Tables.Length], new bool[db.Tables.Length]);
         for (var i = 0; i < _feeds.Length; i++)
         {
-            db.Tables[i].Definition.IsFogged = db.Tables[i].Definition.IsControlled && db.Definition.HidesPositions?.Value == true;
+            db.Tables[i].Definition.IsFogged =
+                db.Tables[i].Definition.IsControlled && db.Definition.HidesPositions?.Value == true;
             _feeds[i] = db.Tables[i].Definition is { IsSystem: false, IsHidden: false }
                 ? db.Tables[i].CreateFeed(this)
                 : null;
@@ -307,7 +308,10 @@ internal sealed class Publisher
                 continue;
             }
 
-            var distance = view.Feed.Definition.Range > 0 && !member.Channel.Place.IsPlayer ? member.Channel.Place.Cell.DistanceTo(at) : 0;
+            var distance =
+                view.Feed.Definition.Range > 0 && !member.Channel.Place.IsPlayer
+                    ? member.Channel.Place.Cell.DistanceTo(at)
+                    : 0;
             var age = 1 + FlushCount - pending.SinceFlush;
             _queue.Enqueue((view, member), -view.Feed.PriorityOf(member.Entry) * age / (1 + distance));
         }

@@ -174,7 +174,10 @@ public sealed class PlayerHandoffs
         {
             var (table, row) = ZonePartition.ReadLossless(_transactor.Db, changes.Table, changes.Row);
             // A copy of a controlled row may still have its previous seat.
-            if (table.FindBytes(changes.Key) is { } known && (!table.Definition.IsControlled || _transactor.Db.IsLocal!(table, known)))
+            if (
+                table.FindBytes(changes.Key) is { } known
+                && (!table.Definition.IsControlled || _transactor.Db.IsLocal!(table, known))
+            )
             {
                 throw new ReducerRejectedException(
                     $"{table.Definition.Name}: a row of player {player} has a key that is already used in the next zone"

@@ -228,7 +228,9 @@ public sealed class RegionTransfers
         _db
             .Tables.ToArray()
             .SelectMany(table =>
-                table.Objects.Where(row => table.HomeCellOf(row) is { } cell && isWanted(cell)).Select(row => (table, row))
+                table
+                    .Objects.Where(row => table.HomeCellOf(row) is { } cell && isWanted(cell))
+                    .Select(row => (table, row))
             );
 
     private IEnumerable<(Table Table, object Row)> CallsWhere(Func<Cell?, bool> isWanted)

@@ -123,5 +123,7 @@ public sealed class ZonePartition
         : Map.Here;
 
     private ZoneId HomeOf(PeerId player) =>
-        Players.Moved.Find(player) is { Zone: not "" and var zone } && ZoneId.TryParse(zone, out var home) ? home : Map.Here;
+        Players.Moved.Find(player) is { Zone: not "" and var zone } && ZoneId.TryParse(zone, out var home)
+            ? home
+            : Map.Here;
 }

@@ -62,7 +62,8 @@ internal static class RowCost
     /// <summary>Walks to a coin with the arrow keys, and takes it.</summary>
     private static void Chase(TestPlayer player, int coin, bool hasRows)
     {
-        int x, y;
+        int x,
+            y;
         if (hasRows)
             (_, x, y) = player.Rows<RowRush.Coin>()[coin];
         else

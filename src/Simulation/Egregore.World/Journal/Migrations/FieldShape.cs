@@ -112,9 +112,12 @@ internal sealed class FieldShape
         {
             var name = Declared!.Name.Split('.')[^1];
             perUnit = name == nameof(Position) ? Position.RawPerUnit : 1;
-            return _fields.SelectMany(
-                (field, i) => field.Shape.Numbers($"{path}.{Declared.Members[i].Name}", offset + field.Offset, perUnit)
-            ).Select(number => number with { Struct = number.Struct ?? name });
+            return _fields
+                .SelectMany(
+                    (field, i) =>
+                        field.Shape.Numbers($"{path}.{Declared.Members[i].Name}", offset + field.Offset, perUnit)
+                )
+                .Select(number => number with { Struct = number.Struct ?? name });
         }
 
         var type = (_encoding, Size) switch
