@@ -18,7 +18,7 @@ const { tuning } = world.data; // balance.json
 const scene = new Scene(world, $('land'), $('chart'));
 const skills = {
   whirl: () => world.whirl(),
-  bolt: () => world.bolt(target ?? nearestMonster() ?? { x: world.me.x, y: world.me.y + 1 }),
+  bolt: () => world.bolt(target ?? nearestMonster() ?? scene.ahead()),
   eat: () => world.eat(),
   forge: () => world.forge().then(() => tell('The smith hands you a better sword.')),
   home: () => world.goHome().then(() => (target = null)),

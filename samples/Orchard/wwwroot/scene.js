@@ -55,7 +55,7 @@ export class Scene {
   /** A point in the direction in which the local hero has last moved. */
   ahead() {
     const { x, y } = this.#world.me;
-    return { x: x + Math.cos(this.#heading), y: y + Math.sin(this.#heading) };
+    return { x: x + Math.cos(this.#heading), y: y + Math.sin(this.#heading), z: 0 };
   }
 
   /** Marks a destination for a moment, and returns it. */
