@@ -39,16 +39,16 @@ public sealed class Controls<[DynamicallyAccessedMembers(MotionLayout.Members)] 
 
     IMotion IMotion.Terrain => Terrain ?? this;
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public override bool IsFlat => Terrain?.IsFlat ?? !Is3D;
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public override bool FollowsOrders => Terrain?.FollowsOrders == true && IsOrder(Steered);
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public override INavMesh? NavMesh => Terrain?.NavMesh;
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public override ushort Fingerprint => (ushort)(base.Fingerprint ^ (Terrain?.Fingerprint ?? 0));
 
     /// <summary>The field with which an NPC walks: the first order or stick.</summary>

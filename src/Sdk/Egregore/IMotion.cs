@@ -31,6 +31,7 @@ public interface IMotion : IMotionRules
     /// <param name="world">The server's tables.</param>
     /// <param name="state">Receives <see cref="IMotionRules.StateSizeBytes"/> bytes.</param>
     /// <returns>The time that was passed to <see cref="Keep"/>; 0 for a spawn state.</returns>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     long Restore(PeerId peer, Database world, Span<byte> state);
 
     /// <summary>Stores a state: when the player leaves or is teleported, and periodically while it moves.</summary>
@@ -38,12 +39,14 @@ public interface IMotion : IMotionRules
     /// <param name="peer">The player.</param>
     /// <param name="state">Its newest state.</param>
     /// <param name="timeMs">The time of the state's tick.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     void Keep(Transactor transactor, PeerId peer, ReadOnlySpan<byte> state, long timeMs);
 
     /// <summary>Called once, when the game and its modules have registered everything.</summary>
     /// <param name="world">The game's definition.</param>
     /// <param name="modules">The game's modules; null in a browser that has not created them yet.</param>
     /// <exception cref="InvalidOperationException">A setting is invalid.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     void Complete(WorldBuilder world, IReadOnlyList<object>? modules) { }
 
     /// <summary>Writes the input that moves a player straight toward a point. Bots walk with it.</summary>
@@ -71,6 +74,7 @@ public interface IMotion : IMotionRules
     INavMesh? NavMesh => null;
 
     /// <summary>The motion that has the walls. See <see cref="Controls{TInput}.Terrain"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     IMotion Terrain => this;
 
     internal static NotSupportedException CannotSteer(IMotion motion) =>

@@ -533,7 +533,7 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
             );
     }
 
-    /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public override PeerId? NearPlayerOf(object row) =>
         (Typed.IsFogged ? SeatOf(row) : null) ?? Typed.NearPlayerOf?.Invoke((TRow)row);
 
