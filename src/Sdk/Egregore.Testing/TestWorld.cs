@@ -141,9 +141,10 @@ public partial class TestWorld
     /// <summary>Adds a spectator, and advances time until it has received its rows.</summary>
     /// <param name="name">The name that others see.</param>
     /// <param name="room">Null for the main world.</param>
+    /// <param name="options">The record for the game's <c>OnCreate</c>, if this spectator creates the room.</param>
     /// <inheritdoc cref="Join" path="/exception"/>
-    public TestPlayer Spectate(string name, string? room = null) =>
-        Add(name, room ?? "", null, Random.NextKey(), entry: new(IsSpectator: true)).WaitUntilJoined();
+    public TestPlayer Spectate(string name, string? room = null, object? options = null) =>
+        Add(name, room ?? "", null, Random.NextKey(), entry: new(IsSpectator: true, options)).WaitUntilJoined();
 
     /// <summary>Adds a player who searches for a match. It does not advance time, so that several can wait.</summary>
     /// <param name="name">The name that others see.</param>

@@ -25,11 +25,24 @@ public sealed class RoomOptionsTests : ParlourTest
         World.Advance(seconds: 2);
         Assert.Empty(World.Log);
         Assert.Empty(World.Rooms());
-        Assert.EndsWith("Nobody has created this room yet.", Refusal(() => World.Spectate("Sam", Room)));
 
         Assert.Equal(7, World.Join("Bob", Room).Sees<Setup>(0)!.HandSize);
         World.Advance(seconds: 1);
         Assert.Single(World.Rows<Beat>(Room));
+    }
+
+    [Fact]
+    public void A_spectator_creates_a_room_by_the_same_rules_but_no_match()
+    {
+        Assert.EndsWith("Nobody has created this room yet.", Refusal(() => World.Spectate("TV", "m-1")));
+        Assert.EndsWith("A hand has 1 to 10 cards.", Refusal(() => World.Spectate("TV", Room, new Rules(11))));
+
+        var tv = World.Spectate("TV", Room, new Rules(HandSize: 5, Title: "Friday"));
+        World.Restart();
+
+        Assert.Equal(new Setup(0, "Friday", 5, tv.Id), World.Join("Ada", Room).Sees<Setup>(0));
+        World.AdvanceUntil(() => tv.IsConnected && World.Rooms() is [{ Players: 1, Spectators: 1 }]);
+        AssertReplays();
     }
 
     [Fact]

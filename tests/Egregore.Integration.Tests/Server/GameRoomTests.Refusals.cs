@@ -29,7 +29,7 @@ public sealed partial class GameRoomTests
     }
 
     [Fact]
-    public async Task A_spectator_creates_no_room_even_after_a_restart()
+    public async Task A_refused_spectator_leaves_no_room_even_after_a_restart()
     {
         using var folder = new TestFolder();
         await using (var server = await TestServer.StartAsync(folder: folder.Path, game: new Picky()))
@@ -37,7 +37,7 @@ public sealed partial class GameRoomTests
             Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(server, new RoomRequest("nobody", Spectate: true)));
             Assert.Empty(RoomFolders(folder));
             // A hostile client does not ask first.
-            Assert.Equal(RefusalCode.RoomNotFound, (await RefusedAsync(server, "nobody", isSpectator: true)).Code);
+            Assert.Equal(RefusalCode.Rejected, (await RefusedAsync(server, "nobody", isSpectator: true)).Code);
         }
 
         await using (var server = await TestServer.StartAsync(folder: folder.Path, game: new Picky()))

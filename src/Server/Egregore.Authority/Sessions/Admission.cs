@@ -319,7 +319,7 @@ internal sealed class Admission(
         if (world.Departures.TakeKickReason(peer) is { } kick && hello.Session != 0)
             return (RefusalCode.Removed, kick);
         if (hello.IsSpectator)
-            return SpectatorRefusal(peer, address);
+            return SpectatorRefusal(peer, address, mayCreate: !isMatch && hello.Session == 0);
         if (_room.Lock == RoomLock.Locked && !IsSeated(peer) && !_room.Reservations.Contains(peer))
         {
             if (isMatch || _transactor.Sessions.All.Any(other => !other.HasEnded && !_room.IsSpectator(other.Peer)))
@@ -333,13 +333,13 @@ internal sealed class Admission(
             : SlotRefusal(address, nowMs);
     }
 
-    private (RefusalCode, string)? SpectatorRefusal(PeerId peer, string address)
+    private (RefusalCode, string)? SpectatorRefusal(PeerId peer, string address, bool mayCreate)
     {
         if (world.SpectatorsMax == 0)
             return (RefusalCode.Rejected, "This world does not allow spectators.");
         if (IsSeated(peer))
             return (RefusalCode.Rejected, "You have a seat here. Join as a player, or leave before you watch.");
-        if (world.Status.IsBlank || !_room.IsCreated)
+        if (!mayCreate && (world.Status.IsBlank || !_room.IsCreated))
             return (RefusalCode.RoomNotFound, "Nobody has created this room yet.");
         var free = world.SpectatorsMax - _room.Spectators;
         var own = _sessions.All.Count(other =>
