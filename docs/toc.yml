@@ -31,6 +31,8 @@
       href: guides/rooms.md
     - name: Set up matchmaking
       href: guides/matchmaking.md
+    - name: Local players and TVs
+      href: guides/seats.md
     - name: Save and load rooms
       href: guides/saves.md
     - name: Call other services

@@ -66,6 +66,7 @@ const client: Plugin = {
     };
     this.emitFile({ type: 'asset', fileName: 'egregore.js', source: await bundle('src/client/main.ts', { BUNDLES }) });
     this.emitFile({ type: 'asset', fileName: 'modules/ui.js', source: await bundle('src/widgets/main.ts') });
+    this.emitFile({ type: 'asset', fileName: 'modules/seats.js', source: await bundle('src/widgets/seats.ts') });
     await bundle('src/client/node.ts', {}, path('dist-node'));
   },
 };

@@ -16,6 +16,7 @@ public partial class Football : Game
     public bool IsReplicated { get; init; }
 
     public override int PlayersMax => Seating.Seats;
+    public override int LocalPlayersMax => 4;
     public override int SpectatorsMax => 8;
     public override int ReplaySeconds => 900;
     public override int? RoomKeepMinutes => 60;

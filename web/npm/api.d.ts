@@ -90,6 +90,11 @@ export interface JoinOptions extends LoadOptions {
    */
   party?: { readonly code: string; readonly size: number };
   /**
+   * With `match`: the number of players on this device, who get seats on one team. Call `world.addSeat` for each
+   * further one within 20 seconds. A party's `size` counts seats. Default 1.
+   */
+  seats?: number;
+  /**
    * Starts a private room from one of the player's save slots, or from a save file. A reloaded page returns to that
    * room, unless it has called `world.leave()`.
    */
@@ -338,6 +343,24 @@ export interface Playback {
   close(): void;
 }
 
+/** A further player on this device. The game's reducers are members, too, and run with it as `ctx.Sender`. */
+export interface Seat extends SeatMembers, Omit<Reducers, keyof SeatMembers | 'then'> {}
+
+interface SeatMembers {
+  /** Its id in rows and in `world.players`. */
+  readonly id: string;
+  /** From 1. On one player's device, the same number always gives the same id. */
+  readonly number: number;
+  /** All reducers, including any whose name collides with another member. */
+  readonly reducers: Reducers;
+  /** Resolves with the reason when it has left or was removed, or the world has ended. */
+  readonly ended: Promise<EgregoreError>;
+  /** Like `world.move`. */
+  move(wish: Input | (() => Input)): void;
+  /** Leaves the world. The other players on this device stay. */
+  leave(): void;
+}
+
 /** The world as a page sees it. The game's tables, reducers, queries and events are members, too. */
 export interface World
   extends
@@ -399,6 +422,11 @@ export interface Members {
   move(wish: Input | (() => Input)): void;
   /** Whether the game's `[Bot]` method plays a seat: a bot's, or a dropped player's. `onChange` reports changes. */
   botPlays(id: string): boolean;
+  /**
+   * Adds a further player on this device, up to the game's `LocalPlayersMax`. It loads .NET, and rejects as `join`
+   * does. `number` defaults to the lowest free one; after a reload, the same number resumes the same seat.
+   */
+  addSeat(options?: { name?: string; number?: number }): Promise<Seat>;
   /** The name of a current or former player, or of one in a shared row; the start of the id if it is unknown. */
   nameOf(id: string): string;
   /**

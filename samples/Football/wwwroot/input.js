@@ -1,23 +1,11 @@
-// Keyboard, gamepad and touch. The engine quantizes the stick, so the input changes only a few times a second.
+// The controls on the screen. The engine quantizes the stick, so the input changes only a few times a second.
 const STICK_PX = 30;
-const GAMEPAD_DRIFT = 0.25;
-const keys = new Set();
+const AXIS_MAX = 127;
 let stick = null;
 let isKickPressed = false;
 
-const held = (...codes) => codes.some((code) => keys.has(code));
-
-/** Returns a function that reads the pad. `toPitch` turns a direction on the screen into one on the pitch. */
-export function listen(stickView, kickButton, usePower, toPitch) {
-  addEventListener('keydown', (event) => {
-    if (event.code === 'KeyE' && !event.repeat) usePower();
-    // The space bar must not press the button that has the focus.
-    if (event.code === 'Space') event.preventDefault();
-    keys.add(event.code);
-  });
-  addEventListener('keyup', (event) => keys.delete(event.code));
-  addEventListener('blur', () => keys.clear());
-
+/** Adds the stick and the button on the screen to a player's controller. */
+export function withTouch(controller, stickView, kickButton) {
   // A finger drags from wherever it lands, and the stick on the screen moves there.
   addEventListener('pointerdown', ({ target, pointerId, x, y }) => {
     if (stick || !target.matches('body, canvas, #stick, #stick i, #tag')) return;
@@ -40,17 +28,8 @@ export function listen(stickView, kickButton, usePower, toPitch) {
   kickButton.onpointerdown = () => (isKickPressed = true);
   kickButton.onpointerup = kickButton.onpointerleave = kickButton.onpointercancel = () => (isKickPressed = false);
 
-  let wasPowerPressed = false;
   return () => {
-    const gamepad = navigator.getGamepads?.().find(Boolean);
-    const isPowerPressed = gamepad?.buttons[1]?.pressed;
-    if (isPowerPressed && !wasPowerPressed) usePower();
-    wasPowerPressed = isPowerPressed;
-    const [padX, padY] = Math.hypot(gamepad?.axes[0], gamepad?.axes[1]) > GAMEPAD_DRIFT ? gamepad.axes : [0, 0];
-    const [x, y] = toPitch(
-      held('KeyD', 'ArrowRight') - held('KeyA', 'ArrowLeft') + (stick?.x ?? 0) + padX,
-      held('KeyS', 'ArrowDown') - held('KeyW', 'ArrowUp') + (stick?.y ?? 0) + padY,
-    );
-    return { move: { x: 127 * x, y: 127 * y }, kick: held('Space') || isKickPressed || gamepad?.buttons[0]?.pressed };
+    const { x, y, a, b } = controller();
+    return { x: x + AXIS_MAX * (stick?.x ?? 0), y: y + AXIS_MAX * (stick?.y ?? 0), a: a || isKickPressed, b };
   };
 }

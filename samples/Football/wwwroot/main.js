@@ -1,5 +1,6 @@
 import { join, resumed } from './egregore.js';
-import { listen } from './input.js';
+import { withTouch } from './input.js';
+import { localPlayers } from './modules/seats.js';
 import { linkSwitch } from './modules/ui.js';
 import { Pitch } from './pitch.js';
 import { Replays } from './replays.js';
@@ -40,8 +41,8 @@ if (world.isSpectator) {
   announce(`You are ${own}. Score in the ${other} goal!`, 4);
 }
 
-const usePower = () => world.usePower().catch((error) => announce(error.message, 2));
-$('#power').onclick = usePower;
+const usePower = (player) => player.usePower().catch((error) => announce(error.message, 2));
+$('#power').onclick = () => usePower(world);
 $('#invite').onclick = () => share(`?room=${world.room}`);
 // The script for voice chat loads only when a player asks for it.
 $('#voice').hidden = world.isSpectator;
@@ -51,13 +52,31 @@ $('#voice').onclick = async () => {
   $('#voice').hidden = true;
   voiceControl(world, { parent: $('main'), isOpen: true });
 };
-world.move(listen($('#stick'), $('#kick'), usePower, pitch.toPitch));
+// Enter adds a player, unless a button has the focus.
+addEventListener('click', ({ target, detail }) => detail && target.closest('button')?.blur());
+
+/** The ids of the players on this device. */
+const locals = new Set([world.self]);
+const controller = localPlayers(world, {
+  onJoin(seat, controller) {
+    locals.add(seat.id);
+    seat.ended.then(() => locals.delete(seat.id));
+    announce(`${world.nameOf(seat.id)} plays for ${TEAMS[world.members.get(seat.id).seat % 2].toLowerCase()}.`, 3);
+    control(seat, controller);
+  },
+  onError: (error) => announce(error.message, 3),
+});
+control(world, withTouch(controller, $('#stick'), $('#kick')));
 
 // The same code draws the live match and a replay.
 world.onFrame(() => {
   const shown = replays.shown ?? world;
   const names = new Map([...shown.members].map(({ seat, player }) => [seat, shown.nameOf(player)]));
-  pitch.draw([...shown.discs], names, shown.members.get(world.self)?.seat);
+  pitch.draw(
+    [...shown.discs],
+    names,
+    [...locals].map((id) => shown.members.get(id)?.seat),
+  );
 });
 
 // A kick plays as soon as it is predicted. A goal waits for the server.
@@ -74,6 +93,18 @@ world.onGoal(({ team }) => {
 });
 
 setInterval(showPanels, 250);
+
+/** `player` is the world for the first player, and a seat for the others. */
+function control(player, controller) {
+  let wasPowerPressed = false;
+  player.move(() => {
+    const pad = controller();
+    if (pad.b && !wasPowerPressed) usePower(player);
+    wasPowerPressed = pad.b;
+    const [x, y] = pitch.toPitch(pad.x, pad.y);
+    return { move: { x, y }, kick: pad.a };
+  });
+}
 
 function showKick({ seat }) {
   pitch.kicks.set(seat, performance.now());
@@ -93,10 +124,12 @@ function showPanels() {
   const ms = (time) => (time === null ? '…' : `${Math.round(time)} ms`);
   const { serverMs, viaServerMs } = world.figures();
   const lines = world.players
-    .filter((player) => player !== world.me && !world.botPlays(player.id))
+    .filter((player) => !locals.has(player.id) && !world.botPlays(player.id))
     .map(({ name, way, latencyMs }) =>
       way === 'direct' ? `${name}: ${ms(latencyMs)} direct, ${ms(viaServerMs)} via server` : `${name}: via server`,
     );
+  for (const { player, power } of world.powerUps)
+    if (player !== world.self && power !== 'None') lines.push(`${world.nameOf(player)} has ${power}`);
   $('#pings').replaceChildren(
     ...[`Server: ${ms(serverMs)}`, ...lines].map((textContent) =>
       Object.assign(document.createElement('li'), { textContent }),
@@ -107,7 +140,7 @@ function showPanels() {
 function showDuel() {
   const duel = world.duels.get(0);
   if (!duel || world.isSpectator) return;
-  $('#invite').hidden = true;
+  $('#invite').hidden = $('#couch').hidden = true;
   if (duel.winner !== null) showEnd(duel.winner === ownSeat() ? 'You win' : 'You lose', $('#you').textContent);
   else if (world.status === 'refused') showEnd('The match is over', '');
   else if (!duel.isPlaying) announce('Waiting for your rival…', 0.5);

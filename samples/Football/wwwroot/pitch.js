@@ -21,7 +21,7 @@ export class Pitch {
   toPitch = (x, y) => (this.isUpright ? [-y, x] : [x, y]);
 
   /** `names` has the name of each seat that a person plays. */
-  draw(discs, names, ownSeat) {
+  draw(discs, names, ownSeats) {
     const { canvas, pen, isUpright } = this;
     const [width, height] = [canvas.clientWidth, canvas.clientHeight].map((size) =>
       Math.round(size * devicePixelRatio),
@@ -36,7 +36,7 @@ export class Pitch {
     const [players, ball] = [discs.filter(({ id }) => id !== BALL), discs.find(({ id }) => id === BALL)];
     const nameSize = Math.max(0.7, (NAME_PX_MIN * devicePixelRatio) / scale);
     for (const disc of players) this.#drawName(disc, names.get(disc.id), nameSize);
-    for (const disc of players) this.#drawPlayer(disc, disc.id === ownSeat);
+    for (const disc of players) this.#drawPlayer(disc, ownSeats.includes(disc.id));
     if (ball) this.#drawBall(ball);
   }
 

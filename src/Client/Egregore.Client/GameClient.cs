@@ -210,6 +210,13 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         }
     }
 
+    /// <summary>
+    /// Adds a further player on this device. A later <see cref="Update"/> sets its <see cref="LocalSeat.IsJoined"/> or
+    /// its <see cref="LocalSeat.Refusal"/>.
+    /// </summary>
+    /// <inheritdoc cref="LocalSeats.Add" path="/*[not(self::summary)]"/>
+    public LocalSeat AddSeat(string name, int? number = null) => ClientCore.Seats.Add(name, number);
+
     /// <summary>The cached rows of a table, including the changes of this client's predicted reducer calls.</summary>
     public Table<TRow, TKey> Table<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
@@ -234,7 +241,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     /// <exception cref="InvalidOperationException">
     /// Too many calls wait for an answer. From the task: <see cref="Update"/> was not called for 15 to 20 seconds.
     /// </exception>
-    public Task CallAsync(ReducerCall call) => Send(call);
+    public Task CallAsync(ReducerCall call, LocalSeat? seat = null) => Send(call, seat);
 
     /// <summary>
     /// Calls a reducer that returns a value. The task completes with the server's value, inside the
@@ -247,10 +254,10 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     /// Too many calls wait for an answer. From the task: the call ran but its value was lost in a server restart, or
     /// <see cref="Update"/> was not called for 15 to 20 seconds.
     /// </exception>
-    public Task<TValue> CallAsync<TValue>(ReducerCall<TValue> call)
+    public Task<TValue> CallAsync<TValue>(ReducerCall<TValue> call, LocalSeat? seat = null)
     {
         // Not an await, which could move the continuations off the program's thread.
-        return Send(call)
+        return Send(call, seat)
             .ContinueWith(
                 answer => call.Read(answer.GetAwaiter().GetResult()),
                 CancellationToken.None,
@@ -259,11 +266,11 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
             );
     }
 
-    private Task<ReadOnlyMemory<byte>> Send(ReducerCall call)
+    private Task<ReadOnlyMemory<byte>> Send(ReducerCall call, LocalSeat? seat)
     {
         if (Refusal is { } refusal)
             return Task.FromException<ReadOnlyMemory<byte>>(new ReducerRejectedException(refusal));
-        var request = ClientCore.Call(call, (long)NowMs);
+        var request = ClientCore.Call(call, (long)NowMs, seat);
         if (request == 0)
             throw new InvalidOperationException("Too many calls are waiting for the server's answer.");
         // Continuations run inline, on the program's own thread.
@@ -358,6 +365,8 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
             return;
         Me = View(Self, ClientCore.Name, own.ShownAt(nowMs), own.ShownState(nowMs));
         List<GamePlayer> players = IsSpectator ? [] : [Me];
+        foreach (var seat in ClientCore.Seats.Joined)
+            players.Add(View(seat.Id, seat.Name, seat.Motion.ShownAt(nowMs), seat.Motion.ShownState(nowMs)));
         foreach (var other in ClientCore.Neighbours)
         {
             // The server or the mesh supplies a missing name in a moment.

@@ -27,6 +27,8 @@ public sealed class RoomChoice
 
     internal MatchParty? Party { get; private init; }
 
+    internal int Seats { get; private init; }
+
     internal int? Slot { get; private init; }
 
     internal ReadOnlyMemory<byte> File { get; private init; }
@@ -40,7 +42,9 @@ public sealed class RoomChoice
     /// there is a match, or the game's timeout is over. Cancel it to stop.
     /// </summary>
     /// <param name="party">The players who search together; null for none.</param>
-    public static RoomChoice Match(MatchParty? party = null) => new(RoomSource.Match) { Party = party };
+    /// <param name="seats">The number of players on this device. Add the further ones after the join.</param>
+    public static RoomChoice Match(MatchParty? party = null, int seats = 1) =>
+        new(RoomSource.Match) { Party = party, Seats = seats };
 
     /// <summary>A new private room from one of the player's save slots.</summary>
     public static RoomChoice FromSlot(int slot) => new(RoomSource.Save) { Slot = slot };

@@ -177,7 +177,7 @@ public sealed class ServerLogin(HttpClient http)
         if (options.Room is not { } room)
             return Task.FromResult("");
         if (room.Source == RoomSource.Match)
-            return MatchAsync(key, game.EncodeMatchOptions(options.RoomOptions), room.Party, cancel);
+            return MatchAsync(key, game.EncodeMatchOptions(options.RoomOptions), room, cancel);
         if (room.Source == RoomSource.Save)
             return LoadAsync(key, room.Slot, room.File, cancel);
         var (isPrivate, isPublic) = (room.Source == RoomSource.NewPrivate, room.Source == RoomSource.NewPublic);
@@ -193,7 +193,7 @@ public sealed class ServerLogin(HttpClient http)
     /// Searches until there is a match, and returns its room. It tolerates an outage of up to half a minute.
     /// </summary>
     /// <exception cref="HttpRequestException">The search has failed or timed out; the message says why.</exception>
-    private async Task<string> MatchAsync(EcdsaP256 key, byte[] options, MatchParty? party, CancellationToken cancel)
+    private async Task<string> MatchAsync(EcdsaP256 key, byte[] options, RoomChoice match, CancellationToken cancel)
     {
         var search = Guid.NewGuid().ToString("N");
         for (var failures = 0; ; )
@@ -202,7 +202,13 @@ public sealed class ServerLogin(HttpClient http)
             {
                 // The queue is on the node of the main world.
                 await FindAsync("/ws", cancel);
-                var request = new SearchRequest(await TicketAsync(key, cancel), search, options, party);
+                var request = new SearchRequest(
+                    await TicketAsync(key, cancel),
+                    search,
+                    options,
+                    match.Party,
+                    match.Seats
+                );
                 var reply = await PostAsync(
                     "api/matches",
                     request,
@@ -365,7 +371,7 @@ internal sealed record AccountReply(string Key);
 
 internal sealed record RoomRequest(string? Room, bool Private, bool Create, bool Spectate);
 
-internal sealed record SearchRequest(string Ticket, string Search, byte[] Options, MatchParty? Party);
+internal sealed record SearchRequest(string Ticket, string Search, byte[] Options, MatchParty? Party, int Seats);
 
 internal sealed record SearchReply(string? Room);
 

@@ -51,4 +51,16 @@ internal sealed class ClientContext
 
     /// <summary>A buffer for one envelope. A call to another part may overwrite it.</summary>
     public byte[] Scratch { get; } = new byte[ProtocolLimits.MessageBytesMax + 512];
+
+    /// <summary>Whether an id is that of a seat on this device, taken or not. Those are never neighbours.</summary>
+    public bool IsLocal(PeerId id)
+    {
+        for (var number = 0; number < ProtocolLimits.SeatsMax; number++)
+        {
+            if (Self.LocalSeat(number) == id)
+                return true;
+        }
+
+        return false;
+    }
 }

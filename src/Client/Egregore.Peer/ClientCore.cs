@@ -78,6 +78,7 @@ public sealed class ClientCore
             Rollback = new RollbackClient(context, Server, prediction, _neighbours, Exchanges, Events);
         Inputs = new InputSender(context, Server, Datagrams, prediction, Rollback);
         Player = new OwnMotion(context, Server, prediction, Inputs, Exchanges, Rollback);
+        Player.OtherSeats = Seats = new LocalSeats(this);
         var compression = UncompressedStates.Of(context.Motion);
         Interest = new Interest(context, Server, _neighbours, Network, Datagrams, Inputs, Exchanges, compression);
         _view = new NeighbourView(context, Server, _neighbours, Exchanges, Player, Rollback);
@@ -203,6 +204,9 @@ public sealed class ClientCore
     /// <summary>The player's own movement. The host advances it once per frame.</summary>
     public OwnMotion Player { get; }
 
+    /// <summary>The further players on this device. They advance with <see cref="Player"/>.</summary>
+    public LocalSeats Seats { get; }
+
     /// <summary>The simulation of a rollback room. Null in a replicated game, and for a spectator.</summary>
     public RollbackClient? Rollback { get; }
 
@@ -324,12 +328,14 @@ public sealed class ClientCore
     /// </summary>
     /// <returns>The request's number, which <see cref="ClientCache.Settled"/> names; 0 if too many wait.</returns>
     /// <exception cref="ArgumentException">The game has no such reducer with such arguments.</exception>
-    public uint Call(ReducerCall call, long nowMs)
+    public uint Call(ReducerCall call, long nowMs, LocalSeat? seat = null)
     {
-        var tick = Player.TakeCallTick();
+        if (seat is not null && !Seats.Joined.Contains(seat))
+            throw new InvalidOperationException($"{seat.Name} is not a joined seat of this client.");
+        var tick = (seat?.Motion ?? Player).TakeCallTick();
         // The server runs the call at its tick's time.
         var timeMs = Rules is Still || !Player.HasBegun ? nowMs + ServerOffsetMs : Clock.TimeOf(tick);
-        var request = Cache.Act(call, timeMs, (uint)tick, _view.DrawnPlayers(call, nowMs));
+        var request = Cache.Act(call, timeMs, (uint)tick, _view.DrawnPlayers(call, nowMs), (byte)(seat?.Number ?? 0));
         Pacer.SendPaced();
         return request?.Request ?? 0;
     }
@@ -494,6 +500,7 @@ public sealed class ClientCore
             Stats.Corrections += Player.OnWelcome(welcome) ? 1 : 0;
         Chat.IsFiltered = welcome.FiltersChat;
         Interest.OnWelcome();
+        Seats.OnWelcome();
         Pacer.OnWelcome(welcome, isSameSession);
         Modules.RequestTrust();
         if (_wantedReplaySeconds is { } seconds)

@@ -72,8 +72,21 @@ internal static partial class Frame
 
     /// <summary>Calls a reducer. Returns the request's number, or 0 if too many calls wait.</summary>
     [JSExport]
-    internal static int Act(string reducer, byte[] arguments) =>
-        Flushed((int)Core.Call(new ReducerCall(reducer, arguments), Tab.NowMs));
+    internal static int Act(string reducer, byte[] arguments, int seat) =>
+        Flushed((int)Core.Call(new ReducerCall(reducer, arguments), Tab.NowMs, Core.Seats.Find(seat)));
+
+    [JSExport]
+    internal static string AddSeat(string name, int number) => Flushed(Core.Seats.Add(name, number).Id.ToString());
+
+    [JSExport]
+    internal static void MoveSeat(int number, double nowMs, byte[] input)
+    {
+        Core.Seats.Find(number)?.Move(input, (long)nowMs);
+        Tab.Host.Flush();
+    }
+
+    [JSExport]
+    internal static void LeaveSeat(int number) => Core.Seats.Find(number)?.Leave();
 
     /// <summary>Runs a query on the cached rows. Its arguments and its result are FlatBuffers.</summary>
     [JSExport]

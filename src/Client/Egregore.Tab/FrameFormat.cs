@@ -58,6 +58,16 @@ internal enum RecordType : byte
 
     /// <summary>The replay file that the page has asked for; empty if the room has none.</summary>
     Replay,
+
+    /// <summary>A <see cref="SeatEndHead"/> and the reason why the server has refused or removed a seat.</summary>
+    SeatEnd,
+}
+
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+internal struct SeatEndHead
+{
+    public PeerId Id;
+    public RefusalCode Code;
 }
 
 [StructLayout(LayoutKind.Sequential, Pack = 1)]

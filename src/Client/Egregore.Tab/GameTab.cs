@@ -56,6 +56,8 @@ internal sealed class GameTab
             Rtc.Configure(string.Join('\n', ice.Urls), ice.TurnUsername, ice.TurnPassword, ice.StunPort, ice.RelayOnly);
         Core.ChatReceived += (peer, text) => _records.Add(RecordType.Said, new SenderHead { Id = peer }, text);
         Core.RefusedByServer += refusal => _records.AddText(RecordType.Refused, refusal.Text);
+        Core.Seats.Refused += (seat, refusal) =>
+            _records.Add(RecordType.SeatEnd, new SeatEndHead { Id = seat.Id, Code = refusal.Code }, refusal.Text);
         Core.Cache.Settled = OnSettled;
         Core.Cache.PredictionFailed = (reducer, exception) =>
             _records.AddText(RecordType.GameError, $"The prediction of {reducer} failed: {exception}");

@@ -30,10 +30,20 @@ internal sealed class PlayerFeed(ClientCore core, FrameRecords records)
         foreach (var neighbour in core.Neighbours)
             Introduce(neighbour);
         ForgetGone();
+        var seats = core.Seats.Joined;
+        for (var i = 0; i < seats.Count; i++)
+            records.Add(RecordType.Person, new PersonHead { Id = seats[i].Id, Handle = SeatHandle(i) }, seats[i].Name);
 
         var size = Unsafe.SizeOf<PlayerHead>() + own.Now.Length;
-        var body = records.Add(RecordType.Players, 0, size * (1 + _shown.Count));
+        var body = records.Add(RecordType.Players, 0, size * (1 + seats.Count + _shown.Count));
         Write(body, default, own.ShownAt(nowMs), own.ShownState(nowMs));
+        for (var i = 0; i < seats.Count; i++)
+        {
+            body = body[size..];
+            var motion = seats[i].Motion;
+            Write(body, new PlayerHead { Handle = SeatHandle(i) }, motion.ShownAt(nowMs), motion.ShownState(nowMs));
+        }
+
         foreach ((var neighbour, var shown) in _shown)
         {
             body = body[size..];
@@ -48,6 +58,8 @@ internal sealed class PlayerFeed(ClientCore core, FrameRecords records)
         MemoryMarshal.Write(to, head);
         state.CopyTo(to[Unsafe.SizeOf<PlayerHead>()..]);
     }
+
+    private static uint SeatHandle(int index) => uint.MaxValue - (uint)index;
 
     private PlayerHead HeadOf(Neighbour neighbour, uint handle, double nowMs)
     {

@@ -59,6 +59,15 @@ public readonly partial record struct PeerId : IComparable<PeerId>
         return true;
     }
 
+    /// <summary>The id of a seat on this player's device. Seat 0 is the player itself.</summary>
+    /// <remarks>To claim it, another player would need a key with that hash.</remarks>
+    public PeerId LocalSeat(int number)
+    {
+        // It changes all digits, since games derive colours and spawn points from a few of them.
+        var offset = unchecked((ulong)number * 0x9E3779B97F4A7C15);
+        return new PeerId(unchecked(High + offset), unchecked(Low + (2 * offset)));
+    }
+
     /// <summary>Compares the 16 bytes, most significant first.</summary>
     public int CompareTo(PeerId other) => High != other.High ? High.CompareTo(other.High) : Low.CompareTo(other.Low);
 

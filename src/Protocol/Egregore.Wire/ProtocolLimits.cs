@@ -49,6 +49,9 @@ public static class ProtocolLimits
     /// <summary>The shortest time between two requests for introductions, in milliseconds.</summary>
     public const int IntroductionsIntervalMs = 30_000;
 
+    /// <summary>The most seats that a game can allow on one connection.</summary>
+    public const int SeatsMax = 8;
+
     /// <summary>Longest reason of a report, in bytes of UTF-8.</summary>
     public const int ReasonBytesMax = 200;
 

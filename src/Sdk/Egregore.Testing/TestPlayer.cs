@@ -92,27 +92,28 @@ public sealed partial class TestPlayer : PlayerClient
 
     /// <summary>Calls a reducer, and advances time until the answer and its rows have arrived.</summary>
     /// <inheritdoc cref="TestCall.Wait" path="/exception"/>
-    public void Call(ReducerCall call) => BeginCall(call).Wait();
+    public void Call(ReducerCall call, LocalSeat? seat = null) => BeginCall(call, seat).Wait();
 
     /// <summary>Calls a reducer, advances time until its rows have arrived, and returns its value.</summary>
     /// <inheritdoc cref="TestCall.Wait" path="/exception"/>
-    public TValue Call<TValue>(ReducerCall<TValue> call) => BeginCall(call).Wait();
+    public TValue Call<TValue>(ReducerCall<TValue> call, LocalSeat? seat = null) => BeginCall(call, seat).Wait();
 
     /// <summary>Calls a reducer without advancing time, for races and for predicted rows.</summary>
     /// <exception cref="InvalidOperationException">The player has left, or too many calls are pending.</exception>
-    public TestCall BeginCall(ReducerCall call) => Begin(call, new TestCall(_world, call));
+    public TestCall BeginCall(ReducerCall call, LocalSeat? seat = null) =>
+        Begin(call, seat, new TestCall(_world, call));
 
     /// <summary>Calls a reducer that returns a value, without advancing time.</summary>
     /// <exception cref="InvalidOperationException">The player has left, or too many calls are pending.</exception>
-    public TestCall<TValue> BeginCall<TValue>(ReducerCall<TValue> call) =>
-        Begin(call, new TestCall<TValue>(_world, call));
+    public TestCall<TValue> BeginCall<TValue>(ReducerCall<TValue> call, LocalSeat? seat = null) =>
+        Begin(call, seat, new TestCall<TValue>(_world, call));
 
-    private TCall Begin<TCall>(ReducerCall call, TCall pending)
+    private TCall Begin<TCall>(ReducerCall call, LocalSeat? seat, TCall pending)
         where TCall : TestCall
     {
         if (Client.HasEnded)
             throw new InvalidOperationException($"{Name} has left.");
-        var request = ClientCore.Call(call, Client.NowMs);
+        var request = ClientCore.Call(call, Client.NowMs, seat);
         if (request == 0)
             throw new InvalidOperationException($"{Name} has too many pending calls.");
         Client.Flush();
@@ -131,6 +132,16 @@ public sealed partial class TestPlayer : PlayerClient
             : throw new ArgumentException(
                 $"The state of the game's motion is {_motion.StateType?.Name}, not {typeof(TState).Name}."
             );
+
+    /// <summary>Adds a further player on this device, and advances time until it has joined.</summary>
+    /// <inheritdoc cref="LocalSeats.Add" path="/param"/>
+    /// <exception cref="InvalidOperationException">The server refused the seat. The message says why.</exception>
+    public LocalSeat AddSeat(string name, int? number = null)
+    {
+        var seat = ClientCore.Seats.Add(name, number);
+        _world.AdvanceUntil(() => seat.IsJoined || seat.Refusal is not null);
+        return seat.IsJoined ? seat : throw new InvalidOperationException($"The server refused {name}: {seat.Refusal}");
+    }
 
     /// <summary>
     /// The rows of a table that the player has, with its own predictions, in the order of their keys.
@@ -192,10 +203,11 @@ public sealed partial class TestPlayer : PlayerClient
     /// <summary>Leaves, and searches for a match as the same player. It does not advance time.</summary>
     /// <param name="options">The record for the game's <c>OnMatch</c> and <c>OnCreate</c>.</param>
     /// <param name="party">The party, shared by all friends who want to be on one team.</param>
-    public TestSearch FindMatch(object? options = null, MatchParty? party = null)
+    /// <param name="seats">The number of players on the device. Add the further ones after the join.</param>
+    public TestSearch FindMatch(object? options = null, MatchParty? party = null, int seats = 1)
     {
         Leave();
-        return new TestSearch(_world, Name, Client.Key, options, party);
+        return new TestSearch(_world, Name, Client.Key, options, party, seats);
     }
 
     /// <summary>

@@ -21,7 +21,7 @@ public sealed class TestSearch
     private TestPlayer? _player;
     private MatchResult? _failure;
 
-    internal TestSearch(TestWorld world, string name, EcdsaP256 key, object? options, MatchParty? party)
+    internal TestSearch(TestWorld world, string name, EcdsaP256 key, object? options, MatchParty? party, int seats = 1)
     {
         (_world, _name, _key) = (world, name, key);
         _request = new(
@@ -30,7 +30,10 @@ public sealed class TestSearch
             $"{world.Random.NextUInt64()}",
             world.NewGame().EncodeMatchOptions(options),
             party
-        );
+        )
+        {
+            Seats = seats,
+        };
         Poll();
     }
 

@@ -150,8 +150,9 @@ public partial class TestWorld
     /// <param name="name">The name that others see.</param>
     /// <param name="options">The record for the game's <c>OnMatch</c> and <c>OnCreate</c>.</param>
     /// <param name="party">The party, shared by all friends who want to be on one team.</param>
-    public TestSearch FindMatch(string name, object? options = null, MatchParty? party = null) =>
-        new(this, name, Random.NextKey(), options, party);
+    /// <param name="seats">The number of players on the device. Add the further ones after the join.</param>
+    public TestSearch FindMatch(string name, object? options = null, MatchParty? party = null, int seats = 1) =>
+        new(this, name, Random.NextKey(), options, party, seats);
 
     /// <summary>The room list, by name. A change takes up to a second to show.</summary>
     public IReadOnlyList<ListedRoom> Rooms() => [.. Server?.Listed().Select(room => room.Room) ?? []];

@@ -18,6 +18,12 @@ public abstract partial class Game
     public virtual int SpectatorsMax => 0;
 
     /// <summary>
+    /// The maximum number of players on one device, 1 to 8. Each has a seat and an id of its own, and needs no account.
+    /// Default 1. A game with zones allows only 1.
+    /// </summary>
+    public virtual int LocalPlayersMax => 1;
+
+    /// <summary>
     /// The grace period: how long a player keeps its seat after <c>OnDrop</c>, 0 to 3,600 seconds. Default null:
     /// 30 seconds.
     /// </summary>

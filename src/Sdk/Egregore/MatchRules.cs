@@ -109,7 +109,7 @@ public sealed record MatchRules
 /// <param name="Code">
 /// A secret that they share, 8 to 64 characters, such as the code of the private room in which they have met.
 /// </param>
-/// <param name="Size">The number of members. The search begins when all of them have requested it.</param>
+/// <param name="Size">The seats of all members. The search begins when all of them have requested it.</param>
 public sealed record MatchParty(string Code, int Size);
 
 /// <summary>A player that matchmaking has placed in this room.</summary>

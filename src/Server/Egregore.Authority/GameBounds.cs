@@ -1,4 +1,5 @@
 using Egregore.Authority.Interest;
+using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Interest;
 using Egregore.World.Zones;
@@ -41,6 +42,7 @@ internal static class GameBounds
     // A closed match knows its members by their stored names.
     private static string? ProblemOf(Game game) =>
         Range(game.PlayersMax, 0, StoredNames.NamesMax, nameof(game.PlayersMax))
+        ?? LocalPlayersProblemOf(game)
         ?? Range(game.SpectatorsMax, 0, 1_000, nameof(game.SpectatorsMax))
         ?? Range(game.GraceSeconds ?? 0, 0, 3_600, nameof(game.GraceSeconds))
         ?? Range(game.RoomKeepMinutes ?? 0, 0, int.MaxValue, nameof(game.RoomKeepMinutes))
@@ -50,6 +52,11 @@ internal static class GameBounds
         ?? Range(game.SightRange, 1, 96, nameof(game.SightRange))
         ?? Range(game.SmoothDelayMs, 0, 5_000, nameof(game.SmoothDelayMs))
         ?? Range(game.StoredPositionsMax, 1, 1_000_000, nameof(game.StoredPositionsMax));
+
+    private static string? LocalPlayersProblemOf(Game game) =>
+        game is { LocalPlayersMax: > 1, ZoneCells: > 0 }
+            ? "the players of one device cannot be in different zones. Remove LocalPlayersMax or ZoneCells"
+            : Range(game.LocalPlayersMax, 1, ProtocolLimits.SeatsMax, nameof(game.LocalPlayersMax));
 
     private static string? DelayProblemOf(Game game, WorldDefinition definition) =>
         game.SpectatorDelaySeconds is var delay

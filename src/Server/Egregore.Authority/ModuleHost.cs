@@ -26,7 +26,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
 
     public IEnumerable<PeerId> Players =>
         world
-            .Sessions.All.Where(session => session is { Connection: not null, IsSpectator: false })
+            .Sessions.All.Where(session => session is { Connection: not null, IsSpectator: false, Owner: null })
             .Select(session => session.Peer);
 
     public bool IsOverloaded => world.Step >= LoadStep.NoExtras;

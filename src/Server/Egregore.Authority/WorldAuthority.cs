@@ -106,7 +106,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Status = new RoomStatus(Transactor.Simulation, Room, Sessions, _pace);
         Accounts = new AccountSync(this, services.Accounts);
         Admission = new Admission(this, options, services, isMatch: setup.Room?.IsMatch == true);
-        Departures = new Departures(this, options, services.Sanctions);
+        Departures = new Departures(this, options);
         Commands = new CommandRunner(this, _queue, services.Budgets, _time);
         Uploads = new Uploads(this, options);
         Requests = new HostRequests(this, CommandsMax);

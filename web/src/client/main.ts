@@ -50,6 +50,8 @@ export interface JoinOptions extends RoomRequest, LoadOptions {
   match?: boolean;
   /** With `match`: the friends who search together. */
   party?: Party;
+  /** With `match`: the number of players on this device. */
+  seats?: number;
   /** A save slot or a save file, from which to start a private room. */
   load?: number | Blob;
   /** Cancels the wait. */
@@ -330,10 +332,13 @@ async function loadLeaderboards({ tables }: GameDescription): Promise<void> {
 }
 
 /** Decides when .NET is loaded. */
-function runtimeOf(game: GameDescription, { runtime, early }: JoinOptions): NonNullable<JoinOptions['runtime']> {
+function runtimeOf(
+  game: GameDescription,
+  { runtime, early, seats = 1 }: JoinOptions,
+): NonNullable<JoinOptions['runtime']> {
   if (runtime && !['first', 'later', 'never'].includes(runtime))
     throw new EgregoreError('bad-arguments', `runtime is '${runtime}'; it must be first, later or never.`);
-  return game.runtime === 'required' || early ? 'first' : (runtime ?? game.runtime);
+  return game.runtime === 'required' || early || seats > 1 ? 'first' : (runtime ?? game.runtime);
 }
 
 async function enter(options: JoinOptions, progress: Progress): Promise<World> {
@@ -359,7 +364,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
       : !requested.room && invited
         ? { room: invited }
         : requested;
-  const search = options.match ? matchSearch(roomOptions, options.party, progress) : null;
+  const search = options.match ? matchSearch(roomOptions, options.party, progress, options.seats) : null;
   const room = await retry(progress, () => findRoom({ ...wanted, spectate: options.spectate }, search), !!onStatus);
   if (!room && roomOptions.length > 0)
     throw new EgregoreError('bad-arguments', 'The main world takes no options: add create, private or room.');

@@ -19,10 +19,15 @@ export interface Party {
  * Returns a function that searches until there is a match, and resolves to its room. If it rejects because the server
  * is unreachable, another call continues the same search.
  */
-export function matchSearch(options: Uint8Array, party: Party | undefined, progress: Progress): () => Promise<string> {
+export function matchSearch(
+  options: Uint8Array,
+  party: Party | undefined,
+  progress: Progress,
+  seats?: number,
+): () => Promise<string> {
   const { signal } = progress;
   const search = toBase64Url(crypto.getRandomValues(new Uint8Array(12)));
-  const criteria = { search, options: toBase64(options), party };
+  const criteria = { search, options: toBase64(options), party, seats };
   progress.tell(SEARCHING);
   return async () => {
     progress.begin(SEARCHING);

@@ -9,6 +9,7 @@ import { storeOnDegraded } from '../edge/store';
 import type { TabExports } from '../runtime/frame';
 import type { Runtime } from '../runtime/main';
 import type { Replay, ReplayOptions } from '../runtime/replay';
+import type { SeatOptions } from '../runtime/seats';
 import { importBundle } from './bundles';
 import { showBanner } from './banner';
 import { Connection, type Login } from './connection';
@@ -277,6 +278,13 @@ export class World {
     const { Replay } = await importBundle('replay');
     this.#throwIfEnded();
     return this.#cores.runtime!.replay(Replay, options);
+  }
+
+  /** Adds a further player on this device. */
+  async addSeat(options?: SeatOptions): Promise<object> {
+    await this.loadRuntime();
+    this.#throwIfEnded();
+    return this.#cores.runtime!.seats.add(this.reducers, options);
   }
 
   /** The local player, predicted ahead of the server. */

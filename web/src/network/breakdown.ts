@@ -39,7 +39,7 @@ export interface BreakdownHost {
 const NAMES: Record<string, Kind[]> = {
   'Player positions': [Kind.Snapshot, Kind.OwnState, Kind.Neighbours, Kind.Camera],
   Corrections: [Kind.Motion],
-  Inputs: [Kind.Inputs, Kind.RollbackInputs],
+  Inputs: [Kind.Inputs, Kind.RollbackInputs, Kind.Seat],
   Confirmations: [Kind.Confirmation],
   Keyframes: [Kind.Keyframe],
   Replays: [Kind.Replay],

@@ -1,6 +1,7 @@
 import type { Core, CoreHost, Frame, Identity, LinkMetrics } from '../client/core';
 import type { GameDescription } from '../client/description';
 import type { Point } from '../client/players';
+import { readRefusal } from '../edge/away';
 import { toUtf8 } from '../edge/bytes';
 import { linkWithStrangers } from '../edge/consent';
 import { EgregoreError } from '../edge/errors';
@@ -14,6 +15,7 @@ import type { TabExports } from './frame';
 import { Glide } from './glide';
 import { FrameReader } from './records';
 import { LIVE_SECONDS, type Replay, type ReplayOptions } from './replay';
+import { Seats } from './seats';
 import { canTakeOver, writeTakeover } from './takeover';
 
 /** The types of the records that C# drains: `Socket` in Egregore.Tab. */
@@ -32,6 +34,7 @@ const NO_REPLAY = 'This room has no replay. It needs ReplaySeconds, and Spectato
 /** The C# client core, which adds prediction, queries, the mesh and client modules. A page runs one at a time. */
 export class RuntimeCore implements Core {
   readonly tab: TabExports;
+  readonly seats: Seats;
   readonly links = rtcLinks();
   /** The server's messages. */
   readonly queue = new RecordQueue(8192, 16 * 1024 * 1024);
@@ -61,6 +64,12 @@ export class RuntimeCore implements Core {
     const { game, name, room, isSpectator, roomOptions } = identity;
     [this.tab, this.#booted, this.#identity, this.#host] = [booted.tab, booted, identity, host];
     this.#reader = new FrameReader(identity, host);
+    this.seats = new Seats(this.tab, identity, host.now);
+    this.#reader.onSeatEnd = (id, code, text) => {
+      for (const [number, seat] of this.seats.all)
+        if (seat.id === id)
+          this.seats.end(number, new EgregoreError(readRefusal(code, text, room !== null).errorCode, text));
+    };
     const [tables, defersModules] = [game.tables.map((table) => table.name), game.onDemand.length > 0];
     this.tab.start(
       game.class,
@@ -96,12 +105,12 @@ export class RuntimeCore implements Core {
 
   /**
    * For `egregore dev`: loads another build of the game, which the next core runs. Returns false if the page has to
-   * reload instead, because more than the code has changed, or because it has started modules on demand.
+   * reload instead, because more than the code has changed, or because it has seats or modules on demand.
    */
   async loadRules(next: GameDescription): Promise<boolean> {
     const { game } = this.#identity;
     if (JSON.stringify({ ...next, hash: game.hash }) !== JSON.stringify(game)) return false;
-    if (game.onDemand.length > 0 && this.#areModulesStarted) return false;
+    if (this.seats.all.size > 0 || (game.onDemand.length > 0 && this.#areModulesStarted)) return false;
     const response = await send(`${this.#booted.folder}game/${game.files[0]}`, { cache: 'no-cache' });
     if (!response.ok) return false;
     this.tab.loadRules(new Uint8Array(await response.arrayBuffer()));
@@ -162,6 +171,8 @@ export class RuntimeCore implements Core {
   /** The world has ended. .NET may run another one from now on. */
   stop(): void {
     this.#isStopped = true;
+    for (const number of this.seats.all.keys())
+      this.seats.end(number, new EgregoreError('left', 'The world has ended.'));
     this.#replay?.close();
     this.links.closeAll();
   }
@@ -185,11 +196,13 @@ export class RuntimeCore implements Core {
   step(nowMs: number, input: Uint8Array): Frame {
     const before = performance.now();
     this.#passConsent();
+    this.seats.sample();
     const records = this.tab.step(nowMs, this.#waiting(), input);
     this.#input = input;
     this.stepMs = performance.now() - before + this.#receivingMs;
     this.#receivingMs = 0;
     const frame = this.#reader.read(records);
+    this.seats.show(frame.players);
     this.#replay?.step(nowMs);
     // A spectator's camera goes where the page puts it.
     if (this.#glides) this.#glide.apply(frame.players.slice(this.#identity.isSpectator ? 1 : 0), frame.timeMs);
@@ -197,13 +210,14 @@ export class RuntimeCore implements Core {
   }
 
   sample(input: Uint8Array): void {
+    this.seats.sample();
     if (this.#isStopped || input.every((byte, at) => byte === this.#input?.[at])) return;
     this.#input = input;
     this.tab.sample(this.#host.now(), input);
   }
 
   onDraw = () => this.#glide.onDraw();
-  call = (reducer: string, args: Uint8Array) => this.tab.act(reducer, args);
+  call = (reducer: string, args: Uint8Array) => this.tab.act(reducer, args, this.seats.caller);
   lookAt = ({ x, y, z }: Point) => this.tab.lookAt(x, y, z);
   say = (text: string) => this.tab.say(text);
   report = (id: string, reason: string) => this.tab.report(id, reason);

@@ -26,7 +26,11 @@ export interface TabExports {
   /** Reads and answers incoming messages between two steps. */
   receive(nowMs: number, queues: number): void;
   /** Calls a reducer. Returns the request's number, or 0 if too many calls wait. */
-  act(reducer: string, args: Uint8Array): number;
+  act(reducer: string, args: Uint8Array, seat: number): number;
+  /** Asks for a further seat, and returns its id. */
+  addSeat(name: string, number: number): string;
+  moveSeat(number: number, nowMs: number, input: Uint8Array): void;
+  leaveSeat(number: number): void;
   /** Runs a query. Its arguments and result are FlatBuffers. */
   ask(query: string, args: Uint8Array): Uint8Array;
   /** False: there is no session, or the game has no rollback. A record brings the answer. */

@@ -15,6 +15,7 @@ const ROUTES = {
 /** Reads the records that a step of .NET returns. */
 export class FrameReader {
   onReplay: ((file: Uint8Array<ArrayBuffer>) => void) | undefined;
+  onSeatEnd: ((id: string, code: number, text: string) => void) | undefined;
   readonly #host: CoreHost;
   readonly #formats: readonly RowFormat[];
   readonly #stateBytes: number;
@@ -76,6 +77,10 @@ export class FrameReader {
       case RecordType.Person: {
         const { handle, id } = format.readPersonHead(view);
         return this.#people.set(handle, { id, name: text(format.PERSON_HEAD_BYTES) });
+      }
+      case RecordType.SeatEnd: {
+        const { id, code } = format.readSeatEndHead(view);
+        return this.onSeatEnd?.(id, code, text(format.SEAT_END_HEAD_BYTES));
       }
       case RecordType.Players:
         return (frame.players = this.#readPlayers(view));

@@ -85,6 +85,8 @@ internal sealed class ServerMessages(ClientCore client)
                 return client.Events.Receive(emitted);
             case Kind.Snapshot:
                 return client.Interest.ReceiveSnapshot(sequence, payload);
+            case Kind.Seat:
+                return client.Seats.Receive(sequence, payload);
             case Kind.Confirmation:
                 return client.Rollback?.ReceiveConfirmation(payload, client.Inputs) == true;
             case Kind.Keyframe:

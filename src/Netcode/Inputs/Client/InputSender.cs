@@ -49,7 +49,12 @@ internal sealed class InputSender(
     // The first datagram since an acknowledgement.
     private (long Tick, long AtMs)? _awaited;
 
-    private Kind MessageKind => rollback is null ? Kind.Inputs : Kind.RollbackInputs;
+    private bool IsLive => server.IsLive && !prediction.IsJoining;
+
+    private Kind MessageKind =>
+        prediction.Number > 0 ? Kind.Seat
+        : rollback is null ? Kind.Inputs
+        : Kind.RollbackInputs;
 
     /// <summary>The server needs the inputs after this tick.</summary>
     public void Restart(long tick)
@@ -64,7 +69,7 @@ internal sealed class InputSender(
     public void OnTick(long sampledMs)
     {
         var tick = prediction.Tick;
-        _sampled[tick % _sampled.Length] = server.IsLive ? (tick, sampledMs) : default;
+        _sampled[tick % _sampled.Length] = IsLive ? (tick, sampledMs) : default;
         // The server computes idle ticks the same way without their inputs.
         if (_doneTick >= Math.Max(prediction.ActiveTick, prediction.FinalTick))
             _doneTick = Math.Max(_doneTick, tick - 1);
@@ -91,7 +96,7 @@ internal sealed class InputSender(
     /// <summary>Sends what is due: new inputs, a repeat, or a rollback client's digest.</summary>
     public void Flush()
     {
-        if (!server.IsLive || context.Options.IsSpectator || context.Motion is Still)
+        if (!IsLive || context.Options.IsSpectator || context.Motion is Still)
             return;
         var ackMs = rollback is null ? ProtocolLimits.InputAckMs : ProtocolLimits.ConfirmationMs;
         var silenceMsMax = server.RttMs + (MissedAcksMax * ackMs) + (2_000 / server.SendRateHz);
@@ -159,6 +164,8 @@ internal sealed class InputSender(
     {
         _sentMs = context.NowMs;
         var inputs = prediction.WriteInputs(first, last, _final.Checksum, _payload);
+        if (prediction.Number > 0)
+            return prediction.WithHeader(Kind.Inputs, inputs);
         return rollback is not null ? rollback.WithDigest(inputs) : inputs;
     }
 }

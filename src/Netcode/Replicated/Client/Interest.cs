@@ -70,14 +70,14 @@ internal sealed class Interest(
 
         foreach (var one in near.Peers)
         {
-            if (one.Peer == context.Self)
-                continue;
             if (one.Handle != 0)
             {
                 _handles[one.Handle] = one.Peer;
                 _snapshotReader.Add(one.Handle);
             }
 
+            if (context.IsLocal(one.Peer))
+                continue;
             // A player that the server admits again has served its sanction.
             neighbours.Admit(one.Peer);
             if (neighbours.FindOrAdd(one.Peer) is not { } neighbour)

@@ -27,7 +27,7 @@ internal sealed class NeighbourTable(ClientContext context)
             return neighbour;
         }
 
-        if (peer == context.Self || _removed.Contains(peer) || _neighbours.Count >= NeighboursMax)
+        if (context.IsLocal(peer) || _removed.Contains(peer) || _neighbours.Count >= NeighboursMax)
             return null;
         neighbour = new Neighbour(context, peer) { HeardAtMs = context.NowMs };
         _neighbours[peer] = neighbour;

@@ -72,6 +72,9 @@ public sealed class OwnMotion
     /// <summary>The tick of <see cref="Now"/>; see <see cref="MotionClock"/>.</summary>
     public long Tick => _prediction.Tick;
 
+    /// <summary>The further seats, which advance with this one.</summary>
+    internal LocalSeats? OtherSeats { get; set; }
+
     internal Lead Lead => _prediction.Lead;
 
     internal PredictedSeat Seat => _prediction;
@@ -115,11 +118,15 @@ public sealed class OwnMotion
     {
         var passedMs = _advancedMs == 0 ? 0 : Math.Max(0, nowMs - _advancedMs);
         _advancedMs = nowMs;
-        Lead.AddFrame(passedMs);
+        // The first seat runs what all seats share.
+        var isFirst = _prediction.Number == 0;
+        if (isFirst)
+            Lead.AddFrame(passedMs);
         if (!HasBegun)
             return;
         _error *= ShownPosition.ErrorLeftAfter(passedMs);
-        Lead.Advance(passedMs, _server.OffsetMs, nowMs);
+        if (isFirst)
+            Lead.Advance(passedMs, _server.OffsetMs, nowMs);
         var due = _clock.TickAt((long)(nowMs + Lead.OffsetMs));
         if (_context.Options.IsSpectator)
         {
@@ -140,6 +147,9 @@ public sealed class OwnMotion
         while (Tick < due)
             PredictNext(nowMs, isNewest: Tick + 1 == due);
         Send();
+        if (!isFirst)
+            return;
+        OtherSeats?.Advance(nowMs);
         _rollback?.Advance(nowMs, passedMs);
         if (!hasTicks)
             return;
@@ -157,8 +167,8 @@ public sealed class OwnMotion
 
     /// <summary>Where to draw the player: between its last two states, with small corrections smoothed.</summary>
     public ShownPosition ShownAt(double nowMs) =>
-        _rollback is { OwnTrack.IsEmpty: false } rollback
-            ? rollback.OwnTrack.Show(nowMs, rollback.DrawnOffsetMs(nowMs), out _)
+        _rollback is { } rollback && _prediction.Track is { } track
+            ? track.Show(nowMs, rollback.DrawnOffsetMs(nowMs), out _)
             : ShownPosition.Between(_camera ?? _motion.Position(_prediction.Before), Position, FractionAt(nowMs))
                 + _error;
 
@@ -274,7 +284,7 @@ public sealed class OwnMotion
         var hasMoved = Step(Tick);
 
         // In a rollback room, each heartbeat also acknowledges the server's ticks.
-        var isReleased = _rollback is null && input.SequenceEqual(released);
+        var isReleased = (_rollback is null || _prediction.Number > 0) && input.SequenceEqual(released);
         var isOwed = Tick <= _owedUntilTick;
         if (isOwed || HasInputChanged)
             _prediction.ChangedTick = Tick;

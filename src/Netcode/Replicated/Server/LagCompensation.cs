@@ -26,7 +26,7 @@ internal sealed class LagCompensation(IMotion motion, WorldAuthority world, Simu
     {
         if (motion.RewindMs == 0 || CallRequestView.TryRead(request, out var call) != VerifyError.None)
             return;
-        (_caller, _callTick) = (caller, MotionClock.Expand(call.Tick, simulation.Tick));
+        (_caller, _callTick) = (caller.FindSeat(call.Seat), MotionClock.Expand(call.Tick, simulation.Tick));
         for (_count = 0; _count < Math.Min(call.Seen.Count, _seen.Length); _count++)
             _seen[_count] = call.Seen[_count];
     }

@@ -376,7 +376,7 @@ internal sealed partial class MotionHost
         _snapshotTick = _simulation.Tick;
         foreach (var session in _world.Sessions.All)
         {
-            if (session is { Connection: { } connection, Handle: not 0 })
+            if (session is { Connection: { } connection, Handle: not 0, Owner: null })
                 Broadcast(session, connection, nowMs);
         }
 
@@ -511,7 +511,7 @@ internal sealed partial class MotionHost
             Y = y,
             Z = z,
             IsBot = other.Bot is not null,
-            IsThin = other.IsThin,
+            IsThin = other.IsThin || other.Owner is not null,
             RefusesLinks = other.Login is not null && !_world.Links.Allows(other),
         };
     }

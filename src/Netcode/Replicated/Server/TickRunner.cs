@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using Egregore.Authority.Loop;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
@@ -161,11 +162,11 @@ internal sealed class TickRunner
         if (_clock.TimeOf(last) > arrivedMs + ProtocolLimits.LeadMsMax)
         {
             inputs.NeedsCorrection = true;
-            _world.Moderation!.OnInputFromFuture(session, arrivedMs);
+            _world.Moderation!.OnInputFromFuture(session.Owner ?? session, arrivedMs);
             return;
         }
 
-        inputs.IsOwedAck = session is { Connection.Datagrams.IsOpen: true, IsThin: false };
+        inputs.IsOwedAck = (session.Owner ?? session) is { Connection.Datagrams.IsOpen: true, IsThin: false };
         if (last <= inputs.NewestTick)
             return;
         var isOwed = inputs.CatchUp is not null;
@@ -194,18 +195,17 @@ internal sealed class TickRunner
     public void ReceiveCall(Session session, ReadOnlySpan<byte> request, bool isExcess, long arrivedMs)
     {
         var (inputs, nextTick) = (session.Inputs!, _clock.TickAt(arrivedMs) + 1);
+        var isValid = CallRequestView.TryRead(request, out var call) == VerifyError.None;
         // A client sends the inputs that it is owed first. After a call, it must not choose them any more.
-        EndCatchUp(session);
-        var tick =
-            CallRequestView.TryRead(request, out var call) == VerifyError.None
-                ? MotionClock.Expand(call.Tick, nextTick)
-                : nextTick;
+        var seat = session.FindSeat(isValid ? call.Seat : 0) ?? session;
+        EndCatchUp(seat);
+        var tick = isValid ? MotionClock.Expand(call.Tick, nextTick) : nextTick;
         if (tick < nextTick || _clock.TimeOf(tick) > arrivedMs + ProtocolLimits.LeadMsMax)
             tick = nextTick;
         inputs.CallTick = Math.Max(inputs.CallTick, tick);
         var rented = ArrayPool<byte>.Shared.Rent(request.Length);
         request.CopyTo(rented);
-        _calls.Add(new HeldCall(session, inputs.CallTick, new(rented, 0, request.Length), isExcess));
+        _calls.Add(new HeldCall(session, seat, inputs.CallTick, new(rented, 0, request.Length), isExcess));
     }
 
     /// <summary>
@@ -244,11 +244,15 @@ internal sealed class TickRunner
     /// <summary>Queues corrections. Call it last before the connections are flushed.</summary>
     public void Report(long nowMs)
     {
-        if (Rollback is not null)
-            return;
         foreach (var session in _stepped)
         {
             if (session is not { Connection: { } connection, Inputs: { } inputs })
+                continue;
+            // A further seat gets no states, so its reports travel alone.
+            var header = new SnapshotHeader(0);
+            if (session.Owner is not null && Acknowledge(session, ref header, isDue: false, nowMs))
+                connection.Send(Kind.Snapshot, (uint)_simulation.Tick, MemoryMarshal.AsBytes([header]));
+            if (Rollback is not null)
                 continue;
             if (nowMs >= inputs.CatchUp?.DeadlineMs)
                 EndCatchUp(session);
@@ -274,7 +278,8 @@ internal sealed class TickRunner
     {
         if (session is not { Inputs: { } inputs, Connection: { } connection, IsThin: false })
             return isDue;
-        isDue |= Rollback is null && inputs.IsOwedAck && nowMs - inputs.AckSentMs >= ProtocolLimits.InputAckMs;
+        var getsConfirmations = Rollback is not null && session.Owner is null;
+        isDue |= !getsConfirmations && inputs.IsOwedAck && nowMs - inputs.AckSentMs >= ProtocolLimits.InputAckMs;
         var timingIntervalMs =
             inputs.Closest?.EarlyMs <= 0 ? CorrectionIntervalMs
             : isDue || (connection.BytesWaiting > 0 && connection.Datagrams?.IsOpen != true) ? TimingIntervalMs
@@ -420,7 +425,7 @@ internal sealed class TickRunner
                 Rewind.Begin(call.Session, call.Request);
                 _world.Commands.RunHeldCall(call.Session, call.Request, call.IsExcess);
                 Rewind.End();
-                call.Session.Inputs!.VerifyCall(tick, call.Request);
+                call.Seat.Inputs!.VerifyCall(tick, call.Request);
                 RollbackHost.OnCall(call.Session);
             }
 
@@ -438,5 +443,11 @@ internal sealed class TickRunner
         return call.Tick <= tick && inputs.PostponedTick != tick;
     }
 
-    private readonly record struct HeldCall(Session Session, long Tick, ArraySegment<byte> Request, bool IsExcess);
+    private readonly record struct HeldCall(
+        Session Session,
+        Session Seat,
+        long Tick,
+        ArraySegment<byte> Request,
+        bool IsExcess
+    );
 }

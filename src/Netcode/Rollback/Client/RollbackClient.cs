@@ -51,7 +51,6 @@ public sealed class RollbackClient
         (_neighbours, _exchanges, _events) = (neighbours, exchanges, events);
         _payload = new byte[InputDigest.SizeMax + InputRuns.SizeMax(_context.Motion.InputSizeBytes)];
         _isAhead = player => _exchanges?.Find(player) is { State: ExchangeState.Ahead };
-        OwnTrack = new MotionTrack(_context.Motion, _context.Simulation, _context.Self);
         Replica = _context.Cache.BeginRollback();
         Replica.Stepped = OnStepped;
     }
@@ -68,7 +67,7 @@ public sealed class RollbackClient
     /// <summary>How many ticks those rollbacks have repeated.</summary>
     public long RepeatedTicks { get; private set; }
 
-    internal MotionTrack OwnTrack { get; }
+    internal MotionTrack? OwnTrack => _prediction.Track;
 
     /// <summary>Whether the server needs a new digest.</summary>
     internal bool HasNews => _exchanges is { HasNews: true } || Replica.State != _reportedState;
@@ -196,10 +195,14 @@ public sealed class RollbackClient
 
     private void AddInputs()
     {
-        // The input of the newest tick can still change.
-        var ownTick = Math.Max(_prediction.FinalTick, _prediction.Tick - 1);
-        while (Replica.NextInputTick(_context.Self) is { } tick && tick <= ownTick)
-            Replica.AddInput(_context.Self, _prediction.InputAt(tick));
+        foreach (var seat in Replica.Seats)
+        {
+            // The input of the newest tick can still change.
+            var ownTick = Math.Max(((Prediction)seat).FinalTick, seat.Tick - 1);
+            while (Replica.NextInputTick(seat.Id) is { } tick && tick <= ownTick)
+                Replica.AddInput(seat.Id, seat.InputAt(tick));
+        }
+
         for (var i = 0; i < _neighbours.All.Count; i++)
         {
             var peer = _neighbours.All[i].Peer;
@@ -216,9 +219,15 @@ public sealed class RollbackClient
 
     private void OnStepped(PeerId player, byte[] state, bool isTeleport)
     {
-        if (player == _context.Self)
-            state.CopyTo(_prediction.NextState(), 0);
-        var track = player == _context.Self ? OwnTrack : _neighbours.Find(player)?.Track;
+        var track = _neighbours.Find(player)?.Track;
+        foreach (var seat in Replica.Seats)
+        {
+            if (seat.Id != player)
+                continue;
+            state.CopyTo(seat.NextState(), 0);
+            track = ((Prediction)seat).Track ??= new MotionTrack(_context.Motion, _context.Simulation, player);
+        }
+
         track?.SetBase(Replica.Tick, state, isTeleport);
     }
 }

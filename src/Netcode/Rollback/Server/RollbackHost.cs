@@ -135,7 +135,7 @@ internal sealed class RollbackHost
         {
             if (session is { WantedReplaySeconds: { } seconds, Connection: not null } && nowMs >= session.NextReplayMs)
                 SendReplay(session, seconds, nowMs);
-            if (Simulates(session) && session is { Connection: { } connection, Backlog: null })
+            if (Simulates(session) && session is { Connection: { } connection, Backlog: null, Owner: null })
                 Send(session, connection, session.Inputs!.Viewer ??= new RollbackViewer(), nowMs);
         }
     }

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Egregore.Wire;
+using Egregore.World.Client;
 using Egregore.World.Journal;
 
 namespace Egregore.World.Rollback;
@@ -53,6 +54,9 @@ public sealed class Replica : ISimulationHost
         _events = new PredictedEvents((int)_clock.TickAt(EventShiftMs));
         _runCalls = RunCalls;
     }
+
+    /// <summary>The local seats, whose events it raises too.</summary>
+    public List<PredictedSeat> Seats { get; init; } = [];
 
     public ReplicaState State { get; private set; }
 
@@ -228,7 +232,7 @@ public sealed class Replica : ISimulationHost
         if (_simulation.Db.Definition.FindReducer(call.Reducer) is not { IsPredicted: true } reducer)
             return;
         if (reducer.ReadArguments(call.Arguments.Span) is { } arguments)
-            _calls.Add(new OwnCall(call.Request, tick, reducer, arguments));
+            _calls.Add(new OwnCall(call.Request, _self.LocalSeat(call.Seat), tick, reducer, arguments));
         Invalidate(Math.Max(tick, ConfirmedTick + 1));
     }
 
@@ -399,7 +403,7 @@ public sealed class Replica : ISimulationHost
             if (Math.Max(call.Tick, ConfirmedTick + 1) != tick)
                 continue;
             InfoOf(tick).HasOwnCalls = true;
-            Run(call.Reducer, call.Arguments, _self);
+            Run(call.Reducer, call.Arguments, call.Sender);
         }
     }
 
@@ -418,8 +422,7 @@ public sealed class Replica : ISimulationHost
             var reader = new PartReader(body);
             var (slot, request, reducer) = (reader.Byte(), reader.UInt32(), reader.Text());
             var sender = _simulation.Avatars.All.Find(avatar => avatar.Slot == slot)?.Id ?? default;
-            if (sender == _self)
-                _calls.RemoveAll(call => call.Request <= request);
+            _calls.RemoveAll(call => call.Sender == sender && call.Request <= request);
             Run(reducer, body[^reader.Left..], sender);
         }
     }
@@ -460,12 +463,20 @@ public sealed class Replica : ISimulationHost
 
     private void Emit(in EmittedEvent emitted)
     {
-        var state = _simulation.Avatars.Find(_self);
-        if (emitted.Reaches(_self, state.IsEmpty ? null : _simulation.Avatars.PositionOf(state)))
+        var reaches = Reaches(emitted, _self);
+        foreach (var seat in Seats)
+            reaches |= Reaches(emitted, seat.Id);
+        if (reaches)
             _events.Add(_clock.TickAt(_simulation.WorldTimeMs), emitted.Message);
     }
 
-    private sealed record OwnCall(uint Request, long Tick, ReducerDefinition Reducer, object Arguments);
+    private bool Reaches(in EmittedEvent emitted, PeerId player)
+    {
+        var state = _simulation.Avatars.Find(player);
+        return emitted.Reaches(player, state.IsEmpty ? null : _simulation.Avatars.PositionOf(state));
+    }
+
+    private sealed record OwnCall(uint Request, PeerId Sender, long Tick, ReducerDefinition Reducer, object Arguments);
 
     private struct TickInfo
     {

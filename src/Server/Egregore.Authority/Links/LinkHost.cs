@@ -110,7 +110,7 @@ internal sealed class LinkHost(WorldAuthority world, LinkPolicy policy, RoomSetu
             var other = all[world.Random.Next(all.Length)];
             if (
                 other != session
-                && other is { Connection: not null, IsSpectator: false, IsThin: false }
+                && other is { Connection: not null, IsSpectator: false, IsThin: false, Owner: null }
                 && !drawn.Contains(other)
             )
             {

@@ -110,7 +110,7 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
         _receivedMs = command.ReceivedMs;
         if (world.Seats is not null && IsPlay(command))
         {
-            command.Session?.ActiveMs = nowMs;
+            (command.Session?.Owner ?? command.Session)?.ActiveMs = nowMs;
             world.Status.OnPlay(nowMs);
         }
 
@@ -211,8 +211,9 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
     private (RefusalCode Code, string Text)? CallRefusal(Session session, ReadOnlySpan<byte> payload, bool isExcess) =>
         isExcess ? (RefusalCode.RateLimited, "too many reducer calls")
         : world.Room.ClosedBecause is { } reason ? (RefusalCode.RoomClosed, reason)
+        : CallRequestView.TryRead(payload, out var call) != VerifyError.None ? null
+        : session.FindSeat(call.Seat) is null ? (RefusalCode.Rejected, "This seat is not in the game.")
         : session.IsSpectator
-        && CallRequestView.TryRead(payload, out var call) == VerifyError.None
         && world.Definition.FindReducer(call.Reducer) is { IsInternal: false, IsForSpectators: false } reducer
             ? (RefusalCode.Rejected, $"Spectators cannot call {reducer.Name}.")
         : null;

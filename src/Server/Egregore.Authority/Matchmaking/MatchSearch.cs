@@ -10,7 +10,11 @@ namespace Egregore.Authority.Matchmaking;
 /// <param name="Id">Chosen by the client. The same id continues a search, and another one replaces it.</param>
 /// <param name="Options">For the game's <c>OnCreate</c>.</param>
 /// <param name="Party">Null for a single player.</param>
-internal sealed record MatchRequest(PeerId Player, string Address, string Id, byte[] Options, MatchParty? Party);
+internal sealed record MatchRequest(PeerId Player, string Address, string Id, byte[] Options, MatchParty? Party)
+{
+    /// <summary>The number of players on its device.</summary>
+    public int Seats { get; init; } = 1;
+}
 
 /// <summary>The result of a search.</summary>
 /// <param name="Room">Where a seat is reserved; null if the search has failed.</param>
@@ -75,6 +79,9 @@ internal sealed class SearchParty(MatchTerms terms, string pool, int size)
     public int Size => size;
 
     public List<MatchSearch> Members { get; } = new(size);
+
+    /// <summary>The seats that its members search for.</summary>
+    public int Seats => Members.Sum(member => member.Request.Seats);
 
     /// <summary>Whether a room has been asked for its seats, and has not answered yet.</summary>
     public bool IsBeingPlaced { get; set; }

@@ -97,7 +97,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
                 Disband(earlier);
             if (earlier is not null)
                 Remove(earlier, MatchResult.Failed("replaced", "This player has begun another search."));
-            if (PartyFor(request.Party, terms, pool, out var party) is { } problem)
+            if (PartyFor(request, terms, pool, out var party) is { } problem)
             {
                 wait.Answer(MatchResult.Failed("bad-arguments", problem), NowMs);
                 return;
@@ -125,7 +125,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         lock (_gate)
         {
             return _searches.GetValueOrDefault(player) is { Result: null, Party: var party }
-                ? ReasonFor(party, party.Members.Count)
+                ? ReasonFor(party, party.Seats)
                 : null;
         }
     }
@@ -187,10 +187,13 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
     {
         var problem =
             request.Id is not { Length: > 0 and <= TextMax } ? $"A search id must have 1 to {TextMax} characters."
+            : request.Seats < 1 || request.Seats > game.LocalPlayersMax
+                ? $"A search is for 1 to {game.LocalPlayersMax} seats, which is the game's LocalPlayersMax."
             : request.Party is not { } party ? null
             : party.Code is not { Length: >= PartyCodeMin and <= TextMax }
                 ? $"A party code must have {PartyCodeMin} to {TextMax} characters."
             : party.Size < 1 || party.Size > PartySizeMax ? $"A party has 1 to {PartySizeMax} players."
+            : party.Size < request.Seats ? "A party's size must count the seats of all its members."
             : null;
         return game.PlayersMax == 0 ? MatchResult.Failed("room-not-found", "This game has no rooms.")
             : problem is null ? null
@@ -223,13 +226,15 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
     }
 
     /// <summary>Finds or creates a party with room for another member. Returns why there is none, or null.</summary>
-    private string? PartyFor(MatchParty? wanted, MatchTerms terms, string pool, out SearchParty party)
+    private string? PartyFor(MatchRequest request, MatchTerms terms, string pool, out SearchParty party)
     {
-        party = new SearchParty(terms, pool, wanted?.Size ?? 1);
-        if (wanted is null)
-            return null;
-        if (wanted.Size > terms.PlayersMax / terms.Teams)
+        party = new SearchParty(terms, pool, request.Party?.Size ?? request.Seats);
+        if (request.Seats > 1 && terms is { Rated: true, Teams: 1 })
+            return "Players on one device cannot be rivals in a rated match.";
+        if (party.Size > terms.PlayersMax / terms.Teams)
             return $"A party in this match has at most {terms.PlayersMax / terms.Teams} players.";
+        if (request.Party is not { } wanted)
+            return null;
         if (_parties.TryGetValue(wanted.Code, out var known) && !Fits(known))
         {
             // Members who have cancelled must not keep the others from changing their plan.
@@ -246,7 +251,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
             : "This party is full.";
 
         bool Fits(SearchParty one) =>
-            one.Pool == pool && one.Size == wanted.Size && one.Members.Count < one.Size && !one.IsBeingPlaced;
+            one.Pool == pool && one.Size == wanted.Size && one.Seats + request.Seats <= one.Size && !one.IsBeingPlaced;
     }
 
     private void BeginRound()
@@ -299,14 +304,14 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
 
     private static Candidate? CandidateOf(SearchParty party, long nowMs)
     {
-        if (party.IsBeingPlaced || party.Members.Count < party.Size || party.Retry?.AtMs > nowMs)
+        if (party.IsBeingPlaced || party.Seats < party.Size || party.Retry?.AtMs > nowMs)
             return null;
         var (skill, sinceMs) = (0.0, 0L);
         foreach (var member in party.Members)
         {
             if (member.Wait.EndedMs != 0)
                 return null;
-            (skill, sinceMs) = (skill + member.Skill, Math.Max(sinceMs, member.SinceMs));
+            (skill, sinceMs) = (skill + (member.Skill * member.Request.Seats), Math.Max(sinceMs, member.SinceMs));
         }
 
         var window = party.Terms.Window + (party.Terms.WindowPerSecond * Math.Max(0, nowMs - sinceMs) / 1_000);
@@ -321,7 +326,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
 
     private static MatchResult TimedOut(SearchParty party)
     {
-        var reason = ReasonFor(party, party.Members.Count(member => member.Wait.EndedMs == 0));
+        var reason = ReasonFor(party, party.Members.Sum(member => member.Wait.EndedMs == 0 ? member.Request.Seats : 0));
         var text = $"No match was found in {party.Terms.TimeoutMs / 1_000} s. {reason}";
         return MatchResult.Failed("no-match", text.TrimEnd());
     }
@@ -355,16 +360,17 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
             Terms = proposal.Room is null ? proposal.Parties[0].Party.Terms with { Skill = 0 } : null,
             Members =
             [
-                .. proposal.Parties.SelectMany(one =>
-                    one.Party.Members.Select(member => new MatchMember
-                    {
-                        High = member.Request.Player.High,
-                        Low = member.Request.Player.Low,
-                        Team = one.Team,
-                        Skill = member.Skill,
-                        Order = order++,
-                    })
-                ),
+                .. from one in proposal.Parties
+                from member in one.Party.Members
+                from seat in Enumerable.Range(0, member.Request.Seats).Select(member.Request.Player.LocalSeat)
+                select new MatchMember
+                {
+                    High = seat.High,
+                    Low = seat.Low,
+                    Team = one.Team,
+                    Skill = member.Skill,
+                    Order = order++,
+                },
             ],
             JoinMs = JoinMs,
         };

@@ -75,6 +75,9 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
     /// <summary>The player's session; null until the hello is accepted.</summary>
     public Session? Session { get; set; }
 
+    /// <summary>Its further seats, by number. Only the world's loop writes them.</summary>
+    public SeatConnection?[] Seats { get; } = new SeatConnection?[ProtocolLimits.SeatsMax];
+
     /// <summary>For an <see cref="IConnectionHost"/> whose clients are not players.</summary>
     public object? HostState { get; set; }
 

@@ -84,6 +84,7 @@ internal static class MessageKinds
         new(Kind.Inputs, "run of inputs") { OnConnection = MessageRouter.OnInputs },
         new(Kind.RollbackInputs, "run of inputs") { OnConnection = MessageRouter.OnInputs },
         new(Kind.SnapshotAck, "acknowledgement") { OnConnection = MessageRouter.OnSnapshotAck, IsForSpectators = true },
+        new(Kind.Seat, "seat message") { OnConnection = MessageRouter.OnSeat, OnLoop = SeatConnection.Receive },
         new(Kind.Signal, "offer")
         {
             Budget = Budget.Reports,

@@ -58,6 +58,34 @@ internal sealed partial class MessageRouter
         return true;
     }
 
+    public static bool OnSeat(
+        MessageRouter router,
+        Connection connection,
+        Session session,
+        in Header header,
+        ReadOnlySpan<byte> payload
+    )
+    {
+        if (payload is not [> 0 and < ProtocolLimits.SeatsMax and var number, _, var kind, .. var inner])
+            return false;
+        if ((Kind)kind == Kind.Inputs)
+        {
+            // It is no offence: a seat may be kicked while its inputs are in flight.
+            if (connection.Seats[number] is not { IsClosing: false, Session: { } seated } seat)
+                return true;
+            seat.LastReceivedMs = connection.LastReceivedMs;
+            if (seat.Inputs.TryTake(1, seat.LastReceivedMs))
+                connection.Allowance.Messages.Charge(-1);
+            return OnInputs(router, seat, seated, new Header(header.Sequence, Kind.Inputs, 0, 0), inner);
+        }
+
+        var isHello = (Kind)kind == Kind.Hello && Hello.TryRead(inner, out _) == VerifyError.None;
+        if (connection.IsInDatagram || !(isHello || (Kind)kind == Kind.PeerLeave))
+            return false;
+        router.Queue(connection, session, header, payload, wakes: true, CommandType.Message);
+        return true;
+    }
+
     public static bool OnSnapshotAck(
         MessageRouter router,
         Connection connection,

@@ -335,7 +335,7 @@ internal sealed partial class MessageRouter(
     }
 
     private static bool IsForDatagrams(Kind kind) =>
-        kind is Kind.Batch or Kind.Inputs or Kind.RollbackInputs or Kind.SnapshotAck or Kind.Ping;
+        kind is Kind.Batch or Kind.Seat or Kind.Inputs or Kind.RollbackInputs or Kind.SnapshotAck or Kind.Ping;
 
     private static bool IsForPeers(Kind kind) => kind is Kind.Signal or (>= Kind.PeerJoin and < Kind.Batch);
 

@@ -60,7 +60,8 @@ internal sealed class Admission(
             return;
         var now = world.NowMs;
         var (hello, login) = (greeting.Hello, greeting.Login);
-        if (world.Accounts.RefusalOf(login, hello.Player ?? login.Device, now) is { } refusal)
+        var owner = (connection as SeatConnection)?.Owner;
+        if (owner is null && world.Accounts.RefusalOf(login, hello.Player ?? login.Device, now) is { } refusal)
         {
             connection.Refuse(refusal.Code, refusal.Text);
             return;
@@ -68,7 +69,8 @@ internal sealed class Admission(
 
         if (world.Zone is not null && !BelongsInZone(connection, greeting))
             return;
-        if (stage == HelloStage.New && _sessions.FindAllowance(greeting.Peer)?.Joins.TryTake(1, now) != false)
+        var allowance = _sessions.FindAllowance(owner?.Peer ?? greeting.Peer);
+        if (stage == HelloStage.New && allowance?.Joins.TryTake(1, now) != false)
             stage = HelloStage.Counted;
         // The player gets its account's rows with the first update.
         if (stage == HelloStage.New || world.Shared?.Mirror.TryPreload(greeting.Peer) == false)
@@ -91,6 +93,9 @@ internal sealed class Admission(
             return;
         }
 
+        // The overdue work may have removed a seat's owner.
+        if (owner is { IsOpen: false })
+            return;
         world.Accounts.Store(login, now);
         // The first player must not choose the rules of a match, or of the main world.
         var creation = _room.Create(world.Seats is null || isMatch ? default : hello.Options, greeting.Peer, now);
@@ -127,6 +132,19 @@ internal sealed class Admission(
                 _transactor.Simulation.Avatars.Remove(peer);
             }
         }
+    }
+
+    /// <summary>The message for a player who is banned, or one of whose seats is; otherwise null.</summary>
+    public string? FindBan(PeerId player, long nowMs)
+    {
+        for (var number = 0; number < world.Game.LocalPlayersMax; number++)
+        {
+            var seat = player.LocalSeat(number);
+            if ((services.Sanctions.FindBan(seat, nowMs) ?? Sanctions.FindBan(_transactor, seat)) is { } ban)
+                return ban;
+        }
+
+        return null;
     }
 
     public void RenewTurnLogins(long nowMs)
@@ -227,7 +245,8 @@ internal sealed class Admission(
             ServerMeter.SessionsResumed.Add(1);
         }
 
-        session.Login = greeting.Login;
+        (session.Owner, session.Seats) = ((connection as SeatConnection)?.Owner, connection.Seats);
+        session.Login = session.Owner is null ? greeting.Login : null;
         session.DetachedMs = 0;
         session.ActiveMs = now;
         world.Status.OnJoin(now);
@@ -252,15 +271,16 @@ internal sealed class Admission(
         world.Seats?.Joined(session, now);
         world.Motion?.Attach(session, opening, storedMs, _downSinceMs, now);
         world.Departures.ReportPresence(peer, isDropped: false, now);
+        if (session.Owner is { } owner)
+            _transactor.Sessions.AddSeat(owner.Id, session.Id);
         Welcome(session);
         world.Motion?.Join(session, world.Zone?.Ghosts.Release(peer));
         if (opening.Replaces != 0 || ((hello.IsThin || hasNewConsent) && world.Links.Policy != LinkPolicy.None))
             world.Motion?.Reintroduce(session);
         if (!session.IsSpectator)
-        {
             world.Shared?.Names?.Share(peer);
+        if (session is { IsSpectator: false, Owner: null })
             world.Modules.PlayerJoined(peer);
-        }
 
         world.Sender.FlushLater(session);
     }
@@ -312,7 +332,7 @@ internal sealed class Admission(
     private (RefusalCode, string)? RefusalOf(VerifiedHello greeting, string address, bool hasSession, long nowMs)
     {
         var (peer, hello) = (greeting.Peer, greeting.Hello);
-        if ((services.Sanctions.FindBan(peer, nowMs) ?? Sanctions.FindBan(_transactor, peer)) is { } ban)
+        if (FindBan(peer, nowMs) is { } ban)
             return (RefusalCode.Removed, ban);
         if (_room.ClosedBecause is { } reason)
             return (RefusalCode.RoomClosed, reason);
@@ -396,7 +416,8 @@ internal sealed class Admission(
 
     private void Welcome(Session session)
     {
-        var turn = session.IsSpectator ? new TurnLogin("", "") : CreateTurnLogin(session.Peer);
+        var turn =
+            session.IsSpectator || session.Owner is not null ? new TurnLogin("", "") : CreateTurnLogin(session.Peer);
         ScheduleTurnRenewal(session);
         var callsPerSecond = Math.Min(options.CallsPerSecond, options.MessagesPerSecond / 4);
         var welcome = new Welcome
@@ -408,7 +429,7 @@ internal sealed class Admission(
             Seed = options.Seed,
             TickRateHz = (byte)world.SendRateHz,
             Time = (ulong)world.NowMs,
-            Transaction = _transactor.DurableTransaction,
+            Transaction = session.Owner is null ? _transactor.DurableTransaction : _transactor.Transaction,
             CallsPerSecond = (ushort)Math.Clamp(callsPerSecond, 1, WorldLimits.AnswersMax),
             MessagesPerSecond = (uint)options.MessagesPerSecond,
             BytesPerSecond = (uint)options.BytesPerSecond,

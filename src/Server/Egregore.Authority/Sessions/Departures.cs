@@ -9,7 +9,7 @@ namespace Egregore.Authority.Sessions;
 /// Handles every way in which a session loses its connection or ends: drops, goodbyes, timeouts, kicks, handoffs and
 /// the end of the room. The game is notified once of each drop and return, even across restarts.
 /// </summary>
-internal sealed class Departures(WorldAuthority world, AuthorityOptions options, OperatorSanctions sanctions)
+internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
 {
     // A player who crosses a border has not dropped, unless its client takes longer than this to follow.
     private const int HandoffMs = 5_000;
@@ -42,9 +42,13 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options,
     public void OnLeave(Session session, ReadOnlySpan<byte> payload, long nowMs)
     {
         PeerLeaveView.TryRead(payload, out var leave);
-        var mayReturn = leave.ReasonUtf8.SequenceEqual("reload"u8);
+        Leave(session, mayReturn: leave.ReasonUtf8.SequenceEqual("reload"u8), nowMs);
+    }
+
+    public void Leave(Session session, bool mayReturn, long nowMs)
+    {
         if (!mayReturn)
-            world.Motion?.Ticks.DropCalls(session, runsThem: true);
+            world.Motion?.Ticks.DropCalls(session.Owner ?? session, runsThem: true);
         if (!session.IsOpen)
             return;
         var connection = session.Connection;
@@ -65,6 +69,12 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options,
             return;
         }
 
+        foreach (var seat in session.Seats)
+        {
+            if (seat?.Session is { } seated && seated.Connection == seat)
+                Drop(seated, nowMs, lingers);
+        }
+
         world.Bots?.StandIn(session);
         Detach(session, nowMs, lingers);
         if (!session.IsMoving && _transactor.Sessions.PeerOf(session.Id) is not null)
@@ -76,6 +86,8 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options,
     {
         var connection = session.Connection;
         Detach(session, nowMs, lingers: false);
+        for (var number = 1; session.Owner is null && number < world.Game.LocalPlayersMax; number++)
+            End(session.Peer.LocalSeat(number), code, text, nowMs);
         _transactor.Sessions.End(session.Id, nowMs);
         Remove(session);
         world.Seats?.Update(nowMs);
@@ -147,7 +159,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options,
         {
             if (session.DetachedMs != 0 && nowMs - session.DetachedMs > world.GraceMs)
                 Remove(session);
-            else if (sanctions.FindBan(session.Peer, nowMs) is { } ban)
+            else if (world.Admission.FindBan(session.Peer, nowMs) is { } ban)
                 Kick(session.Peer, ban, nowMs);
         }
 
@@ -255,7 +267,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options,
         session.DetachedMs = Math.Max(1, nowMs);
         session.Links = [];
         world.Seats?.Invalidate();
-        if (!session.IsSpectator)
+        if (session is { IsSpectator: false, Owner: null })
             world.Modules.PlayerLeft(session.Peer);
         world.Motion?.Detach(session, lingers);
         _transactor.Sessions.Disconnected(session.Id, nowMs);

@@ -45,14 +45,19 @@ internal sealed class Moderation(
         if (
             Vote.TryRead(payload, out var vote) != VerifyError.None
             || !Enum.IsDefined((Offence)vote!.Offence)
-            || sessions.Find(vote.Peer) is not { } accused
-            || !movement.Sees(voter, accused)
+            || sessions.Find(vote.Peer) is not { } seat
+            || seat.Owner == voter
+            || !movement.Sees(voter, seat)
         )
         {
             return;
         }
 
-        var couldSee = sessions.All.Where(other => !other.IsSpectator && movement.Sees(other, accused));
+        // A device has one vote and one reputation, however many seats it has.
+        var accused = seat.Owner ?? seat;
+        var couldSee = sessions.All.Where(other =>
+            other is { IsSpectator: false, Owner: null } && other != accused && movement.Sees(other, seat)
+        );
         if (reputation.Accuse(voter, accused, vote, couldSee.Select(other => other.Peer), nowMs) is not { } round)
         {
             if (vote.Offence == (byte)Offence.Reported)
@@ -115,7 +120,8 @@ internal sealed class Moderation(
         foreach (var session in sessions.All)
         {
             if (
-                !Enforce(session, nowMs)
+                session.Owner is null
+                && !Enforce(session, nowMs)
                 && nowMs - session.CreditedMs >= CreditMs
                 && session.MovedMs > session.CreditedMs
             )

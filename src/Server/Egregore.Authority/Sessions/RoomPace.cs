@@ -80,7 +80,7 @@ internal sealed class RoomPace(
     private int CountRooms()
     {
         var sites = sessions
-            .All.Select(session => session.Connection?.Address)
+            .All.Select(session => session.Owner is null ? session.Connection?.Address : null)
             .OfType<string>()
             .GroupBy(AddressPrefix.SiteOf);
         return sites.Select(RoomsOf).DefaultIfEmpty(Math.Max(_price, ManyRooms)).Min();

@@ -150,7 +150,7 @@ internal sealed class RoomSeats(
     private IEnumerable<PeerId> Reserved() => state.Reservations.Rows.Select(seat => new PeerId(seat.High, seat.Low));
 
     private bool IsIdle(Session session, long nowMs) =>
-        session.Connection is not null && nowMs - session.ActiveMs >= idleSeconds * 1_000L;
+        session.Connection is not null && nowMs - (session.Owner ?? session).ActiveMs >= idleSeconds * 1_000L;
 
     private void CountIdle(long nowMs)
     {

@@ -40,17 +40,31 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     public MeshLink[] Links { get; set; } = [];
 
     /// <summary>Round trip to the server as the peer measured it, milliseconds; 0: not yet. For display only.</summary>
-    public int RttMs { get; set; }
+    public int RttMs
+    {
+        get => Owner?.RttMs ?? field;
+        set;
+    }
 
     /// <summary>
     /// See <see cref="Ping.ViewMs"/>. The client chooses it, so <c>RewindMs</c> has to bound its use.
     /// </summary>
-    public int ViewDelayMs { get; set; }
+    public int ViewDelayMs
+    {
+        get => Owner?.ViewDelayMs ?? field;
+        set;
+    }
 
     // ---- the world's loop ----
 
     /// <summary>The address that opened it; for limits only, never shown.</summary>
     public required string Address { get; init; }
+
+    /// <summary>For a further seat on a device, the session of that device's own player; otherwise null.</summary>
+    public Session? Owner { get; set; }
+
+    /// <summary>The further seats of its newest connection, by number.</summary>
+    public SeatConnection?[] Seats { get; set; } = [];
 
     /// <summary>Its device and its account; null for a player of another zone. Any thread may read it.</summary>
     public Login? Login { get; set; }
@@ -179,6 +193,12 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// </summary>
     public bool Send(Kind kind, ReadOnlySpan<byte> payload) =>
         _connection is { } connection && connection.Send(kind, Interlocked.Increment(ref _sequence), payload);
+
+    /// <summary>The session of one of its device's seats; null unless that has joined and not left.</summary>
+    public Session? FindSeat(int number) =>
+        number == 0 ? this
+        : Seats.ElementAtOrDefault(number)?.Session is { IsOpen: true } seat && seat.DetachedMs == DetachedMs ? seat
+        : null;
 
     public void Flush() => _connection?.Flush();
 }

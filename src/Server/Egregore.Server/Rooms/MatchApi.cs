@@ -14,7 +14,14 @@ namespace Egregore.Server.Rooms;
 /// </param>
 /// <param name="Options">The room options as a FlatBuffer, base64; null for the defaults.</param>
 /// <param name="Party">Null for a single player.</param>
-internal sealed record SearchRequest(string? Ticket, string? Search, byte[]? Options = null, MatchParty? Party = null);
+/// <param name="Seats">The number of players on this device.</param>
+internal sealed record SearchRequest(
+    string? Ticket,
+    string? Search,
+    byte[]? Options = null,
+    MatchParty? Party = null,
+    int Seats = 1
+);
 
 /// <summary>The state of a search.</summary>
 /// <param name="Room">The match in which a seat is reserved; null: ask again within 10 s.</param>
@@ -62,7 +69,8 @@ internal static class MatchApi
         var done = new TaskCompletionSource<MatchResult>(TaskCreationOptions.RunContinuationsAsynchronously);
         var wait = new MatchWait(done.SetResult);
         var address = RateLimits.AddressOf(context);
-        matchmaker.Search(new(player, address, body.Search ?? "", body.Options ?? [], body.Party), device, world, wait);
+        var request = new MatchRequest(player, address, body.Search ?? "", body.Options ?? [], body.Party);
+        matchmaker.Search(request with { Seats = body.Seats }, device, world, wait);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(
             context.RequestAborted,
             drain.StartedOrStopping

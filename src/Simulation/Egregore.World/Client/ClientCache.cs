@@ -113,7 +113,7 @@ public sealed class ClientCache
     {
         foreach (var table in Db.Tables)
             table.Known = table.Definition.IsSimulated ? CellRange.All : table.Known;
-        return _replica = new Replica(Db, _self) { Failed = OnReplicaFailed };
+        return _replica = new Replica(Db, _self) { Failed = OnReplicaFailed, Seats = Predictor.Seats };
     }
 
     /// <summary>Notifies the watchers of the changes since the last call.</summary>
@@ -205,7 +205,8 @@ public sealed class ClientCache
         ReducerCall call,
         long worldTimeMs,
         uint tick = 0,
-        ImmutableArray<SeenPlayer> seen = default
+        ImmutableArray<SeenPlayer> seen = default,
+        byte seat = 0
     )
     {
         var definition = Db.Definition.FindReducer(call.Reducer);
@@ -214,7 +215,7 @@ public sealed class ClientCache
         {
             throw new ArgumentException($"No reducer {call.Reducer} accepts these arguments.", nameof(call));
         }
-        return Begin(definition, arguments, call.Arguments, worldTimeMs, tick, seen);
+        return Begin(definition, arguments, call.Arguments, worldTimeMs, tick, seen, seat);
     }
 
     private CallRequest? Begin(
@@ -223,7 +224,8 @@ public sealed class ClientCache
         ReadOnlyMemory<byte> bytes,
         long worldTimeMs,
         uint tick,
-        ImmutableArray<SeenPlayer> seen = default
+        ImmutableArray<SeenPlayer> seen = default,
+        byte seat = 0
     )
     {
         if (_pending.Count >= _options.PendingMax)
@@ -237,8 +239,9 @@ public sealed class ClientCache
             Arguments = bytes,
             Tick = tick,
             Seen = seen.IsDefault ? [] : seen,
+            Seat = seat,
         };
-        var action = new PendingCall(request, definition, _self) { WorldTimeMs = worldTimeMs };
+        var action = new PendingCall(request, definition, _self.LocalSeat(seat)) { WorldTimeMs = worldTimeMs };
         _pending.Add(action);
         _replica?.AddCall(request, MotionClock.Expand(tick, _replica.Tick));
         if (_replica is null && definition.IsPredicted)

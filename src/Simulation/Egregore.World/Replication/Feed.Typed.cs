@@ -208,10 +208,7 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
         }
 
         var observer = row is null ? (Observer?)null : new Observer(_type.OwnerOf?.Invoke(row) ?? default, 0);
-        var target =
-            observer is { } some && (!_type.IsPrivate || !some.Player.IsNone)
-                ? Audiences.GetValueOrDefault(some)
-                : null;
+        var target = observer is { } some && (!_type.IsPrivate || !some.Player.IsNone) ? FindAudience(some) : null;
         for (var i = (entry?.Members.Count ?? 0) - 1; i >= 0; i--)
         {
             if (entry!.Members[i].Channel.Audience is var audience && audience != target)
@@ -234,12 +231,26 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
         return Find(row) is { } entry && audience.Members.ContainsKey(entry) ? channel : null;
     }
 
-    private bool Sees(Audience audience, TRow row) =>
+    private bool Sees(Audience audience, TRow row)
+    {
+        foreach (var observer in audience.Observers)
+        {
+            if (Sees(observer, row))
+                return true;
+        }
+
+        return false;
+    }
+
+    private IEnumerable<TRow> RowsOwnedBy(Audience audience) =>
+        audience.Observers.SelectMany(observer => table.RowsOwnedBy(observer.Player));
+
+    private bool Sees(Observer observer, TRow row) =>
         !_type.IsPrivate
-        || (_type.OwnerOf?.Invoke(row) == audience.Observer.Player)
+        || (_type.OwnerOf?.Invoke(row) == observer.Player)
         || (
             _type.Rule?.Test is not null
-            && Run((audience.Observer, row), static (feed, on) => feed.Table.Test(on.Observer, on.row, feed._throttle))
+            && Run((observer, row), static (feed, on) => feed.Table.Test(on.observer, on.row, feed._throttle))
         );
 
     private void Show(Audience audience, TRow row, Channel? channel, long evaluation)
@@ -264,7 +275,7 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
         var rows =
             channel.Place.IsPlayer ? (_type.IsNearPlayer ? table.RowsNear(channel.Place.Player) : [])
             : _type.Range > 0 ? table.Cells!.Rows(channel.Place.Cell)
-            : _type.Rule is null && _type.IsPrivate ? table.RowsOwnedBy(channel.Audience.Observer.Player)
+            : _type.Rule is null && _type.IsPrivate ? RowsOwnedBy(channel.Audience)
             : table.Rows;
         if (_type.IsFogged && channel.Place.IsPlayer)
             rows = rows.Concat(table.RowsOfSeat(channel.Place.Player).Cast<TRow>());
@@ -286,11 +297,14 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
         }
         else if (audience.Channels.Count > 0)
         {
-            var rows = Run(audience.Observer, static (feed, observer) => feed.Table.Select(observer, feed._throttle));
-            if (_type.OwnerOf is not null)
-                (rows ??= []).AddRange(table.RowsOwnedBy(audience.Observer.Player));
-            foreach (var row in rows ?? [])
-                Show(audience, row, audience.Channels.GetValueOrDefault(PlaceOf(row)), evaluation);
+            foreach (var observer in audience.Observers)
+            {
+                var rows = Run(observer, static (feed, observer) => feed.Table.Select(observer, feed._throttle));
+                if (_type.OwnerOf is not null)
+                    (rows ??= []).AddRange(table.RowsOwnedBy(observer.Player));
+                foreach (var row in rows ?? [])
+                    Show(audience, row, audience.Channels.GetValueOrDefault(PlaceOf(row)), evaluation);
+            }
         }
 
         // A dictionary may lose items while it is enumerated.

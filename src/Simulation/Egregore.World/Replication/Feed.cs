@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Egregore.Wire;
 
 namespace Egregore.World.Replication;
 
@@ -91,6 +92,15 @@ internal abstract class Feed(Publisher publisher, Table table)
         return view;
     }
 
+    /// <summary>Loads the rows of a view again, if they depend on its player.</summary>
+    public void OnSeatsChanged(View view)
+    {
+        if (view.Audience?.Observer is not { Player.IsNone: false } observer)
+            return;
+        SetAudience(view, null);
+        SetAudience(view, observer);
+    }
+
     public void Close(View view)
     {
         Views.Remove(view);
@@ -155,6 +165,19 @@ internal abstract class Feed(Publisher publisher, Table table)
     /// <summary>The audience of a player; null if it sees nothing.</summary>
     protected abstract Observer? ObserverOf(PeerId player);
 
+    /// <summary>The audience that has an observer, which may be a further seat of another player.</summary>
+    protected Audience? FindAudience(Observer observer)
+    {
+        for (var number = 0; number < ProtocolLimits.SeatsMax; number++)
+        {
+            var owner = observer with { Player = observer.Player.LocalSeat(-number) };
+            if (Audiences.TryGetValue(owner, out var audience) && audience.Observers.Contains(observer))
+                return audience;
+        }
+
+        return null;
+    }
+
     protected void SetAudience(View view, Observer? observer)
     {
         if (view.Audience?.Observer == observer)
@@ -163,8 +186,9 @@ internal abstract class Feed(Publisher publisher, Table table)
             Unlisten(view, place);
         if (view.Audience is { } old && --old.ViewCount == 0)
             Audiences.Remove(old.Observer);
+        var seats = observer is { Player.IsNone: false } ? view.Viewer.ShownSeats : [];
         view.Audience = observer is { } next
-            ? CollectionsMarshal.GetValueRefOrAddDefault(Audiences, next, out _) ??= new Audience(next)
+            ? CollectionsMarshal.GetValueRefOrAddDefault(Audiences, next, out _) ??= new Audience(next, seats)
             : null;
         view.Audience?.ViewCount += 1;
         foreach (var place in view.Places)

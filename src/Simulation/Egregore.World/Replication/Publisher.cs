@@ -164,9 +164,23 @@ internal sealed class Publisher
         writer.Clear();
     }
 
+    private static void ShowSeats(Viewer viewer, ulong transaction)
+    {
+        PeerId[] seats = [.. viewer.Seats.Where(seat => seat.OpenedAt <= transaction).Select(seat => seat.Player)];
+        viewer.HaveSeatsChanged = seats.Length < viewer.Seats.Count;
+        // The client awaits the transaction of a seat's join.
+        viewer.IsAnswered = true;
+        if (seats.SequenceEqual(viewer.ShownSeats))
+            return;
+        viewer.ShownSeats = seats;
+        viewer.Views?.ForEach(static view => view.Feed.OnSeatsChanged(view));
+    }
+
     private void MoveViews(Viewer viewer, ulong transaction, long nowMs)
     {
         var mayLoad = viewer.Budget?.Loads.TryTake(0, nowMs) != false && viewer.Window is not { Room: <= 0 };
+        if (viewer.HaveSeatsChanged)
+            ShowSeats(viewer, transaction);
         if (viewer.Views is null)
         {
             if (!mayLoad || viewer.OpenedAt > transaction)

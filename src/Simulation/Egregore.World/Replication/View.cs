@@ -57,12 +57,15 @@ internal sealed class Channel(Audience audience, Place place)
 }
 
 /// <summary>The viewers who may see the same rows of a table: everybody, a team or one player.</summary>
-internal sealed class Audience(Observer observer)
+internal sealed class Audience(Observer observer, PeerId[] seats)
 {
     private readonly Stack<int> _freeHandles = new();
     private int _handles;
 
     public Observer Observer => observer;
+
+    /// <summary>Its observer, and the further seats on a player's device. It sees what any of them sees.</summary>
+    public Observer[] Observers { get; } = [observer, .. seats.Select(seat => new Observer(seat, 0))];
 
     /// <summary>The places that its views cover.</summary>
     public Dictionary<Place, Channel> Channels { get; } = [];
@@ -232,9 +235,20 @@ internal readonly record struct PendingRow(RowVersion? Had, long SinceFlush, boo
 /// <summary>What one session is sent.</summary>
 internal sealed class Viewer(ulong session, PeerId player)
 {
+    private Viewer? _owner;
+
     public ulong Session => session;
 
     public PeerId Player => player;
+
+    /// <summary>The further seats on its device.</summary>
+    public List<Viewer> Seats { get; } = [];
+
+    /// <summary>Those whose rows its views include: their joins are durable.</summary>
+    public PeerId[] ShownSeats { get; set; } = [];
+
+    /// <summary>Whether <see cref="ShownSeats"/> lags behind <see cref="Seats"/>.</summary>
+    public bool HaveSeatsChanged { get; set; }
 
     /// <summary>Nothing is sent while it is false.</summary>
     public bool IsConnected { get; set; }
@@ -296,4 +310,14 @@ internal sealed class Viewer(ulong session, PeerId player)
     public List<byte[]> Events { get; } = [];
 
     public long EventBytes { get; set; }
+
+    /// <summary>Makes it one of another viewer's <see cref="Seats"/>, or of none.</summary>
+    public void SetOwner(Viewer? owner)
+    {
+        _owner?.Seats.Remove(this);
+        _owner?.HaveSeatsChanged = true;
+        _owner = owner;
+        owner?.Seats.Add(this);
+        owner?.HaveSeatsChanged = true;
+    }
 }

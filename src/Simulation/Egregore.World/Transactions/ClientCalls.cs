@@ -29,6 +29,7 @@ public sealed class ClientCalls
     public long Repeated { get; private set; }
 
     /// <summary>Runs a <c>CallRequest</c>. A request that was answered before gets the same answer again.</summary>
+    /// <remarks>The host has checked that the session holds the seat that the request names.</remarks>
     /// <returns>False if it has to wait for shared rows. It has no answer yet, so submit it again then.</returns>
     public bool Submit(ulong session, ReadOnlySpan<byte> actionRequest, long nowMs)
     {
@@ -109,7 +110,7 @@ public sealed class ClientCalls
         var outcome = _transactor.Execute(
             new(RecordKind.Action, reducer, arguments)
             {
-                Sender = state.Peer,
+                Sender = state.Peer.LocalSeat(view.Seat),
                 Session = state.Id,
                 Request = view.Request,
                 ArgumentBytes = view.Arguments,

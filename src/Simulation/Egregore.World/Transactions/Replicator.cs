@@ -113,7 +113,10 @@ public sealed class Replicator
             var position = ViewpointOf(viewer.Player);
             foreach (var emitted in _events)
             {
-                if ((emitted.IsSimulated && viewer.Simulates) || !emitted.Reaches(viewer.Player, position))
+                var reaches = emitted.Reaches(viewer.Player, position);
+                foreach (var seat in viewer.Seats)
+                    reaches |= emitted.Reaches(seat.Player, ViewpointOf(seat.Player));
+                if ((emitted.IsSimulated && viewer.Simulates) || !reaches)
                     continue;
                 viewer.Events.Add(emitted.Message);
                 viewer.EventBytes += emitted.Message.Length;

@@ -117,6 +117,15 @@ public sealed class SessionRegistry
             state.DisconnectedMs ??= _transactor.WorldTimeMs;
     }
 
+    /// <summary>Sends a session's rows and events to another session, on the same device, until it ends.</summary>
+    internal void AddSeat(ulong owner, ulong session)
+    {
+        var seat = _sessions[session].Viewer;
+        _publisher.Disconnect(seat);
+        seat.OpenedAt = _transactor.Transaction;
+        seat.SetOwner(Find(owner)?.Viewer);
+    }
+
     internal SessionState? Find(ulong session) => _sessions.GetValueOrDefault(session);
 
     internal SessionState? FindOpen(ulong session) => Find(session) is { HasEnded: false } state ? state : null;
@@ -220,6 +229,7 @@ public sealed class SessionRegistry
 
     private void RecordEnd(SessionState state, bool isReplaced = false)
     {
+        state.Viewer.SetOwner(null);
         // The player's waiting hooks come before OnLeave.
         var outcome =
             isReplaced ? Disconnect(null)
@@ -247,6 +257,7 @@ public sealed class SessionRegistry
     private void Remove(SessionState state)
     {
         _sessions.Remove(state.Id);
+        state.Viewer.SetOwner(null);
         _disconnected.Remove(state);
         _publisher.Disconnect(state.Viewer);
     }

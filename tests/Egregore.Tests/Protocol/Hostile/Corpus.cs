@@ -33,7 +33,7 @@ internal static class Corpus
         {
             Kind.None or Kind.Motion or Kind.Inputs or Kind.Chat or Kind.Batch or Kind.Upgrade => null,
             Kind.Snapshot or Kind.SnapshotAck or Kind.Announcement or Kind.Delta or Kind.DeltaAck => null,
-            Kind.Strangers => null,
+            Kind.Strangers or Kind.Seat => null,
             Kind.RollbackInputs or Kind.Confirmation or Kind.Keyframe or Kind.Part or Kind.Replay => null,
             _ when kind.ToString().StartsWith("Reserved", StringComparison.Ordinal) => null,
             Kind.Call => Of(typeof(CallRequest)),
