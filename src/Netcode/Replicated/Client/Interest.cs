@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Client;
 using Egregore.World.Interest;
 
 namespace Egregore.Peer;
@@ -23,6 +24,7 @@ internal sealed class Interest(
 
     // Each record ends with its AvatarMarks.
     private readonly SnapshotReader _snapshotReader = new(compression.PackedBytes + 1);
+    private readonly List<LinkedSeat> _linked = [];
     private long _impliedTick;
 
     /// <summary>
@@ -132,17 +134,22 @@ internal sealed class Interest(
     {
         if (context.Cache.Predictor is not { HasRows: true } predictor || context.Motion.RewindMs > 0)
             return;
-        var before = predictor.Linked.Count;
-        predictor.Linked.Clear();
+        _linked.Clear();
         foreach (var neighbour in neighbours.All)
         {
             if (neighbour is { Exchange: not ExchangeState.None, Track.IsEmpty: false })
-                predictor.Linked.Add(neighbour);
+                _linked.Add(neighbour.Track);
         }
 
-        if (exchanges is { HasNews: true } || predictor.Linked.Count != before)
-            predictor.Repeat();
-        exchanges?.HasNews = false;
+        if (_linked.SequenceEqual(predictor.Linked))
+        {
+            predictor.RepeatStale();
+            return;
+        }
+
+        predictor.Linked.Clear();
+        predictor.Linked.AddRange(_linked);
+        predictor.Repeat();
     }
 
     private void SetServerState(Neighbour neighbour, long tick, AvatarMarks marks)

@@ -1,5 +1,6 @@
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Client;
 
 namespace Egregore.Peer;
 
@@ -12,7 +13,7 @@ namespace Egregore.Peer;
 /// move that the rules forbid. When a drawn tick proves to be mispredicted, the error is smoothed out. No allocation
 /// after construction.
 /// </remarks>
-public sealed class MotionTrack
+public sealed class MotionTrack : LinkedSeat
 {
     private const int HistorySeconds = 2;
 
@@ -25,7 +26,6 @@ public sealed class MotionTrack
 
     private readonly IMotion _motion;
     private readonly Simulation _simulation;
-    private readonly PeerId _player;
     private readonly int _ticks;
     private readonly byte[] _states;
     private readonly byte[] _base;
@@ -39,8 +39,9 @@ public sealed class MotionTrack
     private (ShownPosition Position, double Tick, double AtMs)? _drawn;
 
     internal MotionTrack(IMotion motion, Simulation simulation, PeerId player)
+        : base(player)
     {
-        (_motion, _simulation, _player, _ticks) = (motion, simulation, player, HistorySeconds * motion.TickRateHz);
+        (_motion, _simulation, _ticks) = (motion, simulation, HistorySeconds * motion.TickRateHz);
         _states = new byte[_ticks * motion.StateSizeBytes];
         (_base, _shown) = (new byte[motion.StateSizeBytes], new byte[motion.StateSizeBytes]);
     }
@@ -75,7 +76,7 @@ public sealed class MotionTrack
         {
             if (field == value)
                 return;
-            field = value;
+            (field, IsStale) = (value, true);
             // A decoy may have run for more ticks than the track holds.
             _base.CopyTo(Slot(_baseTick));
             (_oldestTick, _computedTick) = (Math.Min(_oldestTick, _baseTick), _baseTick);
@@ -86,8 +87,8 @@ public sealed class MotionTrack
     internal double? DrawnMs(double sinceMs) =>
         _drawn is { } drawn && drawn.AtMs >= sinceMs ? drawn.AtMs + _offsetMs : null;
 
-    /// <summary>The known or guessed input of a recent tick.</summary>
-    internal ReadOnlySpan<byte> InputAt(long tick) => StateAt(tick)[^_motion.InputSizeBytes..];
+    /// <inheritdoc/>
+    public override ReadOnlySpan<byte> InputAt(long tick) => StateAt(tick)[^_motion.InputSizeBytes..];
 
     /// <summary>The position after a tick of the last two seconds; later ticks are extrapolated.</summary>
     public Position PositionAt(long tick) => _motion.Position(StateAt(tick));
@@ -109,8 +110,11 @@ public sealed class MotionTrack
     }
 
     /// <summary>Invalidates the states from a tick on, because their inputs were mispredicted.</summary>
-    internal void Resimulate(long tick) =>
+    internal void Resimulate(long tick)
+    {
+        IsStale = true;
         _computedTick = Math.Min(_computedTick, Math.Max(tick - 1, Math.Max(_baseTick, _oldestTick)));
+    }
 
     /// <summary>Where to draw the neighbour.</summary>
     /// <param name="nowMs">The host's clock.</param>
@@ -175,9 +179,9 @@ public sealed class MotionTrack
             if (next > lastStep)
                 state.CopyTo(Slot(next));
             else if (next > Inputs?.RefutedTick && Inputs.At(next) is { IsEmpty: false } input)
-                _simulation.Move(_player, next, state, input, Slot(next));
+                _simulation.Move(Id, next, state, input, Slot(next));
             else
-                _simulation.Move(_player, next, state, state[^_motion.InputSizeBytes..], Slot(next));
+                _simulation.Move(Id, next, state, state[^_motion.InputSizeBytes..], Slot(next));
             _oldestTick = Math.Max(_oldestTick, next - _ticks + 1);
         }
 

@@ -1,5 +1,4 @@
 using Egregore.Wire;
-using Egregore.World.Client;
 
 namespace Egregore.Peer;
 
@@ -15,7 +14,7 @@ public enum NeighbourPath : byte
 
 /// <summary>Another player or a bot that this client sees.</summary>
 /// <remarks>Owned by its <see cref="ClientCore"/>; read it between calls.</remarks>
-public sealed class Neighbour : ILinkedSeat
+public sealed class Neighbour
 {
     internal Neighbour(ClientContext context, PeerId peer)
     {
@@ -68,6 +67,4 @@ public sealed class Neighbour : ILinkedSeat
     internal long ServerTick { get; set; }
 
     internal AvatarMarks Marks { get; set; }
-
-    ReadOnlySpan<byte> ILinkedSeat.InputAt(long tick) => Track.InputAt(tick);
 }

@@ -54,10 +54,16 @@ public class PredictedSeat(PeerId id, IMotionRules motion, int inputTicks)
 
 /// <summary>Another client's seat, whose inputs arrive over a direct link.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public interface ILinkedSeat
+public abstract class LinkedSeat(PeerId id)
 {
-    PeerId Peer { get; }
+    public PeerId Id => id;
+
+    /// <summary>Whether its inputs have changed since its rows were last predicted from the server's.</summary>
+    public bool IsStale { get; set; }
+
+    /// <summary>Its rows before their predicted steps.</summary>
+    internal List<ControlledRow> Confirmed { get; } = [];
 
     /// <summary>Its input in a recent tick, or the best guess.</summary>
-    ReadOnlySpan<byte> InputAt(long tick);
+    public abstract ReadOnlySpan<byte> InputAt(long tick);
 }

@@ -42,7 +42,7 @@ public sealed class Predictor
     public List<PredictedSeat> Seats { get; } = [];
 
     /// <summary>The neighbours to predict. Call <see cref="Repeat"/> after a change.</summary>
-    public List<ILinkedSeat> Linked { get; } = [];
+    public List<LinkedSeat> Linked { get; } = [];
 
     /// <summary>When the newest tick is drawn, on the clock of smoothed fields, in milliseconds.</summary>
     public long ShownMs { get; set; }
@@ -81,22 +81,34 @@ public sealed class Predictor
     public void StepLinked(long tick)
     {
         (var from, _linkedTick) = (_linkedTick, tick);
-        if (Linked.Count == 0 || Steps is not { } steps)
-            return;
-        Cover();
-        // Rows that the server has not changed for longer are at rest.
-        from = Math.Max(from, tick - Db.Definition.Motion!.TickRateHz);
         foreach (var seat in Linked)
-        {
-            var rows = steps.Of(seat.Peer);
-            // Only deltas of smoothed fields say to which tick they belong.
-            rows.RemoveAll(static one => one.Table.Definition.SmoothFields.Count == 0);
-            for (var next = from + 1; next <= tick && rows.Count > 0; next++)
-                steps.Step(rows, seat.Peer, next, seat.InputAt(next));
-        }
+            StepLinked(seat, from);
     }
 
-    /// <summary>Predicts the neighbours again, because their inputs have changed.</summary>
+    /// <summary>Predicts the neighbours again whose inputs have changed.</summary>
+    public void RepeatStale()
+    {
+        if (!Linked.Exists(static seat => seat.IsStale))
+            return;
+        // A call may have written their rows since.
+        if (_calls.Exists(static call => call.Changes.Count > 0))
+        {
+            Repeat();
+            return;
+        }
+
+        foreach (var seat in Linked)
+        {
+            if (!seat.IsStale)
+                continue;
+            Show(seat.Confirmed);
+            RestartLinked(seat);
+        }
+
+        _cache.RaiseChanges(-ShownMs);
+    }
+
+    /// <summary>Predicts everything again, because a seat has come or gone.</summary>
     public void Repeat()
     {
         Undo();
@@ -175,8 +187,8 @@ public sealed class Predictor
             return;
         ShowSeats();
         _confirmedMs = Math.Max(_confirmedMs, confirmedMs);
-        (var tick, _linkedTick) = (_linkedTick, new MotionClock(Db.Definition.Motion!.TickRateHz).TickAt(_confirmedMs));
-        StepLinked(tick);
+        foreach (var seat in Linked)
+            RestartLinked(seat);
     }
 
     /// <summary>Whether a row is at the predicted tick, and not at the server's.</summary>
@@ -192,11 +204,31 @@ public sealed class Predictor
 
         foreach (var seat in Linked)
         {
-            if (seat.Peer == id)
+            if (seat.Id == id)
                 return true;
         }
 
         return false;
+    }
+
+    private void RestartLinked(LinkedSeat seat)
+    {
+        seat.IsStale = false;
+        seat.Confirmed.Clear();
+        seat.Confirmed.AddRange(Steps!.Of(seat.Id));
+        StepLinked(seat, new MotionClock(Db.Definition.Motion!.TickRateHz).TickAt(_confirmedMs));
+    }
+
+    private void StepLinked(LinkedSeat seat, long from)
+    {
+        Cover();
+        var rows = Steps!.Of(seat.Id);
+        // Only deltas of smoothed fields say to which tick they belong.
+        rows.RemoveAll(static one => one.Table.Definition.SmoothFields.Count == 0);
+        // Rows that the server has not changed for a second are at rest.
+        from = Math.Max(from, _linkedTick - Db.Definition.Motion!.TickRateHz);
+        for (var tick = from + 1; tick <= _linkedTick && rows.Count > 0; tick++)
+            Steps.Step(rows, seat.Id, tick, seat.InputAt(tick));
     }
 
     /// <summary>Call it before a prediction writes a row.</summary>
