@@ -20,7 +20,7 @@ internal sealed class Screen
         if (core.Rollback is { } rollback)
             rollback.Replica.Stepped += (player, state, _) => OnStepped(rollback.Replica, player, state);
         else
-            core.Cache.Watch(discs, (_, _) => OnRows(core.Clock.TickAt(core.Cache.SmoothTimeMs)));
+            core.Cache.Watch(discs, OnDisc);
     }
 
     public List<Outcome> Outcomes { get; } = [];
@@ -44,8 +44,12 @@ internal sealed class Screen
             _undrawn.Add((rival.Player.Changes[rival.Seen], rival.Seen == count - 1 && tick > replica.ConfirmedTick));
     }
 
-    private void OnRows(long tick)
+    private void OnDisc(Movement.Disc? before, Movement.Disc? disc)
     {
+        // A predicted disc moves without news from the server.
+        if (disc?.Player == _core.Self || _core.Cache.Predictor.Linked.Exists(seat => seat.Id == disc?.Player))
+            return;
+        var tick = _core.Clock.TickAt(_core.Cache.SmoothTimeMs);
         foreach (var rival in _rivals.Values)
         {
             var changes = rival.Player.Changes;
