@@ -37,7 +37,7 @@ internal sealed class Bot : NpcKind
             var isDue = (npc.Id.High + (ulong)(npc.TimeMs / 1_000)) % 3 == 0;
             return !isDue || Build(npc, game.Terrain) is not { } call || npc.Call(call);
         });
-        Steer<VoxelInput>(
+        AdjustInput<VoxelInput>(
             (npc, input) =>
             {
                 var body = npc.State<MoveState>();

@@ -218,7 +218,7 @@ public sealed partial class SharedLoadingTests
             else
                 cache.Write(change);
             if (kind == 0)
-                cache.Rollback();
+                cache.Abort();
             else
                 store.Rewrite(default, [], [new(change.Key, change.After)]);
         }

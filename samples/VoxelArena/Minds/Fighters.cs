@@ -32,7 +32,7 @@ internal sealed class Guard : NpcKind
         );
         Goal("patrol", npc => npc.WalkTo(npc.Home, within: 4) && npc.Wander(npc.Home, 2) && npc.Wait(4));
         Goal("escape", npc => npc.Call(Calls.Escape(npc.Home)), weight: 0.01);
-        Steer<VoxelInput>(
+        AdjustInput<VoxelInput>(
             (npc, input) => npc.Goal == "chase" ? input with { Buttons = input.Buttons | MoveButtons.Sprint } : input
         );
     }

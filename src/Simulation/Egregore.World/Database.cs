@@ -280,7 +280,7 @@ public sealed partial class Database
     internal void Commit() => _isInTransaction = false;
 
     /// <summary>Ends the transaction and undoes its writes.</summary>
-    internal void Rollback()
+    internal void Abort()
     {
         _isInTransaction = false;
         Undo(_log);

@@ -185,14 +185,14 @@ public static class JournalReplay
                     _simulation.Commit();
                     return null;
                 }
-                _simulation.Rollback();
+                _simulation.Abort();
                 return "its changes differ";
             }
 #pragma warning disable CA1031 // Whatever a reducer throws in a replay is a difference to report.
             catch (Exception exception)
 #pragma warning restore CA1031
             {
-                _simulation.Rollback();
+                _simulation.Abort();
                 return $"it threw: {exception.Message}";
             }
         }

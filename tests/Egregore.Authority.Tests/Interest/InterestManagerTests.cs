@@ -47,7 +47,7 @@ public sealed class InterestManagerTests
             for (var i = 0; i < others.Length; i++)
             {
                 broadcaster.SetBody(others[i], (i + 1) * 3 * Block, tick, 0, new byte[6]);
-                broadcaster.Steer(others[i]);
+                broadcaster.MarkUnpredictable(others[i]);
             }
 
             broadcaster.UpdateRelevance(viewer);
@@ -131,7 +131,7 @@ public sealed class InterestManagerTests
                     255 + random.Next(2)
                 );
                 broadcaster.SetBody(handle, position.RawX, position.RawY, position.RawZ, packedState);
-                broadcaster.Steer(handle);
+                broadcaster.MarkUnpredictable(handle);
                 states[handle] = $"{position} {Convert.ToHexString(packedState)}";
             }
 
@@ -181,7 +181,7 @@ public sealed class InterestManagerTests
         int Step(int x, int z, SnapshotSet acked)
         {
             broadcaster.SetBody(walker, x, 0, z, new byte[6]);
-            broadcaster.Steer(walker);
+            broadcaster.MarkUnpredictable(walker);
             broadcaster.UpdateRelevance(viewer);
             var written = broadcaster.Compose(viewer, 0, new byte[64], false, acked, ackTicks: 5);
             broadcaster.EndSnapshots();
@@ -349,7 +349,7 @@ public sealed class InterestManagerTests
                         (int)(_radius * Math.Sin(angle) * (i % 7) / 7.0),
                         _packedState
                     );
-                    Broadcaster.Steer(Handles[i]);
+                    Broadcaster.MarkUnpredictable(Handles[i]);
                 }
 
                 foreach (var viewer in Handles)

@@ -187,7 +187,7 @@ public sealed class MindTests
         public Drifter()
         {
             Goal("drift", npc => npc.Hold(new TopDownInput(127, 0)) && npc.Wait(10));
-            Steer<TopDownInput>((npc, input) => npc.Here.X < 8.2 ? input : new(0, 127));
+            AdjustInput<TopDownInput>((npc, input) => npc.Here.X < 8.2 ? input : new(0, 127));
         }
     }
 }

@@ -179,7 +179,7 @@ public sealed class UndoTests
             // Most random calls are rejected.
             catch (Exception e) when (e is not OutOfMemoryException)
             {
-                _simulation.Rollback();
+                _simulation.Abort();
                 return false;
             }
 

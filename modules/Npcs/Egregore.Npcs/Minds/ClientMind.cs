@@ -55,12 +55,12 @@ internal sealed class ClientMind : MindView, IClientBot
         return decision.Calls.Select(call => new ReducerCall(call.Reducer, call.Arguments));
     }
 
-    public void Steer(ReadOnlySpan<byte> state, Span<byte> input, long nowMs)
+    public void ChooseInput(ReadOnlySpan<byte> state, Span<byte> input, long nowMs)
     {
         state.CopyTo(_state);
         if (_walker.NeedsPath)
             _walker.TryFindPath(_navigator, nowMs);
-        _walker.Steer(state, input, nowMs);
+        _walker.ChooseInput(state, input, nowMs);
     }
 
     public override void FindNearby(List<(PeerId Id, Position At, bool IsBot)> seen) =>

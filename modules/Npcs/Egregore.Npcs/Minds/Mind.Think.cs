@@ -96,7 +96,7 @@ public sealed partial class Mind
     }
 
     /// <summary>Lets the kind change the input of one tick.</summary>
-    internal void Steer(MindView view, InputRule rule, Span<byte> input, long nowMs)
+    internal void AdjustInput(MindView view, InputRule rule, Span<byte> input, long nowMs)
     {
         Begin(view, Phase.Steering, nowMs);
         using var scope = BeginBudget();

@@ -167,7 +167,7 @@ public abstract class NpcKind : IClientBotFactory
     /// runs on the server, and can only read.
     /// </summary>
     /// <typeparam name="TInput">The input of the game's motion.</typeparam>
-    protected void Steer<TInput>(Func<Mind, TInput, TInput> change)
+    protected void AdjustInput<TInput>(Func<Mind, TInput, TInput> change)
         where TInput : unmanaged =>
         Steering = (npc, input) =>
         {

@@ -117,7 +117,7 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
             Route = Route with { Gait = Gait.Blocked };
     }
 
-    public void Steer(ReadOnlySpan<byte> state, Span<byte> input, long nowMs)
+    public void ChooseInput(ReadOnlySpan<byte> state, Span<byte> input, long nowMs)
     {
         if (!_held.IsEmpty)
             _held.Span.CopyTo(input);
@@ -128,7 +128,7 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
         else
             motion.Release(state, input);
         if (npc.Kind.Steering is { } rule)
-            mind.Steer(npc, rule, input, nowMs);
+            mind.AdjustInput(npc, rule, input, nowMs);
     }
 
     /// <summary>The point to head for; null to stand still.</summary>

@@ -76,11 +76,11 @@ internal sealed class Agent : MindView, IBotDriver
 
     public override Route Route => Walker.Route;
 
-    public void Steer(ReadOnlySpan<byte> state, Span<byte> input, long nowMs)
+    public void ChooseInput(ReadOnlySpan<byte> state, Span<byte> input, long nowMs)
     {
         try
         {
-            Walker.Steer(state, input, nowMs);
+            Walker.ChooseInput(state, input, nowMs);
         }
         // An exception of the game's motion must not stop the world.
         catch (Exception e) when (e is not OutOfMemoryException)

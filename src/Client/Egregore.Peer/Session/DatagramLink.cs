@@ -27,7 +27,7 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
     private SnapshotSet _applied;
     private SnapshotSet _rows;
     private uint _ackedRows;
-    private bool _owesAck;
+    private bool _needsAck;
     private long _ackedMs;
 
     private enum State : byte
@@ -53,7 +53,7 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
         if (_state >= State.Dialing)
             context.Host.HangUp(default);
         _state = welcome is { TakesDatagrams: true } ? State.Waiting : State.Unavailable;
-        (_dueMs, _retryMs, _applied, _owesAck) = (0, RetryMsMin, default, false);
+        (_dueMs, _retryMs, _applied, _needsAck) = (0, RetryMsMin, default, false);
         (_rows, _ackedRows) = (default, 0);
         RepeatMs = (int)Math.Max(14, 2_800 / (welcome?.MessagesPerSecond is > 0 and var rate ? rate : uint.MaxValue));
     }
@@ -70,7 +70,7 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
         {
             Close();
         }
-        else if (IsOpen && _owesAck && context.NowMs - _ackedMs >= ProtocolLimits.SnapshotAckMs)
+        else if (IsOpen && _needsAck && context.NowMs - _ackedMs >= ProtocolLimits.SnapshotAckMs)
         {
             context.Host.SendLink(default, LinkChannel.Motion, WriteAck(_batch));
         }
@@ -97,7 +97,7 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
     {
         // The first datagram tells the server that the channel works.
         if (attempt == _attempt && _state == State.Offered)
-            (_state, _dueMs, _owesAck) = (State.Open, context.NowMs + RetryMsMax, true);
+            (_state, _dueMs, _needsAck) = (State.Open, context.NowMs + RetryMsMax, true);
     }
 
     public void OnClosed(uint attempt)
@@ -121,14 +121,14 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
     {
         if (number < _applied.Newest)
             return false;
-        (_applied, _owesAck) = (_applied.With(number), true);
+        (_applied, _needsAck) = (_applied.With(number), true);
         return true;
     }
 
     /// <summary>Records an applied delta: the number of its datagram, or 0 for the socket.</summary>
     public void OnDelta(uint datagram)
     {
-        _owesAck |= context.Cache.Delta > 0;
+        _needsAck |= context.Cache.Delta > 0;
         _rows = _rows.With(datagram);
         if (IsOpen && _rows.Newest - _ackedRows >= AckEveryDatagrams)
             context.Host.SendLink(default, LinkChannel.Motion, WriteAck(_batch));
@@ -142,7 +142,7 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
         if (payload.Length > ProtocolLimits.DatagramBytesMax - EnvelopesBytes)
             return false;
         var length = EnvelopeCodec.Write(context.Scratch, kind, sequence, payload);
-        if (_owesAck && context.NowMs - _ackedMs >= ProtocolLimits.SnapshotAckMs / 2)
+        if (_needsAck && context.NowMs - _ackedMs >= ProtocolLimits.SnapshotAckMs / 2)
         {
             var batch = new BatchWriter(_batch);
             batch.TryAdd(context.Scratch.AsSpan(0, length));
@@ -156,7 +156,7 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
 
     private Span<byte> WriteAck(Span<byte> buffer)
     {
-        (_owesAck, _ackedMs, _ackedRows) = (false, context.NowMs, _rows.Newest);
+        (_needsAck, _ackedMs, _ackedRows) = (false, context.NowMs, _rows.Newest);
         ReadOnlySpan<uint> words = [_applied.Newest, _applied.Bits, _rows.Newest, _rows.Bits, context.Cache.Delta];
         var payload = MemoryMarshal.AsBytes(context.Cache.Delta > 0 ? words : words[..2]);
         return buffer[..EnvelopeCodec.Write(buffer, Kind.SnapshotAck, 0, payload)];

@@ -96,7 +96,7 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
     public double ArrivalMs { get; private set; }
 
     /// <summary>Whether the peer has been sent inputs that this client has not signed yet.</summary>
-    public bool IsOwedSignature { get; set; }
+    public bool NeedsSignature { get; set; }
 
     /// <summary>A vote that the server has not been sent yet.</summary>
     public byte[]? Vote { get; set; }

@@ -216,7 +216,7 @@ internal sealed class InputExchanges(
                 continue;
             if (payload.IsEmpty)
                 payload = prediction.WriteInputs(_sent.First, _sent.Last, 0, _payload);
-            exchange.IsOwedSignature = true;
+            exchange.NeedsSignature = true;
             network.Mesh.Send(exchange.Peer, Kind.Inputs, (uint)_sent.Last, payload, Reliability.Unreliable);
         }
     }
@@ -237,11 +237,11 @@ internal sealed class InputExchanges(
     private void Sign()
     {
         var first = Math.Max(_signedTick, _sent.Last - ProtocolLimits.InputTicksMax) + 1;
-        var peers = _all.FindAll(static exchange => exchange.IsOwedSignature);
+        var peers = _all.FindAll(static exchange => exchange.NeedsSignature);
         _signedTick = _sent.Last;
         if (peers.Count == 0 || !crypto.CanSign)
             return;
-        peers.ForEach(static exchange => exchange.IsOwedSignature = false);
+        peers.ForEach(static exchange => exchange.NeedsSignature = false);
         var inputs = new SignedInputs
         {
             WorldId = _welcome.WorldId,

@@ -68,7 +68,7 @@ internal sealed class PlayerInputs : IInputSource
     public long TimingSentMs { get; set; }
 
     /// <summary>Whether the client repeats inputs until they are acknowledged.</summary>
-    public bool IsOwedAck { get; set; }
+    public bool NeedsAck { get; set; }
 
     /// <summary>When <see cref="NewestTick"/> was last acknowledged to the client.</summary>
     public long AckSentMs { get; set; }
@@ -199,10 +199,10 @@ internal sealed class PlayerInputs : IInputSource
 }
 
 /// <summary>
-/// Ticks that the server owes a player, because it was down or has handed the player to another zone.
+/// Ticks that a player has missed, because the server was down or has handed the player to another zone.
 /// </summary>
 /// <param name="DeadlineMs">The ticks whose inputs have not come by then are lost.</param>
 /// <param name="OutageEndTick">
-/// After an outage, the last tick that is owed. Those ticks fire no triggers. Null after a handoff.
+/// After an outage, the last tick to catch up. Those ticks fire no triggers. Null after a handoff.
 /// </param>
 internal sealed record CatchUp(long DeadlineMs, long? OutageEndTick);

@@ -33,7 +33,7 @@ public sealed class OwnMotion
 
     // Null until the first correction of a connection.
     private AvatarMarks? _teleports;
-    private long _owedUntilTick;
+    private long _catchUpUntilTick;
 
     // Until this time of the host, a change of input still reaches the server before the newest tick.
     private double _deadlineMs;
@@ -201,7 +201,7 @@ public sealed class OwnMotion
             welcome.Rows.Span
         );
         // After an outage or a handoff, the server waits for the inputs up to its present, idle ones included.
-        _owedUntilTick = _clock.TickAt((long)(_context.NowMs + Lead.OffsetMs));
+        _catchUpUntilTick = _clock.TickAt((long)(_context.NowMs + Lead.OffsetMs));
         _inputs.Restart(welcome.StateTick);
         _inputs.Flush();
         return hasChanged;
@@ -285,13 +285,13 @@ public sealed class OwnMotion
 
         // In a rollback room, each heartbeat also acknowledges the server's ticks.
         var isReleased = (_rollback is null || _prediction.Number > 0) && input.SequenceEqual(released);
-        var isOwed = Tick <= _owedUntilTick;
-        if (isOwed || HasInputChanged)
+        var isCatchingUp = Tick <= _catchUpUntilTick;
+        if (isCatchingUp || HasInputChanged)
             _prediction.ChangedTick = Tick;
         if (_prediction.ChangedTick == Tick || !isReleased || hasMoved)
             _prediction.ActiveTick = Tick;
         // The ticks before a welcome are overdue through no fault of the frame rate.
-        _inputs.OnTick(isOwed ? _context.NowMs : Math.Min(_context.NowMs, (long)Math.Ceiling(_deadlineMs)));
+        _inputs.OnTick(isCatchingUp ? _context.NowMs : Math.Min(_context.NowMs, (long)Math.Ceiling(_deadlineMs)));
 
         var finalTick = _prediction.FinalTick;
         var heartbeatMs =

@@ -142,9 +142,9 @@ internal sealed class InterestManager
     }
 
     /// <summary>Says that a body's latest state does not follow from its previous input.</summary>
-    internal void Steer(ushort handle, bool isTeleport = false)
+    internal void MarkUnpredictable(ushort handle, bool isTeleport = false)
     {
-        _bodies[handle]!.SteeredAt = _bodies[handle]!.ChangedAt;
+        _bodies[handle]!.UnpredictableAt = _bodies[handle]!.ChangedAt;
         if (isTeleport)
             _bodies[handle]!.Jump();
     }
@@ -409,7 +409,7 @@ internal sealed class InterestManager
             other.Credit = Math.Min(other.Credit + (isUrgent ? InterestViewer.Due : other.Weight), CreditMax);
             other.IsStale |= isRefresh && body.ChangedAt > sentAt;
             var isSurprise =
-                isLost || body.SteeredAt > sentAt || (body.TurnedAt > sentAt && (interest.IsThin || AreStepsUncertain));
+                isLost || body.UnpredictableAt > sentAt || (body.TurnedAt > sentAt && (interest.IsThin || AreStepsUncertain));
             var waits = !isUrgent && !isSurprise && !other.IsStale;
             if ((body.ChangedAt <= sentAt && !isLost) || waits || other.Generation != _generations[other.Handle])
                 other.Credit = Math.Min(other.Credit, InterestViewer.Due);

@@ -33,15 +33,15 @@ internal sealed partial class MotionHost
         using (_world.Transactor.Db.Meter.Begin())
         {
             if (state.Length < _state.Length)
-                _rules.Start(id, _state);
+                _motion.Start(id, _state);
             state.CopyTo(_state);
-            if (state.IsEmpty && at is { } start && _rules.FollowsRows)
+            if (state.IsEmpty && at is { } start && _motion.FollowsRows)
                 MemoryMarshal.Write(_state, start);
-            else if (state.IsEmpty && at is { } position && position != _rules.Position(_state))
-                _rules.Teleport(_state, position);
+            else if (state.IsEmpty && at is { } position && position != _motion.Position(_state))
+                _motion.Teleport(_state, position);
         }
 
-        if (!_motion.TryJoin(out var handle))
+        if (!_interest.TryJoin(out var handle))
             return null;
         var nowMs = _world.NowMs;
         var session = new Session(0, id, name, nowMs)
@@ -71,24 +71,24 @@ internal sealed partial class MotionHost
     /// <inheritdoc cref="Modules.IBot.FindNearby"/>
     public void FindNearby(Session bot, int units, List<(PeerId Id, Position At, bool IsBot)> seen)
     {
-        foreach (var found in _motion.Within(bot.Handle, units))
+        foreach (var found in _interest.Within(bot.Handle, units))
         {
             var other = _byHandle[(ushort)found]!;
-            seen.Add((other.Peer, _rules.Position(other.LastState), other.Bot is not null));
+            seen.Add((other.Peer, _motion.Position(other.LastState), other.Bot is not null));
         }
     }
 
     /// <inheritdoc cref="Modules.IBot.Locate"/>
     public (Position At, bool IsBot)? Locate(Session bot, PeerId id) =>
         (_world.Sessions.FindBody(id) ?? _world.Zone?.Ghosts.Find(id)) is { Handle: not 0 } other
-        && _motion.CanSee(bot.Handle, other.Handle)
-            ? (_rules.Position(other.LastState), other.Bot is not null)
+        && _interest.CanSee(bot.Handle, other.Handle)
+            ? (_motion.Position(other.LastState), other.Bot is not null)
             : null;
 
     /// <summary>Whether no key is pressed in the input that produced a state.</summary>
     private bool IsReleased(ReadOnlySpan<byte> state)
     {
-        Span<byte> released = stackalloc byte[_rules.InputSizeBytes];
+        Span<byte> released = stackalloc byte[_motion.InputSizeBytes];
         _simulation.Release(state, released);
         return state.EndsWith(released);
     }
@@ -96,7 +96,7 @@ internal sealed partial class MotionHost
     /// <summary>A bot has no relevant set from which to find its viewers.</summary>
     private void InvalidateViewersOf(Session bot)
     {
-        foreach (var found in _motion.Within(bot.Handle, _world.Game.SightRange))
+        foreach (var found in _interest.Within(bot.Handle, _world.Game.SightRange))
             _byHandle[(ushort)found]!.IsRelevanceStale = true;
         StayBusy();
     }

@@ -16,7 +16,7 @@ internal sealed partial class MotionHost
             return;
         session.IsThin = false;
         if (session.Handle != 0)
-            _motion.SetThin(session.Handle, isThin: false);
+            _interest.SetThin(session.Handle, isThin: false);
         if (!session.IsSpectator && _world.Transactor.Sessions.Find(session.Id)?.Viewer is { } viewer)
         {
             viewer.Skips = static table => table.IsSimulated;
@@ -46,9 +46,9 @@ internal sealed partial class MotionHost
 
     private void SendOwnState(Session session)
     {
-        session.IsOwedState = false;
-        var position = _rules.Position(session.LastState);
-        var velocity = _motion.BodyOf(session.Handle).Velocity;
+        session.HasUnsentState = false;
+        var position = _motion.Position(session.LastState);
+        var velocity = _interest.BodyOf(session.Handle).Velocity;
         var own = new OwnState
         {
             Tick = TickOf(session),
@@ -57,8 +57,8 @@ internal sealed partial class MotionHost
             Y = position.RawY,
             Z = position.RawZ,
             VelocityX = velocity[0],
-            VelocityY = velocity[_rules.IsFlat ? 2 : 1],
-            VelocityZ = velocity[_rules.IsFlat ? 1 : 2],
+            VelocityY = velocity[_motion.IsFlat ? 2 : 1],
+            VelocityZ = velocity[_motion.IsFlat ? 1 : 2],
         };
         session.Send(Kind.OwnState, _frame.AsSpan(0, own.Write(_frame)));
     }

@@ -44,13 +44,13 @@ internal sealed partial class MotionHost
 
     private readonly long _startedMs;
     private readonly WorldAuthority _world;
-    private readonly IMotion _rules;
+    private readonly IMotion _motion;
     private readonly VisibilityRule? _visibility;
     private readonly StepThrottle _visibilityThrottle = new();
     private readonly Simulation _simulation;
     private readonly IStateCompression _states;
     private readonly AuthorityOptions _options;
-    private readonly InterestManager _motion;
+    private readonly InterestManager _interest;
     private readonly Session?[] _byHandle;
     private readonly byte[] _state;
     private readonly byte[] _packed;
@@ -64,7 +64,7 @@ internal sealed partial class MotionHost
 
     public MotionHost(WorldAuthority world, Game game, IMotion rules, AuthorityOptions options, uint id)
     {
-        (_world, _rules, _options, Id) = (world, rules, options, id);
+        (_world, _motion, _options, Id) = (world, rules, options, id);
         _startedMs = world.NowMs;
         _simulation = world.Transactor.Simulation;
         _states = UncompressedStates.Of(rules);
@@ -76,7 +76,7 @@ internal sealed partial class MotionHost
         var botSeats = world.Definition.Bot is null ? 0 : BotSeats.CountMax;
         if (isRollback)
             _botsMax = Math.Min(_botsMax, RollbackHost.BotsMax - botSeats);
-        _motion = new InterestManager(
+        _interest = new InterestManager(
             options.Interest with
             {
                 Radius = game.SightRange,
@@ -113,7 +113,7 @@ internal sealed partial class MotionHost
 
     public long FramesSent { get; private set; }
 
-    public int Bodies => _motion.Count;
+    public int Bodies => _interest.Count;
 
     private bool HasMesh => _world.Links.Policy != LinkPolicy.None;
 
@@ -132,10 +132,10 @@ internal sealed partial class MotionHost
             Ticks.Remove(before);
         }
 
-        if (handle == 0 && !_motion.TryJoin(out handle))
+        if (handle == 0 && !_interest.TryJoin(out handle))
             return;
-        _motion.ClearView(handle);
-        _motion.SetThin(handle, session.IsThin);
+        _interest.ClearView(handle);
+        _interest.SetThin(handle, session.IsThin);
         session.Handle = handle;
         session.RelevanceUpdatedMs = 0;
         session.ChargedBytes = session.Connection?.BytesQueued ?? 0;
@@ -200,7 +200,7 @@ internal sealed partial class MotionHost
             return;
         InvalidateNeighbours(session);
         _byHandle[session.Handle] = null;
-        _motion.Leave(session.Handle);
+        _interest.Leave(session.Handle);
         session.Handle = 0;
     }
 
@@ -212,9 +212,9 @@ internal sealed partial class MotionHost
 
     /// <summary>Interest management uses x and z only, so a flat game's y and z are swapped.</summary>
     private bool TryPosition(ushort handle, out int x, out int y, out int z) =>
-        _rules.IsFlat
-            ? _motion.TryPosition(handle, out x, out z, out y)
-            : _motion.TryPosition(handle, out x, out y, out z);
+        _motion.IsFlat
+            ? _interest.TryPosition(handle, out x, out z, out y)
+            : _interest.TryPosition(handle, out x, out y, out z);
 
     /// <summary>The stored state of a player who has arrived from another zone; empty if the motion fails.</summary>
     public ReadOnlySpan<byte> Restore(PeerId player)
@@ -222,7 +222,7 @@ internal sealed partial class MotionHost
         try
         {
             using var scope = _world.Transactor.Db.Meter.Begin();
-            _rules.Restore(player, _world.Transactor.Db, _state);
+            _motion.Restore(player, _world.Transactor.Db, _state);
             return _state;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
@@ -245,7 +245,7 @@ internal sealed partial class MotionHost
         if (old is null && _simulation.Avatars.Get(player) is { Changes: not AvatarChanges.None })
             Ticks.CollectChanges(hasStepped: false);
         using var scope = _world.Transactor.Db.Meter.Begin();
-        var storedMs = old?.Avatar is null ? _rules.Restore(player, _world.Transactor.Db, _state) : 0;
+        var storedMs = old?.Avatar is null ? _motion.Restore(player, _world.Transactor.Db, _state) : 0;
         _world.Transactor.Simulation.Avatars.Set(player, old?.Avatar?.State ?? _state);
         return storedMs;
     }
@@ -261,16 +261,16 @@ internal sealed partial class MotionHost
         if (session.IsSpectator)
         {
             // Its camera starts where a player would.
-            session.LastState = new byte[_rules.StateSizeBytes];
-            _rules.Start(session.Peer, session.LastState);
-            session.Camera = _rules.Position(session.LastState);
+            session.LastState = new byte[_motion.StateSizeBytes];
+            _motion.Start(session.Peer, session.LastState);
+            session.Camera = _motion.Position(session.LastState);
             return;
         }
 
         // A session that continues without an avatar comes from another zone, or from before a restart.
         // After a restart, controlled rows are not as old as the stored state, so their steps cannot be repeated.
         var outageMsMax = _simulation.Rows is null ? OutageMsMax : 0;
-        long? owedSinceMs =
+        long? catchUpFromMs =
             session.Avatar is not null ? null
             : opening.CameMs is not null ? Math.Max(storedMs, nowMs - HandoffMsMax)
             : opening.SameSession ? Math.Max(Math.Max(storedMs, downSinceMs), nowMs - outageMsMax)
@@ -279,7 +279,7 @@ internal sealed partial class MotionHost
         // OnJoin may have moved the player.
         session.MovedSinceStored |= session.Avatar!.Changes != AvatarChanges.None;
         session.NeedsStoring |= session.Avatar.Changes.HasFlag(AvatarChanges.Teleported);
-        Ticks.Start(session, owedSinceMs, opening.CameMs is null ? _startedMs + ReconnectMs : null, nowMs);
+        Ticks.Start(session, catchUpFromMs, opening.CameMs is null ? _startedMs + ReconnectMs : null, nowMs);
         _world.Transactor.Sessions.Find(session.Id)!.Viewer.Simulates =
             session is { IsThin: false, Inputs.Viewer: not null };
     }
@@ -299,11 +299,11 @@ internal sealed partial class MotionHost
     public void StoreNow(Session session)
     {
         session.MovedSinceStored = session.NeedsStoring = false;
-        _rules.Keep(
+        _motion.Keep(
             _world.Transactor,
             session.Peer,
             session.LastState,
-            new MotionClock(_rules.TickRateHz).TimeOf(TickOf(session))
+            new MotionClock(_motion.TickRateHz).TimeOf(TickOf(session))
         );
     }
 
@@ -346,7 +346,7 @@ internal sealed partial class MotionHost
 
     /// <summary>Whether a viewer has been told of a player.</summary>
     public bool Sees(Session viewer, Session other) =>
-        viewer.Handle != 0 && _motion.IsRelevantTo(viewer.Handle, other.Handle);
+        viewer.Handle != 0 && _interest.IsRelevantTo(viewer.Handle, other.Handle);
 
     /// <summary>Tells each session which players it sees. Call it before the rows that follow them are sent.</summary>
     public void UpdateRelevance(long nowMs)
@@ -371,8 +371,8 @@ internal sealed partial class MotionHost
     /// <summary>Sends each session the motion of the players that it sees. Outboxes are not flushed here.</summary>
     public void Broadcast(long nowMs)
     {
-        _motion.AreStepsUncertain = _simulation.Db.IsReadBySteps || (HidesPlayers && _rules.FollowsOrders);
-        _motion.BeginSnapshots(Math.Max(1, _simulation.Tick - _snapshotTick) / (double)_rules.TickRateHz);
+        _interest.AreStepsUncertain = _simulation.Db.IsReadBySteps || (HidesPlayers && _motion.FollowsOrders);
+        _interest.BeginSnapshots(Math.Max(1, _simulation.Tick - _snapshotTick) / (double)_motion.TickRateHz);
         _snapshotTick = _simulation.Tick;
         foreach (var session in _world.Sessions.All)
         {
@@ -380,15 +380,15 @@ internal sealed partial class MotionHost
                 Broadcast(session, connection, nowMs);
         }
 
-        _motion.EndSnapshots();
+        _interest.EndSnapshots();
     }
 
     private void Broadcast(Session session, Connection connection, long nowMs)
     {
         var isRefresh = nowMs >= session.RefreshAtMs;
-        if (session.IsThin && _motion.BodyOf(session.Handle) is var own && !session.IsSpectator)
+        if (session.IsThin && _interest.BodyOf(session.Handle) is var own && !session.IsSpectator)
         {
-            if (Math.Max(own.SteeredAt, own.TurnedAt) == _motion.Number || (isRefresh && session.IsOwedState))
+            if (Math.Max(own.UnpredictableAt, own.TurnedAt) == _interest.Number || (isRefresh && session.HasUnsentState))
                 SendOwnState(session);
         }
 
@@ -400,8 +400,8 @@ internal sealed partial class MotionHost
         var (queued, charged) = (connection.BytesQueued, session.ChargedBytes);
         session.ChargedBytes = queued;
         // A fight has many rows and events, and needs recent states all the more. A joining page waits for them.
-        if (_rules.RewindMs == 0 && !(session.IsJoining && session.IsThin))
-            _motion.Charge(viewer, (int)Math.Clamp(queued - charged, 0, int.MaxValue));
+        if (_motion.RewindMs == 0 && !(session.IsJoining && session.IsThin))
+            _interest.Charge(viewer, (int)Math.Clamp(queued - charged, 0, int.MaxValue));
         if (isRefresh)
             session.RefreshAtMs = nowMs + RefreshMs;
 
@@ -410,8 +410,8 @@ internal sealed partial class MotionHost
             ? 0
             : 1 + ((session.RttMs + ProtocolLimits.SnapshotAckMs) * _world.SendRateHz / 1_000);
         var records = _frame.AsSpan(SnapshotHeader.SizeBytes);
-        var written = _motion.Compose(viewer, SnapshotOverheadBytes, records, isRefresh, acked, ackTicks);
-        var header = new SnapshotHeader(_motion.Number);
+        var written = _interest.Compose(viewer, SnapshotOverheadBytes, records, isRefresh, acked, ackTicks);
+        var header = new SnapshotHeader(_interest.Number);
         if (!Ticks.Acknowledge(session, ref header, isDue: written > 0, nowMs))
             return;
         if (written > 0)
@@ -432,21 +432,21 @@ internal sealed partial class MotionHost
         if (session.IsSpectator && _world.Game.SpectatorDelaySeconds > 0)
             return false;
         var intervalMs =
-            _mustCheckVisibility || _motion.RelevantCount(session.Handle) == 0 ? 0
+            _mustCheckVisibility || _interest.RelevantCount(session.Handle) == 0 ? 0
             : HidesPlayers ? VisibilityMs
             : session.IsRelevanceStale ? StaleRelevanceIntervalMs
             : RelevanceIntervalMs;
         if (nowMs - session.RelevanceUpdatedMs < intervalMs || session.Inputs?.CatchUp is not null)
             return false;
         (session.RelevanceUpdatedMs, session.IsRelevanceStale) = (nowMs, false);
-        return _motion.UpdateRelevance(session.Handle);
+        return _interest.UpdateRelevance(session.Handle);
     }
 
     /// <summary>Schedules an early relevance update for the neighbours of a player who has joined or left.</summary>
     private void InvalidateNeighbours(Session session)
     {
-        for (var i = 0; i < _motion.RelevantCount(session.Handle); i++)
-            _byHandle[_motion.Relevant(session.Handle, i)]?.IsRelevanceStale = true;
+        for (var i = 0; i < _interest.RelevantCount(session.Handle); i++)
+            _byHandle[_interest.Relevant(session.Handle, i)]?.IsRelevanceStale = true;
         StayBusy();
     }
 
@@ -455,11 +455,11 @@ internal sealed partial class MotionHost
     /// </summary>
     private void IntroduceToNeighbours(Session newcomer)
     {
-        for (var i = 0; i < _motion.RelevantCount(newcomer.Handle); i++)
+        for (var i = 0; i < _interest.RelevantCount(newcomer.Handle); i++)
         {
             if (
-                _byHandle[_motion.Relevant(newcomer.Handle, i)] is not { Connection: not null } other
-                || !_motion.UpdateRelevance(other.Handle)
+                _byHandle[_interest.Relevant(newcomer.Handle, i)] is not { Connection: not null } other
+                || !_interest.UpdateRelevance(other.Handle)
             )
             {
                 continue;
@@ -470,8 +470,8 @@ internal sealed partial class MotionHost
 
     private void SendNeighbours(Session session)
     {
-        var peers = ImmutableArray.CreateBuilder<Neighbour>(_motion.Entered.Length);
-        foreach (var handle in _motion.Entered)
+        var peers = ImmutableArray.CreateBuilder<Neighbour>(_interest.Entered.Length);
+        foreach (var handle in _interest.Entered)
         {
             if (_byHandle[handle] is { } other && Introduce(other) is { } neighbour)
                 peers.Add(neighbour);
@@ -480,19 +480,19 @@ internal sealed partial class MotionHost
         if (_hasNearbyTables)
             ListNeighbours(session);
         if (peers.Count > 0)
-            session.Connection?.Datagrams?.FollowSocket(_motion.Number);
+            session.Connection?.Datagrams?.FollowSocket(_interest.Number);
         session.Send(
             Kind.Neighbours,
-            new Neighbours { Peers = peers.DrainToImmutable(), Left = [.. _motion.Left] }.ToArray()
+            new Neighbours { Peers = peers.DrainToImmutable(), Left = [.. _interest.Left] }.ToArray()
         );
     }
 
     /// <summary>Passes a session's relevant set to replication.</summary>
     private void ListNeighbours(Session session)
     {
-        List<PeerId> players = new(_motion.RelevantCount(session.Handle));
-        for (var i = 0; i < _motion.RelevantCount(session.Handle); i++)
-            players.Add(_byHandle[_motion.Relevant(session.Handle, i)]!.Peer);
+        List<PeerId> players = new(_interest.RelevantCount(session.Handle));
+        for (var i = 0; i < _interest.RelevantCount(session.Handle); i++)
+            players.Add(_byHandle[_interest.Relevant(session.Handle, i)]!.Peer);
         if (_world.Transactor.Sessions.Find(session.Id)?.Viewer is { } viewer)
             (viewer.NewNeighbours, viewer.NeighboursAt) = (players, HidesPlayers ? _simulation.Transaction : 0);
     }
@@ -527,9 +527,9 @@ internal sealed partial class MotionHost
             using var scope = _world.Transactor.Db.Meter.BeginShort(_visibilityThrottle);
             return _visibility(
                 viewer.Peer,
-                viewer.Camera ?? _rules.Position(viewer.LastState),
+                viewer.Camera ?? _motion.Position(viewer.LastState),
                 target.Peer,
-                _rules.Position(target.LastState)
+                _motion.Position(target.LastState)
             );
         }
         // A bug in the game must neither stop the world nor reveal a player.
@@ -550,7 +550,7 @@ internal sealed partial class MotionHost
     {
         var isEdited = changes.HasFlag(AvatarChanges.Edited);
         if (changes != AvatarChanges.None)
-            (session.MovedMs, session.MovedSinceStored, session.IsOwedState) = (_world.NowMs, true, true);
+            (session.MovedMs, session.MovedSinceStored, session.HasUnsentState) = (_world.NowMs, true, true);
         session.NeedsStoring |= changes.HasFlag(AvatarChanges.Teleported);
         session.Edits += isEdited ? (byte)1 : (byte)0;
         session.Bot?.WasChanged |= isEdited;
@@ -562,12 +562,12 @@ internal sealed partial class MotionHost
 
         // Distant viewers would extrapolate a bot's walk until their next update, and then pull it back.
         var hasBotStopped = false;
-        if (session.Bot is { } bot && !_rules.FollowsOrders)
+        if (session.Bot is { } bot && !_motion.FollowsOrders)
             (hasBotStopped, bot.IsWalking) = IsReleased(session.LastState) ? (bot.IsWalking, false) : (false, true);
         // In a fight, distant viewers must see a step out of cover at once too.
-        var hasSteered = changes.HasFlag(AvatarChanges.Steered) && _rules.RewindMs > 0 && session.Bot is null;
-        if (session.Handle != 0 && (changes == AvatarChanges.None || isEdited || hasBotStopped || hasSteered))
-            _motion.SendAtOnce(session.Handle);
+        var hasNewInput = changes.HasFlag(AvatarChanges.InputChanged) && _motion.RewindMs > 0 && session.Bot is null;
+        if (session.Handle != 0 && (changes == AvatarChanges.None || isEdited || hasBotStopped || hasNewInput))
+            _interest.SendAtOnce(session.Handle);
     }
 
     private void StayBusy() => _busyUntilMs = _world.NowMs + BusyMs;
@@ -581,26 +581,26 @@ internal sealed partial class MotionHost
 
     private void UpdateBody(Session session, AvatarChanges changes)
     {
-        // The state of a player who is owed ticks is older than what its neighbours have drawn.
+        // The state of a player who is catching up is older than what its neighbours have drawn.
         if (session.Handle == 0 || session.Inputs?.CatchUp is not null)
             return;
-        var position = session.Camera ?? _rules.Position(session.LastState);
+        var position = session.Camera ?? _motion.Position(session.LastState);
         Span<byte> shown = stackalloc byte[session.LastState.Length];
         session.LastState.CopyTo(shown);
         if (HidesPlayers)
-            _rules.Conceal(shown);
+            _motion.Conceal(shown);
         _states.Pack(shown, _packed.AsSpan(..^1));
         _packed[^1] = (byte)session.Marks;
-        if (_rules.IsFlat)
+        if (_motion.IsFlat)
             position = Position.FromRaw(position.RawX, position.RawZ, position.RawY);
-        _motion.SetBody(session.Handle, position.RawX, position.RawY, position.RawZ, _packed);
+        _interest.SetBody(session.Handle, position.RawX, position.RawY, position.RawZ, _packed);
         // An order goes on whether or not its button is still held.
         var isRelease =
-            changes == (AvatarChanges.Stepped | AvatarChanges.Steered)
-            && _rules.FollowsOrders
+            changes == (AvatarChanges.Stepped | AvatarChanges.InputChanged)
+            && _motion.FollowsOrders
             && IsReleased(session.LastState);
         if (changes != AvatarChanges.Stepped && !isRelease)
-            _motion.Steer(session.Handle, changes.HasFlag(AvatarChanges.Teleported));
+            _interest.MarkUnpredictable(session.Handle, changes.HasFlag(AvatarChanges.Teleported));
         StayBusy();
     }
 }

@@ -26,7 +26,7 @@ internal sealed class ServerBot(WorldAuthority world, Session session) : IBot, I
 
     public bool TryRead(long tick, ReadOnlySpan<byte> state, Span<byte> input)
     {
-        Driver?.Steer(state, input, new MotionClock(world.Definition.Motion!.TickRateHz).TimeOf(tick));
+        Driver?.ChooseInput(state, input, new MotionClock(world.Definition.Motion!.TickRateHz).TimeOf(tick));
         return Driver is not null;
     }
 

@@ -26,7 +26,7 @@ internal sealed class SnapshotBody(int packedBytes)
     public uint UrgentAt { get; set; }
 
     /// <summary>The first snapshot that has the last state that does not follow from its previous input.</summary>
-    public uint SteeredAt { get; set; }
+    public uint UnpredictableAt { get; set; }
 
     /// <summary>
     /// The first snapshot that has the last position that does not follow from its previous velocity.
@@ -46,7 +46,7 @@ internal sealed class SnapshotBody(int packedBytes)
     private int MaskBytes => (_bytes.Length + 7) / 8;
 
     /// <summary>Forgets the state, because the handle is free.</summary>
-    public void Clear() => ChangedAt = UrgentAt = SteeredAt = 0;
+    public void Clear() => ChangedAt = UrgentAt = UnpredictableAt = 0;
 
     public void Set(ReadOnlySpan<int> axes, ReadOnlySpan<byte> packed, uint number)
     {
@@ -57,7 +57,7 @@ internal sealed class SnapshotBody(int packedBytes)
             return;
         Set(SnapshotReader.PositionBytes, stackalloc byte[3 * sizeof(short)], number, isNew);
         Jump();
-        SteeredAt = number;
+        UnpredictableAt = number;
     }
 
     /// <summary>Call it after a teleport, so that the velocity does not reveal where the body has come from.</summary>

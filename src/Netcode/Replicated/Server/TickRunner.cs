@@ -96,20 +96,20 @@ internal sealed class TickRunner
         || _world.Bots is { IsBusy: true }
         || _stepped.Exists(static session =>
             session.Connection is not null
-            && session.Inputs is { IsWaiting: true } or { NeedsCorrection: true } or { IsOwedAck: true }
+            && session.Inputs is { IsWaiting: true } or { NeedsCorrection: true } or { NeedsAck: true }
         );
 
     /// <summary>Steps a session's avatar from now on, with the inputs of its new connection.</summary>
     /// <param name="session">A session with an avatar.</param>
-    /// <param name="owedSinceMs">
+    /// <param name="catchUpFromMs">
     /// The time of the avatar's state, if the server has kept the player waiting since.
     /// </param>
     /// <param name="outageEndMs">After an outage, when the player could have been back.</param>
     /// <param name="nowMs">The server's clock.</param>
-    public void Start(Session session, long? owedSinceMs, long? outageEndMs, long nowMs)
+    public void Start(Session session, long? catchUpFromMs, long? outageEndMs, long nowMs)
     {
         var tick =
-            owedSinceMs is { } ms && HasTicks && Rollback is null
+            catchUpFromMs is { } ms && HasTicks && Rollback is null
                 ? Math.Min(_clock.TickAt(ms), _simulation.Tick)
                 : _simulation.Tick;
         session.Inputs = new PlayerInputs(session, _motion, _simulation, tick)
@@ -126,7 +126,7 @@ internal sealed class TickRunner
         (avatar.Changes, avatar.IsMispredicted) = (AvatarChanges.None, false);
         avatar.RunsBot = false;
         // A returning player has entered its areas before.
-        if (owedSinceMs is not null)
+        if (catchUpFromMs is not null)
             _simulation.ResetAreas(avatar);
         // The new connection sends them again.
         DropCalls(session, runsThem: false);
@@ -166,19 +166,19 @@ internal sealed class TickRunner
             return;
         }
 
-        inputs.IsOwedAck = (session.Owner ?? session) is { Connection.Datagrams.IsOpen: true, IsThin: false };
+        inputs.NeedsAck = (session.Owner ?? session) is { Connection.Datagrams.IsOpen: true, IsThin: false };
         if (last <= inputs.NewestTick)
             return;
-        var isOwed = inputs.CatchUp is not null;
+        var isCatchingUp = inputs.CatchUp is not null;
         for (var runs = new InputReader(payload, _motion.InputSizeBytes, last); runs.MoveNext(); )
         {
             var (tick, earlyMs) = (runs.Tick, _clock.TimeOf(runs.Tick) - arrivedMs);
             if (tick <= inputs.NewestTick || (inputs.CatchUp is not null && TryCatchUp(session, tick, runs.Input)))
                 continue;
             var isChange = inputs.IsChange(runs.Input);
-            inputs.Add(tick, runs.Input, tick == last ? runs.Header : null, isOwed ? tick : Math.Max(tick, nextTick));
+            inputs.Add(tick, runs.Input, tick == last ? runs.Header : null, isCatchingUp ? tick : Math.Max(tick, nextTick));
             // The ticks in between have run with the held input, as the client predicted.
-            if (isOwed || !(isChange || tick == last))
+            if (isCatchingUp || !(isChange || tick == last))
                 continue;
             ServerMeter.InputEarlyMs.Record(earlyMs);
             inputs.NeedsCorrection |= isChange && tick < nextTick;
@@ -196,7 +196,7 @@ internal sealed class TickRunner
     {
         var (inputs, nextTick) = (session.Inputs!, _clock.TickAt(arrivedMs) + 1);
         var isValid = CallRequestView.TryRead(request, out var call) == VerifyError.None;
-        // A client sends the inputs that it is owed first. After a call, it must not choose them any more.
+        // A client sends the inputs of missed ticks first. After a call, it must not choose them any more.
         var seat = session.FindSeat(isValid ? call.Seat : 0) ?? session;
         EndCatchUp(seat);
         var tick = isValid ? MotionClock.Expand(call.Tick, nextTick) : nextTick;
@@ -279,7 +279,7 @@ internal sealed class TickRunner
         if (session is not { Inputs: { } inputs, Connection: { } connection, IsThin: false })
             return isDue;
         var getsConfirmations = Rollback is not null && session.Owner is null;
-        isDue |= !getsConfirmations && inputs.IsOwedAck && nowMs - inputs.AckSentMs >= ProtocolLimits.InputAckMs;
+        isDue |= !getsConfirmations && inputs.NeedsAck && nowMs - inputs.AckSentMs >= ProtocolLimits.InputAckMs;
         var timingIntervalMs =
             inputs.Closest?.EarlyMs <= 0 ? CorrectionIntervalMs
             : isDue || (connection.BytesWaiting > 0 && connection.Datagrams?.IsOpen != true) ? TimingIntervalMs
@@ -292,7 +292,7 @@ internal sealed class TickRunner
 
         header = header with { InputTicks = Short(inputs.NewestTick - _simulation.Tick) };
         if (isDue)
-            (inputs.IsOwedAck, inputs.AckSentMs) = (false, nowMs);
+            (inputs.NeedsAck, inputs.AckSentMs) = (false, nowMs);
         return isDue;
 
         static short Short(long value) => (short)Math.Max(value, short.MinValue);
@@ -336,13 +336,13 @@ internal sealed class TickRunner
     }
 
     /// <summary>
-    /// Steps the owed ticks up to an input's. Returns false if that input is for a tick still to run.
+    /// Steps the missed ticks up to an input's. Returns false if that input is for a tick still to run.
     /// </summary>
     private bool TryCatchUp(Session session, long tick, ReadOnlySpan<byte> input)
     {
         var (inputs, avatar) = (session.Inputs!, session.Avatar!);
         Span<byte> released = stackalloc byte[input.Length];
-        while (inputs.CatchUp is { } owed && inputs.NewestTick < Math.Min(tick, _simulation.Tick))
+        while (inputs.CatchUp is { } catchUp && inputs.NewestTick < Math.Min(tick, _simulation.Tick))
         {
             var next = inputs.NewestTick + 1;
             _simulation.Release(avatar.State, released);
@@ -352,9 +352,9 @@ internal sealed class TickRunner
                 next,
                 next == tick ? input : released,
                 _world.Transactor.Scheduler,
-                firesTriggers: owed.OutageEndTick is null
+                firesTriggers: catchUp.OutageEndTick is null
             );
-            if (avatar.Changes.HasFlag(AvatarChanges.Edited) || next >= owed.OutageEndTick)
+            if (avatar.Changes.HasFlag(AvatarChanges.Edited) || next >= catchUp.OutageEndTick)
                 EndCatchUp(session);
         }
 
@@ -376,7 +376,7 @@ internal sealed class TickRunner
             inputs.NeedsCorrection = true;
         }
 
-        _changed(session, AvatarChanges.Stepped | AvatarChanges.Steered);
+        _changed(session, AvatarChanges.Stepped | AvatarChanges.InputChanged);
     }
 
     /// <summary>Reports the avatars that have changed, and records their positions for lag compensation.</summary>
@@ -390,7 +390,7 @@ internal sealed class TickRunner
             (var changes, avatar.Changes) = (avatar.Changes, AvatarChanges.None);
             if (avatar.IsMispredicted && session.Inputs is { } inputs)
             {
-                // The change starts on the server's clock, however many ticks the player is owed.
+                // The change starts on the server's clock, however many ticks the player has missed.
                 EndCatchUp(session);
                 (inputs.NeedsCorrection, inputs.CorrectedMs) = (true, 0);
             }

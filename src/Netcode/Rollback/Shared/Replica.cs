@@ -444,7 +444,7 @@ public sealed class Replica : ISimulationHost
         // The server's record has the call's actual result.
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            _simulation.Rollback();
+            _simulation.Abort();
             if (e is not ReducerRejectedException && _simulation.Db.UsedSecret is null)
                 Failed?.Invoke(reducer.Title, e);
             return;
@@ -452,7 +452,7 @@ public sealed class Replica : ISimulationHost
 
         if (_simulation.Db.UsedSecret is not null)
         {
-            _simulation.Rollback();
+            _simulation.Abort();
             return;
         }
 

@@ -46,7 +46,7 @@ public interface IBot
 public interface IBotDriver
 {
     /// <summary>Writes the input for the motion's next tick.</summary>
-    void Steer(ReadOnlySpan<byte> state, Span<byte> input, long nowMs);
+    void ChooseInput(ReadOnlySpan<byte> state, Span<byte> input, long nowMs);
 }
 
 /// <summary>Creates the players of <c>egregore bots</c>, which finds it in the game's assembly.</summary>

@@ -148,7 +148,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     public bool IsThin { get; set; }
 
     /// <summary>Whether <see cref="LastState"/> has changed since a thin client was sent it.</summary>
-    public bool IsOwedState { get; set; }
+    public bool HasUnsentState { get; set; }
 
     /// <summary>Where a spectator looks; null for a player.</summary>
     public Position? Camera { get; set; }

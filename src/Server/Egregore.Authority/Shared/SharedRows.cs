@@ -104,8 +104,8 @@ internal sealed class SharedRows
     public void End()
     {
         Db.Reads = null;
-        Db.Rollback();
-        Cache.Rollback();
+        Db.Abort();
+        Cache.Abort();
         foreach (var table in _onDemand)
             table.Unload();
     }

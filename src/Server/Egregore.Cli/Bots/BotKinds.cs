@@ -59,7 +59,7 @@ internal static class BotKinds
             long nowMs
         ) => [];
 
-        public void Steer(ReadOnlySpan<byte> state, Span<byte> input, long nowMs)
+        public void ChooseInput(ReadOnlySpan<byte> state, Span<byte> input, long nowMs)
         {
             if (_tick++ % 20 != 0)
                 return;

@@ -98,7 +98,7 @@ internal sealed class BotPlayer : IAsyncDisposable
 
         var (rows, timeMs) = (ClientCore.Cache.Db, new MotionClock(_motion.TickRateHz).TimeOf(_player.Tick + 1));
         if (_bot is not BotKinds.RandomBot || !BotSeats.TryPlay(rows, States(), ClientCore.Self, timeMs, _input))
-            _bot.Steer(_player.Now, _input, nowMs);
+            _bot.ChooseInput(_player.Now, _input, nowMs);
     }
 
     private IEnumerable<(PeerId, byte[])> States()

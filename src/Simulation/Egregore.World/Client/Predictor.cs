@@ -310,7 +310,7 @@ public sealed class Predictor
         // A failed prediction (a rejection, or missing rows) has no effect. The server's result decides.
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            _simulation.Rollback();
+            _simulation.Abort();
             // It would exceed its budget again after each delta.
             if (exception is StepBudgetException)
                 call.Arguments = null;

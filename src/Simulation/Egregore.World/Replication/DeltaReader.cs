@@ -89,7 +89,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         if (code == RefusalCode.None)
             db.Commit();
         else
-            db.Rollback();
+            db.Abort();
         return code;
     }
 

@@ -25,7 +25,7 @@ internal enum AvatarChanges : byte
     Teleported = 4,
 
     /// <summary>Its input differs from that of the previous step.</summary>
-    Steered = 8,
+    InputChanged = 8,
 }
 
 /// <summary>A player or a bot in a <see cref="Simulation"/>.</summary>

@@ -266,7 +266,7 @@ public sealed class Simulation
         Recorder is null ? worldTimeMs : Math.Min(worldTimeMs, _clock.TimeOf(Tick + 1));
 
     /// <summary>
-    /// Opens a transaction and runs its reducer. End it with <see cref="Commit"/>, or with <see cref="Rollback"/>, as
+    /// Opens a transaction and runs its reducer. End it with <see cref="Commit"/>, or with <see cref="Abort"/>, as
     /// after any exception.
     /// </summary>
     /// <returns>The reducer's encoded return value.</returns>
@@ -304,7 +304,7 @@ public sealed class Simulation
             Rows.MarkEdits();
     }
 
-    internal void Rollback() => Db.Rollback();
+    internal void Abort() => Db.Abort();
 
     /// <summary>The checksum of a seat's motion state and controlled rows.</summary>
     internal uint ChecksumOf(Avatar avatar) => RowSteps.Checksum(avatar.State, Rows?.Of(avatar.Id));
@@ -376,8 +376,8 @@ public sealed class Simulation
         Move(avatar.Id, tick, avatar.State, input, _next);
         if (_next.AsSpan().SequenceEqual(avatar.State))
             return;
-        var isSteered = !_next.AsSpan().EndsWith(avatar.State.AsSpan(^input.Length));
-        avatar.Changes |= AvatarChanges.Stepped | (isSteered ? AvatarChanges.Steered : 0);
+        var hasNewInput = !_next.AsSpan().EndsWith(avatar.State.AsSpan(^input.Length));
+        avatar.Changes |= AvatarChanges.Stepped | (hasNewInput ? AvatarChanges.InputChanged : 0);
         _next.CopyTo(avatar.State, 0);
     }
 

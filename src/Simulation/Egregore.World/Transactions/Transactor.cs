@@ -220,28 +220,28 @@ public sealed class Transactor
             call.Write?.Invoke();
             if (call.Kind == RecordKind.Border && Db.Changes.Count == 0)
             {
-                Simulation.Rollback();
+                Simulation.Abort();
                 return new(RefusalCode.None, "", Transaction);
             }
             heldBytes = Journal.Prepare(call, _reads, _random) + value.Length;
         }
         catch (Exception exception) when (Db.Shared?.OutcomeOf(exception) is { } refusal)
         {
-            Simulation.Rollback();
+            Simulation.Abort();
             Db.Shared.End();
             _random.Defer(call);
             return refusal.IsWaiting && Db.Shared.TryBlock() ? Execute(call) : refusal;
         }
         catch (ReducerRejectedException rejection)
         {
-            Simulation.Rollback();
+            Simulation.Abort();
             return new(RefusalCode.Rejected, rejection.Message, 0);
         }
 #pragma warning disable CA1031 // A game's bug must not stop the world.
         catch (Exception exception)
 #pragma warning restore CA1031
         {
-            Simulation.Rollback();
+            Simulation.Abort();
             return Fail(call, exception);
         }
         finally

@@ -50,7 +50,7 @@ internal sealed class EntryCache
         _writes.Clear();
     }
 
-    public void Rollback()
+    public void Abort()
     {
         for (var i = _writes.Count - 1; i >= 0; i--)
             _writes[i].Entry.Set(_writes[i].Change.Before, _writes[i].WasKnown);
