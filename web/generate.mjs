@@ -12,7 +12,7 @@ const SCHEMAS = {
   'src/modules/photos/photos_generated.ts': '../modules/Photos/Egregore.Photos.Server/photos.fbs',
   'src/modules/voice/voice_generated.ts': '../modules/Voice/Egregore.Voice.Server/voice.fbs',
 };
-const FRAME = '../src/Client/Egregore.Tab/FrameFormat.cs';
+const FRAME = '../src/Client/Egregore.Tab/Format/FrameFormat.cs';
 const NEIGHBOUR = '../src/Netcode/Replicated/Client/Neighbour.cs';
 
 const SIZES = {

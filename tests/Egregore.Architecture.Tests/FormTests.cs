@@ -41,6 +41,30 @@ public sealed class FormTests
         Assert.True(tooLong.Count == 0, $"longer than {ColumnsMax} columns:\n{string.Join('\n', tooLong)}");
     }
 
+    /// <summary>
+    /// A subfolder may only group files, and what games use is in <c>Egregore</c> wherever it lies. The files of
+    /// <c>src/Netcode</c> are in no project's folder.
+    /// </summary>
+    [Theory]
+    [InlineData("src")]
+    [InlineData("modules")]
+    [InlineData("libs")]
+    [InlineData("tools/Egregore.Tools")]
+    public void A_namespace_is_its_folder_or_one_around_it(string root)
+    {
+        var misplaced =
+            from path in Files(Path.Combine(Repository.Root, root))
+            where path.EndsWith(".cs", StringComparison.Ordinal)
+            let folders = Path.GetRelativePath(Repository.Root, path).Split(Path.DirectorySeparatorChar)[..^1]
+            let folder = string.Join('.', folders.SkipWhile(name => name.Split('.')[0] != "Egregore"))
+            from line in File.ReadLines(path)
+            where folder != "" && line.StartsWith("namespace Egregore", StringComparison.Ordinal)
+            where !$"namespace {folder}.".StartsWith(line.Replace(';', '.'), StringComparison.Ordinal)
+            select path;
+
+        Assert.Empty(misplaced);
+    }
+
     private static IEnumerable<string> Files(string folder) =>
         Directory
             .EnumerateFiles(folder)

@@ -1,6 +1,5 @@
 using Egregore.Authority.Sessions;
 using Egregore.Immunity;
-using Egregore.Immunity.Votes;
 using Egregore.Wire;
 
 namespace Egregore.Authority.Tests;

@@ -107,7 +107,7 @@ public sealed class ChatTests
         var (eve, bob) = (world.Join("Eve"), world.Join("Bob"));
         world.AdvanceUntil(() => eve.ClientCore.IsDirect(bob.Id));
         var received = Listen(bob);
-        eve.ClientCore.Mesh.Publish(Mesh.GossipTopic.Chat, "by gossip"u8);
+        eve.ClientCore.Mesh.Publish(Peer.Mesh.GossipTopic.Chat, "by gossip"u8);
         eve.Client.SendLink(bob.Id, LinkChannel.Reliable, Envelopes.Write(Kind.Chat, 1, "by a link"u8));
         var bytes = new byte[1_024];
         eve.Client.Batch(bytes.AsSpan(0, EnvelopeCodec.Write(bytes, Kind.Chat, 1, "relayed"u8, target: bob.Id)));

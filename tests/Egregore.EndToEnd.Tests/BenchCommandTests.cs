@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using Egregore.Bench;
+using Egregore.Tools.Bench;
 
 namespace Egregore.EndToEnd.Tests;
 

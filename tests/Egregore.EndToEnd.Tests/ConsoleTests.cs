@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Egregore.Bench.Nodes;
 using Egregore.Cluster.Tests;
 using Egregore.Games;
+using Egregore.Tools.Bench.Nodes;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 

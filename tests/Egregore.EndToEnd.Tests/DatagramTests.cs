@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using Egregore.Bench.Nodes;
+using Egregore.Tools.Bench.Nodes;
 using Egregore.WebRtc.Tests.Interop;
 
 namespace Egregore.EndToEnd.Tests;

@@ -2,7 +2,7 @@ using System.CommandLine.Parsing;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
-using Egregore.Bench.Nodes;
+using Egregore.Tools.Bench.Nodes;
 using YamlDotNet.Core;
 using YamlDotNet.Serialization;
 

@@ -2,11 +2,11 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
-using Egregore.Bench.Nodes;
 using Egregore.Cli;
 using Egregore.Cli.Commands;
 using Egregore.Server;
 using Egregore.Tools;
+using Egregore.Tools.Bench.Nodes;
 using VoxelArena;
 
 namespace Egregore.EndToEnd.Tests;

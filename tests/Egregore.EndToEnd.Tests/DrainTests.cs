@@ -1,5 +1,5 @@
-using Egregore.Bench.Nodes;
 using Egregore.Cluster.Tests;
+using Egregore.Tools.Bench.Nodes;
 using Xunit.Abstractions;
 
 namespace Egregore.EndToEnd.Tests;

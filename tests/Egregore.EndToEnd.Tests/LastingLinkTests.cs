@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Egregore.Bench.Net;
+using Egregore.Tools.Bench.Net;
 using Egregore.WebRtc.Tests.Interop;
 using Xunit.Abstractions;
 

@@ -1,4 +1,4 @@
-using Egregore.Bench.Nodes;
+using Egregore.Tools.Bench.Nodes;
 
 namespace Egregore.EndToEnd.Tests;
 

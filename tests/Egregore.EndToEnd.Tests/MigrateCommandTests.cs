@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Egregore.Server;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using Egregore.Wire;
 using Egregore.World;
 

@@ -1,6 +1,6 @@
 using System.Net.Http.Json;
-using Egregore.Bench.Nodes;
 using Egregore.Cluster.Tests;
+using Egregore.Tools.Bench.Nodes;
 
 namespace Egregore.EndToEnd.Tests;
 

@@ -5,8 +5,8 @@ using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using System.Runtime.InteropServices;
 using System.Text;
-using Egregore.Bench.Nodes;
 using Egregore.Helpers;
+using Egregore.Tools.Bench.Nodes;
 using Xunit.Abstractions;
 
 namespace Egregore.EndToEnd.Tests;

@@ -1,5 +1,5 @@
 using Egregore.Payments.Tests.Support;
-using Egregore.Scenarios.Money;
+using Egregore.Tools.Scenarios.Money;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;

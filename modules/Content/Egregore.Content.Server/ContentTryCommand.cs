@@ -1,11 +1,11 @@
 using System.CommandLine;
 using System.Runtime.CompilerServices;
 using Egregore.Content.Kernels;
+using Egregore.Kernels.Work;
 using Egregore.Sandbox;
 using Egregore.Sandbox.Wasm;
 using Egregore.Server;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Content.Server;
 

@@ -1,7 +1,8 @@
 using System.Numerics;
 using Egregore.Kernels;
 using Egregore.Kernels.Physics;
-using Egregore.Work;
+using Egregore.Kernels.Work;
+using Egregore.Tasks.Work;
 
 namespace Egregore.Helpers;
 

@@ -1,8 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
+using Egregore.Kernels.Work;
 using Egregore.Server.Seams;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Helpers;
 

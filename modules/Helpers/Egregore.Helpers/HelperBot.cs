@@ -2,10 +2,11 @@ using System.Diagnostics;
 using System.Threading.Channels;
 using Egregore.Client;
 using Egregore.Helpers.Lend;
+using Egregore.Kernels.Work;
 using Egregore.Sandbox;
 using Egregore.Tasks;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Helpers;
 

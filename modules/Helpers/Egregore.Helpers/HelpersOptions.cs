@@ -1,6 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 using Egregore.Sandbox;
-using Egregore.Work;
+using Egregore.Tasks.Work;
 
 namespace Egregore.Helpers;
 

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.IO.Compression;
+using Egregore.Kernels.Work;
 using Egregore.Sandbox;
 using Egregore.Tasks;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Helpers;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Egregore.Sandbox;
-using Egregore.Work;
+using Egregore.Tasks.Work;
 
 namespace Egregore.Helpers;
 

@@ -1,5 +1,6 @@
+using Egregore.Kernels.Work;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Helpers;
 

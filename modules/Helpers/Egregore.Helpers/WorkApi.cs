@@ -1,9 +1,10 @@
 using System.Buffers.Text;
+using Egregore.Kernels.Work;
 using Egregore.Sandbox;
 using Egregore.Server;
 using Egregore.Server.Access;
 using Egregore.Tasks;
-using Egregore.Work;
+using Egregore.Tasks.Work;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.Net.Http.Headers;

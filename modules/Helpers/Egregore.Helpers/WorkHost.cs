@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Egregore.Kernels;
+using Egregore.Kernels.Work;
 using Egregore.Modules;
 using Egregore.Sandbox;
 using Egregore.Server;
@@ -8,8 +9,8 @@ using Egregore.Server.Identity;
 using Egregore.Server.Nodes;
 using Egregore.Server.Seams;
 using Egregore.Tasks;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Helpers;
 

@@ -1,5 +1,5 @@
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Helpers;
 

@@ -1,6 +1,6 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
-using Egregore.Work;
+using Egregore.Kernels.Work;
 
 namespace Egregore.Kernels;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Egregore.Work;
+using Egregore.Kernels.Work;
 
 namespace Egregore.Kernels;
 

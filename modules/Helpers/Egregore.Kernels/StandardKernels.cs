@@ -1,6 +1,6 @@
 using Egregore.Kernels.Physics;
 using Egregore.Kernels.Rays;
-using Egregore.Work;
+using Egregore.Kernels.Work;
 
 namespace Egregore.Kernels;
 

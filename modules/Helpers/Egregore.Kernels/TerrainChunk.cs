@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Numerics;
-using Egregore.Work;
+using Egregore.Kernels.Work;
 
 namespace Egregore.Kernels;
 

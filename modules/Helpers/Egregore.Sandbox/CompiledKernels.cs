@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics.X86;
 using System.Security.Cryptography;
 using System.Text;
-using Egregore.Work;
+using Egregore.Kernels.Work;
 using Wasmtime;
 
 namespace Egregore.Sandbox;

@@ -1,7 +1,8 @@
+using Egregore.Kernels.Work;
 using Egregore.Modules;
 using Egregore.Sandbox;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Tasks;
 

@@ -1,7 +1,7 @@
 using System.Reflection;
 using Egregore.Kernels;
+using Egregore.Kernels.Work;
 using Egregore.Sandbox;
-using Egregore.Work;
 
 namespace Egregore.Tasks;
 

@@ -1,6 +1,7 @@
+using Egregore.Kernels.Work;
 using Egregore.Sandbox;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Tasks;
 

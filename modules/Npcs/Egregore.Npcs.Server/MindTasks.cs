@@ -1,8 +1,9 @@
 using System.Runtime.CompilerServices;
+using Egregore.Kernels.Work;
 using Egregore.Modules;
 using Egregore.Tasks;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Npcs.Server;
 

@@ -1,8 +1,9 @@
 using Egregore.Kernels.Rays;
+using Egregore.Kernels.Work;
 using Egregore.Modules;
 using Egregore.Tasks;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Photos.Server;
 

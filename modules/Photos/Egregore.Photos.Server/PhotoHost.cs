@@ -1,11 +1,12 @@
 using System.Collections.Concurrent;
 using Egregore.Kernels;
 using Egregore.Kernels.Rays;
+using Egregore.Kernels.Work;
 using Egregore.Modules;
 using Egregore.Tasks;
+using Egregore.Tasks.Work;
 using Egregore.Voxels;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Photos.Server;
 

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
+using Egregore.Kernels.Work;
 using Egregore.Modules;
 using Egregore.Tasks;
-using Egregore.Work;
+using Egregore.Tasks.Work;
 
 namespace Egregore.Physics.Server;
 

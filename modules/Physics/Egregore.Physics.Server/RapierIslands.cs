@@ -1,6 +1,6 @@
 using Egregore.Kernels;
 using Egregore.Kernels.Physics;
-using Egregore.Work;
+using Egregore.Kernels.Work;
 
 namespace Egregore.Physics.Server;
 

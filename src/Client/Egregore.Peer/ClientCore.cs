@@ -1,6 +1,6 @@
 using System.Text;
 using Egregore.Immunity;
-using Egregore.Mesh;
+using Egregore.Peer.Mesh;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;

@@ -1,6 +1,6 @@
 using System.Globalization;
-using Egregore.Mesh;
 using Egregore.Peer;
+using Egregore.Peer.Mesh;
 
 namespace Egregore.Tab;
 

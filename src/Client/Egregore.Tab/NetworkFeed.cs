@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
-using Egregore.Mesh;
 using Egregore.Peer;
+using Egregore.Peer.Mesh;
 using Egregore.Tab.Format;
 using Egregore.Wire;
 using Egregore.World;

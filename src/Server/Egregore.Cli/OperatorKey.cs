@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Egregore.Server.Access;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 
 namespace Egregore.Cli;
 

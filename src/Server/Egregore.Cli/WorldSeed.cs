@@ -1,5 +1,5 @@
 using System.Globalization;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 
 namespace Egregore.Cli;
 

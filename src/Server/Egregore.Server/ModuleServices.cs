@@ -1,6 +1,6 @@
 using Egregore.Server.Nodes;
 using Egregore.Server.Options;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Egregore.Server;

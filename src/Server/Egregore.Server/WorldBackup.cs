@@ -1,7 +1,7 @@
 using Egregore.Authority.Shared;
 using Egregore.Server.Hosting;
 using Egregore.Server.Rooms;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using Egregore.World.Journal;
 
 namespace Egregore.Server;

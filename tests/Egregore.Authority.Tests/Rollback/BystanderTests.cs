@@ -1,5 +1,5 @@
 using Egregore.Authority.Tests.Support;
-using Egregore.Mesh;
+using Egregore.Peer.Mesh;
 using Egregore.Testing;
 using Egregore.Wire;
 

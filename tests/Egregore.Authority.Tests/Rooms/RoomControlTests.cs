@@ -130,7 +130,7 @@ public sealed class RoomControlTests : ParlourTest
         World.Advance(seconds: 3);
         Assert.False(ada.Say("darn"));
 
-        ada.ClientCore.Mesh.Publish(Mesh.GossipTopic.Chat, "darn"u8);
+        ada.ClientCore.Mesh.Publish(Peer.Mesh.GossipTopic.Chat, "darn"u8);
         World.Advance(seconds: 1);
         Assert.Empty(bob.Chat);
         Assert.Equal(1, bob.ClientCore.Stats.ChatRefused);

@@ -1,4 +1,4 @@
-using Egregore.Bench;
+using Egregore.Tools.Bench;
 
 namespace Egregore.Authority.Tests;
 

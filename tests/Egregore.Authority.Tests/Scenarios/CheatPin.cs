@@ -1,4 +1,4 @@
-namespace Egregore.Scenarios.Tests;
+namespace Egregore.Tools.Scenarios.Tests;
 
 /// <summary>
 /// What a cheater gains today, as <c>egregore simulate cheats --seeds 4</c> prints it, rounded up. A cheater who loses

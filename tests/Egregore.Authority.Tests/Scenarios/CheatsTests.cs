@@ -1,6 +1,6 @@
-using Egregore.Scenarios.Cheats;
+using Egregore.Tools.Scenarios.Cheats;
 
-namespace Egregore.Scenarios.Tests;
+namespace Egregore.Tools.Scenarios.Tests;
 
 /// <summary><c>egregore simulate cheats</c>.</summary>
 public sealed class CheatsTests

@@ -1,4 +1,4 @@
-namespace Egregore.Scenarios.Tests;
+namespace Egregore.Tools.Scenarios.Tests;
 
 /// <summary>
 /// Many peers on one core. It has its own class, so that it runs in parallel with the other scenarios.

@@ -1,6 +1,6 @@
-using Egregore.Scenarios.Honesty;
+using Egregore.Tools.Scenarios.Honesty;
 
-namespace Egregore.Scenarios.Tests;
+namespace Egregore.Tools.Scenarios.Tests;
 
 /// <summary><c>egregore simulate honest</c>.</summary>
 public sealed class HonestTests

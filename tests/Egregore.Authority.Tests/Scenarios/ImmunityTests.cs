@@ -1,6 +1,6 @@
-using Egregore.Scenarios.Immunity;
+using Egregore.Tools.Scenarios.Immunity;
 
-namespace Egregore.Scenarios.Tests;
+namespace Egregore.Tools.Scenarios.Tests;
 
 /// <summary>A short version of <c>egregore simulate immunity</c>.</summary>
 public sealed class ImmunityTests

@@ -1,8 +1,8 @@
-using Egregore.Bench.Lines;
-using Egregore.Bench.Play;
 using Egregore.Testing;
+using Egregore.Tools.Bench.Lines;
+using Egregore.Tools.Bench.Play;
 
-namespace Egregore.Scenarios.Tests;
+namespace Egregore.Tools.Scenarios.Tests;
 
 /// <summary>Checks the instruments of <c>bench lines</c> against the length of the routes.</summary>
 [Trait("Suite", "Full")]

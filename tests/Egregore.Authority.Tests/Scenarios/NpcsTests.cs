@@ -1,6 +1,6 @@
-using Egregore.Scenarios.Npcs;
+using Egregore.Tools.Scenarios.Npcs;
 
-namespace Egregore.Scenarios.Tests;
+namespace Egregore.Tools.Scenarios.Tests;
 
 /// <summary>A short version of <c>egregore simulate npcs</c>.</summary>
 public sealed class NpcsTests

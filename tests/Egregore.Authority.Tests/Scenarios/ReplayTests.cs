@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Egregore.Scenarios;
+using Egregore.Tools.Scenarios;
 
-namespace Egregore.Scenarios.Tests;
+namespace Egregore.Tools.Scenarios.Tests;
 
 public sealed class ReplayTests
 {

@@ -1,4 +1,4 @@
-namespace Egregore.Scenarios.Tests;
+namespace Egregore.Tools.Scenarios.Tests;
 
 /// <summary>
 /// The mesh's targets, on the production server and client. A run also fails if the server corrects or penalises an

@@ -1,6 +1,6 @@
-using Egregore.Scenarios.Sharing;
+using Egregore.Tools.Scenarios.Sharing;
 
-namespace Egregore.Scenarios.Tests;
+namespace Egregore.Tools.Scenarios.Tests;
 
 /// <summary>A short version of <c>egregore simulate content</c>.</summary>
 public sealed class SharingTests

@@ -1,6 +1,6 @@
 using Egregore.Testing;
 
-namespace Egregore.Scenarios.Tests;
+namespace Egregore.Tools.Scenarios.Tests;
 
 /// <summary>The model behind <see cref="TestLines"/>.</summary>
 public sealed class TestLinesTests

@@ -1,6 +1,6 @@
 using Egregore.Testing;
 
-namespace Egregore.Scenarios.Tests;
+namespace Egregore.Tools.Scenarios.Tests;
 
 /// <summary>The networks and the byte counts of <see cref="TestWorld"/>.</summary>
 public sealed class TestNetworkTests

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Egregore.Scenarios.Work;
+using Egregore.Tools.Scenarios.Work;
 
-namespace Egregore.Scenarios.Tests;
+namespace Egregore.Tools.Scenarios.Tests;
 
 public sealed class WorkTests
 {

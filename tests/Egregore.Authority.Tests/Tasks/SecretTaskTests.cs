@@ -1,8 +1,8 @@
 using System.ComponentModel.Design;
 using Egregore.Tasks;
+using Egregore.Tasks.Work;
 using Egregore.Testing;
 using Egregore.Wire;
-using Egregore.Work;
 using Egregore.World;
 
 namespace Egregore.Authority.Tests.Tasks;

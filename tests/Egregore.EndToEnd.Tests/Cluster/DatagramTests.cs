@@ -1,6 +1,6 @@
-using Egregore.Bench.Nodes;
 using Egregore.Client;
 using Egregore.Games;
+using Egregore.Tools.Bench.Nodes;
 
 namespace Egregore.Cluster.Tests;
 

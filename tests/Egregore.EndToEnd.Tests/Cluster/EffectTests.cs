@@ -1,7 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json;
-using Egregore.Bench.Nodes;
 using Egregore.Server.Tests.Support;
+using Egregore.Tools.Bench.Nodes;
 
 namespace Egregore.Cluster.Tests;
 

@@ -1,9 +1,9 @@
 using Egregore.Authority;
 using Egregore.Authority.Identity;
-using Egregore.Bench.Nodes;
 using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
 using Egregore.Server.Hosting;
+using Egregore.Tools.Bench.Nodes;
 using Egregore.Wire;
 
 namespace Egregore.Cluster.Tests;

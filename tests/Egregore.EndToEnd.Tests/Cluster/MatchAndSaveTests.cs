@@ -1,8 +1,8 @@
 using System.Net.Http.Json;
-using Egregore.Bench.Nodes;
 using Egregore.Client;
 using Egregore.Games;
 using Egregore.Server.Nodes;
+using Egregore.Tools.Bench.Nodes;
 
 namespace Egregore.Cluster.Tests;
 

@@ -1,5 +1,5 @@
-using Egregore.Bench.Nodes;
 using Egregore.Server;
+using Egregore.Tools.Bench.Nodes;
 using Egregore.World;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
-using Egregore.Bench.Nodes;
 using Egregore.Server;
+using Egregore.Tools.Bench.Nodes;
 
 namespace Egregore.Cluster.Tests;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text;
-using Egregore.Bench.Nodes;
 using Egregore.Server;
+using Egregore.Tools.Bench.Nodes;
 
 namespace Egregore.Cluster.Tests;
 

@@ -1,8 +1,8 @@
-using Egregore.Bench.Nodes;
 using Egregore.Cluster.Storage;
 using Egregore.Server;
 using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;
+using Egregore.Tools.Bench.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Egregore.Cluster.Tests;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Egregore.Bench.Nodes;
 using Egregore.Client;
 using Egregore.EndToEnd.Tests;
+using Egregore.Tools.Bench.Nodes;
 using Npgsql;
 
 namespace Egregore.Cluster.Tests;

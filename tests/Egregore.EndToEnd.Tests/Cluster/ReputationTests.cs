@@ -1,10 +1,10 @@
 using Egregore.Authority.Sessions;
-using Egregore.Bench.Nodes;
 using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
 using Egregore.Immunity;
 using Egregore.Server;
 using Egregore.Server.Hosting;
+using Egregore.Tools.Bench.Nodes;
 using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;

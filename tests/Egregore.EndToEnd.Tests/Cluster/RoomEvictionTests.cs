@@ -1,5 +1,5 @@
-using Egregore.Bench.Nodes;
 using Egregore.Cluster.Storage;
+using Egregore.Tools.Bench.Nodes;
 
 namespace Egregore.Cluster.Tests;
 

@@ -1,8 +1,8 @@
 using Egregore.Authority;
 using Egregore.Authority.Shared;
-using Egregore.Bench.Nodes;
 using Egregore.Cluster.Storage;
 using Egregore.Server.Hosting;
+using Egregore.Tools.Bench.Nodes;
 using Egregore.World;
 using Egregore.World.Journal;
 using Microsoft.Extensions.Logging.Abstractions;

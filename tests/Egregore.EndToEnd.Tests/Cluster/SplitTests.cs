@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Egregore.Bench.Nodes;
 using Egregore.Client;
 using Egregore.Cluster.Storage;
 using Egregore.Server.Nodes;
+using Egregore.Tools.Bench.Nodes;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Zones;

@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Egregore.Bench.Nodes;
 using Egregore.Client;
 using Egregore.Markets;
 using Egregore.Server;
+using Egregore.Tools.Bench.Nodes;
 using Xunit.Abstractions;
 
 namespace Egregore.Cluster.Tests;

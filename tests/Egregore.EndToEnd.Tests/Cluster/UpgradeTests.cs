@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using Egregore.Bench.Nodes;
 using Egregore.EndToEnd.Tests;
+using Egregore.Tools.Bench.Nodes;
 using Npgsql;
 using Xunit.Abstractions;
 

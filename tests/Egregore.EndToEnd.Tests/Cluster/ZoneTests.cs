@@ -1,4 +1,4 @@
-using Egregore.Bench.Nodes;
+using Egregore.Tools.Bench.Nodes;
 using Xunit.Abstractions;
 
 namespace Egregore.Cluster.Tests;

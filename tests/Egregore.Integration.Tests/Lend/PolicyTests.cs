@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Egregore.Helpers.Lend;
-using Egregore.Work;
+using Egregore.Kernels.Work;
 
 namespace Egregore.Lend.Tests;
 

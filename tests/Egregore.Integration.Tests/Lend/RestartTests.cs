@@ -2,9 +2,9 @@ using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Egregore.EndToEnd.Tests;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Lend.Tests;
 

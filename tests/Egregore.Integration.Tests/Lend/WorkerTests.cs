@@ -1,10 +1,11 @@
 using System.Diagnostics;
 using Egregore.Helpers.Lend;
-using Egregore.Helpers.Worker;
+using Egregore.Kernels.Work;
 using Egregore.Sandbox;
 using Egregore.Sandbox.Wasm;
+using Egregore.Sandbox.Worker;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Lend.Tests;
 

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
+using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
-using Egregore.Storage.Sqlite;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;

@@ -1,6 +1,6 @@
 using Egregore.Server.Pages;
+using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
-using Egregore.Storage.Sqlite;
 using Egregore.Tests;
 using Egregore.Wire;
 using Egregore.World;

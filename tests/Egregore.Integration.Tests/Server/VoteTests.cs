@@ -6,8 +6,8 @@ using Egregore.Authority.Telemetry;
 using Egregore.Immunity;
 using Egregore.Server.Api;
 using Egregore.Server.Hosting;
+using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
-using Egregore.Storage.Sqlite;
 using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
 

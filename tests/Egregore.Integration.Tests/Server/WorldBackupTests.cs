@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Egregore.Markets;
+using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
-using Egregore.Storage.Sqlite;
 using Egregore.Tests;
 using Egregore.Wire;
 

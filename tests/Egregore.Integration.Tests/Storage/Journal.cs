@@ -1,5 +1,5 @@
+using Egregore.Server.Sqlite;
 using Egregore.Storage.KillTarget;
-using Egregore.Storage.Sqlite;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
+using Egregore.Server.Sqlite;
 using Egregore.Storage.KillTarget;
-using Egregore.Storage.Sqlite;
 using Egregore.World;
 
 namespace Egregore.Storage.Tests;

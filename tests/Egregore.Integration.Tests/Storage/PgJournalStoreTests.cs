@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Egregore.Bench.Nodes;
 using Egregore.Cluster;
 using Egregore.Cluster.Storage;
+using Egregore.Tools.Bench.Nodes;
 using Egregore.World.Journal;
 using Npgsql;
 

@@ -1,6 +1,6 @@
 using Egregore.Authority.Shared;
+using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
-using Egregore.Storage.Sqlite;
 using Egregore.Tests;
 
 namespace Egregore.Server.Tests;

@@ -1,7 +1,7 @@
 using Egregore.Authority.Loop;
 using Egregore.Server.Hosting;
+using Egregore.Server.Sqlite;
 using Egregore.Storage.KillTarget;
-using Egregore.Storage.Sqlite;
 using Egregore.Wire;
 using Egregore.World;
 

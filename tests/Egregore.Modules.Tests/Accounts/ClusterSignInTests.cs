@@ -1,7 +1,7 @@
 using Egregore.Accounts.Tests.Support;
-using Egregore.Bench.Nodes;
 using Egregore.Cluster;
 using Egregore.Server;
+using Egregore.Tools.Bench.Nodes;
 
 namespace Egregore.Accounts.Tests;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
+using Egregore.Kernels.Work;
 using Egregore.Sandbox.Wasm;
-using Egregore.Work;
 
 namespace Egregore.Kernels.Tests;
 

@@ -1,5 +1,5 @@
 using Egregore.Kernels.Rays;
-using Egregore.Work;
+using Egregore.Kernels.Work;
 
 namespace Egregore.Kernels.Tests;
 

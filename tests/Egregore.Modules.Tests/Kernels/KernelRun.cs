@@ -1,7 +1,7 @@
+using Egregore.Kernels.Work;
 using Egregore.Sandbox;
 using Egregore.Sandbox.Wasm;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Kernels.Tests;
 

@@ -101,7 +101,7 @@ public sealed class EntitlementTests
     public void A_hint_shows_a_helper_only_a_maze_that_is_shared(bool isShared)
     {
         var services = new System.ComponentModel.Design.ServiceContainer();
-        services.AddService(typeof(Work.WorkOptions), new Work.WorkOptions { SendFuel = 0 });
+        services.AddService(typeof(Tasks.Work.WorkOptions), new Tasks.Work.WorkOptions { SendFuel = 0 });
         var world = new TestWorld<Labyrinth>(options: new() { Services = services });
         var helper = world.Service<Tasks.TestHelpers>().Add();
         var maze = Labyrinth.Mazes.Encode(Labyrinth.Mazes.Generate!(new(1)));

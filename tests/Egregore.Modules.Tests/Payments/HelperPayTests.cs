@@ -1,9 +1,10 @@
 using Egregore.Helpers;
 using Egregore.Helpers.Lend;
+using Egregore.Kernels.Work;
 using Egregore.Payments.Tests.Support;
 using Egregore.Server.Seams;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Payments.Tests;
 

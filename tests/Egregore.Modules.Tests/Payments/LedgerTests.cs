@@ -2,7 +2,7 @@ using System.Data.Common;
 using Egregore.Payments.Server;
 using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Storage;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using static Egregore.Payments.Server.Accounting.AccountKind;
 using static Egregore.Payments.Tests.Support.PaymentTest;
 

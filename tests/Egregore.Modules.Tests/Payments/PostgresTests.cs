@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Egregore.Bench.Nodes;
 using Egregore.Payments.Tests.Support;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
+using Egregore.Tools.Bench.Nodes;
 using Npgsql;
 
 namespace Egregore.Payments.Tests;

@@ -2,7 +2,7 @@ using Egregore.Payments.Server;
 using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Providers;
 using Egregore.Payments.Tests.Support;
-using Egregore.Scenarios.Money;
+using Egregore.Tools.Scenarios.Money;
 using Microsoft.AspNetCore.Http;
 
 namespace Egregore.Payments.Tests;

@@ -1,8 +1,8 @@
 using Egregore.Payments.Server;
 using Egregore.Payments.Server.Money;
 using Egregore.Payments.Tests.Support;
-using Egregore.Scenarios.Money;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
+using Egregore.Tools.Scenarios.Money;
 using Microsoft.Data.Sqlite;
 
 namespace Egregore.Payments.Tests;

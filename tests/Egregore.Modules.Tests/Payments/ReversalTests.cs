@@ -1,7 +1,7 @@
 using Egregore.Payments.Server;
 using Egregore.Payments.Server.Money;
 using Egregore.Payments.Tests.Support;
-using Egregore.Scenarios.Money;
+using Egregore.Tools.Scenarios.Money;
 using static Egregore.Payments.PaymentsModule;
 
 namespace Egregore.Payments.Tests;

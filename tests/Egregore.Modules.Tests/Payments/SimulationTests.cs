@@ -1,5 +1,5 @@
 using Egregore.Payments.Tests.Support;
-using Egregore.Scenarios.Money;
+using Egregore.Tools.Scenarios.Money;
 
 namespace Egregore.Payments.Tests;
 

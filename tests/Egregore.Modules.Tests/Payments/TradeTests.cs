@@ -3,8 +3,8 @@ using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Server.Views;
 using Egregore.Payments.Tests.Support;
-using Egregore.Scenarios.Money;
 using Egregore.Server.Seams;
+using Egregore.Tools.Scenarios.Money;
 using static Egregore.Payments.PaymentsModule;
 
 namespace Egregore.Payments.Tests;

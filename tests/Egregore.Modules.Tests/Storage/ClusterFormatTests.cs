@@ -1,6 +1,6 @@
-using Egregore.Bench.Nodes;
 using Egregore.Cluster;
 using Egregore.Server;
+using Egregore.Tools.Bench.Nodes;
 using Npgsql;
 
 namespace Egregore.Storage.Tests;

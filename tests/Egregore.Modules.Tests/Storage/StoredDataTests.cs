@@ -8,8 +8,8 @@ using Egregore.Payments;
 using Egregore.Payments.Tests.Support;
 using Egregore.Server;
 using Egregore.Server.Operations;
+using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
-using Egregore.Storage.Sqlite;
 using Egregore.Wire;
 using Egregore.World;
 using Microsoft.Extensions.Configuration;
@@ -129,7 +129,7 @@ public sealed class StoredDataTests : IDisposable
     [InlineData("payments.db", "UPDATE payment_setting SET value = '99' WHERE name = 'schema'")]
     public async Task A_file_of_a_newer_version_is_refused_and_the_folder_is_not_changed(string file, string upgrade)
     {
-        using (var database = new Sqlite.Database($"{Data}/{file}", readOnly: false))
+        using (var database = new Server.Sqlite.Database($"{Data}/{file}", readOnly: false))
         {
             // As after a crash, the change is only in the write-ahead log.
             database.DisableCheckpointOnClose();

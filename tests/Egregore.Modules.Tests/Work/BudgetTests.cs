@@ -1,4 +1,6 @@
-namespace Egregore.Work.Tests;
+using Egregore.Kernels.Work;
+
+namespace Egregore.Tasks.Work.Tests;
 
 /// <summary>The budgets for players' and worlds' tasks, and the tasks that the server runs itself.</summary>
 public sealed class BudgetTests

@@ -1,6 +1,6 @@
 using Egregore.Wire;
 
-namespace Egregore.Work.Tests;
+namespace Egregore.Tasks.Work.Tests;
 
 public sealed class FailoverTests
 {

@@ -1,6 +1,7 @@
+using Egregore.Kernels.Work;
 using Egregore.Wire;
 
-namespace Egregore.Work.Tests;
+namespace Egregore.Tasks.Work.Tests;
 
 /// <summary>A hostile message is refused with a reason, and changes nothing but its sender's reputation.</summary>
 public sealed class HostileTests

@@ -1,7 +1,7 @@
-using Egregore.Work;
+using Egregore.Kernels.Work;
 using Xunit;
 
-namespace Egregore.Work.Tests;
+namespace Egregore.Tasks.Work.Tests;
 
 public sealed class KernelHashTests
 {

@@ -1,4 +1,4 @@
-namespace Egregore.Work.Tests;
+namespace Egregore.Tasks.Work.Tests;
 
 public sealed class LedgerTests
 {

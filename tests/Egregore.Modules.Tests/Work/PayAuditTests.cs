@@ -1,6 +1,6 @@
 using Egregore.Wire;
 
-namespace Egregore.Work.Tests;
+namespace Egregore.Tasks.Work.Tests;
 
 /// <summary>Two helpers that confirm whatever the other one says, in a game with payments.</summary>
 public sealed class PayAuditTests

@@ -1,7 +1,8 @@
 using System.Text;
+using Egregore.Kernels.Work;
 using Egregore.Wire;
 
-namespace Egregore.Work.Tests;
+namespace Egregore.Tasks.Work.Tests;
 
 /// <summary>A coordinator that records its decisions, with helpers that answer when a test says so.</summary>
 internal sealed class Rig : IWorkLedger

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Egregore.Wire;
 
-namespace Egregore.Work.Tests;
+namespace Egregore.Tasks.Work.Tests;
 
 /// <summary>Reputations, bans and balances across a restart.</summary>
 public sealed class StandingTests

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using Egregore.Mesh;
 using Egregore.Modules;
+using Egregore.Peer.Mesh;
 using Egregore.Peer.Tests.Support;
 using Egregore.Voxels;
 using Egregore.Wire;

@@ -1,5 +1,5 @@
 using System.Text;
-using Egregore.Mesh;
+using Egregore.Peer.Mesh;
 using Egregore.Peer.Tests.Support;
 using Egregore.Wire;
 

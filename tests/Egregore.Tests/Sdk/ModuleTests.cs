@@ -1,5 +1,5 @@
 using System.Runtime.Loader;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;

@@ -1,4 +1,4 @@
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>A committed result in <c>tools/bench/baseline.json</c>, with which <c>bench --check</c> compares.</summary>
 /// <param name="Name">The measure's name, which begins with that of its area.</param>

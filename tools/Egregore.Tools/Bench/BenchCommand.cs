@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Egregore.Bench;
+using Egregore.Tools.Bench;
 
 namespace Egregore.Tools;
 

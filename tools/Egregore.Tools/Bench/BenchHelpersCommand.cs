@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Egregore.Bench.Work;
+using Egregore.Tools.Bench.Work;
 
 namespace Egregore.Tools;
 

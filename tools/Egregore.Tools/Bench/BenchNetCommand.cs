@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Egregore.Bench.Net;
+using Egregore.Tools.Bench.Net;
 
 namespace Egregore.Tools;
 

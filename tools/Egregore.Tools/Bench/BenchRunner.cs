@@ -1,14 +1,14 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
-using Egregore.Bench.Durability;
-using Egregore.Bench.Games;
-using Egregore.Bench.Net;
-using Egregore.Bench.Nodes;
-using Egregore.Bench.Play;
-using Egregore.Bench.Work;
+using Egregore.Tools.Bench.Durability;
+using Egregore.Tools.Bench.Games;
+using Egregore.Tools.Bench.Net;
+using Egregore.Tools.Bench.Nodes;
+using Egregore.Tools.Bench.Play;
+using Egregore.Tools.Bench.Work;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>Implements <c>egregore bench</c>: runs benchmark areas and writes their measures.</summary>
 public sealed class BenchRunner

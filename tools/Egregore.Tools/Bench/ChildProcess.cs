@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>
 /// A child process of a benchmark, with its output lines and the CPU time that the kernel reports. Disposing it kills

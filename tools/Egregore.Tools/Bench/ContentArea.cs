@@ -5,7 +5,7 @@ using Egregore.Content;
 using Egregore.Content.Sharing;
 using Egregore.Wire;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>Measures the time to generate an asset, and the validity and variety of ten thousand assets.</summary>
 public sealed class ContentArea : IBenchArea

@@ -3,7 +3,7 @@ using Egregore.Content;
 using Egregore.Content.Learning;
 using Egregore.Wire;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>Compares the neural network that learns maps with a Markov model that can use the same inputs.</summary>
 internal static class ContentLearning

@@ -3,7 +3,7 @@ using Egregore.Content;
 using Egregore.Content.Dialogs;
 using Egregore.Language;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>How soon the standard generators repeat themselves.</summary>
 internal static partial class ContentVariety

@@ -1,4 +1,4 @@
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>The median, minimum and maximum of several runs of one measurement.</summary>
 /// <param name="Middle">The median, which is the reported value.</param>

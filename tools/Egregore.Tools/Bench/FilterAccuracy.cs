@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Egregore.Language;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>The language filter against two lists of offensive words, and against a dictionary.</summary>
 internal static partial class FilterAccuracy

@@ -1,4 +1,4 @@
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>One area of measures: <c>egregore bench NAME</c>.</summary>
 public interface IBenchArea

@@ -6,7 +6,7 @@ using Egregore.Immunity;
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>What it costs a player to sign its inputs, and to verify its neighbours'.</summary>
 public sealed class ImmunityArea : IBenchArea

@@ -2,7 +2,7 @@ using System.Numerics;
 using Egregore.Kernels;
 using Egregore.Kernels.Rays;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>A task for a standard kernel, of a size that is typical for a game.</summary>
 /// <param name="Name">The kernel.</param>

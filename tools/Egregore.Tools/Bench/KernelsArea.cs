@@ -4,10 +4,10 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Egregore.Kernels;
+using Egregore.Kernels.Work;
 using Egregore.Sandbox;
-using Egregore.Work;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>
 /// <c>kernels.*</c>: runs a task for each standard kernel in the sandbox and in Node's V8, metered and in a new

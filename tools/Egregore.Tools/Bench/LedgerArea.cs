@@ -3,9 +3,9 @@ using System.Runtime.CompilerServices;
 using Egregore.Payments.Server;
 using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Storage;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 #pragma warning disable CA2007 // A command has no synchronization context.
 

@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.Json;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>
 /// Installs the libraries in tools/bench/peers (<c>npm ci</c>) if they are missing or differ from the lock file.

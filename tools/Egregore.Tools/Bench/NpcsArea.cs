@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using Egregore.Scenarios.Npcs;
+using Egregore.Tools.Scenarios.Npcs;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>
 /// What NPCs cost the server. The production core runs the arena's village with 111 times its population, on a virtual

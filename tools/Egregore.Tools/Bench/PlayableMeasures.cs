@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>
 /// <c>tab.playable_*</c>: from navigation until CoinRush takes input and draws another player, compared with a Colyseus

@@ -5,7 +5,7 @@ using Egregore.Content.Preferences;
 using Egregore.Content.Sharing;
 using Egregore.Wire;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>Measures the accuracy of rating predictions, with five-fold cross-validation.</summary>
 public sealed class PreferencesArea : IBenchArea

@@ -1,6 +1,6 @@
 using System.IO.Compression;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>
 /// CoinRush, built from the packages and published to a standalone folder, as a developer would do it.

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>
 /// <c>rooms.cpu</c> and <c>rooms.memory</c>: one process's cost for 100 rooms of 8 players who walk at 20 Hz and see

@@ -1,4 +1,4 @@
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>Repeats a measurement.</summary>
 public static class Sampling

@@ -1,4 +1,4 @@
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary><c>egregore serve</c> in a separate process, with a temporary world.</summary>
 internal sealed class ServedGame : IAsyncDisposable

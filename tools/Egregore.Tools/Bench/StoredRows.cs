@@ -1,6 +1,6 @@
 using Egregore.Authority.Shared;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>Fills shared tables in bulk, as a migration writes them.</summary>
 internal static class StoredRows

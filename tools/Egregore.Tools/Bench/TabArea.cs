@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>
 /// <c>tab.start_s</c>, <c>tab.mb</c> and <c>tab.frame_ms</c>: the time from navigation until the player can walk in a

@@ -6,7 +6,7 @@ using Egregore.Sandbox;
 using Egregore.Sandbox.Wasm;
 using Wasmtime;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>
 /// <c>wasm.*</c>: runs the kernels in tools/bench/kernels in Wasmtime with the sandbox's settings (metered,

@@ -4,7 +4,7 @@ using Egregore.Sandbox;
 using Egregore.Sandbox.Wasm;
 using Wasmtime;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>A kernel in tools/bench/kernels, with its workload.</summary>
 /// <param name="Name">The name of its folder and file.</param>

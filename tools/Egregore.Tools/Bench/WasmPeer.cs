@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>The result of one run.</summary>
 /// <param name="Ms">The duration, in milliseconds.</param>

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using Egregore.Bench.Wire;
+using Egregore.Tools.Bench.Wire;
 
-namespace Egregore.Bench;
+namespace Egregore.Tools.Bench;
 
 /// <summary>
 /// <c>wire.*</c>: the size of a message with one motion state, the allocations of decoding it, and the speed of

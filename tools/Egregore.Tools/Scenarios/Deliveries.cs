@@ -1,10 +1,10 @@
 using System.Globalization;
-using Egregore.Mesh;
+using Egregore.Peer.Mesh;
 using Egregore.SharedState;
 using Egregore.Testing;
 using Egregore.Wire;
 
-namespace Egregore.Scenarios;
+namespace Egregore.Tools.Scenarios;
 
 /// <summary>Broadcasts numbered messages, and counts their deliveries and their copies.</summary>
 internal sealed class Deliveries(Swarm swarm, int bodyBytes)

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Egregore.Scenarios;
+namespace Egregore.Tools.Scenarios;
 
 /// <summary>Maps a simulation's numeric settings to command-line options.</summary>
 /// <typeparam name="T">The settings.</typeparam>

@@ -1,4 +1,4 @@
-namespace Egregore.Scenarios;
+namespace Egregore.Tools.Scenarios;
 
 /// <summary>Statistics that all simulations use.</summary>
 internal static class Measures

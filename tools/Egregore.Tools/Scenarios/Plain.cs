@@ -1,7 +1,7 @@
 using Egregore.SharedState;
 using Egregore.Testing;
 
-namespace Egregore.Scenarios;
+namespace Egregore.Tools.Scenarios;
 
 /// <summary>A game without tables, whose players walk on a plain.</summary>
 internal sealed partial class Plain : Game

@@ -1,7 +1,7 @@
 using Egregore.Testing;
 using Egregore.Wire;
 
-namespace Egregore.Scenarios;
+namespace Egregore.Tools.Scenarios;
 
 /// <summary>
 /// One run of one scenario. All players walk about meanwhile, and none may be corrected or penalised.

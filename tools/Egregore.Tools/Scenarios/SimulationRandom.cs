@@ -1,4 +1,4 @@
-namespace Egregore.Scenarios;
+namespace Egregore.Tools.Scenarios;
 
 /// <summary>SplitMix64, a run's only source of randomness.</summary>
 internal struct SimulationRandom(ulong seed)

@@ -1,4 +1,4 @@
-namespace Egregore.Scenarios;
+namespace Egregore.Tools.Scenarios;
 
 /// <summary>
 /// Runs one scenario on the production server core and client cores, and compares its metrics with the targets.

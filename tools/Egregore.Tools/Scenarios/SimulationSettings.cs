@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Egregore.Scenarios;
+namespace Egregore.Tools.Scenarios;
 
 /// <summary>The scenarios that can be simulated.</summary>
 public enum Scenario

@@ -1,10 +1,10 @@
 using Egregore.Authority;
 using Egregore.Authority.Sessions;
-using Egregore.Mesh;
+using Egregore.Peer.Mesh;
 using Egregore.Testing;
 using Egregore.Wire;
 
-namespace Egregore.Scenarios;
+namespace Egregore.Tools.Scenarios;
 
 /// <summary>
 /// The players of one run in a <see cref="TestWorld"/>: the production server core and client cores, with a latency for

@@ -1,4 +1,4 @@
-using Egregore.Scenarios.Cheats;
+using Egregore.Tools.Scenarios.Cheats;
 
 namespace Egregore.Tools;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
-using Egregore.Scenarios;
 using Egregore.Server;
+using Egregore.Tools.Scenarios;
 using Spectre.Console;
 
 namespace Egregore.Tools;

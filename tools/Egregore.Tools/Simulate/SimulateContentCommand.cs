@@ -1,4 +1,4 @@
-using Egregore.Scenarios.Sharing;
+using Egregore.Tools.Scenarios.Sharing;
 
 namespace Egregore.Tools;
 

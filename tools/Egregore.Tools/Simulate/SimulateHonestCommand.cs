@@ -1,5 +1,5 @@
 using System.Globalization;
-using Egregore.Scenarios.Honesty;
+using Egregore.Tools.Scenarios.Honesty;
 
 namespace Egregore.Tools;
 

@@ -1,4 +1,4 @@
-using Egregore.Scenarios.Immunity;
+using Egregore.Tools.Scenarios.Immunity;
 
 namespace Egregore.Tools;
 

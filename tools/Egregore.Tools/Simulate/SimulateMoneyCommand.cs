@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Egregore.Scenarios.Money;
 using Egregore.Server;
+using Egregore.Tools.Scenarios.Money;
 
 namespace Egregore.Tools;
 

@@ -1,4 +1,4 @@
-using Egregore.Scenarios.Npcs;
+using Egregore.Tools.Scenarios.Npcs;
 
 namespace Egregore.Tools;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
-using Egregore.Scenarios.Work;
 using Egregore.Server;
+using Egregore.Tools.Scenarios.Work;
 using Spectre.Console;
 
 namespace Egregore.Tools;

@@ -1,8 +1,8 @@
 using System.CommandLine;
+using Egregore.Kernels.Work;
 using Egregore.Sandbox;
 using Egregore.Sandbox.Wasm;
 using Egregore.Server;
-using Egregore.Work;
 using Wasmtime;
 
 namespace Egregore.Tools;

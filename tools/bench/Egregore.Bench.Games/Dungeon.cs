@@ -4,7 +4,7 @@ using System.Collections.Immutable;
 namespace Egregore.Bench.Budget;
 
 #else
-namespace Egregore.Bench.Games;
+namespace Egregore.Tools.Bench.Games;
 
 #endif
 

@@ -1,4 +1,4 @@
-namespace Egregore.Bench.Worlds;
+namespace Egregore.Tools.Bench.Worlds;
 
 /// <summary>CoinRush with each player as a controlled row, in its cheapest form.</summary>
 internal sealed partial class RowRush : Game

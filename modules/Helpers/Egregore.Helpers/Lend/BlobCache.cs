@@ -1,4 +1,4 @@
-using Egregore.Work;
+using Egregore.Kernels.Work;
 
 namespace Egregore.Helpers.Lend;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
-using Egregore.Helpers.Worker;
+using Egregore.Sandbox.Worker;
 
 namespace Egregore.Helpers.Lend;
 

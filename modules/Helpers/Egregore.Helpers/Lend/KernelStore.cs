@@ -1,5 +1,5 @@
+using Egregore.Kernels.Work;
 using Egregore.Sandbox;
-using Egregore.Work;
 
 namespace Egregore.Helpers.Lend;
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
+using Egregore.Kernels.Work;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Helpers.Lend;
 

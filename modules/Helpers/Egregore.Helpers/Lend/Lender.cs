@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using System.Net.WebSockets;
 using System.Security.Cryptography;
+using Egregore.Kernels.Work;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Helpers.Lend;
 

@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
-using Egregore.Helpers.Worker;
+using Egregore.Kernels.Work;
 using Egregore.Sandbox;
+using Egregore.Sandbox.Worker;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Helpers.Lend;
 

@@ -1,7 +1,8 @@
 using System.Diagnostics;
+using Egregore.Kernels.Work;
 using Egregore.Modules;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Helpers.Lend;
 

@@ -1,5 +1,5 @@
 using System.Numerics;
-using Egregore.Work;
+using Egregore.Kernels.Work;
 
 namespace Egregore.Kernels.Physics;
 

@@ -1,4 +1,4 @@
-namespace Egregore.Work;
+namespace Egregore.Kernels.Work;
 
 /// <summary>A check of a kernel's output that is much cheaper than running the kernel.</summary>
 /// <remarks>

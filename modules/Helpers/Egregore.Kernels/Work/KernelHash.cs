@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Security.Cryptography;
 
-namespace Egregore.Work;
+namespace Egregore.Kernels.Work;
 
 /// <summary>
 /// The SHA-256 of a kernel's metered module, of a shared block or of an output. The default value names nothing.

@@ -1,4 +1,4 @@
-namespace Egregore.Work;
+namespace Egregore.Kernels.Work;
 
 /// <summary>A kernel's name, limits and price, and how its results are verified.</summary>
 public sealed record KernelManifest

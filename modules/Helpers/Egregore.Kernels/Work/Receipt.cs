@@ -1,6 +1,6 @@
 using Egregore.Wire;
 
-namespace Egregore.Work;
+namespace Egregore.Kernels.Work;
 
 /// <summary>The final verdict on a helper's result. The server signs the receipts that carry pay.</summary>
 /// <param name="Lease">The result's lease.</param>

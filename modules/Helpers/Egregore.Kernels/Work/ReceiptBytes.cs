@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Egregore.Wire;
 
-namespace Egregore.Work;
+namespace Egregore.Kernels.Work;
 
 /// <summary>
 /// The bytes that the server signs for a receipt. Integers are little-endian.

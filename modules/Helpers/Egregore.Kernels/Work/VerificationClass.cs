@@ -1,4 +1,4 @@
-namespace Egregore.Work;
+namespace Egregore.Kernels.Work;
 
 /// <summary>How strictly a result is verified.</summary>
 public enum VerificationClass : byte

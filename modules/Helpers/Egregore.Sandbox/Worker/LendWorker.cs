@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text;
+using Egregore.Kernels.Work;
 using Egregore.Sandbox;
 using Egregore.Wire;
-using Egregore.Work;
 
-namespace Egregore.Helpers.Worker;
+namespace Egregore.Sandbox.Worker;
 
 /// <summary>
 /// The process in which untrusted kernels run. It answers the frames on its standard input, opens no file or socket,

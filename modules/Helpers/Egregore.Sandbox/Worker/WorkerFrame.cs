@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Egregore.Helpers.Worker;
+namespace Egregore.Sandbox.Worker;
 
 /// <summary>The messages between <c>egregore lend</c> and a worker. Each request has one reply.</summary>
 public enum FrameType : byte

@@ -1,4 +1,6 @@
-namespace Egregore.Work;
+using Egregore.Kernels.Work;
+
+namespace Egregore.Tasks.Work;
 
 /// <summary>A shared block, with the latest helpers that have received it.</summary>
 internal sealed class Block(KernelHash hash, ReadOnlyMemory<byte> bytes)

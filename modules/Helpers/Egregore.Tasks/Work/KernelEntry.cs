@@ -1,4 +1,6 @@
-namespace Egregore.Work;
+using Egregore.Kernels.Work;
+
+namespace Egregore.Tasks.Work;
 
 /// <summary>A registered kernel, with statistics about its tasks.</summary>
 public sealed class KernelEntry

@@ -1,4 +1,4 @@
-namespace Egregore.Work;
+namespace Egregore.Tasks.Work;
 
 /// <summary>What a settlement reports. All but <see cref="Provisional"/> are final.</summary>
 public enum TaskOutcome : byte

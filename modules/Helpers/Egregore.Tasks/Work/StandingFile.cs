@@ -2,9 +2,10 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Unicode;
+using Egregore.Kernels.Work;
 using Egregore.Wire;
 
-namespace Egregore.Work;
+namespace Egregore.Tasks.Work;
 
 /// <summary>Stores balances, reputations and bans. Speeds are measured again after a restart.</summary>
 /// <remarks>

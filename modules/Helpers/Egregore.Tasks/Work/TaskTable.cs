@@ -1,4 +1,6 @@
-namespace Egregore.Work;
+using Egregore.Kernels.Work;
+
+namespace Egregore.Tasks.Work;
 
 /// <summary>The unsettled tasks: their memory, their timers, the queue for helpers, and pending callbacks.</summary>
 internal sealed class TaskTable

@@ -1,8 +1,9 @@
 using System.Buffers.Binary;
+using Egregore.Kernels.Work;
 using Egregore.Modules;
 using Egregore.Wire;
 
-namespace Egregore.Work;
+namespace Egregore.Tasks.Work;
 
 /// <summary>Leases tasks to untrusted helpers, verifies their results, and pays for them.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Egregore.Work;
+namespace Egregore.Tasks.Work;
 
 /// <summary>A coordinator's totals since its start.</summary>
 public sealed class WorkCounters

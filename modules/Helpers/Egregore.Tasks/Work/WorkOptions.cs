@@ -1,6 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 
-namespace Egregore.Work;
+namespace Egregore.Tasks.Work;
 
 /// <summary>Where tasks run, how critical results are verified, and what tasks may cost.</summary>
 public sealed record WorkOptions : IValidatableObject

@@ -1,4 +1,4 @@
-using Egregore.Mesh;
+using Egregore.Peer.Mesh;
 using Egregore.Wire;
 
 namespace Egregore.Peer;

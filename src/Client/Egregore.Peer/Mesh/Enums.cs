@@ -1,4 +1,4 @@
-namespace Egregore.Mesh;
+namespace Egregore.Peer.Mesh;
 
 /// <summary>How a link reaches its peer.</summary>
 public enum LinkKind : byte

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Egregore.Wire;
 
-namespace Egregore.Mesh;
+namespace Egregore.Peer.Mesh;
 
 /// <summary>Spreads signed messages to all members, by flooding.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Egregore.Wire;
 
-namespace Egregore.Mesh;
+namespace Egregore.Peer.Mesh;
 
 /// <summary>Keeps links alive, measures their round trips, and introduces a node's neighbours to each other.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Egregore.Wire;
 
-namespace Egregore.Mesh;
+namespace Egregore.Peer.Mesh;
 
 /// <summary>
 /// Supplies a <see cref="MeshNode"/> with time, keys and links, and receives its messages. The node calls it only from

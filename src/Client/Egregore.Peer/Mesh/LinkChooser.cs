@@ -1,6 +1,6 @@
 using Egregore.Wire;
 
-namespace Egregore.Mesh;
+namespace Egregore.Peer.Mesh;
 
 /// <summary>Chooses the peers to link to, and dials them.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Egregore.Wire;
 
-namespace Egregore.Mesh;
+namespace Egregore.Peer.Mesh;
 
 /// <summary>A node's open links. It encodes and sends the node's envelopes.</summary>
 internal sealed class LinkTable(IMeshHost host, MeshStats stats)

@@ -1,6 +1,6 @@
 using Egregore.Wire;
 
-namespace Egregore.Mesh;
+namespace Egregore.Peer.Mesh;
 
 internal enum DialState : byte
 {

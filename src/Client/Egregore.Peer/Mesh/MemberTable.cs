@@ -1,6 +1,6 @@
 using Egregore.Wire;
 
-namespace Egregore.Mesh;
+namespace Egregore.Peer.Mesh;
 
 /// <summary>The members that a node knows, at most <see cref="MeshNode.MembersMax"/>.</summary>
 internal sealed class MemberTable(IMeshHost host)

@@ -1,6 +1,6 @@
 using Egregore.Wire;
 
-namespace Egregore.Mesh;
+namespace Egregore.Peer.Mesh;
 
 /// <summary>
 /// One peer's part of the mesh. It opens and closes links, checks what they bring, and dispatches it to gossip, the

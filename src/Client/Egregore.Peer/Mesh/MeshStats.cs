@@ -1,4 +1,4 @@
-namespace Egregore.Mesh;
+namespace Egregore.Peer.Mesh;
 
 /// <summary>A node's counters since its creation.</summary>
 public sealed class MeshStats

@@ -1,6 +1,6 @@
 using Egregore.Wire;
 
-namespace Egregore.Mesh;
+namespace Egregore.Peer.Mesh;
 
 /// <summary>An open link to a peer: a direct one, a relay through the server, or both.</summary>
 public sealed class PeerLink

@@ -1,6 +1,6 @@
 using Egregore.Wire;
 
-namespace Egregore.Mesh;
+namespace Egregore.Peer.Mesh;
 
 /// <summary>Carries signals and modules' messages through other peers, to a peer without a link.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Text;
-using Egregore.Mesh;
 using Egregore.Modules;
+using Egregore.Peer.Mesh;
 using Egregore.Wire;
 using Egregore.World;
 

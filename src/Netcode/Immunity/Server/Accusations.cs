@@ -1,5 +1,4 @@
 using Egregore.Immunity;
-using Egregore.Immunity.Votes;
 using Egregore.Wire;
 
 namespace Egregore.Authority.Sessions;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Egregore.Authority.Telemetry;
 using Egregore.Immunity;
-using Egregore.Immunity.Votes;
 using Egregore.Wire;
 
 namespace Egregore.Authority.Sessions;

@@ -1,5 +1,5 @@
 using Egregore.Immunity;
-using Egregore.Mesh;
+using Egregore.Peer.Mesh;
 using Egregore.Wire;
 using Egregore.World;
 

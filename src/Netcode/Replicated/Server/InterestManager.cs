@@ -409,7 +409,9 @@ internal sealed class InterestManager
             other.Credit = Math.Min(other.Credit + (isUrgent ? InterestViewer.Due : other.Weight), CreditMax);
             other.IsStale |= isRefresh && body.ChangedAt > sentAt;
             var isSurprise =
-                isLost || body.UnpredictableAt > sentAt || (body.TurnedAt > sentAt && (interest.IsThin || AreStepsUncertain));
+                isLost
+                || body.UnpredictableAt > sentAt
+                || (body.TurnedAt > sentAt && (interest.IsThin || AreStepsUncertain));
             var waits = !isUrgent && !isSurprise && !other.IsStale;
             if ((body.ChangedAt <= sentAt && !isLost) || waits || other.Generation != _generations[other.Handle])
                 other.Credit = Math.Min(other.Credit, InterestViewer.Due);

@@ -388,7 +388,10 @@ internal sealed partial class MotionHost
         var isRefresh = nowMs >= session.RefreshAtMs;
         if (session.IsThin && _interest.BodyOf(session.Handle) is var own && !session.IsSpectator)
         {
-            if (Math.Max(own.UnpredictableAt, own.TurnedAt) == _interest.Number || (isRefresh && session.HasUnsentState))
+            if (
+                Math.Max(own.UnpredictableAt, own.TurnedAt) == _interest.Number
+                || (isRefresh && session.HasUnsentState)
+            )
                 SendOwnState(session);
         }
 

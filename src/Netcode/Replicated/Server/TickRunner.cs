@@ -176,7 +176,12 @@ internal sealed class TickRunner
             if (tick <= inputs.NewestTick || (inputs.CatchUp is not null && TryCatchUp(session, tick, runs.Input)))
                 continue;
             var isChange = inputs.IsChange(runs.Input);
-            inputs.Add(tick, runs.Input, tick == last ? runs.Header : null, isCatchingUp ? tick : Math.Max(tick, nextTick));
+            inputs.Add(
+                tick,
+                runs.Input,
+                tick == last ? runs.Header : null,
+                isCatchingUp ? tick : Math.Max(tick, nextTick)
+            );
             // The ticks in between have run with the held input, as the client predicted.
             if (isCatchingUp || !(isChange || tick == last))
                 continue;

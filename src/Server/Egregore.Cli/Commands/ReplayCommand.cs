@@ -3,7 +3,7 @@ using System.Text.Json;
 using Egregore.Immunity;
 using Egregore.Peer;
 using Egregore.Server;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using Egregore.World;
 using Egregore.World.Journal;
 using Egregore.World.Rollback;

@@ -1,6 +1,6 @@
 using Egregore.Authority.Effects;
 using Egregore.Server.Operations;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 
 namespace Egregore.Server.Access;
 

@@ -1,5 +1,5 @@
 using Egregore.Server.Operations;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using Egregore.World.Journal;
 
 namespace Egregore.Server.Hosting;
@@ -31,7 +31,7 @@ internal static class DataFormats
         {
             CheckFile(Path.Combine(options.DataFolder, $"{format.Name}.db"), path =>
             {
-                using var file = new Storage.Sqlite.Database(path, readOnly: true, isOffline: true);
+                using var file = new Sqlite.Database(path, readOnly: true, isOffline: true);
                 StoredFormat.Check("the file", file.Scalar(format.Query.Format), format.Version);
             });
         }

@@ -1,5 +1,5 @@
 using Egregore.Authority.Shared;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using Egregore.World;
 using Egregore.World.Journal;
 

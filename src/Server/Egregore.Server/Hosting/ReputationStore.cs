@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using Egregore.World.Journal;
 
 namespace Egregore.Server.Hosting;

@@ -1,6 +1,6 @@
 using Egregore.Authority.Shared;
 using Egregore.Server.Nodes;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using Egregore.World;
 
 namespace Egregore.Server.Hosting;

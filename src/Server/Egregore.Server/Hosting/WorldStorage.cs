@@ -2,7 +2,7 @@ using Egregore.Authority;
 using Egregore.Authority.Shared;
 using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using Egregore.World;
 using Egregore.World.Journal;
 

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using Egregore.Wire;
 
 namespace Egregore.Server.Identity;

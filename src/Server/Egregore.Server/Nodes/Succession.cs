@@ -6,8 +6,8 @@ using Egregore.Authority.Sessions;
 using Egregore.Server.Hosting;
 using Egregore.Server.Identity;
 using Egregore.Server.Rooms;
+using Egregore.Server.Sqlite;
 using Egregore.Server.Transport;
-using Egregore.Storage.Sqlite;
 using Egregore.World;
 
 namespace Egregore.Server.Nodes;

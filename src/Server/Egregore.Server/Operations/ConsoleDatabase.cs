@@ -1,5 +1,5 @@
 using System.Data.Common;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 
 namespace Egregore.Server.Operations;
 

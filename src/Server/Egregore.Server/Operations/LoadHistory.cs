@@ -1,5 +1,5 @@
 using Egregore.Authority.Telemetry;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using static Egregore.Server.Operations.ConsoleDatabase;
 
 namespace Egregore.Server.Operations;

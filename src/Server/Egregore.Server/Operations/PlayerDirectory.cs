@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Egregore.Authority.Telemetry;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using static Egregore.Server.Operations.ConsoleDatabase;
 
 namespace Egregore.Server.Operations;

@@ -1,6 +1,6 @@
 using Egregore.Authority;
 using Egregore.Authority.Sessions;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 
 namespace Egregore.Server.Operations;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Egregore.Server.Pages;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using Egregore.World;
 using Egregore.World.Journal;
 

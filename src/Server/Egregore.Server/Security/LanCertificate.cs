@@ -3,7 +3,7 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 
 namespace Egregore.Server.Security;
 

@@ -2,7 +2,7 @@ using Egregore.World.Journal;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 
-namespace Egregore.Storage.Sqlite;
+namespace Egregore.Server.Sqlite;
 
 /// <summary>
 /// A connection to a journal's SQLite file. It reuses prepared statements, and turns SQLite's errors into

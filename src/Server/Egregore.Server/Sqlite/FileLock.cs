@@ -1,4 +1,4 @@
-namespace Egregore.Storage.Sqlite;
+namespace Egregore.Server.Sqlite;
 
 /// <summary>Locks between processes. The system releases one when its holder ends, even after SIGKILL.</summary>
 internal static class FileLock

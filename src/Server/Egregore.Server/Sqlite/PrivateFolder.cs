@@ -1,4 +1,4 @@
-namespace Egregore.Storage.Sqlite;
+namespace Egregore.Server.Sqlite;
 
 /// <summary>Folders for a world's data. Their files hold private rows, and their names hold room codes.</summary>
 public static class PrivateFolder

@@ -4,7 +4,7 @@ using System.Data.Common;
 using System.Text;
 using Microsoft.Data.Sqlite;
 
-namespace Egregore.Storage.Sqlite;
+namespace Egregore.Server.Sqlite;
 
 /// <summary>
 /// A module's own SQL tables, in an SQLite file or in a cluster's PostgreSQL database. Writes run one at a time on all

@@ -1,6 +1,6 @@
 using Egregore.World.Journal;
 
-namespace Egregore.Storage.Sqlite;
+namespace Egregore.Server.Sqlite;
 
 /// <summary>
 /// The format of a module's SQL tables. If it is registered as a service, a single server refuses a file of another

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Egregore.World.Journal;
 
-namespace Egregore.Storage.Sqlite;
+namespace Egregore.Server.Sqlite;
 
 /// <summary>Copies databases while a server writes them, and rewinds journals to an earlier time.</summary>
 public static class SqliteBackup

@@ -1,4 +1,4 @@
-namespace Egregore.Storage.Sqlite;
+namespace Egregore.Server.Sqlite;
 
 /// <summary>Settings of a journal in SQLite.</summary>
 public sealed record SqliteJournalOptions

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using Egregore.World.Journal;
 using Microsoft.Data.Sqlite;
 
-namespace Egregore.Storage.Sqlite;
+namespace Egregore.Server.Sqlite;
 
 /// <summary>
 /// A journal in one SQLite file, in WAL mode with synchronous=FULL. Each group is one row and one commit. A lock file

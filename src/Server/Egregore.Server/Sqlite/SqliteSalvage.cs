@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Egregore.World.Journal;
 
-namespace Egregore.Storage.Sqlite;
+namespace Egregore.Server.Sqlite;
 
 /// <summary>
 /// Reads what is left of a damaged database. It opens a copy with SQLite's checks of the length and the schema turned

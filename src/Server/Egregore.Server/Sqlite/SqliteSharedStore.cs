@@ -1,7 +1,7 @@
 using Egregore.Authority.Shared;
 using Egregore.World.Journal;
 
-namespace Egregore.Storage.Sqlite;
+namespace Egregore.Server.Sqlite;
 
 /// <summary>The shared tables of one server, in an SQLite file. Its first write creates the file.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Egregore.World.Journal;
 
-namespace Egregore.Storage.Sqlite;
+namespace Egregore.Server.Sqlite;
 
 /// <summary>
 /// Stores one value in an SQLite file. A write replaces it atomically, also across a crash or a power cut.

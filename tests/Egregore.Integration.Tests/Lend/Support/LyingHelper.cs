@@ -1,9 +1,10 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Egregore.Helpers.Lend;
+using Egregore.Kernels.Work;
 using Egregore.Sandbox;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Lend.Tests;
 

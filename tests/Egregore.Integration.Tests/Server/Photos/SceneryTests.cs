@@ -4,9 +4,9 @@ using Egregore.Photos;
 using Egregore.Photos.Server;
 using Egregore.Server.Tests.Support;
 using Egregore.Tasks;
+using Egregore.Tasks.Work;
 using Egregore.Testing;
 using Egregore.Wire;
-using Egregore.Work;
 using Egregore.World;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,7 +1,8 @@
 using System.Net;
+using Egregore.Kernels.Work;
 using Egregore.Sandbox;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Server.Tests.Support;
 

@@ -2,10 +2,11 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using Egregore.Helpers;
+using Egregore.Kernels.Work;
 using Egregore.Server.Access;
 using Egregore.Server.Tests.Support;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests.Work;

@@ -1,8 +1,8 @@
 using System.IO.Compression;
 using System.Net;
 using Egregore.Helpers;
+using Egregore.Kernels.Work;
 using Egregore.Server.Tests.Support;
-using Egregore.Work;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests.Work;

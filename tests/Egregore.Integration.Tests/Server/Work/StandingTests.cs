@@ -1,10 +1,9 @@
 using System.Net.Http.Headers;
 using Egregore.Helpers;
 using Egregore.Server.Access;
+using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
-using Egregore.Storage.Sqlite;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Server.Tests.Work;
 

@@ -1,5 +1,5 @@
 using Egregore.Authority.Loop;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using Egregore.Wire;
 using Egregore.World;
 

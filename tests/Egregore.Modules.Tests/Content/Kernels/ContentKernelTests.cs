@@ -1,9 +1,9 @@
 using Egregore.Content.Kernels;
 using Egregore.Content.Sharing;
 using Egregore.Content.Tests.Sharing;
+using Egregore.Kernels.Work;
 using Egregore.Sandbox;
 using Egregore.Wire;
-using Egregore.Work;
 
 namespace Egregore.Content.Tests.Kernels;
 

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Numerics;
 using Egregore.Kernels.Physics;
-using Egregore.Work;
 
 namespace Egregore.Kernels.Tests.Physics;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Egregore.Kernels.Physics;
-using Egregore.Work;
+using Egregore.Kernels.Work;
 
 namespace Egregore.Kernels.Tests.Physics;
 

@@ -1,5 +1,5 @@
+using Egregore.Kernels.Work;
 using Egregore.Sandbox.Wasm;
-using Egregore.Work;
 using Xunit;
 
 namespace Egregore.Sandbox.Tests;

@@ -4,9 +4,9 @@ using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Storage;
 using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Server.Views;
-using Egregore.Scenarios.Money;
 using Egregore.Server.Seams;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
+using Egregore.Tools.Scenarios.Money;
 
 namespace Egregore.Payments.Tests.Support;
 

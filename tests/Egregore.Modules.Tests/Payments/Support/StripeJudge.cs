@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Egregore.Scenarios.Money;
+using Egregore.Tools.Scenarios.Money;
 
 namespace Egregore.Payments.Tests.Support;
 

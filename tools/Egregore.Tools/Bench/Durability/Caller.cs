@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Egregore.Bench.Durability;
+namespace Egregore.Tools.Bench.Durability;
 
 /// <summary>A client that sends a call, waits for its acknowledgement, and then sends the next.</summary>
 /// <param name="account">The account that it pays into.</param>

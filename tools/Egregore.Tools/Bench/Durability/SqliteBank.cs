@@ -1,6 +1,6 @@
 using SQLitePCL;
 
-namespace Egregore.Bench.Durability;
+namespace Egregore.Tools.Bench.Durability;
 
 /// <summary>
 /// The same accounts in plain SQLite, as stored by a program that needs only durability: one row per account,

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Egregore.Bench.Durability;
+namespace Egregore.Tools.Bench.Durability;
 
 /// <summary>
 /// The baseline for <c>truth.durable</c>. One thread takes the queued calls, up to a limit, writes them in one

@@ -3,12 +3,12 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Egregore.Authority.Loop;
 using Egregore.Server.Hosting;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Bench.Durability;
+namespace Egregore.Tools.Bench.Durability;
 
 /// <summary>
 /// <c>truth.*</c>: reducer calls that change one row and are acknowledged once their transaction is on disk (always WAL

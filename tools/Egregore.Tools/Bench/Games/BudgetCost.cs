@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Bench.Games;
+namespace Egregore.Tools.Bench.Games;
 
 /// <summary>
 /// The time of a reducer call with the step budget woven in, divided by that of the same source without. It covers the
@@ -31,7 +31,7 @@ internal static class BudgetCost
         List<(string Reducer, Figure Cost)> costs = [];
         foreach (var call in calls)
         {
-            var (woven, plain) = (Open(new Budget.Dungeon()), Open(new Dungeon()));
+            var (woven, plain) = (Open(new Egregore.Bench.Budget.Dungeon()), Open(new Dungeon()));
             List<double> runs = [];
             await Sampling
                 .InterleavedAsync(context.Repeats, warmUps: 2, () =>

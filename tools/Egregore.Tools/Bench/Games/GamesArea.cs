@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Egregore.Bench.Games;
+namespace Egregore.Tools.Bench.Games;
 
 /// <summary>
 /// Measures the cost of the features that complete games use. Each part is a class with a <c>RunAsync</c> method.

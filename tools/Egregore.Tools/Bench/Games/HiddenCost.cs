@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Bench.Games;
+namespace Egregore.Tools.Bench.Games;
 
 /// <summary>
 /// The CPU time of a room whose rows are hidden, divided by that of the same room with public rows. In each tick, every

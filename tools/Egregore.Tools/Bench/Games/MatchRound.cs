@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Egregore.Authority.Matchmaking;
 using Egregore.Authority.Sessions;
 
-namespace Egregore.Bench.Games;
+namespace Egregore.Tools.Bench.Games;
 
 /// <summary>
 /// One round of the server's matchmaker with 10,000 players in one pool, up to the encoded orders for the rooms. The

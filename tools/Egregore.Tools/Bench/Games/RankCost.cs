@@ -2,12 +2,12 @@ using System.Diagnostics;
 using Egregore.Authority;
 using Egregore.Authority.Shared;
 using Egregore.Server.Hosting;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using Egregore.Wire;
 using Egregore.World;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Egregore.Bench.Games;
+namespace Egregore.Tools.Bench.Games;
 
 /// <summary>
 /// A leaderboard of a million players on SQLite, after a restart. Each sample changes a random player's score in a

@@ -1,7 +1,7 @@
-using Egregore.Bench.Play;
 using Egregore.Testing;
+using Egregore.Tools.Bench.Play;
 
-namespace Egregore.Bench.Lines;
+namespace Egregore.Tools.Bench.Lines;
 
 /// <summary>The traffic and the latency of whole matches of the samples, on <see cref="TestLines"/>.</summary>
 public sealed class LinesArea : IBenchArea

@@ -1,8 +1,8 @@
-using Egregore.Bench.Net;
-using Egregore.Bench.Play;
 using Egregore.Testing;
+using Egregore.Tools.Bench.Net;
+using Egregore.Tools.Bench.Play;
 
-namespace Egregore.Bench.Lines;
+namespace Egregore.Tools.Bench.Lines;
 
 /// <summary>A match of bots on the virtual clock.</summary>
 internal sealed record LinesMatch(Setup Setup, int Seconds, TestLines Lines = TestLines.Rough, int Seed = 1)

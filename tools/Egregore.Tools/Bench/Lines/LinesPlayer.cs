@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
-using Egregore.Bench.Play;
 using Egregore.Peer;
 using Egregore.Testing;
+using Egregore.Tools.Bench.Play;
 using Egregore.World;
 
-namespace Egregore.Bench.Lines;
+namespace Egregore.Tools.Bench.Lines;
 
 /// <summary>
 /// A bot's client on the virtual clock. It follows each change of the input from the key to the server's tick.

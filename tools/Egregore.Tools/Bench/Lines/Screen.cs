@@ -3,7 +3,7 @@ using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Rollback;
 
-namespace Egregore.Bench.Lines;
+namespace Egregore.Tools.Bench.Lines;
 
 /// <summary>Finds the frame in which one Football player's state first includes each change of a rival.</summary>
 internal sealed class Screen

@@ -1,4 +1,4 @@
-namespace Egregore.Bench.Net;
+namespace Egregore.Tools.Bench.Net;
 
 /// <summary>Runs the frames of many clients on one thread, evenly staggered, as if on separate machines.</summary>
 internal static class Frames

@@ -7,7 +7,7 @@ using Egregore.Server;
 using Egregore.World;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Egregore.Bench.Net;
+namespace Egregore.Tools.Bench.Net;
 
 /// <summary>
 /// CoinRush over a <see cref="LossyLink"/>. The players note when they sample each input, and the server notes when it

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 
-namespace Egregore.Bench.Net;
+namespace Egregore.Tools.Bench.Net;
 
 /// <summary>The 64-bit Linux system calls for which .NET has no API.</summary>
 internal static partial class Libc

@@ -2,7 +2,7 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace Egregore.Bench.Net;
+namespace Egregore.Tools.Bench.Net;
 
 /// <summary>
 /// The only link between two processes, each in a network namespace of its own. It carries IP packets between their tun

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Egregore.Bench.Net;
+namespace Egregore.Tools.Bench.Net;
 
 /// <summary>Compares datagrams with the WebSocket: input delay under packet loss, and the server's CPU time.</summary>
 public sealed class NetArea : IBenchArea

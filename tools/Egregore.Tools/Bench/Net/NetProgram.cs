@@ -1,9 +1,9 @@
 using System.Text.Json;
-using Egregore.Bench.Play;
 using Egregore.Server;
+using Egregore.Tools.Bench.Play;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Egregore.Bench.Net;
+namespace Egregore.Tools.Bench.Net;
 
 /// <summary>
 /// The processes that the areas <c>net</c>, <c>play</c>, <c>world</c> and <c>cluster</c> start. Each writes a line when

@@ -3,7 +3,7 @@ using System.Net.WebSockets;
 using Egregore.WebRtc;
 using Egregore.Wire;
 
-namespace Egregore.Bench.Net;
+namespace Egregore.Tools.Bench.Net;
 
 /// <summary>The clients of a <see cref="TransportServer"/>, on loopback. Each sends an input in every frame.</summary>
 internal sealed class PacketCost : IDisposable

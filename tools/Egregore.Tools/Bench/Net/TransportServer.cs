@@ -10,7 +10,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Egregore.Bench.Net;
+namespace Egregore.Tools.Bench.Net;
 
 /// <summary>
 /// The server's sockets without a world behind them. It counts the inputs that come in. One thread sends every client a

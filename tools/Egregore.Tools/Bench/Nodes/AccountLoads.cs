@@ -6,7 +6,7 @@ using Egregore.Cluster.Storage;
 using Egregore.Server;
 using Npgsql;
 
-namespace Egregore.Bench.Nodes;
+namespace Egregore.Tools.Bench.Nodes;
 
 /// <summary>
 /// One node, whose database has a million accounts and is 20 ms away. A thousand more accounts play and write to their

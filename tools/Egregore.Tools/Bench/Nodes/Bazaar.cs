@@ -1,4 +1,4 @@
-namespace Egregore.Bench.Nodes;
+namespace Egregore.Tools.Bench.Nodes;
 
 /// <summary>A game whose players own a wallet and ten items, for <see cref="AccountLoads"/>.</summary>
 internal sealed partial class Bazaar : Game

@@ -3,10 +3,10 @@ using System.Net.Http.Json;
 using System.Runtime.CompilerServices;
 using Egregore.Cluster;
 using Egregore.Cluster.Storage;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using Egregore.World.Journal;
 
-namespace Egregore.Bench.Nodes;
+namespace Egregore.Tools.Bench.Nodes;
 
 /// <summary>
 /// <c>cluster.*</c>: the cost of failover support, and a cluster's capacity (<see cref="ClusterLoads"/>). It measures

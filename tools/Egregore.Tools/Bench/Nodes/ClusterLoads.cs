@@ -4,7 +4,7 @@ using Egregore.Bench.Tab;
 using Egregore.Cluster.Worlds;
 using Npgsql;
 
-namespace Egregore.Bench.Nodes;
+namespace Egregore.Tools.Bench.Nodes;
 
 /// <summary>Measures a cluster's capacity: reducer calls in many worlds and in one world, and idle players.</summary>
 internal static class ClusterLoads

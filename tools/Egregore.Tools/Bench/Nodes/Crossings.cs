@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Net.Http.Json;
 using Egregore.Client;
 
-namespace Egregore.Bench.Nodes;
+namespace Egregore.Tools.Bench.Nodes;
 
 /// <summary>Players who walk back and forth across a zone border, and call a reducer continuously.</summary>
 internal static class Crossings

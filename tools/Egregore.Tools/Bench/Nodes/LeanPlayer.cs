@@ -4,7 +4,7 @@ using Egregore.Client;
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Bench.Nodes;
+namespace Egregore.Tools.Bench.Nodes;
 
 /// <summary>
 /// A lightweight client with only a key, a ticket and a WebSocket (docs/reference/server-protocol.md). It keeps no

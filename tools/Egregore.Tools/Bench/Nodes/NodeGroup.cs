@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace Egregore.Bench.Nodes;
+namespace Egregore.Tools.Bench.Nodes;
 
 /// <summary>A few nodes of one cluster, each in a separate process.</summary>
 internal sealed class NodeGroup : IAsyncDisposable

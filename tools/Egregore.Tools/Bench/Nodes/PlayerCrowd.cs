@@ -3,7 +3,7 @@ using System.Net.WebSockets;
 using Egregore.Client;
 using Egregore.World;
 
-namespace Egregore.Bench.Nodes;
+namespace Egregore.Tools.Bench.Nodes;
 
 /// <summary>Many players in many worlds, who either call reducers as fast as allowed or stay idle.</summary>
 internal sealed class PlayerCrowd : IDisposable

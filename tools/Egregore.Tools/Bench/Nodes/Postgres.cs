@@ -4,7 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 
-namespace Egregore.Bench.Nodes;
+namespace Egregore.Tools.Bench.Nodes;
 
 /// <summary>
 /// A temporary PostgreSQL server for one run or test class, on loopback and in its own folder. PostgreSQL refuses to

@@ -1,7 +1,7 @@
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Bench.Nodes;
+namespace Egregore.Tools.Bench.Nodes;
 
 /// <summary>A world of two zones, with the border at x = 256, for <see cref="ClusterArea"/>.</summary>
 /// <remarks>Nodes load it from this assembly, which must therefore have no other public game.</remarks>

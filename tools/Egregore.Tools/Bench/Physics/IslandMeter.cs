@@ -3,10 +3,10 @@ using System.Globalization;
 using System.Text.Json;
 using Egregore.Kernels;
 using Egregore.Kernels.Physics;
+using Egregore.Kernels.Work;
 using Egregore.Sandbox;
-using Egregore.Work;
 
-namespace Egregore.Bench.Physics;
+namespace Egregore.Tools.Bench.Physics;
 
 /// <summary>
 /// Times island frames alternately in the sandboxed physics kernel, the same module in Node's V8, and the official

@@ -2,7 +2,7 @@ using System.Numerics;
 using Egregore.Kernels.Physics;
 using Egregore.Physics.Server;
 
-namespace Egregore.Bench.Physics;
+namespace Egregore.Tools.Bench.Physics;
 
 /// <summary>
 /// Rubble that lies in a heap, as one island: crates and balls over a floor of blocks. A frame of a world is one task

@@ -1,4 +1,4 @@
-namespace Egregore.Bench.Physics;
+namespace Egregore.Tools.Bench.Physics;
 
 /// <summary>The time for one frame of an island, in milliseconds: the fastest of several rounds.</summary>
 /// <param name="Bodies">The number of bodies in the island.</param>

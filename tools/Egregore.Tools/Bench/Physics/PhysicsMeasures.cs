@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using Egregore.Scenarios.Work;
+using Egregore.Tools.Scenarios.Work;
 
-namespace Egregore.Bench.Physics;
+namespace Egregore.Tools.Bench.Physics;
 
 /// <summary>
 /// <c>physics.*</c>, part of the <c>work</c> area. It compares one step of an island in the physics kernel with Rapier

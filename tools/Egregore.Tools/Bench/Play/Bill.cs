@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Egregore.Bench.Net;
+using Egregore.Tools.Bench.Net;
 
-namespace Egregore.Bench.Play;
+namespace Egregore.Tools.Bench.Play;
 
 /// <summary>What one player costs the server.</summary>
 /// <param name="Bytes">IP bytes per second.</param>

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
-using Egregore.Bench.Net;
 using Egregore.Client;
 using Egregore.Peer;
+using Egregore.Tools.Bench.Net;
 using Egregore.World;
 
-namespace Egregore.Bench.Play;
+namespace Egregore.Tools.Bench.Play;
 
 /// <summary>A player who moves its hands 60 times a second, and decides about four times a second.</summary>
 internal abstract class Bot(IBotClient client, int seed)

@@ -1,7 +1,7 @@
 using Egregore.Client;
 using Egregore.Peer;
 
-namespace Egregore.Bench.Play;
+namespace Egregore.Tools.Bench.Play;
 
 /// <summary>The client on which a <see cref="Bot"/> plays.</summary>
 internal interface IBotClient

@@ -1,4 +1,4 @@
-namespace Egregore.Bench.Play;
+namespace Egregore.Tools.Bench.Play;
 
 /// <summary>
 /// The two players of a team who are nearest to the ball get behind it and kick, and the others follow at a distance.

@@ -1,6 +1,6 @@
-using Egregore.Bench.Net;
+using Egregore.Tools.Bench.Net;
 
-namespace Egregore.Bench.Play;
+namespace Egregore.Tools.Bench.Play;
 
 /// <summary>
 /// One page kicks a resting ball again and again, and two watch it as it is drawn; see tools/bench/peers/kicks.mjs.

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using Egregore.Bench.Net;
+using Egregore.Tools.Bench.Net;
 
-namespace Egregore.Bench.Play;
+namespace Egregore.Tools.Bench.Play;
 
 /// <summary>
 /// The cost and the latency of real games under rollback, compared with the same games on a central server.

@@ -1,4 +1,4 @@
-namespace Egregore.Bench.Play;
+namespace Egregore.Tools.Bench.Play;
 
 /// <summary>A part of <see cref="PlayArea"/> that can run alone.</summary>
 public enum PlayPart

@@ -1,11 +1,11 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Egregore.Bench.Net;
 using Egregore.Bench.Strategy;
 using Egregore.Client;
 using Egregore.Server;
+using Egregore.Tools.Bench.Net;
 
-namespace Egregore.Bench.Play;
+namespace Egregore.Tools.Bench.Play;
 
 /// <summary>
 /// How long a page takes to roll back some ticks, resimulate them, and collect the changed rows. It runs the

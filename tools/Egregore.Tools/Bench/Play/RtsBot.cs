@@ -1,6 +1,6 @@
 using Egregore.Bench.Strategy;
 
-namespace Egregore.Bench.Play;
+namespace Egregore.Tools.Bench.Play;
 
 /// <summary>About 1.5 times a second, it selects 20 to 100 units around one, and sends them somewhere.</summary>
 internal sealed class RtsBot(IBotClient client, int seed) : Bot(client, seed)

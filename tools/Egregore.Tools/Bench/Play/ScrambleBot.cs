@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Egregore.Physics;
 
-namespace Egregore.Bench.Play;
+namespace Egregore.Tools.Bench.Play;
 
 /// <summary>Runs as Scramble's bots do, and looks ten times a second.</summary>
 internal sealed class ScrambleBot(IBotClient client, int seed) : Bot(client, seed)

@@ -1,13 +1,13 @@
 extern alias kick;
 using System.Text.Json;
 using Egregore.Authority;
-using Egregore.Bench.Net;
 using Egregore.Bench.Strategy;
 using Egregore.Client;
 using Egregore.Server;
+using Egregore.Tools.Bench.Net;
 using Microsoft.Extensions.Configuration;
 
-namespace Egregore.Bench.Play;
+namespace Egregore.Tools.Bench.Play;
 
 /// <summary>A match to measure. On real sockets, its server and its players are two processes.</summary>
 /// <param name="Part">Selects the game.</param>

@@ -1,4 +1,4 @@
-namespace Egregore.Bench.Play;
+namespace Egregore.Tools.Bench.Play;
 
 /// <summary>
 /// Runs at the nearest enemy and sidesteps, follows it with the mouse in every frame, and fires in bursts while it is

@@ -3,7 +3,7 @@ using Egregore.Wire;
 using Google.FlatBuffers;
 using MemoryPack;
 
-namespace Egregore.Bench.Wire;
+namespace Egregore.Tools.Bench.Wire;
 
 /// <summary>Writes the state of a tick into a buffer of its own, and reads it from there.</summary>
 internal interface IWireCodec

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 
-namespace Egregore.Bench.Work;
+namespace Egregore.Tools.Bench.Work;
 
 /// <summary>bullmq with its own in-memory redis-server on a free loopback port. Disposing this stops both.</summary>
 internal sealed class BullPeer : IAsyncDisposable

@@ -5,7 +5,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Egregore.Wire;
 
-namespace Egregore.Bench.Work;
+namespace Egregore.Tools.Bench.Work;
 
 /// <summary>
 /// The helpers for <c>work.*</c>, in a separate process. They log in, park, and immediately answer each task with an

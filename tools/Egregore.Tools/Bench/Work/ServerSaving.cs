@@ -2,18 +2,18 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
-using Egregore.Bench.Nodes;
 using Egregore.Client;
 using Egregore.Helpers;
 using Egregore.Server;
 using Egregore.Tasks;
-using Egregore.Work;
+using Egregore.Tasks.Work;
+using Egregore.Tools.Bench.Nodes;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using VoxelArena;
 using VoxelArena.Terrain;
 
-namespace Egregore.Bench.Work;
+namespace Egregore.Tools.Bench.Work;
 
 /// <summary>
 /// <c>work.server_saving</c>: the processor time of the arena's whole server for the same blasts and paths, alone and

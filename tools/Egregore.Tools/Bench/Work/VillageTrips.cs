@@ -1,9 +1,9 @@
-using Egregore.Bench.Durability;
 using Egregore.Tasks;
+using Egregore.Tools.Bench.Durability;
 using Egregore.World;
 using VoxelArena;
 
-namespace Egregore.Bench.Work;
+namespace Egregore.Tools.Bench.Work;
 
 /// <summary>The ground of the arena's village, as its NPCs see it, and the trips that they make on it.</summary>
 internal static class VillageTrips

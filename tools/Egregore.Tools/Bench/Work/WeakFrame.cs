@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Egregore.Bench.Work;
+namespace Egregore.Tools.Bench.Work;
 
 /// <summary>
 /// <c>work.weak_frame</c>: the arena's frame time in a throttled Chromium without a helper, divided by that with a

@@ -1,14 +1,14 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using Egregore.Bench.Physics;
 using Egregore.Helpers;
+using Egregore.Kernels.Work;
 using Egregore.Server;
-using Egregore.Work;
+using Egregore.Tools.Bench.Physics;
 using Egregore.World;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Egregore.Bench.Work;
+namespace Egregore.Tools.Bench.Work;
 
 /// <summary>
 /// <c>work.*</c>: the coordinator in its server, with helpers in a separate process over loopback. The kernel is empty

@@ -1,9 +1,10 @@
 using System.Diagnostics;
 using Egregore.Helpers;
+using Egregore.Kernels.Work;
 using Egregore.Sandbox;
-using Egregore.Work;
+using Egregore.Tasks.Work;
 
-namespace Egregore.Bench.Work;
+namespace Egregore.Tools.Bench.Work;
 
 /// <summary>Submits tasks of an empty kernel to a server's coordinator, from one thread at a time.</summary>
 internal sealed class WorkDriver(WorkHost work) : IDisposable

@@ -1,6 +1,6 @@
 using Egregore.Peer;
 
-namespace Egregore.Bench.Worlds;
+namespace Egregore.Tools.Bench.Worlds;
 
 /// <summary>
 /// Plays Orchard as a person would: it walks to its hunting ground, clicks on a monster, strikes it and picks up the

@@ -1,7 +1,7 @@
-using Egregore.Bench.Play;
 using Egregore.Bench.Strategy;
+using Egregore.Tools.Bench.Play;
 
-namespace Egregore.Bench.Worlds;
+namespace Egregore.Tools.Bench.Worlds;
 
 /// <summary>Gives orders in the strategy game with fog of war, as <see cref="RtsBot"/> does without.</summary>
 internal sealed class Commander(IBotClient client, int seed) : Bot(client, seed)

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Egregore.Testing;
 
-namespace Egregore.Bench.Worlds;
+namespace Egregore.Tools.Bench.Worlds;
 
 /// <summary>
 /// Orchard on the virtual clock, where the server's positions and each client's screen can be read at one instant.

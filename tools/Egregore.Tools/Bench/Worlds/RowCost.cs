@@ -1,7 +1,7 @@
-using Egregore.Bench.Net;
 using Egregore.Testing;
+using Egregore.Tools.Bench.Net;
 
-namespace Egregore.Bench.Worlds;
+namespace Egregore.Tools.Bench.Worlds;
 
 /// <summary>
 /// What a player costs as a controlled row and as a packed body, on the virtual clock and without direct links. Rows

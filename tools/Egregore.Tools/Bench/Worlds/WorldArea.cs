@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using Egregore.Bench.Net;
+using Egregore.Tools.Bench.Net;
 
-namespace Egregore.Bench.Worlds;
+namespace Egregore.Tools.Bench.Worlds;
 
 /// <summary>A part of <see cref="WorldArea"/> that can run alone.</summary>
 public enum WorldPart

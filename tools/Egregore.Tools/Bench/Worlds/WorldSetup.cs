@@ -1,13 +1,13 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Text.Json;
-using Egregore.Bench.Net;
-using Egregore.Bench.Play;
 using Egregore.Bench.Strategy;
 using Egregore.Client;
 using Egregore.Server;
+using Egregore.Tools.Bench.Net;
+using Egregore.Tools.Bench.Play;
 
-namespace Egregore.Bench.Worlds;
+namespace Egregore.Tools.Bench.Worlds;
 
 /// <summary>What the server and the players of a world have done so far, or in one second.</summary>
 /// <param name="Bytes">IP bytes from the server.</param>

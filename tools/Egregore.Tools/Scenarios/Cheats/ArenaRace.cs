@@ -5,7 +5,7 @@ using Egregore.Wire;
 using Egregore.World;
 using VoxelArena;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>
 /// A race through the arena, with its own rules and terrain. At a random time, the bystander changes its name to a

@@ -3,7 +3,7 @@ using Egregore.Testing;
 using Egregore.World.Rollback;
 using static Egregore.Netcode;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>A kind of modified client.</summary>
 /// <param name="Name">The name on the command line.</param>

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>The metrics of <c>simulate cheats</c>. A metric is null if no selected match measures it.</summary>
 public sealed record CheatsReport

@@ -1,4 +1,4 @@
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>The matches of one seed.</summary>
 public sealed class CheatsResult

@@ -1,4 +1,4 @@
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>Selects the matches of <c>simulate cheats</c>. An empty list selects all.</summary>
 public sealed record CheatsSettings

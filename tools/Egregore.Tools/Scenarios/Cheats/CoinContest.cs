@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Egregore.World;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>CoinRush's own rules. Everybody runs for the nearest coin. The score is the number of coins.</summary>
 internal sealed class CoinContest : Contest

@@ -3,7 +3,7 @@ using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>
 /// One match of a game: its rules, its score, and the strategy that cheaters and honest players share.

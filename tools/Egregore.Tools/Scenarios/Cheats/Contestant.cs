@@ -4,7 +4,7 @@ using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>
 /// A player who follows its contest's strategy on the production client core. <see cref="Modify"/> makes it a cheater.

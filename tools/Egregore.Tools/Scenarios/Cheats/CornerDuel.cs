@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Egregore.Testing;
 using Egregore.World;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>
 /// Seat 0 peeks round a corner: two ticks out, a shot, and two ticks back. Seat 1 stands in the open, and shoots as

@@ -3,7 +3,7 @@ using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>
 /// Two fighters attack in turns. Each blocks a human reaction time after its own client has shown a wind-up. About 60 %

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using Egregore.Testing;
 using Egregore.World;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>
 /// Football's own rules. Both players get behind the ball and kick it. They expect it to roll on as their client showed

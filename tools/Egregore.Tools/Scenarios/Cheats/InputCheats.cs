@@ -1,7 +1,7 @@
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>Chooses each input and call at the last moment: they reach the server 1 ms before their tick.</summary>
 internal sealed class ZeroMargin : Modification

@@ -4,7 +4,7 @@ using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Rollback;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>One cheater, its honest rival and a bystander on the production server, with its default options.</summary>
 internal sealed class Match

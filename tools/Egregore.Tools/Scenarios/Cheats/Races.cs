@@ -3,7 +3,7 @@ using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>
 /// All players wait at the start until a signal at a random time says whether the finish is left or right. The

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>
 /// Measures how soon a player answers its rival. Each reverses along x every 1.5 to 2.5 s, and copies the other's

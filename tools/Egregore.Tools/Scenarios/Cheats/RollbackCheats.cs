@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World.Rollback;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>
 /// Reports no change that it has heard, so the server forwards all at once. If it raises the count, it invents changes.

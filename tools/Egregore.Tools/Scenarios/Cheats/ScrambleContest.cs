@@ -3,7 +3,7 @@ using Egregore.Physics;
 using Egregore.Testing;
 using Egregore.World;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>
 /// Scramble's first course, without bots. Both players run as a bot would, in the same lane, and shove the rival when

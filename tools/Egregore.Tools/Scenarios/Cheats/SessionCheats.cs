@@ -2,7 +2,7 @@ using Egregore.Immunity;
 using Egregore.Testing;
 using Egregore.Wire;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>Runs an action at a fixed interval.</summary>
 internal sealed class Periodic(Contestant player, int intervalMs, Action action) : Modification

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>
 /// Two players, one unit wide and seven units apart, strafe in and out of cover at seven units a second. They turn

@@ -1,6 +1,6 @@
 using Egregore.World;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>Measures when a rollback client shows each change of its rival's input.</summary>
 /// <remarks>

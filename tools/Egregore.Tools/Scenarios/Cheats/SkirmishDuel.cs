@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>Skirmish's own rules, on a map without bots. Hits push, and the dead are stunned and teleported.</summary>
 internal abstract class SkirmishContest(bool isReplicated) : Contest

@@ -1,6 +1,6 @@
 using Egregore.World;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>A path along a lane at full speed, within four units of its middle. It turns every 0.3 to 0.9 s.</summary>
 internal sealed class Strafing

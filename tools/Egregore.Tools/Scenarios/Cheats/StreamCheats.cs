@@ -1,7 +1,7 @@
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Scenarios.Cheats;
+namespace Egregore.Tools.Scenarios.Cheats;
 
 /// <summary>The moments at which a cheater cheats.</summary>
 /// <param name="player">The cheater.</param>

@@ -1,10 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Egregore.Authority;
-using Egregore.Scenarios.Cheats;
 using Egregore.Testing;
+using Egregore.Tools.Scenarios.Cheats;
 
-namespace Egregore.Scenarios.Honesty;
+namespace Egregore.Tools.Scenarios.Honesty;
 
 /// <summary>
 /// Honest players under the worst conditions that must not get them sanctioned or disconnected: 5 % loss, 100 ms of

@@ -1,6 +1,6 @@
 using Egregore.Wire;
 
-namespace Egregore.Scenarios.Honesty;
+namespace Egregore.Tools.Scenarios.Honesty;
 
 /// <summary>The game of <c>simulate honest</c>: players walk on a field, at a speed that a row decides.</summary>
 internal sealed partial class Mud : Game

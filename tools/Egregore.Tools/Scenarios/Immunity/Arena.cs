@@ -1,7 +1,7 @@
 using Egregore.Voxels;
 using Egregore.Wire;
 
-namespace Egregore.Scenarios.Immunity;
+namespace Egregore.Tools.Scenarios.Immunity;
 
 /// <summary>The game of <c>simulate immunity</c>: players run between walls, and shoot.</summary>
 internal sealed partial class Arena : Game

@@ -7,7 +7,7 @@ using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Scenarios.Immunity;
+namespace Egregore.Tools.Scenarios.Immunity;
 
 /// <summary>
 /// A player of the <see cref="Arena"/> on the production client core. A cheater or colluder alters the messages that

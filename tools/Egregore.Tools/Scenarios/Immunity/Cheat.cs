@@ -1,4 +1,4 @@
-namespace Egregore.Scenarios.Immunity;
+namespace Egregore.Tools.Scenarios.Immunity;
 
 /// <summary>The ways in which a simulated player can cheat.</summary>
 public enum Cheat : byte

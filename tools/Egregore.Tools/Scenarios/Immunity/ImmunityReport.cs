@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Egregore.Scenarios.Immunity;
+namespace Egregore.Tools.Scenarios.Immunity;
 
 /// <summary>The metrics of several runs of <c>simulate immunity</c>.</summary>
 /// <param name="Kinds">The honest players, whose cheat is <c>None</c>, and each kind of cheater.</param>

@@ -1,4 +1,4 @@
-namespace Egregore.Scenarios.Immunity;
+namespace Egregore.Tools.Scenarios.Immunity;
 
 /// <summary>The outcome for one player; <see cref="PlayerFigures"/> explains the members.</summary>
 internal sealed record Outcome(Cheat Cheat, double? SanctionedMs, (int All, int Direct) Views)

@@ -2,7 +2,7 @@ using Egregore.Authority.Telemetry;
 using Egregore.Peer;
 using Egregore.Wire;
 
-namespace Egregore.Scenarios.Immunity;
+namespace Egregore.Tools.Scenarios.Immunity;
 
 /// <summary>
 /// Honest players, cheaters and colluders on the production server core and client cores, over links with loss and

@@ -1,4 +1,4 @@
-namespace Egregore.Scenarios.Immunity;
+namespace Egregore.Tools.Scenarios.Immunity;
 
 /// <summary>The settings of <c>simulate immunity</c>. The same settings give the same report, bit for bit.</summary>
 public sealed record ImmunitySettings

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Web;
 
-namespace Egregore.Scenarios.Money;
+namespace Egregore.Tools.Scenarios.Money;
 
 #pragma warning disable CA1859 // The analyzer overlooks the anonymous types.
 

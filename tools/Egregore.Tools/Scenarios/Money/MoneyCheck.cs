@@ -2,9 +2,9 @@ using Egregore.Payments.Server;
 using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Server.Views;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 
-namespace Egregore.Scenarios.Money;
+namespace Egregore.Tools.Scenarios.Money;
 
 /// <summary>
 /// Compares the books with what was acknowledged, what the provider has moved, and what the game has seen.

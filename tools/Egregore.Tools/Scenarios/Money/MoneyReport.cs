@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Egregore.Scenarios.Money;
+namespace Egregore.Tools.Scenarios.Money;
 
 /// <summary>The totals of <c>simulate money</c>.</summary>
 public sealed record MoneyReport

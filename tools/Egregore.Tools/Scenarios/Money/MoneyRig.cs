@@ -1,7 +1,7 @@
 using System.Net;
 using Egregore.Payments.Server;
 using Egregore.Payments.Server.Trade;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 using Egregore.Testing;
 using Egregore.Wire;
 using Microsoft.AspNetCore.Http;
@@ -9,7 +9,7 @@ using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging.Abstractions;
 using EventUtility = Stripe.EventUtility;
 
-namespace Egregore.Scenarios.Money;
+namespace Egregore.Tools.Scenarios.Money;
 
 #pragma warning disable EGGAME203 // Only the fake accepts these keys.
 

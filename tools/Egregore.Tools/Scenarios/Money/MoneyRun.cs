@@ -4,9 +4,9 @@ using Egregore.Payments.Server.Providers;
 using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Server.Views;
 using Egregore.Server.Seams;
-using Egregore.Storage.Sqlite;
+using Egregore.Server.Sqlite;
 
-namespace Egregore.Scenarios.Money;
+namespace Egregore.Tools.Scenarios.Money;
 
 /// <summary>
 /// One scenario on two nodes: three honest players and a ring of three trade for some months. The ring buys from

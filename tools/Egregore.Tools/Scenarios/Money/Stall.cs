@@ -1,7 +1,7 @@
 using Egregore.Payments;
 using Egregore.Server.Seams;
 
-namespace Egregore.Scenarios.Money;
+namespace Egregore.Tools.Scenarios.Money;
 
 /// <summary>A game that counts how often each order reaches it.</summary>
 internal sealed partial class Stall : Game

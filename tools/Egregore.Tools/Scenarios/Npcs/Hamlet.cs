@@ -1,7 +1,7 @@
 using Egregore.Npcs;
 using Egregore.Wire;
 
-namespace Egregore.Scenarios.Npcs;
+namespace Egregore.Tools.Scenarios.Npcs;
 
 /// <summary>
 /// A town of 256 houses with one door each. Villagers harvest in the yard of one house, sell in another, eat at home,

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 
-namespace Egregore.Scenarios.Npcs;
+namespace Egregore.Tools.Scenarios.Npcs;
 
 /// <summary>The results of one run of <c>simulate npcs</c>.</summary>
 public sealed record NpcsResult

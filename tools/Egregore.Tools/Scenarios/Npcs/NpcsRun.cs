@@ -4,7 +4,7 @@ using Egregore.Tasks;
 using Egregore.Wire;
 using Decisions = Egregore.Npcs.Protocol.Decisions;
 
-namespace Egregore.Scenarios.Npcs;
+namespace Egregore.Tools.Scenarios.Npcs;
 
 /// <summary>The settings of <c>simulate npcs</c>.</summary>
 public sealed record NpcsSettings

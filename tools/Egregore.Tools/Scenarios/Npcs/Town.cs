@@ -1,10 +1,10 @@
 using Egregore.Npcs;
 using Egregore.Tasks;
+using Egregore.Tasks.Work;
 using Egregore.Testing;
-using Egregore.Work;
 using VoxelArena;
 
-namespace Egregore.Scenarios.Npcs;
+namespace Egregore.Tools.Scenarios.Npcs;
 
 /// <summary>The production server with many NPCs, and helpers on a virtual network.</summary>
 public sealed class Town : IServiceProvider

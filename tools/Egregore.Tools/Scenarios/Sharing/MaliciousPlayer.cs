@@ -3,7 +3,7 @@ using Egregore.Content.Sharing;
 using Egregore.Modules;
 using Egregore.Wire;
 
-namespace Egregore.Scenarios.Sharing;
+namespace Egregore.Tools.Scenarios.Sharing;
 
 /// <summary>
 /// Colludes with the other malicious players: it refuses or ignores valid assets, and accepts invalid ones.

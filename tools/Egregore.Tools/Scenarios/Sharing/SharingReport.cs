@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Egregore.Scenarios.Sharing;
+namespace Egregore.Tools.Scenarios.Sharing;
 
 /// <summary>The metrics of several runs of <c>simulate content</c>. Times are milliseconds.</summary>
 public sealed record SharingReport

@@ -1,4 +1,4 @@
-namespace Egregore.Scenarios.Sharing;
+namespace Egregore.Tools.Scenarios.Sharing;
 
 /// <summary>The raw results of one run, which can be combined with others.</summary>
 public sealed class SharingResult

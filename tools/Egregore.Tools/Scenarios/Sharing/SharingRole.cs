@@ -1,4 +1,4 @@
-namespace Egregore.Scenarios.Sharing;
+namespace Egregore.Tools.Scenarios.Sharing;
 
 /// <summary>The load of the honest players in one role. The values are means per player.</summary>
 /// <param name="Role"><c>peer</c>, <c>super-peer</c>, or <c>specialist</c>, who follows one kind.</param>

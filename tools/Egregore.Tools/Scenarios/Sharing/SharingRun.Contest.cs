@@ -4,7 +4,7 @@ using Egregore.Content.Sharing;
 using Egregore.Modules;
 using Egregore.Wire;
 
-namespace Egregore.Scenarios.Sharing;
+namespace Egregore.Tools.Scenarios.Sharing;
 
 // A contest among the established players, and an attacker with many fresh keys.
 public sealed partial class SharingRun

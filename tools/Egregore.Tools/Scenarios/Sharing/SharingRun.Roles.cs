@@ -1,7 +1,7 @@
 using Egregore.Content;
 using Egregore.Content.Sharing;
 
-namespace Egregore.Scenarios.Sharing;
+namespace Egregore.Tools.Scenarios.Sharing;
 
 // Super-peers, and specialists who follow one kind. They differ from other players only in their options.
 public sealed partial class SharingRun

@@ -4,7 +4,7 @@ using Egregore.Content.Sharing;
 using Egregore.Testing;
 using Egregore.Wire;
 
-namespace Egregore.Scenarios.Sharing;
+namespace Egregore.Tools.Scenarios.Sharing;
 
 // Old assets that libraries have evicted: players search for them by id and by name, while
 // others come and go.
@@ -102,7 +102,7 @@ public sealed partial class SharingRun
         }
 
         _result.RoutedMessages++;
-        _result.RoutedLinks += Mesh.MeshNode.RouteHopsMax - envelope.Header.Ttl + 1;
+        _result.RoutedLinks += Peer.Mesh.MeshNode.RouteHopsMax - envelope.Header.Ttl + 1;
     }
 
     private void Replace()

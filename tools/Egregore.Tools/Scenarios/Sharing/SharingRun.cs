@@ -5,7 +5,7 @@ using Egregore.Modules;
 using Egregore.Testing;
 using Egregore.Wire;
 
-namespace Egregore.Scenarios.Sharing;
+namespace Egregore.Tools.Scenarios.Sharing;
 
 /// <summary>
 /// Players who share assets and write to the shared state, on the production server core and client cores.

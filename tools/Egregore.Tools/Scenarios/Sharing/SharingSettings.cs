@@ -1,4 +1,4 @@
-namespace Egregore.Scenarios.Sharing;
+namespace Egregore.Tools.Scenarios.Sharing;
 
 /// <summary>The settings of <c>simulate content</c>. The same settings give the same report, bit for bit.</summary>
 public sealed record SharingSettings

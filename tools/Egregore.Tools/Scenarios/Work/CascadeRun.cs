@@ -1,7 +1,8 @@
+using Egregore.Kernels.Work;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
-namespace Egregore.Scenarios.Work;
+namespace Egregore.Tools.Scenarios.Work;
 
 /// <summary>
 /// Computes frames of a cascade with the production coordinator and honest helpers. Each helper receives its next task

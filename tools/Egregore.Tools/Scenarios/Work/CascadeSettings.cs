@@ -1,4 +1,4 @@
-namespace Egregore.Scenarios.Work;
+namespace Egregore.Tools.Scenarios.Work;
 
 /// <summary>One frame of a cascade: waves of tasks, where each wave starts when the previous one is complete.</summary>
 public sealed record CascadeSettings

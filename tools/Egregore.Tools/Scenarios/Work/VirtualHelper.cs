@@ -1,7 +1,7 @@
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
-namespace Egregore.Scenarios.Work;
+namespace Egregore.Tools.Scenarios.Work;
 
 /// <summary>How a helper behaves.</summary>
 internal enum HelperKind : byte

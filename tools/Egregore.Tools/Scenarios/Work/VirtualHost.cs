@@ -1,7 +1,8 @@
+using Egregore.Kernels.Work;
+using Egregore.Tasks.Work;
 using Egregore.Wire;
-using Egregore.Work;
 
-namespace Egregore.Scenarios.Work;
+namespace Egregore.Tools.Scenarios.Work;
 
 /// <summary>The production coordinator on a virtual clock, with the messages that helpers send it.</summary>
 internal sealed class VirtualHost

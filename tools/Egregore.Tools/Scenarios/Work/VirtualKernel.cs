@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
-using Egregore.Work;
+using Egregore.Kernels.Work;
 
-namespace Egregore.Scenarios.Work;
+namespace Egregore.Tools.Scenarios.Work;
 
 /// <summary>
 /// A kernel without a module. Its input is a number, which determines its output and fuel. The invariant checks only

@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
-using Egregore.Work;
+using Egregore.Kernels.Work;
+using Egregore.Tasks.Work;
 
-namespace Egregore.Scenarios.Work;
+namespace Egregore.Tools.Scenarios.Work;
 
 /// <summary>One run: the production coordinator, virtual helpers, and a checker that knows the results.</summary>
 internal sealed class WorkRun

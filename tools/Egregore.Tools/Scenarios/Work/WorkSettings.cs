@@ -1,4 +1,4 @@
-namespace Egregore.Scenarios.Work;
+namespace Egregore.Tools.Scenarios.Work;
 
 /// <summary>
 /// The settings of <c>simulate work</c>. The same settings give the same report, bit for bit. They are printed in full

@@ -1,4 +1,4 @@
-namespace Egregore.Scenarios.Work;
+namespace Egregore.Tools.Scenarios.Work;
 
 /// <summary>
 /// Runs the production work coordinator with virtual helpers that are slow, distant, offline or dishonest. The settings

@@ -5,7 +5,7 @@ const DOMAIN = 'egregore-receipt-1';
 const SIZE = 99;
 
 /**
- * The bytes that the server signs, as `Egregore.Work.ReceiptBytes` writes them. Only the owner is big-endian:
+ * The bytes that the server signs, as `Egregore.Kernels.Work.ReceiptBytes` writes them. Only the owner is big-endian:
  * `"egregore-receipt-1" | owner 16 | lease u64 | kernel 32 | verdict u8 | fuel u64 | credits i64 | time u64`.
  */
 export function receiptBytes(receipt: WorkReceipt, owner: string): Uint8Array<ArrayBuffer> {

@@ -1,6 +1,7 @@
+using Egregore.Kernels.Work;
 using Egregore.Wire;
 
-namespace Egregore.Work;
+namespace Egregore.Tasks.Work;
 
 /// <summary>Limits the fuel that each player may order, and that the world buys from helpers.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
+using Egregore.Kernels.Work;
 using Egregore.Wire;
 
-namespace Egregore.Work;
+namespace Egregore.Tasks.Work;
 
 /// <summary>The pay for one result.</summary>
 /// <param name="Helper">The helper's owner.</param>

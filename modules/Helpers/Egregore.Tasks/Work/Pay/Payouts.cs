@@ -1,6 +1,7 @@
+using Egregore.Kernels.Work;
 using Egregore.Wire;
 
-namespace Egregore.Work;
+namespace Egregore.Tasks.Work;
 
 /// <summary>What a helper is owed for one result. It does not refer to the task, whose bytes are then freed.</summary>
 internal sealed record Earning(HelperEntry Helper, ulong Lease, KernelEntry Kernel, KernelHash Output, ulong Fuel)

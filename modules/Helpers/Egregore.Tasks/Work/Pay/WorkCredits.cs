@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Egregore.Wire;
 
-namespace Egregore.Work;
+namespace Egregore.Tasks.Work;
 
 /// <summary>The ledger of a game without payments: a balance for each owner, and the latest transfers.</summary>
 public sealed class WorkCredits : IWorkLedger

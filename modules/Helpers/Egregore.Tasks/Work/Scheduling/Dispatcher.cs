@@ -1,4 +1,4 @@
-namespace Egregore.Work;
+namespace Egregore.Tasks.Work;
 
 /// <summary>Gets an open task its first result: from a helper, another helper, a cloud worker, or the server.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
+using Egregore.Kernels.Work;
 using Egregore.Wire;
 
-namespace Egregore.Work;
+namespace Egregore.Tasks.Work;
 
 /// <summary>What the host knows of a helper that connects.</summary>
 /// <param name="Owner">Its authenticated key. Reputation, balance and bans belong to it.</param>

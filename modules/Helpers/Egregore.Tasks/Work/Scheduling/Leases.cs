@@ -1,6 +1,7 @@
+using Egregore.Kernels.Work;
 using Egregore.Wire;
 
-namespace Egregore.Work;
+namespace Egregore.Tasks.Work;
 
 /// <summary>One helper's right to answer one task until a time.</summary>
 internal sealed class Lease(ulong token, HelperEntry helper, TaskEntry task, long grantedUs)

@@ -1,4 +1,6 @@
-namespace Egregore.Work;
+using Egregore.Kernels.Work;
+
+namespace Egregore.Tasks.Work;
 
 /// <summary>A run of a kernel on the server. Report its end with <see cref="WorkCoordinator.CompleteRun"/>.</summary>
 public sealed class ServerRun

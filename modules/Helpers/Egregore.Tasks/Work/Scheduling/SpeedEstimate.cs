@@ -1,4 +1,4 @@
-namespace Egregore.Work;
+namespace Egregore.Tasks.Work;
 
 /// <summary>Exponential moving averages of one owner's speed, latency and jitter with one kernel.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
+using Egregore.Kernels.Work;
 using Egregore.Wire;
 
-namespace Egregore.Work;
+namespace Egregore.Tasks.Work;
 
 /// <summary>One owner's reputation and speed with one kernel.</summary>
 internal sealed class KernelRecord

@@ -1,6 +1,7 @@
+using Egregore.Kernels.Work;
 using Egregore.Wire;
 
-namespace Egregore.Work;
+namespace Egregore.Tasks.Work;
 
 /// <summary>The owners of helpers, with their rewards, penalties and bans.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
+using Egregore.Kernels.Work;
 using Egregore.Wire;
 
-namespace Egregore.Work;
+namespace Egregore.Tasks.Work;
 
 /// <summary>A past task with the server's own result, and the owners that have seen it.</summary>
 internal sealed record Ringer(ReadOnlyMemory<byte> Input, KernelHash Shared, Answer Result, HashSet<PeerId> SeenBy);
