@@ -8,6 +8,9 @@ public sealed class LocalPlayersTests(BrowserFixture chromium) : IClassFixture<B
         async () => {
           window.world = await (await import('/egregore.js')).join();
           window.named = (name) => world.players.find((player) => player.name === name);
+          // The next goal replaces a used power-up.
+          const isUsed = ({ player, power }) => player === named('Player 2')?.id && power === 'None';
+          world.onChange(() => (window.hasUsedPower ||= [...world.powerUps].some(isUsed)));
           window.pad = { index: 0, axes: [0, 0], buttons: [] };
           navigator.getGamepads = () => [pad];
         }
@@ -34,7 +37,7 @@ public sealed class LocalPlayersTests(BrowserFixture chromium) : IClassFixture<B
         await keys.DownAsync("ArrowDown");
         await ada.UntilAsync("world.me.move.y < 0 && named('Player 2').move.y > 0 && named('Player 3')?.move.x > 0");
         await keys.DownAsync("ShiftRight");
-        await ada.UntilAsync("world.powerUps.get(named('Player 2').id).power === 'None'");
+        await ada.UntilAsync("window.hasUsedPower");
         await ada.ScreenshotAsync("football-local");
         var third = await page.EvaluateAsync<string>("named('Player 3').id");
 

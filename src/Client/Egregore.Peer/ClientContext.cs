@@ -52,15 +52,15 @@ internal sealed class ClientContext
     /// <summary>A buffer for one envelope. A call to another part may overwrite it.</summary>
     public byte[] Scratch { get; } = new byte[ProtocolLimits.MessageBytesMax + 512];
 
-    /// <summary>Whether an id is that of a seat on this device, taken or not. Those are never neighbours.</summary>
+    /// <summary>Whether this client steers a seat, which is then no neighbour.</summary>
     public bool IsLocal(PeerId id)
     {
-        for (var number = 0; number < ProtocolLimits.SeatsMax; number++)
+        foreach (var seat in Cache.Predictor.Seats)
         {
-            if (Self.LocalSeat(number) == id)
+            if (seat.Id == id && seat.HasBegun)
                 return true;
         }
 
-        return false;
+        return id == Self;
     }
 }

@@ -534,6 +534,12 @@ public sealed class ClientCore
         _neighbours.Remove(peer);
     }
 
+    internal void ForgetNeighbour(PeerId peer)
+    {
+        if (_neighbours.Find(peer) is { } neighbour)
+            _neighbours.Forget(neighbour);
+    }
+
     internal void RaiseIceServers(IceServers servers) => IceServersReceived?.Invoke(servers);
 
     internal void RaiseReplayReceived(byte[] file)

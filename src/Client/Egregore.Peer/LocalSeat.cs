@@ -103,6 +103,8 @@ public sealed class LocalSeat
                 when Welcome.TryRead(payload, out var welcome) == VerifyError.None
                     && welcome!.State.Length == stateBytes:
                 (_welcome, _prediction.IsJoining) = (welcome, false);
+                // It was a neighbour if it has lingered, or a bot has played it.
+                _client.ForgetNeighbour(Id);
                 Motion.OnWelcome(welcome);
                 return true;
             case Kind.Motion when payload.Length > stateBytes:

@@ -23,13 +23,12 @@ public sealed partial class Couch : Game
     public partial record Whisper(PeerId To);
 
     public bool IsRollback { get; init; }
+    public bool HasBots { get; init; }
     public int Teams { get; init; } = 2;
-    public int Zones { get; init; }
 
     public override int PlayersMax => 4;
     public override int LocalPlayersMax => 3;
     public override int SpectatorsMax => 1;
-    public override int ZoneCells => Zones;
 
     protected override Netcode Netcode => IsRollback ? Netcode.Rollback : Netcode.Replicated;
     protected override IMotion Motion => new Controls<Pad> { TickRateHz = 60 };
@@ -48,7 +47,14 @@ public sealed partial class Couch : Game
 
     protected override void OnReturn(ReducerContext ctx) => Write(ctx, "return");
 
-    protected override void OnLeave(ReducerContext ctx) => Write(ctx, "leave");
+    protected override void OnLeave(ReducerContext ctx)
+    {
+        if (!HasBots || !ctx.KeepAsBot())
+            Write(ctx, "leave");
+    }
+
+    [Bot]
+    private Pad? Think(ReducerContext ctx, PeerId seat) => HasBots ? new Pad(new Stick(0, 127)) : null;
 
     private static void Write(ReducerContext ctx, string what) => Notes.Put(new Note(Notes.Count, ctx.Sender, what));
 

@@ -7,7 +7,7 @@ using static Egregore.Authority.Tests.Couch;
 namespace Egregore.Authority.Tests;
 
 /// <summary>Several players on one connection.</summary>
-public sealed class LocalSeatTests
+public sealed partial class LocalSeatTests
 {
     private const string Room = "sofa";
 
@@ -73,6 +73,23 @@ public sealed class LocalSeatTests
         Assert.Empty(JournalReplay.Run(WorldDefinition.Of(world.NewGame()), world.Journal(Room)).Mismatches);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_device_sees_the_bot_that_replaces_its_seat_and_takes_over_again(bool isRollback)
+    {
+        var world = new TestWorld(() => new Couch { IsRollback = isRollback, HasBots = true });
+        var ada = world.Join("Ada", Room);
+        var bo = ada.AddSeat("Bo");
+        bo.Leave();
+        world.AdvanceUntil(() => ada.Sees<Pawn>(bo.Id)!.At.Y > 5 && ada.Draws(bo.Id) is not null);
+        Assert.Equal("Bo", Assert.Single(ada.ClientCore.Neighbours).Name);
+
+        ada.AddSeat("Bo").Move(Right);
+        world.AdvanceUntil(() => world.Rows<Pawn>(Room).Any(pawn => pawn.At.X > 5));
+        Assert.Empty(ada.ClientCore.Neighbours);
+    }
+
     [Fact]
     public void A_device_has_the_secrets_of_its_joined_seats_only()
     {
@@ -111,7 +128,7 @@ public sealed class LocalSeatTests
         Assert.EndsWith("PlayersMax is 4", Refusal(() => world.Join("Gus", Room)));
         Assert.EndsWith("Join as a player.", Refusal(() => world.Spectate("TV", Room).AddSeat("Hal")));
         Assert.Equal(4, Assert.Single(world.Rooms()).Players);
-        var error = Assert.Throws<EgregoreEnvironmentException>(() => new TestWorld(() => new Couch { Zones = 16 }));
+        var error = Assert.Throws<EgregoreEnvironmentException>(() => new TestWorld<Zoned>());
         Assert.EndsWith("Remove LocalPlayersMax or ZoneCells.", error.Message);
     }
 
@@ -255,4 +272,12 @@ public sealed class LocalSeatTests
         string.Join(' ', world.Rows<Note>(room).Where(note => note.Who == seat).Select(note => note.What));
 
     private static string Refusal(Func<object> join) => Assert.Throws<InvalidOperationException>(join).Message;
+
+    public sealed partial class Zoned : Game
+    {
+        public override int LocalPlayersMax => 2;
+        public override int ZoneCells => 16;
+
+        protected override IMotion Motion => new TopDown { Width = 40, Height = 40 };
+    }
 }

@@ -7,6 +7,9 @@ import * as format from './frame_generated';
 import { NeighbourPath, RecordType } from './frame_generated';
 import { dev } from './dev';
 
+/** The further seats on this device have the highest handles; see `PlayerFeed`. */
+const SEAT_HANDLE_MIN = 2 ** 31;
+
 const ROUTES = {
   [NeighbourPath.Direct]: 'direct',
   [NeighbourPath.Server]: 'server',
@@ -114,7 +117,7 @@ export class FrameReader {
         isCorrected,
       };
       const state = new DataView(view.buffer, at + format.PLAYER_HEAD_BYTES);
-      players.push({ ...person, x, y, z, ...(handle ? link : UNLINKED), state });
+      players.push({ ...person, x, y, z, ...(handle > 0 && handle < SEAT_HANDLE_MIN ? link : UNLINKED), state });
     }
     return players;
   }

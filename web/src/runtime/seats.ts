@@ -1,5 +1,5 @@
 import type { Identity } from '../client/core';
-import { inputWriter, UNLINKED, type PlayerSample } from '../client/players';
+import { inputWriter, type PlayerSample } from '../client/players';
 import { EgregoreError } from '../edge/errors';
 import type { TabExports } from './frame';
 
@@ -80,14 +80,10 @@ export class Seats {
     for (const number of this.all.keys()) this.#sample(number);
   }
 
-  /** A seat has joined once it is among a frame's players. */
+  /** A seat has joined once it is among a frame's local players. Until then, a bot may play it. */
   show(players: PlayerSample[]): void {
-    for (const { id, onJoin } of this.all.values()) {
-      const player = players.find((other) => other.id === id);
-      if (!player) continue;
-      Object.assign(player, UNLINKED);
-      onJoin();
-    }
+    for (const { id, onJoin } of this.all.values())
+      if (players.some((player) => player.id === id && player.way === null)) onJoin();
   }
 
   end(number: number, reason: EgregoreError): void {

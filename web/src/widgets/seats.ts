@@ -52,7 +52,7 @@ export const localPlayers: typeof LocalPlayers = (world, { onJoin, onError = con
   }
 
   function onKeyDown(event: KeyboardEvent): void {
-    const isIn = (selector: string) => (event.target as Element).closest?.(selector);
+    const isIn = (selector: string) => (event.composedPath()[0] as Element).closest?.(selector);
     if (isIn('input:not([type=checkbox]), select, textarea, [contenteditable], dialog[open]')) return;
     keys.add(event.code);
     // A player's key must not press the button that has the focus.
