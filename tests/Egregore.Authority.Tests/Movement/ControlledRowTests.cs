@@ -249,6 +249,9 @@ public sealed partial class ControlledRowTests
         ada.Move(new Pad(Stick.Of(0, 1)));
         world.Advance(seconds: 5);
         ada.Stop();
+        world.Advance(seconds: 1);
+        world.World(null).Transactor.Journal.RequestSnapshot();
+        Assert.ThrowsAny<Exception>(() => world.Call(Calls.Hit(ada.Id)));
         world.Advance(seconds: 3);
         world.IsDiskFull = false;
         world.Advance(seconds: 3);
@@ -260,6 +263,23 @@ public sealed partial class ControlledRowTests
 
         Assert.True(before[0].At.Y > 30);
         Assert.Equal(before, world.Rows<Hero>());
+    }
+
+    [Fact]
+    public void A_predicted_call_that_cannot_be_stored_is_taken_back()
+    {
+        var world = NewWorld();
+        var ada = world.Join("Ada");
+        ada.Call(Calls.Warp(new(12, 12)));
+        ada.Call(Calls.Board());
+        world.Advance(seconds: 1);
+        world.IsDiskFull = true;
+
+        var call = ada.BeginCall(Calls.Alight());
+        world.Advance(seconds: 1);
+
+        Assert.NotNull(call.Error);
+        Assert.Equal(new(12, 12), HeroOf(ada).At);
     }
 
     [Theory]

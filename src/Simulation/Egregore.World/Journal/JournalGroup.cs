@@ -48,6 +48,9 @@ public sealed class JournalGroup
     /// <summary>Their row changes, in order, including those of tables that are not durable.</summary>
     internal List<RowChange> Changes { get; } = [];
 
+    /// <summary>The results of earlier steps that its records store.</summary>
+    internal List<RowChange> Steps { get; } = [];
+
     /// <summary>The answers to send when the group is durable, in order.</summary>
     internal List<PendingAnswer> Answers { get; } = [];
 
@@ -63,6 +66,7 @@ public sealed class JournalGroup
         HeldBytes = SmoothTimeMs = 0;
         Events.Clear();
         Changes.Clear();
+        Steps.Clear();
         Answers.Clear();
     }
 

@@ -178,7 +178,8 @@ public sealed class SnapshotJob
         SHA256.HashData(both, chain);
     }
 
-    internal void AbandonAfter(ulong transaction) => IsAbandoned |= _transaction > transaction;
+    internal void AbandonAfter(ulong transaction, ulong nextGroup) =>
+        IsAbandoned |= _transaction > transaction || Number > nextGroup;
 
     private static byte[] WriteSessions(IEnumerable<SessionState> sessions)
     {

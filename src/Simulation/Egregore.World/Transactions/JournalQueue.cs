@@ -117,7 +117,8 @@ public sealed class JournalQueue
         _transactor.Zone?.OnUndone();
         _transactor.Scheduler.OnUndone();
         _transactor.Replicator.OnUndone();
-        _snapshot?.AbandonAfter(DurableTransaction);
+        _snapshot?.AbandonAfter(DurableTransaction, NextGroup);
+        RestoreSteps([.. group.Steps, .. _open.Steps, .. TakeSteps()]);
         PendingAnswer[] pendings = [.. group.Answers, .. _open.Answers];
         for (var i = pendings.Length - 1; i >= 0; i--)
         {
@@ -126,7 +127,6 @@ public sealed class JournalQueue
         }
         group.Clear();
         _open.Clear();
-        RestoreSteps();
         foreach (var pending in pendings)
         {
             if (pending.Kind == RecordKind.Action)
@@ -168,8 +168,9 @@ public sealed class JournalQueue
             Reducer = default,
             Arguments = default,
         };
-        _open.Add(record, [.. _stepped.Select(static one => new RowChange(one.Value, null, one.Key))]);
-        _stepped.Clear();
+        var steps = TakeSteps();
+        _open.Add(record, steps);
+        _open.Steps.AddRange(steps);
     }
 
     /// <summary>Adds a record without changes, unless there is something to write anyway.</summary>
@@ -268,19 +269,30 @@ public sealed class JournalQueue
         }
     }
 
-    /// <summary>A lost record may have had steps that were already published, so they are stored again.</summary>
-    private void RestoreSteps()
+    private List<RowChange> TakeSteps()
     {
+        List<RowChange> steps = [.. _stepped.Select(static one => new RowChange(one.Value, null, one.Key))];
         _stepped.Clear();
-        foreach (var table in _db.Tables)
+        return steps;
+    }
+
+    /// <summary>Some lost steps were already published, so their rows are stored again as they are now.</summary>
+    private void RestoreSteps(List<RowChange> lost)
+    {
+        foreach (var (table, _, stepped) in lost)
         {
-            if (table.Definition.IsControlled)
-                DeferSteps([.. table.Objects.Select(row => new RowChange(table, row, row))]);
+            if (table.FindBytes(table.KeyBytes(stepped!)) is { } row)
+                _stepped[row] = table;
         }
 
+        var simulation = _transactor.Simulation;
+        _steppedSinceMs = simulation.WorldTimeMs;
         // Their record needs a number of its own.
         if (_stepped.Count > 0)
-            _transactor.Simulation.Transaction = ++DurableTransaction;
+            simulation.Transaction++;
+        // A verified prediction may have been undone.
+        if (simulation.Rows is not null)
+            simulation.Avatars.All.ForEach(static avatar => (avatar.IsMispredicted, avatar.EditedIn) = (true, 0));
     }
 
     private void Publish(ulong transaction, List<RowChange> changes, List<EmittedEvent> events, long smoothTimeMs)
