@@ -399,10 +399,13 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Requests.Settle(commit.Failure is null ? null : WorldLoop.CannotStore);
         if (_sendsAfterCommit)
         {
+            // The flush has the steps of newer ticks too, which fog must have seen.
+            if (Motion!.HidesPlayers && Transactor.Simulation.Rows is not null)
+                Motion.UpdateRelevance(NowMs);
             Transactor.Replicator.Flush();
             SessionSender.FlushDatagrams(Sessions);
             if (Transactor.Simulation.Rows is not null)
-                Motion!.Ticks.Report(NowMs);
+                Motion.Ticks.Report(NowMs);
         }
 
         _sendsAfterCommit = false;

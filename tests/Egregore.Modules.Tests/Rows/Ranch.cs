@@ -18,7 +18,7 @@ public sealed partial class Ranch : Game
         ),
     };
 
-    public readonly record struct Pad(bool Waves, Stick Move);
+    public readonly record struct Pad(bool Waves, Stick Move, bool Blinks = false);
 
     [Table]
     public partial record Rancher([Key, Controlled] PeerId Player, [Cell, Smooth] Body Body);
@@ -61,7 +61,7 @@ public sealed partial class Ranch : Game
     }
 
     [Step]
-    private Rancher Move(Rancher rancher, Pad pad) => rancher with { Body = Walk.Step(rancher.Body, pad.Move) };
+    private Rancher Move(Rancher rancher, Pad pad) => rancher with { Body = pad.Blinks ? new(Position.At(30, 35)) : Walk.Step(rancher.Body, pad.Move) };
 
     [Step]
     private Cart Drive(Cart cart, Pad pad) =>

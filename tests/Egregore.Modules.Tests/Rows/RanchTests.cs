@@ -118,16 +118,17 @@ public sealed class RanchTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Fog_hides_both_ends_of_a_teleport(bool isInTick)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void Fog_hides_both_ends_of_a_teleport(bool isInTick, bool isInStep)
     {
         Start(hasFog: true);
         var (ada, bob) = (Enter(30), Enter(30));
         for (var round = 0; round < 4; round++)
         {
-            if (isInTick)
-                ada.Move(new Pad(Waves: true, default));
+            if (isInTick || isInStep)
+                ada.Move(new Pad(Waves: isInTick, default, Blinks: isInStep));
             else
                 ada.BeginCall(Calls.Go(30, 35));
             _world.AdvanceUntil(() => !IsSeen());

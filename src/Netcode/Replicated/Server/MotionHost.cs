@@ -351,6 +351,9 @@ internal sealed partial class MotionHost
     /// <summary>Tells each session which players it sees. Call it before the rows that follow them are sent.</summary>
     public void UpdateRelevance(long nowMs)
     {
+        // A reducer may have moved a player's rows since the last tick.
+        if (HidesPlayers)
+            Ticks.CollectChanges(hasStepped: false);
         foreach (var session in _world.Sessions.All)
         {
             if (session is not { Connection: not null, Handle: not 0 })
@@ -560,8 +563,8 @@ internal sealed partial class MotionHost
         // A ghost's session will start from the stored state.
         if (isEdited && session is { Inputs: null, Bot: null })
             StoreNow(session);
-        _mustCheckVisibility |= isEdited && HidesPlayers;
-        UpdateBody(session, changes);
+        _mustCheckVisibility |= HidesPlayers && (isEdited || changes.HasFlag(AvatarChanges.Leapt));
+        UpdateBody(session, changes & ~AvatarChanges.Leapt);
 
         // Distant viewers would extrapolate a bot's walk until their next update, and then pull it back.
         var hasBotStopped = false;

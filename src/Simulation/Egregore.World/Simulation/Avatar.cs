@@ -26,6 +26,9 @@ internal enum AvatarChanges : byte
 
     /// <summary>Its input differs from that of the previous step.</summary>
     InputChanged = 8,
+
+    /// <summary>The step of a row has moved it by more than a unit, as a blink does.</summary>
+    Leapt = 16,
 }
 
 /// <summary>A player or a bot in a <see cref="Simulation"/>.</summary>

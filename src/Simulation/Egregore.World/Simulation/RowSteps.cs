@@ -105,9 +105,15 @@ internal sealed class RowSteps(Simulation simulation)
     }
 
     /// <summary>Moves a motion state to the last row that has a position, if the motion follows rows.</summary>
-    /// <returns>Whether it has moved.</returns>
-    public bool Follow(List<ControlledRow> rows, Span<byte> state) =>
-        PositionOf(rows) is { } at && at != Motion.Position(state) && MemoryMarshal.TryWrite(state, at);
+    /// <returns>How far it has moved, in units.</returns>
+    public double Follow(List<ControlledRow> rows, Span<byte> state)
+    {
+        if (PositionOf(rows) is not { } at)
+            return 0;
+        var units = at.DistanceTo(Motion.Position(state));
+        MemoryMarshal.Write(state, at);
+        return units;
+    }
 
     /// <summary>Teleports an avatar to its rows if they have jumped.</summary>
     public void FollowJump(List<ControlledRow> rows, Avatar avatar)

@@ -364,8 +364,8 @@ public sealed class Simulation
         // The motion has normalized the input at the end of the state.
         if (Rows?.Step(rows!, avatar.Id, tick, avatar.State.AsSpan(^input.Length)) == true)
             avatar.Changes |= AvatarChanges.Stepped;
-        if (Rows?.Follow(rows!, avatar.State) == true)
-            avatar.Changes |= AvatarChanges.Stepped;
+        if (Rows?.Follow(rows!, avatar.State) is > 0 and var units)
+            avatar.Changes |= units > 1 ? AvatarChanges.Stepped | AvatarChanges.Leapt : AvatarChanges.Stepped;
         avatar.Work += clock?.GetElapsedTime(started) ?? default;
         if (triggers is not null)
             (_crossings ??= new(triggers)).Find(avatar, from, _motion!.Position(avatar.State));
