@@ -17,9 +17,6 @@ internal sealed class Prediction(PeerId id, IMotion motion)
     /// <summary>See <see cref="SeatHeader.Attempt"/>.</summary>
     public byte Attempt { get; init; }
 
-    /// <summary>Whether it is a further seat that this connection has not welcomed yet.</summary>
-    public bool IsJoining { get; set; }
-
     /// <summary>Its states in a rollback room; null until the replica has stepped it.</summary>
     public MotionTrack? Track { get; set; }
 

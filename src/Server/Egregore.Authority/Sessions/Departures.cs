@@ -47,8 +47,9 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
 
     public void Leave(Session session, bool mayReturn, long nowMs)
     {
-        if (!mayReturn)
-            world.Motion?.Ticks.DropCalls(session.Owner ?? session, runsThem: true);
+        // A further seat's calls are its device's, which stays, and must not get ahead of its rivals this way.
+        if (!mayReturn && session.Owner is null)
+            world.Motion?.Ticks.DropCalls(session, runsThem: true);
         if (!session.IsOpen)
             return;
         var connection = session.Connection;

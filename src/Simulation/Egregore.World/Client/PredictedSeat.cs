@@ -13,6 +13,9 @@ public class PredictedSeat(PeerId id, IMotionRules motion, int inputTicks)
     /// <summary>Whether the server has sent its initial state.</summary>
     public bool HasBegun { get; set; }
 
+    /// <summary>Whether it is a further seat that this connection has not welcomed yet.</summary>
+    public bool IsJoining { get; set; }
+
     /// <summary>The tick of <see cref="Now"/>.</summary>
     public long Tick { get; set; }
 

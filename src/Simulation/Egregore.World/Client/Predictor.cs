@@ -153,7 +153,7 @@ public sealed class Predictor
     {
         // A call whose arguments travel in pieces misses its tick.
         var isLarge = call.Request.Arguments.Length > _cache.ArgumentBytesMax;
-        var seat = Seats.Find(one => one.Id == call.Sender && one.HasBegun && !isLarge);
+        var seat = !isLarge && FindSeat(call.Sender) is { HasBegun: true } found ? found : null;
         var before = seat?.Checksum;
         RunFirst(call, seat);
         if (seat is not null && seat.Checksum != before)
@@ -196,19 +196,24 @@ public sealed class Predictor
     {
         if (Steps is null || table.Definition.Control?.SeatOf(row) is not { } id)
             return false;
-        foreach (var seat in Seats)
-        {
-            if (seat.Id == id)
-                return true;
-        }
-
         foreach (var seat in Linked)
         {
             if (seat.Id == id)
                 return true;
         }
 
-        return false;
+        return FindSeat(id) is not null;
+    }
+
+    internal PredictedSeat? FindSeat(PeerId id)
+    {
+        foreach (var seat in Seats)
+        {
+            if (seat.Id == id)
+                return seat;
+        }
+
+        return null;
     }
 
     private void RestartLinked(LinkedSeat seat)
