@@ -206,11 +206,13 @@ public sealed class FastLaneTests
         {
             EnvelopeCodec.TryRead(message, out var envelope);
             if (player.Client.IsInDatagram && envelope.Header.Kind == Kind.Delta)
+            {
                 datagrams.Add([
                     (byte)Kind.Delta,
                     .. BitConverter.GetBytes(envelope.Header.Sequence),
                     .. envelope.Payload,
                 ]);
+            }
         };
         return datagrams;
     }

@@ -73,6 +73,7 @@ public sealed partial class BodyStepTests
         void StepPlayer(Pad pad)
         {
             var input = new byte[motion.InputSizeBytes];
+            var jump = (CharacterButtons)pad.Jump;
             if (gait == Gait.TopDown)
                 MemoryMarshal.Write(input, new TopDownInput(pad.Move));
             else if (gait == Gait.Platformer)
@@ -80,10 +81,7 @@ public sealed partial class BodyStepTests
             else if (gait == Gait.ClickToMove)
                 MemoryMarshal.Write(input, pad.Order);
             else
-                MemoryMarshal.Write(
-                    input,
-                    new CharacterInput(pad.Move.X, pad.Move.Y, 0, 0, (CharacterButtons)pad.Jump)
-                );
+                MemoryMarshal.Write(input, new CharacterInput(pad.Move.X, pad.Move.Y, 0, 0, jump));
             motion.Step(state, input, new StepContext(server.Db, ada.Id, world.NowMs), state);
         }
     }

@@ -61,7 +61,11 @@ public sealed partial class Ranch : Game
     }
 
     [Step]
-    private Rancher Move(Rancher rancher, Pad pad) => rancher with { Body = pad.Blinks ? new(Position.At(30, 35)) : Walk.Step(rancher.Body, pad.Move) };
+    private Rancher Move(Rancher rancher, Pad pad) =>
+        rancher with
+        {
+            Body = pad.Blinks ? new(Position.At(30, 35)) : Walk.Step(rancher.Body, pad.Move),
+        };
 
     [Step]
     private Cart Drive(Cart cart, Pad pad) =>

@@ -395,7 +395,9 @@ internal sealed partial class MotionHost
                 Math.Max(own.UnpredictableAt, own.TurnedAt) == _interest.Number
                 || (isRefresh && session.HasUnsentState)
             )
+            {
                 SendOwnState(session);
+            }
         }
 
         // The lists of neighbours say everything if no player moves, or if the client computes all moves.

@@ -318,7 +318,11 @@ public sealed class ClientCache
             if (!action.IsInFlight)
             {
                 var left = rate;
-                if (Predictor.FindSeat(action.Sender) is { IsJoining: true } || !left.TryTake(1, nowMs) || !bytes.TryTake(isLarge ? 0 : size, nowMs))
+                if (
+                    Predictor.FindSeat(action.Sender) is { IsJoining: true }
+                    || !left.TryTake(1, nowMs)
+                    || !bytes.TryTake(isLarge ? 0 : size, nowMs)
+                )
                 {
                     break;
                 }
