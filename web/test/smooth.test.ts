@@ -28,6 +28,23 @@ describe('smoothed fields', () => {
     expect(table.get(1)).toMatchObject({ turn: { x: 0.3, w: 0.9 } });
   });
 
+  it('glide all the way when a row at rest is corrected', () => {
+    const { put, draw } = monsters();
+    put(0, 0);
+    put(-10_000, 2);
+    expect([10_000, 10_050, 10_100].map(draw)).toEqual([0, 1, 2]);
+  });
+
+  it('glide from the past to the prediction when a seat takes a row', () => {
+    const { put, draw } = monsters();
+    put(0, 0);
+    put(10_150, 3);
+    expect(draw(10_050)).toBe(1);
+    put(-10_050, 5);
+    put(10_060, 6);
+    expect([10_060, 10_110, 10_160].map(draw)).toEqual([2, 4, 6]);
+  });
+
   it('lie between the values around the drawn time, while other fields are current', () => {
     const { table, put, draw } = monsters();
     put(0, 0);

@@ -8,6 +8,8 @@ const GLIDE_MS = 100;
 interface Track {
   /** The row that the page has. Its smoothed fields hold the drawn values. */
   row: Row;
+  /** The row of the last frame. */
+  drawn?: Row;
   /** The server's values of these fields, oldest first. */
   versions: { atMs: number; values: unknown[] }[];
   /** The error of the drawn values at the last correction. */
@@ -31,7 +33,7 @@ export class Smoother {
   change(key: unknown, before: Row | undefined, row: Row | undefined, atMs: number, delayMs: number): void {
     const track = this.#tracks.get(key);
     if (!before || !row) return void this.#tracks.delete(key);
-    const versions = track?.versions ?? [{ atMs: atMs - delayMs, values: this.valuesOf(before) }];
+    const versions = track?.versions ?? [{ atMs: Math.abs(atMs) - delayMs, values: this.valuesOf(before) }];
     const last = versions.at(-1)!;
     const values = this.valuesOf(row);
     let error = track?.error;
@@ -49,7 +51,7 @@ export class Smoother {
       if (atMs === 0) return void this.#tracks.delete(key);
       // The row is predicted from now on, and no longer drawn in the past.
       if (atMs < last.atMs) {
-        error = { atMs, values: difference(this.valuesOf(before), last.values) };
+        error = { atMs, values: difference(this.valuesOf(track!.drawn ?? before), last.values) };
         versions.length = 0;
       }
       // A row that has rested starts to move one delay before its new value.
@@ -66,7 +68,9 @@ export class Smoother {
   /** Writes the values at a server time into the rows. */
   draw(timeMs: number): void {
     // It runs for each moving row in each frame, so it allocates nothing for a number.
-    this.#tracks.forEach(({ row, versions, error }, key) => {
+    this.#tracks.forEach((track, key) => {
+      const { row, versions, error } = track;
+      track.drawn = row;
       let newest = versions.length - 1;
       while (newest > 0 && versions[newest - 1]!.atMs > timeMs) newest--;
       const to = versions[newest]!;
@@ -79,7 +83,7 @@ export class Smoother {
         if (error) value = add(value, error.values[i], remainingFraction(error, timeMs));
         (field[1] ? (row[field[0]] as Row) : row)[field[1] ?? field[0]] = value;
       }
-      if (to.atMs < timeMs - SLACK_MS) this.#tracks.delete(key);
+      if (Math.max(to.atMs, error?.atMs ?? 0) < timeMs - SLACK_MS) this.#tracks.delete(key);
     });
   }
 
