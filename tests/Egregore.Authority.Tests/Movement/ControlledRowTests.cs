@@ -199,6 +199,27 @@ public sealed partial class ControlledRowTests
         Assert.Equal(20, Assert.Single(world.Rows<Trace>()).At.X, tolerance: 0.21);
     }
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    public void A_teleported_row_is_never_drawn_on_its_way(bool isRollback, bool isLinked)
+    {
+        var world = NewWorld(isRollback);
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob", network: new() { DirectLinks = isLinked }));
+        HashSet<float> drawn = [];
+
+        for (var frame = 0; frame < 600; frame++)
+        {
+            if (frame is 400 or 500)
+                ada.BeginCall(Calls.Warp(new(10, frame / 10)));
+            world.Advance(seconds: 0.01);
+            drawn.UnionWith(bob.Smoothed<Hero, PeerId>().Concat(ada.Smoothed<Hero, PeerId>()).Select(one => one.At.Y));
+        }
+
+        Assert.Equal([10, 40, 50], drawn.Order());
+    }
+
     [Fact]
     public void A_row_without_a_seat_goes_on_with_no_input()
     {

@@ -21,6 +21,12 @@ internal sealed class TableWatch<TRow, TKey>(Table<TRow, TKey> table) : TableWat
     where TRow : class, IFlatTable<TRow>
     where TKey : notnull
 {
+    // A move is a teleport only if it is also this many times the one before, so fast rows stay smooth.
+    private const int JumpFactor = 8;
+    private const int RestMs = 300;
+
+    // For controlled rows with a position: each one's last move.
+    private readonly Dictionary<TKey, (double Units, long AtMs)> _strides = [];
     private readonly Queue<(TRow? Before, TRow? After, long TimeMs)> _changes = new();
     private long _timeMs;
     private Predictor? _corrected;
@@ -60,6 +66,24 @@ internal sealed class TableWatch<TRow, TKey>(Table<TRow, TKey> table) : TableWat
         if (before?.Equals(after) == true && before.ToArray().AsSpan().SequenceEqual(after!.ToArray()))
             return;
         var timeMs = after is not null && _corrected?.Covers(table, after) == true ? -_corrected.ShownMs : _timeMs;
-        _changes.Enqueue((before, after, timeMs));
+        _changes.Enqueue((before, after, IsTeleport(key, before, after, timeMs) ? 0 : timeMs));
+    }
+
+    private bool IsTeleport(TKey key, TRow? before, TRow? after, long timeMs)
+    {
+        if (table.Typed is not { IsControlled: true, PositionOf: { } positionOf } || before is null)
+            return false;
+        if (after is null)
+        {
+            _strides.Remove(key);
+            return false;
+        }
+
+        var units = positionOf(before).DistanceTo(positionOf(after));
+        var (strideUnits, strideMs) = _strides.GetValueOrDefault(key);
+        if (timeMs > 0)
+            _strides[key] = (units, timeMs);
+        var isMoving = Math.Abs(timeMs) - strideMs < RestMs;
+        return units > Math.Max(RowSteps.NudgeUnitsMax, isMoving ? JumpFactor * strideUnits : 0);
     }
 }

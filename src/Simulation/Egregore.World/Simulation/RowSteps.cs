@@ -10,8 +10,8 @@ namespace Egregore.World;
 /// </remarks>
 internal sealed class RowSteps(Simulation simulation)
 {
-    // A row that other code has moved farther than this was teleported, and has crossed no area on its way.
-    private const double NudgeUnitsMax = 4;
+    /// <summary>A row that other code has moved farther was teleported, and has crossed no area on its way.</summary>
+    public const double NudgeUnitsMax = 4;
 
     private readonly Database _db = simulation.Db;
     private readonly Table[] _tables = Array.FindAll(simulation.Db.Tables.ToArray(), static table =>
