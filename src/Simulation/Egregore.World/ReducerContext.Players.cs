@@ -388,12 +388,15 @@ public sealed partial class ReducerContext
 
     private void BeginPlayers(Avatars states)
     {
-        (_states, HasReadStates) = (states, false);
+        DiscardMoves();
+        _states = states;
+        if (!HasReadStates)
+            return;
+        HasReadStates = false;
         _statesRead.ResetWrittenCount();
         _peersRead.Clear();
         _seenPeers.Clear();
         _positions.Clear();
-        DiscardMoves();
     }
 
     internal sealed class Move(byte[] state)

@@ -663,13 +663,18 @@ public sealed class Table<TRow, TKey> : Table, IEnumerable<TRow>
             throw new InvalidOperationException(advice);
     }
 
-    internal override void Replace(object before, object after)
+    internal override void Replace(object before, object after, bool isChecked)
     {
         var row = (TRow)after;
-        Validate((TRow)before, row);
-        // A computed property may throw, and must not leave the indexes half changed.
-        foreach (var index in AllIndexes)
-            index.Probe(row);
+        // A client takes the server's verdict.
+        if (isChecked)
+        {
+            Validate((TRow)before, row);
+            // A computed property may throw, and must not leave the indexes half changed.
+            foreach (var index in AllIndexes)
+                index.Probe(row);
+        }
+
         SetRow(_key(row), (TRow)before, row);
     }
 

@@ -74,7 +74,7 @@ public abstract class Table
     internal abstract void Restore(object snapshot);
 
     /// <summary>Stores the result of a row's step, outside of a transaction. If it throws, nothing changes.</summary>
-    internal abstract void Replace(object before, object after);
+    internal abstract void Replace(object before, object after, bool isChecked);
 
     /// <summary>Reverts a change.</summary>
     internal abstract void Undo(in RowChange change);

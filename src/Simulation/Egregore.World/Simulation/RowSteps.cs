@@ -18,6 +18,10 @@ internal sealed class RowSteps(Simulation simulation)
         table.Definition.IsControlled
     );
 
+    private readonly bool _hasPositions =
+        simulation.Db.Definition.Motion!.FollowsRows
+        && simulation.Db.Definition.AllTables.Any(static table => table is { IsControlled: true, HasCells: true });
+
     private readonly ReducerContext _context = new(simulation.Db) { IsPure = true };
     private readonly List<ControlledRow> _listed = [];
     private readonly StepThrottle _throttle = new();
@@ -148,7 +152,7 @@ internal sealed class RowSteps(Simulation simulation)
     private Position? PositionOf(List<ControlledRow> rows)
     {
         Position? at = null;
-        for (var i = rows.Count - 1; i >= 0 && at is null && Motion.FollowsRows; i--)
+        for (var i = rows.Count - 1; i >= 0 && at is null && _hasPositions; i--)
             at = rows[i].Table.Definition.Control!.PositionOf(rows[i].Row);
         return at;
     }
@@ -163,7 +167,7 @@ internal sealed class RowSteps(Simulation simulation)
             // A row without a seat stops at its zone's border, and one whose seat has just left is only a copy.
             if (next == row || _db.IsLocal?.Invoke(table, next) == false)
                 return row;
-            table.Replace(row, next);
+            table.Replace(row, next, isChecked: Changes is not null);
             return next;
         }
         // A hostile input must not stop the world for everybody else.

@@ -373,6 +373,9 @@ public sealed class Simulation
 
     private void StepBody(Avatar avatar, long tick, ReadOnlySpan<byte> input)
     {
+        // Such a motion only stores its input.
+        if (_motion!.FollowsRows && avatar.State.AsSpan().EndsWith(input))
+            return;
         Move(avatar.Id, tick, avatar.State, input, _next);
         if (_next.AsSpan().SequenceEqual(avatar.State))
             return;
