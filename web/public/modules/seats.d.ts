@@ -12,5 +12,11 @@ export type Controller = () => { x: number; y: number; a: boolean; b: boolean };
  */
 export function localPlayers<Seat extends { readonly number: number; readonly ended: Promise<Error>; leave(): void }>(
   world: { readonly room: string | null; addSeat(options: { number?: number }): Promise<Seat> },
-  options: { onJoin(seat: Seat, controller: Controller): void; onError?(error: Error): void },
+  options: {
+    onJoin(seat: Seat, controller: Controller): void;
+    /** Gets the reason why a seat was refused. By default, it goes to the console. */
+    onError?(error: Error): void;
+    /** The players to start with, as for a match: the second on the arrow keys, and the rest on gamepads. Default 1. */
+    seats?: number;
+  },
 ): Controller;

@@ -14,7 +14,7 @@ const KEYS: Record<string, string[]> = {
 
 const gamepads = () => (navigator.getGamepads?.() ?? []).filter((gamepad) => gamepad !== null);
 
-export const localPlayers: typeof LocalPlayers = (world, { onJoin, onError = console.warn }) => {
+export const localPlayers: typeof LocalPlayers = (world, { onJoin, onError = console.warn, seats = 1 }) => {
   const keys = new Set<string>();
   const heldStarts = new Set<number>();
   const taken = new Map<string, { number?: number; leave?(): void }>();
@@ -65,6 +65,7 @@ export const localPlayers: typeof LocalPlayers = (world, { onJoin, onError = con
   addEventListener('keyup', (event) => keys.delete(event.code), true);
   addEventListener('blur', () => keys.clear());
   for (const [device, number] of JSON.parse(tabValue(storageKey) || '[]')) void join(device, number ?? undefined);
+  for (let gamepad = -1; taken.size < seats - 1; gamepad++) void join(gamepad < 0 ? 'arrows' : `${gamepad}`);
 
   return () => {
     for (const { index, buttons } of gamepads()) {
