@@ -139,8 +139,10 @@ public sealed partial class TestPlayer : PlayerClient
     public LocalSeat AddSeat(string name, int? number = null)
     {
         var seat = ClientCore.Seats.Add(name, number);
-        _world.AdvanceUntil(() => seat.IsJoined || seat.Refusal is not null);
-        return seat.IsJoined ? seat : throw new InvalidOperationException($"The server refused {name}: {seat.Refusal}");
+        _world.AdvanceUntil(() => seat.IsJoined || (seat.Refusal ?? Refusal) is not null);
+        return seat.IsJoined
+            ? seat
+            : throw new InvalidOperationException($"The server refused {name}: {seat.Refusal ?? Refusal}");
     }
 
     /// <summary>
