@@ -6,7 +6,7 @@ namespace Egregore;
 /// </summary>
 /// <remarks>
 /// The field is the key, or gets an index, as in <c>CarsByDriver(seat)</c>. A seat controls at most 32 rows of up to
-/// 1 KiB each, and its client receives them whoever else may see them. A row whose seat is <c>default</c> is stepped
+/// 1 KiB each, and no visibility rule hides them from its own client. A row whose seat is <c>default</c> is stepped
 /// with an input of zeros, and a row whose seat is absent rests.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Parameter)]

@@ -3,7 +3,7 @@ using Egregore.World;
 namespace Egregore.Authority.Shared;
 
 /// <summary>
-/// Shares the names of a world's players with all worlds, and sends each player the names of those whom its shared rows
+/// Shares the names of a world's players with all worlds, and sends each the names of the players that its shared rows
 /// and leaderboards mention. Clients ask for nothing. For the world's loop only.
 /// </summary>
 internal sealed class NameHost(SharedData shared, SharedLink link, Transactor transactor)
