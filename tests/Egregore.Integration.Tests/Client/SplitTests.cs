@@ -46,9 +46,11 @@ public sealed partial class SplitTests
         await using (var cay = await server.JoinAsync("Cay", key))
         {
             var third = new Worker(cay, 6);
-            await GameServer.UntilAsync(() => third.Step(stonesMax: 3), [ada, bob, cay]);
+            await GameServer.UntilAsync(() => third.Step(stonesMax: 3) && third.HasArrived, [ada, bob, cay]);
         }
 
+        // Without her goodbye, she would return instead of joining. A handoff or the stop could swallow it.
+        await WorkAsync(server, workers, zones => zones.Sum(zone => zone.Players) == 2);
         await server.StopAsync();
         load = load with { BusyPlayers = 0 };
         await server.StartAgainAsync();
@@ -137,13 +139,16 @@ public sealed partial class SplitTests
 
         public GameClient Client => client;
 
+        public bool HasArrived => client.ClientCore.IsLive && Math.Abs(Offset) < 1;
+
+        private double Offset => (column * 16) + 8 - client.Me.X;
+
         public int Stones { get; private set; }
 
         /// <summary>Returns true once it has carried this many stones and all are acknowledged.</summary>
         public bool Step(int stonesMax)
         {
-            var offset = (column * 16) + 8 - client.Me.X;
-            client.Move(new TopDownInput((sbyte)Math.Clamp(offset * 10, -127, 127), 0));
+            client.Move(new TopDownInput((sbyte)Math.Clamp(Offset * 10, -127, 127), 0));
             Assert.Null(_answer.Exception);
             if (_answer.IsCompleted && Stones < stonesMax && ++_frame % 10 == 0)
             {
