@@ -43,6 +43,8 @@
       href: guides/action-games.md
     - name: Control rows with inputs
       href: guides/controlled-rows.md
+    - name: Slow devices
+      href: guides/slow-devices.md
     - name: Use a Tiled map
       href: guides/tiled.md
     - name: Make a level in Blender

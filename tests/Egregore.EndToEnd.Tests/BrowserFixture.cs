@@ -13,6 +13,9 @@ namespace Egregore.EndToEnd.Tests;
 /// </remarks>
 public sealed class BrowserFixture : IAsyncLifetime
 {
+    /// <summary>With this script, a page predicts everything, however busy the machine is.</summary>
+    public const string FullPrediction = "try { sessionStorage['egregore.prediction'] ??= 'full' } catch {}";
+
     /// <summary>With this script, a page runs all its drawing code, but fills no pixels of its canvases.</summary>
     public const string WithoutPixels = """
         for (const name of ['drawArrays', 'drawElements', 'drawArraysInstanced', 'drawElementsInstanced', 'clear'])
@@ -116,6 +119,7 @@ public sealed class BrowserFixture : IAsyncLifetime
                 IgnoreHTTPSErrors = true,
             }
         );
+        await context.AddInitScriptAsync(FullPrediction);
         if (!drawn && !Player.TakesScreenshots)
             await context.AddInitScriptAsync(WithoutPixels);
         if (script.Length > 0)

@@ -394,6 +394,13 @@ export interface Members {
    * game continues without .NET.
    */
   loadRuntime(): Promise<void>;
+  /** How much the page predicts. A device that cannot keep up predicts less, and returns when it can. */
+  readonly prediction: PredictionLevel;
+  /**
+   * Fixes `prediction` for this tab, or leaves it to the engine again (`auto`, the default). It takes effect within a
+   * few seconds, once .NET runs. Throws `bad-arguments` for another value.
+   */
+  setPrediction(level: PredictionLevel | 'auto'): void;
   /**
    * Opens a replay of a rollback game, and starts to play it: the room's match as far as it is stored, only its last
    * `seconds`, or a `file`. It closes the previous replay. The live game continues meanwhile. With `live`, it starts
@@ -636,6 +643,8 @@ export interface NetworkReport extends Quality {
   readonly transport: 'datagrams' | 'websocket' | 'none';
   /** `thin` until .NET runs, since nothing is predicted before that. */
   readonly netcode: 'replicated' | 'rollback' | 'thin';
+  /** Below `full`, a rollback room is replicated to this page. */
+  readonly prediction: PredictionLevel;
   /** How far ahead of the server's clock inputs are sampled. */
   readonly leadMs: number;
   /** The least time by which an input reached the server before its tick: negative if late, null without a report. */
@@ -787,3 +796,6 @@ export interface Table<Row, Key>
    */
   onChange(listener: (now: Row | undefined, before: Row | undefined) => void): () => void;
 }
+
+/** What a page computes ahead of the server: all that the game allows, only its own players and calls, or nothing. */
+export type PredictionLevel = 'full' | 'own' | 'none';

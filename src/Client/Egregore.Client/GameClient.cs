@@ -311,6 +311,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         RunFrame((long)now, now);
         UpdatePlayers(now);
         Clock.Advance(now);
+        Charge(now);
         RaiseEvents();
 
         if (Refusal is { } refusal)

@@ -40,8 +40,12 @@ internal sealed class ClientContext
 
     public Simulation Simulation => Cache.Simulation;
 
-    /// <summary>Whether this client simulates a rollback room. A spectator does not.</summary>
-    public bool IsRollback => World.IsRollback && !Options.IsSpectator;
+    public CpuBudget Budget { get; } = new();
+
+    /// <inheritdoc cref="ClientCore.Rollback"/>
+    public RollbackClient? Rollback { get; set; }
+
+    public bool IsRollback => Rollback is not null;
 
     /// <summary>The host's clock at its latest call.</summary>
     public long NowMs { get; set; }

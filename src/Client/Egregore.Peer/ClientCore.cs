@@ -24,6 +24,7 @@ public sealed class ClientCore
     private readonly NeighbourTable _neighbours;
     private readonly NeighbourView _view;
     private readonly ServerMessages _serverMessages;
+    private readonly RollbackClient? _rollback;
     private uint? _wantedReplaySeconds;
     private long _second;
 
@@ -75,13 +76,13 @@ public sealed class ClientCore
         }
 
         if (world.IsRollback && !options.IsSpectator)
-            Rollback = new RollbackClient(context, Server, prediction, _neighbours, Exchanges, Events);
-        Inputs = new InputSender(context, Server, Datagrams, prediction, Rollback);
-        Player = new OwnMotion(context, Server, prediction, Inputs, Exchanges, Rollback);
+            context.Rollback = _rollback = new RollbackClient(context, Server, prediction, _neighbours, Exchanges, Events);
+        Inputs = new InputSender(context, Server, Datagrams, prediction);
+        Player = new OwnMotion(context, Server, prediction, Inputs, Exchanges);
         Player.OtherSeats = Seats = new LocalSeats(this);
         var compression = UncompressedStates.Of(context.Motion);
         Interest = new Interest(context, Server, _neighbours, Network, Datagrams, Inputs, Exchanges, compression);
-        _view = new NeighbourView(context, Server, _neighbours, Exchanges, Player, Rollback);
+        _view = new NeighbourView(context, Server, _neighbours, Exchanges, Player);
         _serverMessages = new ServerMessages(this);
         Cache.Acknowledge = number => Server.Send(Kind.DeltaAck, BitConverter.GetBytes(number));
     }
@@ -207,8 +208,11 @@ public sealed class ClientCore
     /// <summary>The further players on this device. They advance with <see cref="Player"/>.</summary>
     public LocalSeats Seats { get; }
 
-    /// <summary>The simulation of a rollback room. Null in a replicated game, and for a spectator.</summary>
-    public RollbackClient? Rollback { get; }
+    /// <summary>The simulation of a rollback room. Null in other games, for a spectator, and with less prediction.</summary>
+    public RollbackClient? Rollback => Context.Rollback;
+
+    /// <summary>How much this client predicts.</summary>
+    public CpuBudget Budget => Context.Budget;
 
     internal ClientContext Context { get; }
 
@@ -239,6 +243,7 @@ public sealed class ClientCore
         Chat.SendWaiting();
         Network?.Tick(Player.HasBegun ? Player.Position : default);
         Server.Listen();
+        Server.AskForLevelIfDue();
         Pacer.SendPaced();
         if (Server.PingIfDue())
             SendReports();
@@ -257,6 +262,9 @@ public sealed class ClientCore
     public void ServerOpened(string ticket, long nowMs)
     {
         Context.NowMs = nowMs;
+        // A replica needs a keyframe, so a level rises only in a live session.
+        if (Budget.Wanted > Budget.Level)
+            SetLevel(Budget.Wanted);
         Server.OnOpened(ticket);
     }
 
@@ -272,7 +280,8 @@ public sealed class ClientCore
         if (Welcome.TryRead(session.Welcome.Span, out var welcome) != VerifyError.None)
             throw new ArgumentException("The session has no valid welcome.", nameof(session));
         Context.NowMs = nowMs;
-        Server.Send(Kind.Upgrade, []);
+        SetLevel(Budget.Wanted);
+        Server.AskForLevel(Budget.Level);
         OnWelcome(welcome! with { State = default });
         Server.TakeOver(session);
         Cache.TakeOver(session);
@@ -521,10 +530,34 @@ public sealed class ClientCore
         Welcomed?.Invoke(welcome);
     }
 
+    /// <summary>The server's later messages are for this level. A replica begins with its keyframe instead.</summary>
+    internal void OnLevel(PredictionLevel level)
+    {
+        if (level != PredictionLevel.Full || _rollback is null)
+            SetLevel(level);
+    }
+
+    internal void SetLevel(PredictionLevel level)
+    {
+        Server.OnLevel(level);
+        if (level == Budget.Level)
+            return;
+        Rollback?.Stop();
+        Budget.Level = level;
+        Context.Rollback = level == PredictionLevel.Full ? _rollback : null;
+        if (World.IsRollback && Rollback is not null)
+            Cache.BeginRollback(Rollback.Replica);
+        else
+            Cache.Predictor.IsOn = level != PredictionLevel.None;
+        if (level == PredictionLevel.None)
+            Cache.RaiseChanges();
+    }
+
     internal void OnCorrection(uint tick, ReadOnlySpan<byte> correction)
     {
         Stats.Corrections += Player.OnCorrection(MotionClock.Expand(tick, Player.Tick), correction) ? 1 : 0;
-        Server.DoubtClock();
+        if (Budget.Level == PredictionLevel.Full)
+            Server.DoubtClock();
     }
 
     /// <summary>The server has removed a cheater. It is ignored until the server admits it again.</summary>

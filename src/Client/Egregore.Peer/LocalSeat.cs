@@ -29,8 +29,8 @@ public sealed class LocalSeat
             Number = number,
             Attempt = attempt,
         };
-        _inputs = new InputSender(client.Context, client.Server, client.Datagrams, _prediction, rollback: null);
-        Motion = new OwnMotion(client.Context, client.Server, _prediction, _inputs, exchanges: null, client.Rollback);
+        _inputs = new InputSender(client.Context, client.Server, client.Datagrams, _prediction);
+        Motion = new OwnMotion(client.Context, client.Server, _prediction, _inputs, exchanges: null);
         Rejoin();
     }
 

@@ -14,6 +14,7 @@ public abstract class PlayerClient
     private readonly byte[] _input;
     private Leaderboards? _leaderboards;
     private SmoothRows? _smooth;
+    private double? _chargedMs;
 
     /// <summary>Defines the game for one world. Call <see cref="CreateCore"/> next.</summary>
     protected PlayerClient(Game game, ulong seed, string room)
@@ -35,6 +36,9 @@ public abstract class PlayerClient
     /// <summary>Why the server has refused or removed the player for good; null if it has not.</summary>
     public string? Refusal =>
         ClientCore.ConnectionState == ConnectionState.Refused ? ClientCore.ServerRefusal?.Text ?? "" : null;
+
+    /// <summary>How much this client predicts. Set <see cref="CpuBudget.Fixed"/> to play as a slow device.</summary>
+    public CpuBudget Prediction => ClientCore.Budget;
 
     /// <summary>The game.</summary>
     protected WorldDefinition Definition { get; }
@@ -125,6 +129,14 @@ public abstract class PlayerClient
         ClientCore.Player.Advance(motionMs, _input);
         _leaderboards!.Update(nowMs);
         Flush();
+    }
+
+    /// <summary>Charges the time since the start of a frame to the CPU budget.</summary>
+    protected void Charge(double startMs)
+    {
+        var endMs = NowMs;
+        Prediction.Charge(frames: 1, endMs - (_chargedMs ?? startMs), endMs - startMs);
+        _chargedMs = endMs;
     }
 
     /// <summary>Sends the messages that the core has queued.</summary>

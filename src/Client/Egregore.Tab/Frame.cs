@@ -134,6 +134,14 @@ internal static partial class Frame
     internal static void StopInspecting() => Tab.StopInspecting();
 
     [JSExport]
+    internal static int Charge(int frames, double passedMs, double busyMs, int fixedLevel)
+    {
+        Core.Budget.Fixed = fixedLevel < 0 ? null : (PredictionLevel)fixedLevel;
+        Core.Budget.Charge(frames, passedMs, busyMs);
+        return (int)Core.Budget.Level;
+    }
+
+    [JSExport]
     internal static string Trace() => Tab.Trace();
 
     [JSExport]

@@ -81,7 +81,7 @@ public static class ProtocolLimits
     /// <summary>
     /// The version in <see cref="Hello.Protocol"/>.
     /// </summary>
-    public const ushort Version = 10;
+    public const ushort Version = 11;
 
     /// <summary>How many matches a client tries, if running ones reject its player.</summary>
     public const int MatchAttemptsMax = 8;

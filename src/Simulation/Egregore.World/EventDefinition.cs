@@ -44,8 +44,8 @@ public readonly struct EmittedEvent
     /// <summary>A <see cref="ModuleMessage"/> with the event's name and its record. Do not change it.</summary>
     public byte[] Message { get; }
 
-    /// <summary>Whether the clients of a rollback room emit it themselves.</summary>
-    internal bool IsSimulated { get; init; }
+    /// <summary>The tick of a rollback room in which clients emit it too; otherwise 0.</summary>
+    internal long SimulatedTick { get; init; }
 
     /// <summary>Whether they then wait for its tick's confirmation.</summary>
     internal bool IsHeldBack { get; init; }

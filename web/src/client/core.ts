@@ -33,6 +33,8 @@ export interface CoreHost {
   said(id: string, text: string): void;
   module(module: number, kind: 'messages' | 'events', body: Uint8Array): void;
   notice(text: string): void;
+  /** What the page has passed to `setPrediction`. */
+  prediction?(): string | null;
   /** Ends the session for a reason that a retry cannot fix. */
   giveUp(code: number, text: string): void;
 }

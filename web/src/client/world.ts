@@ -5,7 +5,7 @@ import { setTransmit } from '../edge/carry';
 import { clockNow } from '../edge/clock';
 import { callCode, EgregoreError, isTransient, messageOf, type ErrorCode } from '../edge/errors';
 import type { LinkStats } from '../edge/rtc';
-import { storeOnDegraded } from '../edge/store';
+import { storeOnDegraded, tabValue } from '../edge/store';
 import type { TabExports } from '../runtime/frame';
 import type { Runtime } from '../runtime/main';
 import type { Replay, ReplayOptions } from '../runtime/replay';
@@ -36,6 +36,11 @@ const REFUSALS_MAX = 3;
 const NOTICES_MAX = 8;
 /** How long a page without a listener for notices shows an announcement. */
 const ANNOUNCEMENT_MS = 15_000;
+
+/** In `sessionStorage`: the argument of `setPrediction`. */
+const PREDICTION = 'egregore.prediction';
+
+let prediction = tabValue(PREDICTION);
 
 /** A value that another player's page has broadcast. */
 export interface Broadcast {
@@ -251,6 +256,18 @@ export class World {
   /** Whether .NET runs the session: with prediction, queries and the mesh. */
   get hasRuntime(): boolean {
     return this.#cores.runtime !== null;
+  }
+
+  /** How much the page predicts. It follows the speed of the device. */
+  get prediction(): 'full' | 'own' | 'none' {
+    return this.#cores.runtime?.budget.level ?? 'none';
+  }
+
+  /** Fixes {@link prediction} for this tab, or leaves it to the engine again. */
+  setPrediction(level: World['prediction'] | 'auto'): void {
+    if (!['auto', 'full', 'own', 'none'].includes(level))
+      throw new EgregoreError('bad-arguments', `level is '${level}'; it must be auto, full, own or none.`);
+    tabValue(PREDICTION, (prediction = level));
   }
 
   /** Resolves when {@link hasRuntime} is true. If it rejects, the game continues without .NET. */
@@ -551,6 +568,7 @@ export class World {
     const later = (tell: () => void) => this.#reported.push(() => tell);
     return {
       now: clockNow,
+      prediction: () => prediction,
       send: (message) => this.#connection.socket.send(message),
       row: (table, row, isThere, atMs) => {
         this.#haveRowsChanged = true;

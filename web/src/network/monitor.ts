@@ -95,6 +95,7 @@ export class Monitor {
     return {
       transport: this.#transport,
       netcode: rollback ? 'rollback' : corrections === null ? 'thin' : 'replicated',
+      prediction: world.prediction,
       ...this.#probes.quality,
       ...(this.#transport !== 'datagrams' && { loss: null }),
       leadMs,
@@ -190,8 +191,8 @@ export class Monitor {
     [this.#sample, this.#status] = [new Sample(), now];
     sample.durationMs = this.#sample.startMs - sample.startMs;
     sample.corrections = (now.corrections ?? 0) - (before.corrections ?? 0);
-    sample.rollbacks = (now.rollback?.rollbacks ?? 0) - (before.rollback?.rollbacks ?? 0);
-    sample.repeatedTicks = (now.rollback?.repeatedTicks ?? 0) - (before.rollback?.repeatedTicks ?? 0);
+    sample.rollbacks = now.rollback && before.rollback ? now.rollback.rollbacks - before.rollback.rollbacks : 0;
+    sample.repeatedTicks = now.rollback && before.rollback ? now.rollback.repeatedTicks - before.rollback.repeatedTicks : 0;
     if (this.samples.push(sample) > SAMPLES_MAX) this.samples.shift();
     // A hidden page draws no frames.
     if (document.hidden) this.#frameMs = clockNow();

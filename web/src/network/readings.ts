@@ -12,6 +12,7 @@ const FIELDS_MAX = 3;
 
 const TRANSPORTS = { datagrams: 'UDP + WebSocket', websocket: 'WebSocket', none: 'not connected' };
 const NETCODES = { replicated: 'replicated', rollback: 'rollback', thin: 'thin client' };
+const PREDICTIONS = { full: 'all players', own: 'only your players', none: 'drawing only' };
 const LINK_STATES: Record<NetworkLink['state'], string> = {
   direct: 'direct',
   slower: 'direct, but the server was faster',
@@ -54,6 +55,7 @@ export function tilesOf(report: NetworkReport): HTMLElement[] {
       `longest ${ms(frameMsMax)}`,
       frameMsMax > FRAME_MS_MAX ? 'warn' : '',
     ),
+    tile('Prediction', report.prediction, PREDICTIONS[report.prediction], report.prediction === 'full' || isThin ? '' : 'warn'),
     ...(rollback
       ? [
           tile('Rollbacks', `${count(rollback.perSecond)}/s`, `${count(rollback.depthTicks)} ticks deep`),

@@ -11,6 +11,7 @@ import { rtcLinks, rtcWaiting } from '../edge/rtc';
 import { nextTask } from '../edge/task';
 import type { ThinCore } from '../thin/core';
 import type { Booted } from './boot';
+import { Budget } from './budget';
 import type { TabExports } from './frame';
 import { Glide } from './glide';
 import { FrameReader } from './records';
@@ -35,6 +36,7 @@ const NO_REPLAY = 'This room has no replay. It needs ReplaySeconds, and Spectato
 export class RuntimeCore implements Core {
   readonly tab: TabExports;
   readonly seats: Seats;
+  readonly budget: Budget;
   readonly links = rtcLinks();
   /** The server's messages. */
   readonly queue = new RecordQueue(8192, 16 * 1024 * 1024);
@@ -65,6 +67,7 @@ export class RuntimeCore implements Core {
     [this.tab, this.#booted, this.#identity, this.#host] = [booted.tab, booted, identity, host];
     this.#reader = new FrameReader(identity, host);
     this.seats = new Seats(this.tab, identity, host.now);
+    this.budget = new Budget(this.tab, () => host.prediction?.() ?? null);
     this.#reader.onSeatEnd = (id, code, text) => {
       for (const [number, seat] of this.seats.all)
         if (seat.id === id)
@@ -96,6 +99,7 @@ export class RuntimeCore implements Core {
   takeOver(thin: ThinCore, shown: Frame, nowMs: number): boolean {
     if (nowMs - this.#createdMs < RECOVER_MS || !canTakeOver(thin)) return false;
     this.#passConsent();
+    this.budget.report();
     this.tab.takeOver(...writeTakeover(thin, this.#identity), nowMs);
     if (thin.camera) this.lookAt(thin.camera);
     this.#glide.from(shown.players, shown.timeMs);
@@ -200,9 +204,11 @@ export class RuntimeCore implements Core {
     const records = this.tab.step(nowMs, this.#waiting(), input);
     this.#input = input;
     this.stepMs = performance.now() - before + this.#receivingMs;
-    this.#receivingMs = 0;
     const frame = this.#reader.read(records);
     this.seats.show(frame.players);
+    const endMs = performance.now();
+    this.budget.addFrame(endMs - before + this.#receivingMs, endMs);
+    this.#receivingMs = 0;
     this.#replay?.step(nowMs);
     // A spectator's camera goes where the page puts it.
     if (this.#glides) this.#glide.apply(frame.players.slice(this.#identity.isSpectator ? 1 : 0), frame.timeMs);

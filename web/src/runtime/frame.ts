@@ -16,6 +16,8 @@ export interface TabExports {
     roomOptions: Uint8Array,
     nowMs: number,
   ): void;
+  /** Reports frames to the CPU budget, and returns the level of prediction. `fixedLevel` is -1 for none. */
+  charge(frames: number, passedMs: number, busyMs: number, fixedLevel: number): number;
   /** Loads a new build of the game's assembly, which later calls of `start` use. */
   loadRules(assembly: Uint8Array): void;
   /** See takeover.ts. */

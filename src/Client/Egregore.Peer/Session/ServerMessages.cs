@@ -88,8 +88,13 @@ internal sealed class ServerMessages(ClientCore client)
             case Kind.Seat:
                 return client.Seats.Receive(sequence, payload);
             case Kind.Confirmation:
-                return client.Rollback?.ReceiveConfirmation(payload, client.Inputs) == true;
+                // A datagram may arrive after the client has stopped simulating.
+                return client.Rollback?.ReceiveConfirmation(payload, client.Inputs) ?? client.World.IsRollback;
+            case Kind.Prediction when payload is [<= (byte)PredictionLevel.None and var level]:
+                client.OnLevel((PredictionLevel)level);
+                return true;
             case Kind.Keyframe:
+                client.SetLevel(PredictionLevel.Full);
                 return client.Rollback?.ReceiveKeyframe(payload) == true;
             case Kind.Replay:
                 client.RaiseReplayReceived(payload.ToArray());
@@ -138,8 +143,8 @@ internal sealed class ServerMessages(ClientCore client)
             case Kind.Signal when Signal.TryRead(payload, out var signal) == Ok:
                 client.Datagrams.OnSignal(signal!);
                 return true;
+            // It was sent to the thin client.
             case Kind.OwnState:
-                client.Server.OnOwnState();
                 return true;
             default:
                 return false;

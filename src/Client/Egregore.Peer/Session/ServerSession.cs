@@ -12,7 +12,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
 
     private const int OutageMs = 2_000;
     private const int PingWindow = 8;
-    private const int UpgradeRetryMs = 1_000;
+    private const int LevelRetryMs = 1_000;
 
     /// <summary>At most this much of the time between two ticks counts as silence, in milliseconds.</summary>
     private const int ListenMsMax = 1_000;
@@ -34,7 +34,10 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     private uint _ping;
     private long _helloMs;
     private long _pingAtMs;
-    private long _upgradeRetryAtMs = long.MaxValue;
+
+    // The level that the server has not answered yet, and when it was asked.
+    private PredictionLevel? _askedLevel;
+    private long _askedMs;
     private long _listenedAtMs;
     private long _liveAtMs = context.NowMs;
     private long _silenceMs;
@@ -98,7 +101,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
         (_isPingOpen, _listenedAtMs, _helloMs) = (true, context.NowMs, context.NowMs);
         _silenceMs = 0;
         _sequence = 0;
-        RttMs = -1;
+        (RttMs, _askedLevel) = (-1, null);
         var hello = new Hello
         {
             Ticket = ticket,
@@ -109,6 +112,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
             Motion = context.World.Fingerprint,
             Schemas = context.Options.Schemas,
             Options = context.Options.RoomOptions,
+            Prediction = context.Budget.Level,
             IsSpectator = context.Options.IsSpectator,
             LinksWithStrangers = _sentConsent = context.LinkWithStrangers,
             Player = context.PublicKey.Length == PlayerKeys.CertifiedBytes ? context.Self : null,
@@ -175,17 +179,23 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     {
         (OffsetMs, _minRttMs, RttMs) = (session.OffsetMs, session.RttMs, session.RttMs);
         prediction.Lead.Restart(session.OffsetMs + (session.RttMs / 2), session.OffsetMs, context.NowMs);
-        _upgradeRetryAtMs = context.NowMs + UpgradeRetryMs;
     }
 
-    /// <summary>The server takes this client for a thin one. A rate limit may have dropped its upgrade.</summary>
-    public void OnOwnState()
+    /// <summary>Asks for the wanted level of prediction, until the server answers: a rate limit may drop it.</summary>
+    public void AskForLevelIfDue()
     {
-        if (context.NowMs < _upgradeRetryAtMs)
-            return;
-        _upgradeRetryAtMs = context.NowMs + UpgradeRetryMs;
-        Send(Kind.Upgrade, []);
+        var isDue = _askedLevel is null ? context.Budget.Wanted != context.Budget.Level : context.NowMs - _askedMs >= LevelRetryMs;
+        if (isDue && IsLive)
+            AskForLevel(context.Budget.Wanted);
     }
+
+    public void AskForLevel(PredictionLevel level)
+    {
+        (_askedLevel, _askedMs) = (level, context.NowMs);
+        Send(Kind.Prediction, [(byte)level]);
+    }
+
+    public void OnLevel(PredictionLevel level) => _askedLevel = _askedLevel == level ? null : _askedLevel;
 
     /// <summary>Returns true if the refusal is only of one message, and the session goes on.</summary>
     public bool OnRefusal(Refusal refusal)

@@ -48,6 +48,9 @@ internal sealed class InputExchanges(
     /// <summary>Set when a peer's input or the state of an exchange changes.</summary>
     public bool HasNews { get; set; }
 
+    /// <summary>A client that does not use its neighbours' inputs still sends its own.</summary>
+    private bool UsesInputs => context.Budget.Level == PredictionLevel.Full;
+
     public InputExchange? Find(PeerId peer)
     {
         foreach (var exchange in _all)
@@ -98,7 +101,7 @@ internal sealed class InputExchanges(
     /// </summary>
     public void Receive(PeerId from, Kind kind, uint sequence, ReadOnlySpan<byte> payload)
     {
-        if (!prediction.HasBegun)
+        if (!prediction.HasBegun || !UsesInputs)
             return;
         var exchange = Find(from) ?? Add(from);
         var tick = MotionClock.Expand(sequence, prediction.Tick);
@@ -148,7 +151,7 @@ internal sealed class InputExchanges(
             var (exchange, neighbour) = (_all[i], neighbours.Find(_all[i].Peer));
             if (neighbour is not null)
                 exchange.CheckUnconfirmed(neighbour);
-            exchange.SetOpen(neighbour is not null && context.Motion is not Still && MayExchange(neighbour));
+            exchange.SetOpen(UsesInputs && neighbour is not null && context.Motion is not Still && MayExchange(neighbour));
             if (exchange.IsForgettable && !network.IsDirect(exchange.Peer))
                 _all.RemoveAt(i);
             if (neighbour is null)
@@ -209,10 +212,12 @@ internal sealed class InputExchanges(
 
     private void SendInputs()
     {
+        if (context.Motion is Still)
+            return;
         scoped ReadOnlySpan<byte> payload = [];
         foreach (var exchange in _all)
         {
-            if (exchange.State == ExchangeState.None)
+            if (neighbours.Find(exchange.Peer) is not { IgnoresInputs: false } neighbour || !MayExchange(neighbour))
                 continue;
             if (payload.IsEmpty)
                 payload = prediction.WriteInputs(_sent.First, _sent.Last, 0, _payload);

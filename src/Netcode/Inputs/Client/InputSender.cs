@@ -15,8 +15,7 @@ internal sealed class InputSender(
     ClientContext context,
     ServerSession server,
     DatagramLink datagrams,
-    Prediction prediction,
-    RollbackClient? rollback
+    Prediction prediction
 )
 {
     // The server reports on a tick within this time.
@@ -51,9 +50,11 @@ internal sealed class InputSender(
 
     private bool IsLive => server.IsLive && !prediction.IsJoining;
 
+    private RollbackClient? Rollback => prediction.Number == 0 ? context.Rollback : null;
+
     private Kind MessageKind =>
         prediction.Number > 0 ? Kind.Seat
-        : rollback is null ? Kind.Inputs
+        : Rollback is null ? Kind.Inputs
         : Kind.RollbackInputs;
 
     /// <summary>The server needs the inputs after this tick.</summary>
@@ -98,13 +99,13 @@ internal sealed class InputSender(
     {
         if (!IsLive || context.Options.IsSpectator || context.Motion is Still)
             return;
-        var ackMs = rollback is null ? ProtocolLimits.InputAckMs : ProtocolLimits.ConfirmationMs;
+        var ackMs = Rollback is null ? ProtocolLimits.InputAckMs : ProtocolLimits.ConfirmationMs;
         var silenceMsMax = server.RttMs + (MissedAcksMax * ackMs) + (2_000 / server.SendRateHz);
         if (datagrams.IsOpen && context.NowMs - _awaited?.AtMs > silenceMsMax)
             datagrams.Close();
 
         var quietMs = context.NowMs - _sentMs;
-        var isDigestDue = rollback is { HasNews: true } && quietMs >= 2 * datagrams.RepeatMs;
+        var isDigestDue = Rollback is { HasNews: true } && quietMs >= 2 * datagrams.RepeatMs;
         var isRepeatDue =
             prediction.ChangedTick > _doneTick ? isDigestDue || quietMs >= _repeatMs : quietMs >= RepeatMsMax;
         if (prediction.FinalTick > _final.Tick)
@@ -166,6 +167,6 @@ internal sealed class InputSender(
         var inputs = prediction.WriteInputs(first, last, _final.Checksum, _payload);
         if (prediction.Number > 0)
             return prediction.WithHeader(Kind.Inputs, inputs);
-        return rollback is not null ? rollback.WithDigest(inputs) : inputs;
+        return Rollback is not null ? Rollback.WithDigest(inputs) : inputs;
     }
 }

@@ -39,7 +39,7 @@ internal sealed class Interest(
         var tick = context.Clock.TickAt(
             server.TimeMs - (long)Math.Max(0, server.RttMs / 2) - (500 / server.SendRateHz)
         );
-        if (tick == _impliedTick)
+        if (tick == _impliedTick || context.Budget.Level != PredictionLevel.Full)
             return;
         _impliedTick = tick;
         foreach (var neighbour in neighbours.All)
@@ -85,7 +85,7 @@ internal sealed class Interest(
             if (neighbours.FindOrAdd(one.Peer) is not { } neighbour)
                 break;
             (neighbour.Name, neighbour.IsBot) = (one.Name, one.IsBot);
-            neighbour.Handle = one.Handle;
+            (neighbour.Handle, neighbour.IgnoresInputs) = (one.Handle, one.IgnoresInputs);
             neighbour.IsInSight = one.Handle != 0;
             // All players have the same state, so a game without motion needs no snapshot to show them.
             if (context.Motion is Still)

@@ -11,7 +11,7 @@ namespace Egregore.Peer;
 /// The server's newest state is the base. Later ticks are simulated from it: with the neighbour's own inputs as far as
 /// they have arrived over a direct link, and then with the last input (dead reckoning). A peer therefore cannot show a
 /// move that the rules forbid. When a drawn tick proves to be mispredicted, the error is smoothed out. No allocation
-/// after construction.
+/// after construction. Below <see cref="PredictionLevel.Full"/>, it only interpolates between the server's states.
 /// </remarks>
 public sealed class MotionTrack : LinkedSeat
 {
@@ -26,7 +26,9 @@ public sealed class MotionTrack : LinkedSeat
 
     private readonly IMotion _motion;
     private readonly Simulation _simulation;
+    private readonly CpuBudget _budget;
     private readonly int _ticks;
+    private readonly long[] _baseTicks;
     private readonly byte[] _states;
     private readonly byte[] _base;
     private readonly byte[] _shown;
@@ -38,10 +40,12 @@ public sealed class MotionTrack : LinkedSeat
     private ShownPosition _error;
     private (ShownPosition Position, double Tick, double AtMs)? _drawn;
 
-    internal MotionTrack(IMotion motion, Simulation simulation, PeerId player)
+    internal MotionTrack(ClientContext context, PeerId player)
         : base(player)
     {
-        (_motion, _simulation, _ticks) = (motion, simulation, HistorySeconds * motion.TickRateHz);
+        var motion = _motion = context.Motion;
+        (_budget, _simulation, _ticks) = (context.Budget, context.Simulation, HistorySeconds * motion.TickRateHz);
+        _baseTicks = new long[_ticks];
         _states = new byte[_ticks * motion.StateSizeBytes];
         (_base, _shown) = (new byte[motion.StateSizeBytes], new byte[motion.StateSizeBytes]);
     }
@@ -66,7 +70,9 @@ public sealed class MotionTrack : LinkedSeat
     /// <summary>The newest tick whose input has come over a direct link; null if none is used.</summary>
     public long? DirectTick => Inputs?.NewestTick;
 
-    private long LastStepTick => HeardTick + (ExtrapolatedSeconds * _motion.TickRateHz);
+    private bool IsStepped => _budget.Level == PredictionLevel.Full;
+
+    private long LastStepTick => !IsStepped ? 0 : HeardTick + (ExtrapolatedSeconds * _motion.TickRateHz);
 
     /// <summary>The neighbour's direct inputs; null while they are not used.</summary>
     internal InputStream? Inputs
@@ -105,8 +111,17 @@ public sealed class MotionTrack : LinkedSeat
         state.CopyTo(_base);
         state.CopyTo(Slot(tick));
         (_baseTick, _computedTick, _oldestTick) = (tick, tick, Math.Max(_oldestTick, tick - _ticks + 1));
+        _baseTicks[tick % _ticks] = tick;
         if (isTeleport)
             _teleportTick = tick;
+    }
+
+    /// <summary>Forgets the states after a tick, which were predictions.</summary>
+    internal void Rewind(long tick)
+    {
+        if (tick > 0 && tick < _baseTick)
+            SetBase(tick, StateAt(tick), isTeleport: false);
+        Array.Clear(_baseTicks);
     }
 
     /// <summary>Invalidates the states from a tick on, because their inputs were mispredicted.</summary>
@@ -142,7 +157,7 @@ public sealed class MotionTrack : LinkedSeat
         _drawn = (position, tick, nowMs);
         if (tick >= _teleportTick)
             _teleportTick = 0;
-        if (_simulation.Db.Definition.IsRollback)
+        if (_simulation.Db.Definition.IsRollback && IsStepped)
         {
             // Fields that are not smoothed show the newest tick, as those of rows and of the local player do.
             _base.CopyTo(_shown, 0);
@@ -155,8 +170,17 @@ public sealed class MotionTrack : LinkedSeat
 
     private ShownPosition Interpolated(double tick)
     {
-        var (before, fraction) = ((long)tick, tick - (long)tick);
-        StateAt(before + 1 == _teleportTick ? before : before + 1).CopyTo(_shown);
+        var (before, after) = ((long)tick, (long)tick + 1);
+        if (!IsStepped && before >= _oldestTick && after <= _baseTick)
+        {
+            while (after < _baseTick && _baseTicks[after % _ticks] != after)
+                after++;
+            while (before > _oldestTick && _baseTicks[before % _ticks] != before)
+                before--;
+        }
+
+        var fraction = (tick - before) / (after - before);
+        StateAt(after == _teleportTick ? before : after).CopyTo(_shown);
         var from = StateAt(before);
         var position = ShownPosition.Between(_motion.Position(from), _motion.Position(_shown), fraction);
         _motion.Interpolate(from, fraction, _shown);

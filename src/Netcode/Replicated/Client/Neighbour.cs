@@ -19,7 +19,7 @@ public sealed class Neighbour
     internal Neighbour(ClientContext context, PeerId peer)
     {
         Peer = peer;
-        Track = new MotionTrack(context.Motion, context.Simulation, peer);
+        Track = new MotionTrack(context, peer);
         ServerState = new byte[context.Motion.StateSizeBytes];
     }
 
@@ -67,4 +67,7 @@ public sealed class Neighbour
     internal long ServerTick { get; set; }
 
     internal AvatarMarks Marks { get; set; }
+
+    /// <summary>Whether its client predicts nobody else, and so needs no direct inputs.</summary>
+    internal bool IgnoresInputs { get; set; }
 }

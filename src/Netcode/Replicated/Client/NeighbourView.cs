@@ -10,8 +10,7 @@ internal sealed class NeighbourView(
     ServerSession server,
     NeighbourTable neighbours,
     InputExchanges? exchanges,
-    OwnMotion own,
-    RollbackClient? rollback
+    OwnMotion own
 )
 {
     // A game without lag compensation extrapolates other players over at most this long, in milliseconds.
@@ -20,6 +19,9 @@ internal sealed class NeighbourView(
     // The jitter margin that is added to the usual delay of a player's states, in milliseconds.
     private const int JitterMs = 10;
 
+    // Without lag compensation, a replicated world sends near players this often.
+    private const int NearIntervalMs = 250;
+
     /// <inheritdoc cref="ClientCore.TryShow"/>
     public bool TryShow(Neighbour neighbour, double nowMs, out ShownPosition position, out ReadOnlySpan<byte> state)
     {
@@ -27,7 +29,7 @@ internal sealed class NeighbourView(
         state = default;
         if (neighbour.Track.IsEmpty)
             return false;
-        var offsetMs = rollback?.DrawnOffsetMs(nowMs) ?? server.OffsetMs - DrawDelayMs(neighbour);
+        var offsetMs = context.Rollback?.DrawnOffsetMs(nowMs) ?? server.OffsetMs - DrawDelayMs(neighbour);
         position = neighbour.Track.Show(nowMs, offsetMs, out state);
         return true;
     }
@@ -48,6 +50,8 @@ internal sealed class NeighbourView(
         if (neighbour.Exchange == ExchangeState.Ahead)
             knownMs = Math.Min(knownMs, exchanges!.Find(neighbour.Peer)!.ArrivalMs + tickMs);
         knownMs += JitterMs;
+        if (context.Budget.Level != PredictionLevel.Full && context.Motion.RewindMs == 0)
+            return knownMs + (context.World.IsRollback ? 0 : NearIntervalMs);
         var leadMs = own.Lead.OffsetMs - server.OffsetMs;
         return Math.Max(
             0,
@@ -63,7 +67,7 @@ internal sealed class NeighbourView(
     public ImmutableArray<SeenPlayer> DrawnPlayers(ReducerCall call, long nowMs)
     {
         const int FrameMsMax = 100;
-        if (context.Motion.RewindMs == 0 || rollback is not null)
+        if (context.Motion.RewindMs == 0 || context.World.IsRollback)
             return [];
         var seen = new List<(double Distance, SeenPlayer Player)>();
         foreach (var neighbour in neighbours.All)

@@ -24,7 +24,6 @@ public sealed class OwnMotion
     private readonly Prediction _prediction;
     private readonly InputSender _inputs;
     private readonly InputExchanges? _exchanges;
-    private readonly RollbackClient? _rollback;
     private readonly IMotion _motion;
     private readonly MotionClock _clock;
     private readonly InputQuantizer _quantizer;
@@ -38,6 +37,7 @@ public sealed class OwnMotion
     // Until this time of the host, a change of input still reaches the server before the newest tick.
     private double _deadlineMs;
     private double _advancedMs;
+    private double _trackOffsetMs;
     private ShownPosition _error;
     private Position? _camera;
     private (Position? Camera, double AtMs) _sentCamera;
@@ -47,12 +47,11 @@ public sealed class OwnMotion
         ServerSession server,
         Prediction prediction,
         InputSender inputs,
-        InputExchanges? exchanges,
-        RollbackClient? rollback
+        InputExchanges? exchanges
     )
     {
         (_context, _server, _prediction) = (context, server, prediction);
-        (_inputs, _exchanges, _rollback) = (inputs, exchanges, rollback);
+        (_inputs, _exchanges) = (inputs, exchanges);
         (_motion, _clock, _latch) = (context.Motion, context.Clock, new InputLatch(context.Motion));
         if (!context.Options.IsSpectator)
             Predictor.Seats.Add(prediction);
@@ -83,7 +82,9 @@ public sealed class OwnMotion
 
     private Predictor Predictor => _context.Cache.Predictor;
 
-    private bool IsReplicaRunning => _rollback is { Replica.Tick: > 0 };
+    private bool IsReplicaRunning => _context.Rollback is { Replica.Tick: > 0 };
+
+    private bool IsUnpredicted => _context.Budget.Level == PredictionLevel.None;
 
     private bool HasInputChanged => !InputAt(Tick).SequenceEqual(InputAt(Tick - 1));
 
@@ -150,7 +151,7 @@ public sealed class OwnMotion
         if (!isFirst)
             return;
         OtherSeats?.Advance(nowMs);
-        _rollback?.Advance(nowMs, passedMs);
+        _context.Rollback?.Advance(nowMs, passedMs);
         if (!hasTicks)
             return;
         Predictor.ShownMs = (long)(_clock.TimeOf(Tick + 1) - Lead.OffsetMs + _context.SmoothOffsetMs);
@@ -166,11 +167,16 @@ public sealed class OwnMotion
             : throw new InvalidOperationException("Only a spectator has a camera. A player sees what is around it.");
 
     /// <summary>Where to draw the player: between its last two states, with small corrections smoothed.</summary>
-    public ShownPosition ShownAt(double nowMs) =>
-        _rollback is { } rollback && _prediction.Track is { } track
-            ? track.Show(nowMs, rollback.DrawnOffsetMs(nowMs), out _)
-            : ShownPosition.Between(_camera ?? _motion.Position(_prediction.Before), Position, FractionAt(nowMs))
-                + _error;
+    public ShownPosition ShownAt(double nowMs)
+    {
+        if (_prediction.Track is not { } track)
+            return ShownPosition.Between(_camera ?? _motion.Position(_prediction.Before), Position, FractionAt(nowMs)) + _error;
+        if (_context.Rollback is { } rollback)
+            _trackOffsetMs = rollback.DrawnOffsetMs(nowMs);
+        else if (IsUnpredicted)
+            _trackOffsetMs = _server.OffsetMs - (_server.RttMs / 2) - (1.5 * _clock.TimeOf(1));
+        return track.Show(nowMs, _trackOffsetMs, out _);
+    }
 
     /// <summary>
     /// The state to draw: <see cref="Now"/> with interpolated <c>[Smooth]</c> fields. It is valid until the next call.
@@ -242,11 +248,23 @@ public sealed class OwnMotion
         if (!HasBegun || tick > Tick || tick <= Tick - _prediction.InputTicks)
             Skip(tick);
 
+        if (IsUnpredicted)
+        {
+            state.CopyTo(_prediction.Before);
+            (_prediction.Track ??= new MotionTrack(_context, _prediction.Id)).SetBase(tick, state, isTeleport);
+            _prediction.HasBegun = true;
+            return false;
+        }
+
         // A correction of the newest tick leaves the state before it as it was.
         if (!HasBegun || (tick == Tick && !isSame))
             state.CopyTo(_prediction.Before);
         if (!IsReplicaRunning)
+        {
+            _prediction.Track = null;
             Predictor.Reconcile(_prediction, tick, lastCall, rows);
+        }
+
         var hasChanged = HasBegun && predicted != _prediction.Checksum;
         _prediction.HasBegun = true;
         if (!hasChanged)
@@ -284,7 +302,7 @@ public sealed class OwnMotion
         var hasMoved = Step(Tick);
 
         // In a rollback room, each heartbeat also acknowledges the server's ticks.
-        var isReleased = (_rollback is null || _prediction.Number > 0) && input.SequenceEqual(released);
+        var isReleased = (_context.Rollback is null || _prediction.Number > 0) && input.SequenceEqual(released);
         var isCatchingUp = Tick <= _catchUpUntilTick;
         if (isCatchingUp || HasInputChanged)
             _prediction.ChangedTick = Tick;
@@ -333,8 +351,13 @@ public sealed class OwnMotion
     private double FractionAt(double nowMs) =>
         Math.Clamp((nowMs + Lead.OffsetMs - _clock.TimeOf(Tick)) * _motion.TickRateHz / 1_000, 0, 1);
 
-    private bool Step(long tick, bool isRepeat = false) =>
-        !IsReplicaRunning && Predictor.Step(_prediction, tick, isRepeat);
+    private bool Step(long tick, bool isRepeat = false)
+    {
+        if (IsReplicaRunning || IsUnpredicted)
+            return false;
+        _prediction.Track = null;
+        return Predictor.Step(_prediction, tick, isRepeat);
+    }
 
     private void ShowRows()
     {

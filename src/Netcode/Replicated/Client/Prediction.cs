@@ -17,7 +17,7 @@ internal sealed class Prediction(PeerId id, IMotion motion)
     /// <summary>See <see cref="SeatHeader.Attempt"/>.</summary>
     public byte Attempt { get; init; }
 
-    /// <summary>Its states in a rollback room; null until the replica has stepped it.</summary>
+    /// <summary>Its states from the replica or from the server; null while the predictor steps it.</summary>
     public MotionTrack? Track { get; set; }
 
     /// <summary>The newest tick whose input differs from the one before, or that the server waits for.</summary>

@@ -1,31 +1,45 @@
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
-using Egregore.World.Replication;
 
 namespace Egregore.Authority.Movement;
 
 // A thin client has no game rules, so it draws the server's positions, also that of its own player.
 internal sealed partial class MotionHost
 {
-    /// <summary>
-    /// Upgrades a thin client that has loaded the game's rules: it predicts from now on, and joins the mesh.
-    /// </summary>
-    public void Upgrade(Session session)
+    // Each rise costs a keyframe, and allows a fall, which costs all rows. A client repeats an ignored request.
+    private const int RiseIntervalMs = 3_000;
+
+    /// <summary>Changes what a client is sent, and tells it. A thin one has loaded the game's rules.</summary>
+    public void SetPrediction(Session session, PredictionLevel level)
     {
-        if (!session.IsThin)
-            return;
-        session.IsThin = false;
-        if (session.Handle != 0)
-            _interest.SetThin(session.Handle, isThin: false);
-        if (!session.IsSpectator && _world.Transactor.Sessions.Find(session.Id)?.Viewer is { } viewer)
+        if (level < session.Prediction)
         {
-            viewer.Skips = static table => table.IsSimulated;
-            Publisher.CloseSkipped(viewer);
+            if (_world.NowMs < session.PredictionRiseDueMs)
+                return;
+            session.PredictionRiseDueMs = _world.NowMs + RiseIntervalMs;
         }
 
-        // Its prediction starts from a state that is a round trip old.
-        session.Inputs?.NeedsCorrection = true;
-        _world.Links.WarnOfStrangers(session);
+        if (session.IsThin || level != session.Prediction)
+            ChangePrediction(session, level);
+        _world.Sender.SendInParts(session, Kind.Prediction, [(byte)level]);
+    }
+
+    private void ChangePrediction(Session session, PredictionLevel level)
+    {
+        var (wasThin, hasSimulated) = (session.IsThin, RollbackHost.Simulates(session));
+        (session.IsThin, session.Prediction) = (false, level);
+        if (session.Handle != 0)
+            _interest.SetThin(session.Handle, isThin: false);
+        Ticks.Rollback?.ChangeView(session, hasSimulated);
+        if (_hasNearbyTables && session.Handle != 0)
+            ListNeighbours(session);
+
+        // Each seat continues from the server's state.
+        for (byte number = 0; number < ProtocolLimits.SeatsMax; number++)
+            (session.FindSeat(number) ?? session).Inputs?.NeedsCorrection = true;
+        StayBusy();
+        if (wasThin)
+            _world.Links.WarnOfStrangers(session);
         if (HasMesh)
             Reintroduce(session);
     }

@@ -90,7 +90,7 @@ internal sealed partial class MotionHost
             IsVisible = _visibility is null && world.SpectatorsMax == 0 ? null : IsVisible,
             IsRangeUnlimited = isRollback,
             // A shot counts only if its target was drawn from a recent state.
-            NearRateHz = rules.RewindMs > 0 ? rate : InterestManager.NearRateHzDefault,
+            NearRateHz = rules.RewindMs > 0 || isRollback ? rate : InterestManager.NearRateHzDefault,
         };
         _byHandle = new Session?[options.SessionsMax + world.SpectatorsMax + _botsMax + botSeats + 1];
         _state = new byte[rules.StateSizeBytes];
@@ -280,8 +280,8 @@ internal sealed partial class MotionHost
         session.MovedSinceStored |= session.Avatar!.Changes != AvatarChanges.None;
         session.NeedsStoring |= session.Avatar.Changes.HasFlag(AvatarChanges.Teleported);
         Ticks.Start(session, catchUpFromMs, opening.CameMs is null ? _startedMs + ReconnectMs : null, nowMs);
-        _world.Transactor.Sessions.Find(session.Id)!.Viewer.Simulates =
-            session is { IsThin: false, Inputs.Viewer: not null };
+        if (session.Inputs!.Viewer is null)
+            _world.Transactor.Sessions.Find(session.Id)!.Viewer.SimulatedTicks = default;
     }
 
     /// <summary>The tick after which a session's <see cref="Session.LastState"/> holds.</summary>
@@ -388,7 +388,8 @@ internal sealed partial class MotionHost
 
     private void Broadcast(Session session, Connection connection, long nowMs)
     {
-        var isRefresh = nowMs >= session.RefreshAtMs;
+        // A client that does not step the others interpolates between their states.
+        var isRefresh = nowMs >= session.RefreshAtMs || session.Prediction != PredictionLevel.Full;
         if (session.IsThin && _interest.BodyOf(session.Handle) is var own && !session.IsSpectator)
         {
             if (
@@ -520,6 +521,7 @@ internal sealed partial class MotionHost
             Z = z,
             IsBot = other.Bot is not null,
             IsThin = other.IsThin || other.Owner is not null,
+            IgnoresInputs = other.Prediction != PredictionLevel.Full,
             RefusesLinks = other.Login is not null && !_world.Links.Allows(other),
         };
     }

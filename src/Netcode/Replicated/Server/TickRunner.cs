@@ -115,7 +115,7 @@ internal sealed class TickRunner
         session.Inputs = new PlayerInputs(session, _motion, _simulation, tick)
         {
             // The ticks that the last connection has missed come before the keyframe, so that their events play.
-            Viewer = session.Inputs?.Viewer is { } before ? new(before.AckedTick) { WantsKeyframe = true } : null,
+            Viewer = RollbackHost.Simulates(session) && session.Inputs!.Viewer is { } before ? new(before.AckedTick) { WantsKeyframe = true } : null,
             CatchUp =
                 tick < _simulation.Tick
                     ? new CatchUp(nowMs + CatchUpMs, outageEndMs is { } endMs ? _clock.TickAt(endMs) : null)
@@ -257,13 +257,17 @@ internal sealed class TickRunner
             var header = new SnapshotHeader(0);
             if (session.Owner is not null && Acknowledge(session, ref header, isDue: false, nowMs))
                 connection.Send(Kind.Snapshot, (uint)_simulation.Tick, MemoryMarshal.AsBytes([header]));
-            if (Rollback is not null)
+            if (IsSimulatedBy(session))
                 continue;
             if (nowMs >= inputs.CatchUp?.DeadlineMs)
                 EndCatchUp(session);
             // A thin client has no prediction to correct.
             inputs.NeedsCorrection &= !session.IsThin;
-            if (
+            if (session.Prediction == PredictionLevel.None)
+            {
+                SendState(session, connection);
+            }
+            else if (
                 inputs is { NeedsCorrection: true, CatchUp: null }
                 && nowMs - inputs.CorrectedMs >= CorrectionIntervalMs
                 && !AwaitsRows(session, nowMs)
@@ -283,7 +287,7 @@ internal sealed class TickRunner
     {
         if (session is not { Inputs: { } inputs, Connection: { } connection, IsThin: false })
             return isDue;
-        var getsConfirmations = Rollback is not null && session.Owner is null;
+        var getsConfirmations = IsSimulatedBy(session) && session.Owner is null;
         isDue |= !getsConfirmations && inputs.NeedsAck && nowMs - inputs.AckSentMs >= ProtocolLimits.InputAckMs;
         var timingIntervalMs =
             inputs.Closest?.EarlyMs <= 0 ? CorrectionIntervalMs
@@ -303,14 +307,24 @@ internal sealed class TickRunner
         static short Short(long value) => (short)Math.Max(value, short.MinValue);
     }
 
-    /// <summary>The exact rows from which a seat's client predicts; none under rollback.</summary>
+    /// <summary>The exact rows from which a seat's client predicts; none if it has a replica.</summary>
     public byte[] EncodeRows(Session session)
     {
-        if (_simulation.Rows is not { } rows || Rollback is not null || session.IsSpectator)
+        if (_simulation.Rows is not { } rows || IsSimulatedBy(session) || session.IsSpectator)
             return [];
         _simulation.Db.Scratch.Clear();
         RowSteps.Write(rows.Of(session.Peer), _simulation.Db.Scratch);
         return _simulation.Db.Scratch.Written.ToArray();
+    }
+
+    private bool IsSimulatedBy(Session session) => Rollback is not null && session.Prediction == PredictionLevel.Full;
+
+    /// <summary>A client without prediction gets each change of its body. Deltas have its rows.</summary>
+    private void SendState(Session session, Routing.Connection connection)
+    {
+        if (session.HasUnsentState || session.Inputs!.NeedsCorrection)
+            connection.Send(Kind.Motion, (uint)_simulation.Tick, [.. session.LastState, (byte)session.Marks]);
+        session.HasUnsentState = session.Inputs!.NeedsCorrection = false;
     }
 
     /// <summary>A correction must not show a transaction before the other rows that it has written.</summary>
@@ -325,7 +339,7 @@ internal sealed class TickRunner
         var inputs = session.Inputs!;
         if (nowMs - inputs.CorrectedMs > 4 * CorrectionIntervalMs)
             inputs.MispredictedSinceMs = nowMs;
-        else if (nowMs - inputs.MispredictedSinceMs > MispredictsMs)
+        else if (nowMs - inputs.MispredictedSinceMs > MispredictsMs && Rollback is null)
             _world.Log.Mispredicts(session.Peer, session.RttMs, nowMs);
         (inputs.NeedsCorrection, inputs.CorrectedMs) = (false, nowMs);
         Corrections++;
@@ -390,7 +404,7 @@ internal sealed class TickRunner
         foreach (var session in _stepped)
         {
             var avatar = session.Avatar!;
-            if (avatar is { IsMispredicted: true, Inputs: not null })
+            if (avatar is { IsMispredicted: true, Inputs: not null } && Rollback is null)
                 FollowJump(avatar);
             (var changes, avatar.Changes) = (avatar.Changes, AvatarChanges.None);
             if (avatar.IsMispredicted && session.Inputs is { } inputs)

@@ -92,6 +92,17 @@ public sealed class RollbackClient
         );
     }
 
+    /// <summary>The server sends rows and snapshots from now on.</summary>
+    internal void Stop()
+    {
+        Run(Replica.ConfirmedTick);
+        Replica.Stop(_events);
+        _context.Cache.EndRollback();
+        foreach (var neighbour in _neighbours.All)
+            neighbour.Track.Rewind(Replica.ConfirmedTick);
+        InputDelayMs = _depthMs = 0;
+    }
+
     /// <summary>For benchmarks: rolls back the newest ticks and repeats them, as a late input would.</summary>
     public void Resimulate(int ticks)
     {
@@ -164,6 +175,7 @@ public sealed class RollbackClient
     private void Run(long tick)
     {
         AddInputs();
+        Replica.IsConfirmedOnly = _context.Budget.IsExceeded;
         if (Replica.StaleTicks is > 0 and var ticks)
         {
             // A press between two frames repeats the newest tick, which says nothing about the network.
@@ -225,7 +237,7 @@ public sealed class RollbackClient
             if (seat.Id != player)
                 continue;
             state.CopyTo(seat.NextState(), 0);
-            track = ((Prediction)seat).Track ??= new MotionTrack(_context.Motion, _context.Simulation, player);
+            track = ((Prediction)seat).Track ??= new MotionTrack(_context, player);
         }
 
         track?.SetBase(Replica.Tick, state, isTeleport);

@@ -4,6 +4,7 @@ using Egregore.Authority.Sessions;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
+using Egregore.World.Replication;
 using Egregore.World.Rollback;
 using SnapshotHeader = Egregore.World.Interest.SnapshotHeader;
 
@@ -64,7 +65,37 @@ internal sealed class RollbackHost
     public long Keyframes { get; private set; }
 
     /// <summary>Whether a session's client runs the simulation. The others get the replicated view.</summary>
-    public static bool Simulates(Session session) => session is { IsThin: false, Inputs: not null };
+    public static bool Simulates(Session session) => session is { IsThin: false, Prediction: PredictionLevel.Full, Inputs: not null };
+
+    /// <summary>Switches between ticks and rows, after a player's level of prediction has changed.</summary>
+    public void ChangeView(Session session, bool hasSimulated)
+    {
+        if (session.Inputs is not { } inputs || _world.Transactor.Sessions.Find(session.Id)?.Viewer is not { } rows)
+            return;
+        if (Simulates(session))
+        {
+            rows.Skips = static table => table.IsSimulated;
+            Publisher.CloseSkipped(rows);
+            return;
+        }
+
+        // The datagrams in flight would not fit another set of tables.
+        rows.Lane = null;
+        if (!hasSimulated)
+            return;
+        // The client emits the events up to this tick itself, and is sent the later ones.
+        if (inputs.Viewer is { } viewer && !Recorder.HasLostState && Recorder.Covers(viewer.SafeTick))
+        {
+            var header = new SnapshotHeader((uint)Recorder.Tick);
+            _ticks.Acknowledge(session, ref header, isDue: true, _world.NowMs);
+            WriteConfirmation(header, viewer.SafeTick);
+            SendOnSocket(session, Kind.Confirmation);
+        }
+
+        rows.SimulatedTicks = (rows.SimulatedTicks.After, Math.Min(rows.SimulatedTicks.Last, Recorder.Tick));
+        (inputs.Viewer, rows.Skips) = (null, null);
+        Publisher.Reset(rows);
+    }
 
     public void Store(bool isLast = false) => _journal.Store(isLast);
 
@@ -142,7 +173,7 @@ internal sealed class RollbackHost
 
     private void Send(Session session, Connection connection, RollbackViewer viewer, long nowMs)
     {
-        var safeTick = Math.Max(viewer.AckedTick, viewer.SocketTick);
+        var safeTick = viewer.SafeTick;
         var isCovered = Recorder.Covers(safeTick);
         var needsKeyframe = !isCovered || (viewer.WantsKeyframe && nowMs - viewer.KeyframeMs >= KeyframeIntervalMs);
         var isResendDue = nowMs - viewer.SentMs >= session.RttMs + ResendMs;
@@ -177,7 +208,8 @@ internal sealed class RollbackHost
         Recorder.WriteKeyframe(_message);
         SendOnSocket(session, Kind.Keyframe);
         Keyframes++;
-        _world.Transactor.Sessions.Find(session.Id)?.Viewer.Simulates = true;
+        if (_world.Transactor.Sessions.Find(session.Id)?.Viewer is { SimulatedTicks.Last: < long.MaxValue } rows)
+            rows.SimulatedTicks = (Recorder.Tick, long.MaxValue);
         session.Inputs!.Viewer = new RollbackViewer(Recorder.Tick, nowMs);
     }
 
@@ -274,6 +306,9 @@ internal sealed class RollbackViewer(long keyframeTick = 0, long keyframeMs = 0)
 
     /// <summary>The newest tick that was sent over the WebSocket, and so will arrive.</summary>
     public long SocketTick { get; set; } = keyframeTick;
+
+    /// <summary>The newest tick that the client has, or will have.</summary>
+    public long SafeTick => Math.Max(AckedTick, SocketTick);
 
     public long SentTick { get; set; } = keyframeTick;
 

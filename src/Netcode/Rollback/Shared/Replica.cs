@@ -87,6 +87,9 @@ public sealed class Replica : ISimulationHost
     /// </summary>
     public bool ChecksDeterminism { get; set; }
 
+    /// <summary>Whether it runs no unconfirmed tick, and so none twice.</summary>
+    public bool IsConfirmedOnly { get; set; }
+
     /// <summary>The size of an avatar in keyframes and patches, in bytes.</summary>
     public int AvatarBytes => _state.AvatarBytes;
 
@@ -98,6 +101,15 @@ public sealed class Replica : ISimulationHost
     /// Handles a disconnect. The replica accepts no inputs until the next connection delivers a keyframe.
     /// </summary>
     public void Disconnect() => State = ReplicaState.Loading;
+
+    /// <summary>Cancels the unconfirmed events, and leaves the tables alone until the next keyframe.</summary>
+    public void Stop(IPredictedEventListener listener)
+    {
+        _events.Undo(ConfirmedTick + 1);
+        _events.Raise(listener, ConfirmedTick, long.MaxValue);
+        _calls.Clear();
+        (_simulation.Tick, State) = (0, ReplicaState.Loading);
+    }
 
     /// <summary>Replaces the whole state. Returns false if the keyframe is malformed.</summary>
     public bool Load(ReadOnlySpan<byte> keyframe)
@@ -257,6 +269,8 @@ public sealed class Replica : ISimulationHost
         if (Tick == 0)
             return;
         tick = Math.Max(Tick, Math.Min(tick, ConfirmedTick + _clock.TickAt(PredictedMsMax)));
+        if (IsConfirmedOnly)
+            tick = Math.Min(tick, ConfirmedTick);
         Undo(_staleTick);
         _staleTick = long.MaxValue;
         while (Tick < tick)

@@ -173,7 +173,7 @@ internal sealed class TickRecorder : ISimulationHost
             TickUsedSecret?.Invoke("OnTick", secret);
         for (var i = 0; _wasSimulated && i < events.Count; i++)
         {
-            events[i] = events[i] with { IsSimulated = true };
+            events[i] = events[i] with { SimulatedTick = Tick };
             if (events[i].IsHeldBack)
                 (EntryTick, HasHeldEvent, HasChanges) = (Tick, true, true);
         }

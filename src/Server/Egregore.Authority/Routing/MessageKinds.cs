@@ -179,10 +179,10 @@ internal static class MessageKinds
             OnLoop = (_, session, payload, _) => session.WantedReplaySeconds = BitConverter.ToUInt32(payload),
             IsForSpectators = true,
         },
-        new(Kind.Upgrade, "upgrade")
+        new(Kind.Prediction, "prediction level")
         {
-            IsValid = (_, payload) => payload.IsEmpty,
-            OnLoop = (world, session, _, _) => world.Motion?.Upgrade(session),
+            IsValid = (_, payload) => payload is [<= (byte)PredictionLevel.None],
+            OnLoop = (world, session, payload, _) => world.Motion?.SetPrediction(session, (PredictionLevel)payload[0]),
             Urgency = Urgency.NextTick,
             IsForSpectators = true,
         },

@@ -253,18 +253,22 @@ internal sealed class Admission(
         services.Activity.AddVisit(session, world.RoomName, now);
         session.IsOpen = true;
         session.IsThin = hello.IsThin;
+        var hasNewLevel = session == old && session.Prediction != hello.Prediction;
+        session.Prediction = hello.Prediction > PredictionLevel.None ? PredictionLevel.None : hello.Prediction;
         var hasNewConsent = session == old && session.LinksWithStrangers != hello.LinksWithStrangers;
         session.LinksWithStrangers = hello.LinksWithStrangers;
         world.Links.OnJoining();
         connection.Allowance = session.Allowance ??= _sessions.FindAllowance(peer) ?? connection.Allowance;
         var viewer = _transactor.Sessions.Find(session.Id)!.Viewer;
         (viewer.Budget, viewer.Window) = (connection.Allowance.Rows, connection.Window);
-        if (connection.Datagrams is { } datagrams && world.Definition.Tables.Any(table => table.IsFast))
+        // Such a client may get other tables later, which the datagrams in flight would not fit.
+        var isInterim = world.Definition.IsRollback && session is { IsSpectator: false, Prediction: not PredictionLevel.Full };
+        if (!isInterim && connection.Datagrams is { } datagrams && world.Definition.Tables.Any(table => table.IsFast))
             viewer.Lane = new(datagrams);
         viewer.IsDelayed = session.IsSpectator && world.Game.SpectatorDelaySeconds > 0;
         viewer.Skips =
             viewer.IsDelayed ? IsPartOfMatch
-            : session is { IsThin: false, IsSpectator: false } ? static table => table.IsSimulated
+            : session is { IsThin: false, IsSpectator: false } && !isInterim ? static table => table.IsSimulated
             : null;
         connection.Session = session;
         session.Connection = connection;
@@ -275,7 +279,7 @@ internal sealed class Admission(
             _transactor.Sessions.AddSeat(owner.Id, session.Id);
         Welcome(session);
         world.Motion?.Join(session, world.Zone?.Ghosts.Release(peer));
-        if (opening.Replaces != 0 || ((hello.IsThin || hasNewConsent) && world.Links.Policy != LinkPolicy.None))
+        if (opening.Replaces != 0 || ((hello.IsThin || hasNewConsent || hasNewLevel) && world.Links.Policy != LinkPolicy.None))
             world.Motion?.Reintroduce(session);
         if (!session.IsSpectator)
             world.Shared?.Names?.Share(peer);

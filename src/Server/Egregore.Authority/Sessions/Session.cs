@@ -147,7 +147,17 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>Whether its client has no game rules, so that it neither predicts nor is in the mesh.</summary>
     public bool IsThin { get; set; }
 
-    /// <summary>Whether <see cref="LastState"/> has changed since a thin client was sent it.</summary>
+    /// <summary>How much its client predicts, unless that is thin.</summary>
+    public PredictionLevel Prediction
+    {
+        get => Owner?.Prediction ?? field;
+        set;
+    }
+
+    /// <summary>When <see cref="Prediction"/> may rise again.</summary>
+    public long PredictionRiseDueMs { get; set; }
+
+    /// <summary>Whether <see cref="LastState"/> has changed since a client without prediction got it.</summary>
     public bool HasUnsentState { get; set; }
 
     /// <summary>Where a spectator looks; null for a player.</summary>

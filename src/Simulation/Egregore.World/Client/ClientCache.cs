@@ -108,13 +108,20 @@ public sealed class ClientCache
         return writer.Written.ToArray();
     }
 
-    /// <summary>Hands the simulated tables, and the prediction of calls, to a replica. Call it first.</summary>
-    public Replica BeginRollback()
+    /// <summary>Hands the simulated tables, and the prediction of calls, to a replica.</summary>
+    /// <param name="replica">One that has ended, to be used again.</param>
+    public Replica BeginRollback(Replica? replica = null)
     {
+        Predictor.IsOn = false;
         foreach (var table in Db.Tables)
             table.Known = table.Definition.IsSimulated ? CellRange.All : table.Known;
-        return _replica = new Replica(Db, _self) { Failed = OnReplicaFailed, Seats = Predictor.Seats };
+        _replica = replica ?? new Replica(Db, _self) { Failed = OnReplicaFailed, Seats = Predictor.Seats };
+        Db.Simulation = _replica.Simulation;
+        return _replica;
     }
+
+    /// <summary>Takes them back. The server's next delta replaces the replica's rows.</summary>
+    public void EndRollback() => (_replica, Db.Simulation) = (null, Simulation);
 
     /// <summary>Notifies the watchers of the changes since the last call.</summary>
     /// <param name="smoothTimeMs">See <see cref="SmoothTimeMs"/>.</param>
@@ -244,7 +251,7 @@ public sealed class ClientCache
         var action = new PendingCall(request, definition, _self.LocalSeat(seat)) { WorldTimeMs = worldTimeMs };
         _pending.Add(action);
         _replica?.AddCall(request, MotionClock.Expand(tick, _replica.Tick));
-        if (_replica is null && definition.IsPredicted)
+        if (Predictor.IsOn && definition.IsPredicted)
         {
             action.Arguments = arguments;
             Predictor.Begin(action);
@@ -409,6 +416,9 @@ public sealed class ClientCache
 
     private RefusalCode ReceiveDelta(ReadOnlySpan<byte> payload, uint datagram)
     {
+        // It was sent before a reset.
+        if (datagram > 0 && Delta == 0 && !_awaitsReset)
+            return RefusalCode.None;
         var reader = new PartReader(payload);
         var header =
             datagram == 0 ? DeltaHeader.Read(ref reader) : DeltaHeader.ReadDatagram(ref reader, datagram, Transaction);

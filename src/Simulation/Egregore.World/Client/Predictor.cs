@@ -47,12 +47,37 @@ public sealed class Predictor
     /// <summary>When the newest tick is drawn, on the clock of smoothed fields, in milliseconds.</summary>
     public long ShownMs { get; set; }
 
+    /// <summary>Whether it predicts rows and calls. Turning it off leaves the server's rows.</summary>
+    public bool IsOn
+    {
+        get;
+        set
+        {
+            field = value;
+            if (value)
+                return;
+            Undo();
+            Linked.Clear();
+            foreach (var seat in Seats)
+            {
+                seat.Rows.Clear();
+                seat.RowsBefore.Clear();
+            }
+
+            foreach (var call in _calls)
+            {
+                (call.Arguments, call.States) = (null, null);
+                call.Changes.Clear();
+            }
+        }
+    } = true;
+
     /// <summary>Whether there are controlled rows to predict.</summary>
     public bool HasRows => Steps is not null;
 
     private Database Db => _simulation.Db;
 
-    private RowSteps? Steps => Db.Definition.IsRollback ? null : _simulation.Rows;
+    private RowSteps? Steps => IsOn ? _simulation.Rows : null;
 
     /// <summary>Predicts a seat's next tick, or its newest again. Returns whether anything has moved.</summary>
     public bool Step(PredictedSeat seat, long tick, bool isRepeat = false)

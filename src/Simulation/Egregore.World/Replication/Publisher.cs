@@ -91,11 +91,18 @@ internal sealed class Publisher
         if (!viewer.IsConnected)
             return;
         Viewers.Remove(viewer);
-        viewer.Views?.ForEach(static view => view.Feed.Close(view));
-        (viewer.IsConnected, viewer.Views, viewer.At, viewer.EventBytes) = (false, null, null, 0);
+        Reset(viewer);
+        (viewer.IsConnected, viewer.EventBytes) = (false, 0);
         viewer.Lane = null;
         viewer.Events.Clear();
         viewer.Written.Clear();
+    }
+
+    /// <summary>Ends a viewer's views, so that its next delta replaces all its rows.</summary>
+    public static void Reset(Viewer viewer)
+    {
+        viewer.Views?.ForEach(static view => view.Feed.Close(view));
+        (viewer.Views, viewer.At, viewer.IsReset) = (null, null, true);
     }
 
     /// <summary>Ends a viewer's views of the tables that it now skips. Its client keeps the rows that it has.</summary>

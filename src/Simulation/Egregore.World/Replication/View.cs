@@ -253,13 +253,13 @@ internal sealed class Viewer(ulong session, PeerId player)
     /// <summary>Nothing is sent while it is false.</summary>
     public bool IsConnected { get; set; }
 
-    /// <summary>Whether its client runs a rollback room's simulation, and so emits simulated events itself.</summary>
-    public bool Simulates { get; set; }
+    /// <summary>The ticks of a rollback room that its client runs, and whose events it emits itself.</summary>
+    public (long After, long Last) SimulatedTicks { get; set; }
 
     /// <summary>Whether it gets no events, as for a delayed spectator.</summary>
     public bool IsDelayed { get; set; }
 
-    /// <summary>The tables that its client is not sent. It may grow during a connection, but not shrink.</summary>
+    /// <summary>The tables that its client is not sent. It may shrink only with a reset.</summary>
     public Predicate<TableDefinition>? Skips { get; set; }
 
     /// <summary>Whether a call was answered since the last delta. The client then awaits that transaction.</summary>
@@ -310,6 +310,8 @@ internal sealed class Viewer(ulong session, PeerId player)
     public List<byte[]> Events { get; } = [];
 
     public long EventBytes { get; set; }
+
+    public bool Simulates(long tick) => tick > SimulatedTicks.After && tick <= SimulatedTicks.Last;
 
     /// <summary>Makes it one of another viewer's <see cref="Seats"/>, or of none.</summary>
     public void SetOwner(Viewer? owner)

@@ -300,7 +300,7 @@ public sealed class Simulation
             return;
         Transaction++;
         Context.CommitMoves();
-        if (Rows is { Changes: [] } && !Db.Definition.IsRollback)
+        if (Rows is { Changes: [] })
             Rows.MarkEdits();
     }
 

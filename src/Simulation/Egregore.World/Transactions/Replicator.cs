@@ -116,7 +116,7 @@ public sealed class Replicator
                 var reaches = emitted.Reaches(viewer.Player, position);
                 foreach (var seat in viewer.Seats)
                     reaches |= emitted.Reaches(seat.Player, ViewpointOf(seat.Player));
-                if ((emitted.IsSimulated && viewer.Simulates) || !reaches)
+                if (viewer.Simulates(emitted.SimulatedTick) || !reaches)
                     continue;
                 viewer.Events.Add(emitted.Message);
                 viewer.EventBytes += emitted.Message.Length;

@@ -29,7 +29,7 @@ public sealed class ThinSessionTests
         bob.Client.Arriving = (_, message) => received.Add(KindOf(message));
         ada.Client.Filter = null;
         for (var i = 0; i < 20; i++)
-            ada.Client.Batch(Envelopes.Write(Kind.Upgrade, 0, []));
+            ada.Client.Batch(Envelopes.Write(Kind.Prediction, 0, [0]));
         // Her first offer may have been dropped, while she still counted as a thin client.
         _run.World.Advance(30);
         Assert.Single(received, Kind.Neighbours);
@@ -63,7 +63,7 @@ public sealed class ThinSessionTests
         };
         ada.Client.Filter = (_, message, send) =>
         {
-            if (KindOf(message) != Kind.Upgrade || ++upgrades > 1)
+            if (KindOf(message) != Kind.Prediction || ++upgrades > 1)
                 send(message);
         };
 

@@ -31,7 +31,7 @@ internal static class Corpus
     public static Specimen? Of(Kind kind) =>
         kind switch
         {
-            Kind.None or Kind.Motion or Kind.Inputs or Kind.Chat or Kind.Batch or Kind.Upgrade => null,
+            Kind.None or Kind.Motion or Kind.Inputs or Kind.Chat or Kind.Batch or Kind.Prediction => null,
             Kind.Snapshot or Kind.SnapshotAck or Kind.Announcement or Kind.Delta or Kind.DeltaAck => null,
             Kind.Strangers or Kind.Seat => null,
             Kind.RollbackInputs or Kind.Confirmation or Kind.Keyframe or Kind.Part or Kind.Replay => null,

@@ -1,0 +1,99 @@
+using Egregore.Wire;
+
+namespace Egregore.Peer;
+
+/// <summary>Decides how much a client predicts, from the time that the engine takes on its device.</summary>
+/// <remarks>
+/// A client that falls behind has more ticks to repeat, and falls further behind. So it steps down within about a
+/// second. It cannot know the cost of a higher level without trying, and backs off after each failed attempt, as an
+/// adaptive video player does. See docs/guides/slow-devices.md.
+/// </remarks>
+public sealed class CpuBudget
+{
+    // While frames are slow, the engine's time beyond this share of them is a debt.
+    private const double ShareMax = 0.5;
+    private const int SmoothFrameMs = 21;
+    private const int DebtMsMax = 500;
+
+    // One stall, such as a garbage collection, is no overload.
+    private const int StallMsMax = 300;
+
+    // A higher level is tried after this long with at most this share.
+    private const int CalmMs = 5_000;
+    private const double CalmShare = 0.25;
+
+    // An attempt has failed if it ends within the shorter of these times.
+    private const int BackoffMsMin = 60_000;
+    private const int BackoffMsMax = 16 * BackoffMsMin;
+
+    // The backoff ends early if the share has fallen to this fraction: the device is faster, or the game lighter.
+    private const double ReliefFraction = 0.5;
+
+    // For each level, the last attempt to rise from it.
+    private readonly Attempt[] _attempts = new Attempt[(int)PredictionLevel.None + 1];
+    private PredictionLevel _affordable;
+    private double _nowMs;
+    private double _debtMs;
+    private double _windowMs;
+    private double _windowBusyMs;
+
+    /// <summary>A level to keep whatever it costs. Default null: the level follows the device.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">It is no level.</exception>
+    public PredictionLevel? Fixed
+    {
+        get;
+        set => field = value > PredictionLevel.None ? throw new ArgumentOutOfRangeException(nameof(value)) : value;
+    }
+
+    /// <summary>The level in effect. It changes when the server has agreed, a round trip after the decision.</summary>
+    public PredictionLevel Level { get; internal set; }
+
+    internal PredictionLevel Wanted => Fixed ?? _affordable;
+
+    /// <summary>Whether the client cannot keep up, and waits for the server to lower its level.</summary>
+    internal bool IsExceeded => Fixed is null && _affordable > Level;
+
+    /// <summary>For hosts: reports the frames since the last call. Call it at least four times a second.</summary>
+    /// <param name="frames">Their number.</param>
+    /// <param name="passedMs">Their duration.</param>
+    /// <param name="busyMs">The engine's part of it, with the work between frames.</param>
+    public void Charge(int frames, double passedMs, double busyMs)
+    {
+        _nowMs += passedMs;
+        if (Fixed is not null || _affordable != Level)
+            return;
+        var excessMs = (passedMs > frames * SmoothFrameMs ? busyMs : 0) - (ShareMax * passedMs);
+        _debtMs = Math.Clamp(_debtMs + Math.Min(excessMs, StallMsMax), 0, DebtMsMax);
+        (_windowMs, _windowBusyMs) = (_windowMs + passedMs, _windowBusyMs + busyMs);
+        if (_debtMs == DebtMsMax && Level != PredictionLevel.None)
+            StepDown();
+        else if (_windowMs >= CalmMs)
+            TryStepUp(_windowBusyMs / _windowMs);
+    }
+
+    private void StepDown()
+    {
+        _debtMs = _windowMs = _windowBusyMs = 0;
+        ref var last = ref _attempts[(int)++_affordable];
+        var hasFailed = last.AtMs > 0 && _nowMs - last.AtMs < BackoffMsMin;
+        last.BackoffMs = hasFailed ? Math.Clamp(2 * last.BackoffMs, BackoffMsMin, BackoffMsMax) : 0;
+    }
+
+    private void TryStepUp(double share)
+    {
+        _windowMs = _windowBusyMs = 0;
+        ref var last = ref _attempts[(int)Level];
+        var isDue = _nowMs >= last.AtMs + last.BackoffMs || share < ReliefFraction * last.Share;
+        if (Level == PredictionLevel.Full || share > CalmShare || !isDue)
+            return;
+        (last.AtMs, last.Share, _debtMs) = (_nowMs, share, 0);
+        _affordable--;
+    }
+
+    private struct Attempt
+    {
+        public double AtMs;
+        public double Share;
+        public int BackoffMs;
+    }
+}

@@ -1,0 +1,222 @@
+using Egregore.Testing;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Tests;
+
+public sealed partial class PredictionLevelTests
+{
+    private static readonly Rally.Pad Right = new(Stick.Of(1, 0));
+
+    /// <summary>Each tick replaces a row and emits an event.</summary>
+    internal sealed partial class Parade : Game
+    {
+        [Table(Durable = false)]
+        public partial record Beat([Key] int Number);
+
+        [Table]
+        public partial record Cheer([Key] PeerId Player, int Count);
+
+        [Event]
+        public partial record Drum(int Number);
+
+        public bool IsRollback { get; init; }
+
+        protected override Netcode Netcode => IsRollback ? Netcode.Rollback : Netcode.Replicated;
+
+        protected override IMotion Motion => new TopDown { Speed = 3, TickRateHz = 30, Width = 60, Height = 60 };
+
+        protected override void OnTick(ReducerContext ctx)
+        {
+            var number = Beats.Rows.FirstOrDefault()?.Number ?? 0;
+            Beats.Delete(number);
+            Beats.Put(new Beat(number + 1));
+            ctx.Emit(new Drum(number + 1));
+        }
+
+        [Reducer(Predicted = true)]
+        private void Clap(ReducerContext ctx) => Cheers.Put(new(ctx.Sender, (Cheers.Find(ctx.Sender)?.Count ?? 0) + 1));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_client_predicts_its_own_seats_and_then_nothing_and_stays_in_control(bool isRollback)
+    {
+        var world = NewWorld(() => new Rally { IsRollback = isRollback });
+        var ada = world.Join("Ada");
+        var seat = ada.AddSeat("Cy");
+        PredictionLevel[] levels = [PredictionLevel.Own, PredictionLevel.None, PredictionLevel.Own, PredictionLevel.Full];
+        foreach (var level in levels)
+        {
+            SetLevel(world, ada, level);
+            var (before, corrections) = (ada.Rows<Rally.Hero>().Select(hero => hero.At.X).ToList(), ada.Corrections);
+
+            ada.Move(Right);
+            seat.Move(Right);
+            world.Advance(seconds: 0.07);
+            Assert.Equal(level == PredictionLevel.None ? 0 : 2, Moved());
+            world.Advance(seconds: 0.4);
+            Assert.Equal(2, Moved());
+            ada.Stop();
+            seat.Move(default(Rally.Pad));
+            world.Advance(seconds: 1);
+            Assert.Equal(corrections, ada.Corrections);
+
+            ada.Call(Rally.Calls.Hit(seat.Id));
+            world.Advance(seconds: 0.3);
+            Assert.Equal(world.Rows<Rally.Hero>(), ada.Rows<Rally.Hero>());
+
+            int Moved() => ada.Rows<Rally.Hero>().Zip(before).Count(pair => pair.First.At.X > pair.Second);
+        }
+
+        Assert.Empty(world.Log);
+    }
+
+    [Theory]
+    [InlineData(false, PredictionLevel.Own)]
+    [InlineData(false, PredictionLevel.None)]
+    [InlineData(true, PredictionLevel.Own)]
+    [InlineData(true, PredictionLevel.None)]
+    public void Walking_players_are_drawn_evenly(bool isRollback, PredictionLevel level)
+    {
+        var world = NewWorld(() => new Parade { IsRollback = isRollback });
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        ada.FrameMs = 20;
+        SetLevel(world, ada, level);
+        ada.Move(new TopDownInput(127, 0));
+        bob.Move(new TopDownInput(127, 0));
+        List<(double Own, double Other)> drawn = [];
+        while (drawn.Count < 150)
+        {
+            world.Advance(seconds: 0.02);
+            ada.RunFrame();
+            drawn.Add((ada.ClientCore.Player.ShownAt(ada.Client.NowMs).X / 256, ada.Draws(bob)!.Value.X));
+        }
+
+        foreach (var (before, after) in drawn.Skip(50).Zip(drawn.Skip(51)))
+        {
+            Assert.InRange(after.Own - before.Own, 0.04, 0.08);
+            Assert.InRange(after.Other - before.Other, 0.04, 0.08);
+        }
+    }
+
+    [Theory]
+    [InlineData(false, 1, false)]
+    [InlineData(true, 2, false)]
+    [InlineData(true, 3, false)]
+    [InlineData(false, 4, true)]
+    [InlineData(true, 5, true)]
+    [InlineData(true, 6, true)]
+    public void Changes_of_level_on_rough_lines_lose_and_double_nothing(bool isRollback, int seed, bool drops)
+    {
+        var world = new TestWorld(() => new Parade { IsRollback = isRollback }, (ulong)seed, new() { Lines = TestLines.Rough });
+        var (ada, bob, random) = (world.Join("Ada"), world.Join("Bob"), new Random(seed));
+        HashSet<PredictionLevel> levels = [];
+        for (var turn = 0; turn < 100; turn++)
+        {
+            ada.Prediction.Fixed = (PredictionLevel)random.Next(3);
+            (turn % 2 == 0 ? ada : bob).Move(new TopDownInput((sbyte)random.Next(-99, 100), 0));
+            ada.BeginCall(Parade.Calls.Clap());
+            world.Advance(random.NextDouble());
+            ada.IsOffline = drops && turn % 9 == 1;
+            levels.Add(ada.Prediction.Level);
+            Assert.Single(ada.Rows<Parade.Beat>());
+        }
+
+        ada.Stop();
+        bob.Stop();
+        SetLevel(world, ada, PredictionLevel.Own);
+
+        Assert.Equal(3, levels.Count);
+        Assert.Equal(100, ada.Sees<Parade.Cheer>(ada.Id)!.Count);
+        Assert.Equal(bob.Position.X, ada.Draws(bob)!.Value.X, tolerance: 0.01);
+        Assert.Equal(ada.Position.X, bob.Draws(ada)!.Value.X, tolerance: 0.01);
+        Assert.Equal(0, ada.ClientCore.Stats.ServerMessagesRefused);
+        var drums = ada.Events<Parade.Drum>().Select(drum => drum.Number).Order().ToList();
+        foreach (var cancelled in ada.CancelledEvents<Parade.Drum>())
+            drums.Remove(cancelled.Number);
+        Assert.Equal(drops ? drums.Distinct() : Enumerable.Range(drums[0], drums.Count), drums);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Linked_neighbours_see_a_slow_player_as_early_as_before(bool isRollback)
+    {
+        var world = NewWorld(() => new Rally { IsRollback = isRollback });
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        world.SetNetwork(ada, bob, new() { LatencyMs = 5 });
+        SetLevel(world, ada, PredictionLevel.None);
+
+        ada.Move(Right);
+        world.AdvanceUntil(() => bob.Sees<Rally.Hero>(ada.Id)!.At.X > 10);
+        Assert.All(world.Rows<Rally.Hero>(), hero => Assert.Equal(10, hero.At.X));
+
+        SetLevel(world, ada, PredictionLevel.Full);
+        bob.Move(Right);
+        world.AdvanceUntil(() => ada.Sees<Rally.Hero>(bob.Id)!.At.X > 10);
+        Assert.Contains(world.Rows<Rally.Hero>(), hero => hero.At.X == 10);
+        Assert.Equal(0, bob.ClientCore.FindNeighbour(ada.Id)!.Contradictions);
+    }
+
+    [Fact]
+    public void A_client_that_keeps_changing_its_level_gets_few_keyframes()
+    {
+        var world = NewWorld(() => new Parade { IsRollback = true });
+        var mallory = world.Join("Mallory");
+        for (var i = 0; i < 200; i++)
+        {
+            mallory.Client.Batch(Envelopes.Write(Kind.Prediction, 0, [(byte)(i % 2)]));
+            world.Advance(seconds: 0.05);
+        }
+
+        Assert.InRange(world.World(null).Motion!.Ticks.Rollback!.Keyframes, 2, 5);
+    }
+
+    [Fact]
+    public void An_overloaded_client_steps_down_and_returns_when_its_device_has_recovered()
+    {
+        var world = NewWorld(() => new Parade { IsRollback = true });
+        var ada = world.Join("Ada");
+
+        Assert.Empty(Play(seconds: 20, slowdown: 1));
+        ada.Prediction.Charge(frames: 1, passedMs: 3_000, busyMs: 3_000);
+        Assert.Empty(Play(seconds: 5, slowdown: 1));
+        Assert.Equal([PredictionLevel.Own, PredictionLevel.None], Play(seconds: 4, slowdown: 40));
+        Assert.Empty(Play(seconds: 60, slowdown: 40));
+        Assert.Equal([PredictionLevel.Own, PredictionLevel.Full], Play(seconds: 20, slowdown: 1));
+
+        // Full prediction is just too much, and the level below it is cheap.
+        Assert.Equal([PredictionLevel.Own], Play(seconds: 50, slowdown: 6));
+        Assert.Equal(3, Play(seconds: 600, slowdown: 6).Count(level => level == PredictionLevel.Full));
+        Assert.Equal([PredictionLevel.Full], Play(seconds: 11, slowdown: 1));
+
+        List<PredictionLevel> Play(int seconds, int slowdown)
+        {
+            double[] costsMs = [5, 0.6, 0.3];
+            List<PredictionLevel> changes = [];
+            for (var quarter = 0; quarter < 4 * seconds; quarter++)
+            {
+                var level = ada.Prediction.Level;
+                var costMs = costsMs[(int)level] * slowdown;
+                var frames = (int)(250 / Math.Max(16, costMs + 4));
+                ada.Prediction.Charge(frames, passedMs: 250, frames * costMs);
+                world.Advance(seconds: 0.25);
+                if (ada.Prediction.Level != level)
+                    changes.Add(ada.Prediction.Level);
+            }
+
+            return changes;
+        }
+    }
+
+    private static TestWorld NewWorld(Func<Game> game) => new(game, 1, new() { Network = new() { LatencyMs = 60 } });
+
+    private static void SetLevel(TestWorld world, TestPlayer player, PredictionLevel level)
+    {
+        player.Prediction.Fixed = level;
+        world.Advance(seconds: 5);
+        Assert.Equal(level, player.Prediction.Level);
+    }
+}
