@@ -108,6 +108,17 @@ public sealed class BenchCommandTests
 
     [Fact]
     [Trait("Suite", "Soak")]
+    public async Task The_area_phone_times_frames_and_a_visit()
+    {
+        var lines = await RunQuicklyAsync("phone", "--part", "football", "--unpublished");
+
+        Assert.InRange(lines["phone.football_frame_ms"].Value!.Value, 0.1, double.MaxValue);
+        // A visit takes at least six round trips.
+        Assert.InRange(lines["phone.playable_s"].Value!.Value, 0.1, lines["phone.football_predicts_s"].Value!.Value);
+    }
+
+    [Fact]
+    [Trait("Suite", "Soak")]
     public async Task The_area_lines_plays_three_games()
     {
         var lines = await RunQuicklyAsync("lines");

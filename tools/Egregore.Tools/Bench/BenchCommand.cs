@@ -26,18 +26,31 @@ internal sealed class BenchCommand : Command
     };
     private readonly Option<bool> _quick = new("--quick")
     {
-        Description = "cluster, lines, net, play, world: a short run that only shows that the benchmark works",
+        Description = "cluster, lines, net, phone, play, world: a short run that only shows that the benchmark works",
     };
     private readonly Option<string?> _part = new("--part")
     {
         Description =
             "Measure only one part. play: football, skirmish, scramble, rts, rooms, chromium or resimulate; cluster: "
             + "accounts, commits or worlds; world: rpg, thin, rts, mesh or crowd; "
-            + "lines: football, outcome, skirmish or scramble",
+            + "lines: football, outcome, skirmish or scramble; phone: football, skirmish or scramble",
     };
     private readonly Option<string?> _ratings = new("--ratings")
     {
         Description = "preferences: a ratings file in the format of MovieLens 100k's u.data",
+    };
+    private readonly Option<string?> _before = new("--before")
+    {
+        Description = "phone: compare with this copy of another version's artifacts/published",
+    };
+    private readonly Option<bool> _unpublished = new("--unpublished")
+    {
+        Description = "phone: play the clone's build of the samples, with untrimmed .NET",
+    };
+    private readonly Option<int> _throttle = new("--throttle")
+    {
+        Description = "phone: how many times slower its processor is",
+        DefaultValueFactory = _ => 4,
     };
     private readonly Option<string?> _folds = new("--folds")
     {
@@ -55,6 +68,9 @@ internal sealed class BenchCommand : Command
         Add(_part);
         Add(_ratings);
         Add(_folds);
+        Add(_before);
+        Add(_unpublished);
+        Add(_throttle);
         SetAction(RunAsync);
     }
 
@@ -73,6 +89,9 @@ internal sealed class BenchCommand : Command
                 Part = result.GetValue(_part),
                 RatingsFile = result.GetValue(_ratings),
                 FoldsDirectory = result.GetValue(_folds),
+                BeforeDirectory = result.GetValue(_before),
+                IsUnpublished = result.GetValue(_unpublished),
+                Throttle = Math.Clamp(result.GetValue(_throttle), 1, 100),
             };
             if (result.GetValue(_check))
             {

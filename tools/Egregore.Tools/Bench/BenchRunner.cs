@@ -47,6 +47,7 @@ public sealed class BenchRunner
             new Lines.LinesArea(),
             new NetArea(),
             new NpcsArea(),
+            new Phones.PhoneArea(),
             new PlayArea(),
             new Worlds.WorldArea(),
             new PreferencesArea(),

@@ -33,7 +33,7 @@ public sealed class EditArea : IBenchArea
         var folder = Directory.CreateTempSubdirectory("egregore-bench-");
         try
         {
-            var templates = PublishedGame.FindTemplates(context);
+            var templates = PublishedSamples.FindTemplates(context);
             await ZipFile.ExtractToDirectoryAsync(templates, folder.FullName, cancellation).ConfigureAwait(false);
             var game = Path.Combine(folder.FullName, "content", "football");
             await using var dev = ChildProcess.Start(

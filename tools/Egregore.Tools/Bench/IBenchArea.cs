@@ -44,6 +44,15 @@ public sealed record BenchContext(string PeersDirectory, Action<string> Log)
         : Enum.TryParse<T>(Part, ignoreCase: true, out var only) ? [only]
         : throw new BenchException($"--part must be one of {string.Join(", ", Enum.GetNames<T>()).ToLowerInvariant()}");
 
+    /// <summary>The folder with the samples as another version has published them; null: none.</summary>
+    public string? BeforeDirectory { get; init; }
+
+    /// <summary>Whether a phone plays the clone's build of the samples.</summary>
+    public bool IsUnpublished { get; init; }
+
+    /// <summary>How many times slower a phone's processor is.</summary>
+    public int Throttle { get; init; } = 4;
+
     /// <summary>A ratings file in the format of MovieLens' <c>u.data</c>, or null.</summary>
     public string? RatingsFile { get; init; }
 

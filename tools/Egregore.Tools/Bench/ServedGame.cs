@@ -23,7 +23,15 @@ internal sealed class ServedGame : IAsyncDisposable
     /// <summary>Starts the server, and waits until it accepts players.</summary>
     /// <param name="cancellation">Cancels the start.</param>
     /// <param name="arguments">Extra command-line arguments.</param>
-    public static async Task<ServedGame> StartAsync(CancellationToken cancellation, params string[] arguments)
+    public static Task<ServedGame> StartAsync(CancellationToken cancellation, params string[] arguments) =>
+        StartAsync(ChildProcess.StartCli, arguments, cancellation);
+
+    /// <summary>The same for another server, which <paramref name="start"/> runs with the given arguments.</summary>
+    public static async Task<ServedGame> StartAsync(
+        Func<string[], ChildProcess> start,
+        string[] arguments,
+        CancellationToken cancellation
+    )
     {
         var data = Directory.CreateTempSubdirectory("egregore-bench-");
         string[] all =
@@ -37,7 +45,7 @@ internal sealed class ServedGame : IAsyncDisposable
             .. arguments,
             .. OneAddress,
         ];
-        var served = new ServedGame(data, ChildProcess.StartCli(all));
+        var served = new ServedGame(data, start(all));
         try
         {
             served.Url = await served.Process.ReadAsync("http", WaitTimeout, cancellation).ConfigureAwait(false);

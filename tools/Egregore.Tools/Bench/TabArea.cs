@@ -45,7 +45,8 @@ public sealed class TabArea : IBenchArea
         await NodePeers.InstallAsync(context, cancellation).ConfigureAwait(false);
         await foreach (var measure in MeasureArenaAsync(context, cancellation).ConfigureAwait(false))
             yield return measure;
-        using var game = await PublishedGame.CreateAsync(context, cancellation).ConfigureAwait(false);
+        var published = await PublishedSamples.PublishAsync(["CoinRush"], context, cancellation).ConfigureAwait(false);
+        var game = Path.Combine(published, "CoinRush");
         await foreach (var measure in MeasureAsync(game, context, cancellation).ConfigureAwait(false))
             yield return measure;
     }
@@ -86,13 +87,15 @@ public sealed class TabArea : IBenchArea
     }
 
     private static async IAsyncEnumerable<Measure> MeasureAsync(
-        PublishedGame game,
+        string game,
         BenchContext context,
         [EnumeratorCancellation] CancellationToken cancellation
     )
     {
-        await using var server = game.Serve();
-        var url = await server.ReadAsync("http", WaitTimeout, cancellation).ConfigureAwait(false);
+        ChildProcess Start(string[] arguments) => ChildProcess.Start("dotnet", ["egregore.dll", .. arguments], game);
+
+        await using var server = await ServedGame.StartAsync(Start, [], cancellation).ConfigureAwait(false);
+        var url = server.Url;
         foreach (var measure in await PlayableMeasures.RunAsync(url, context, cancellation).ConfigureAwait(false))
             yield return measure;
 
@@ -101,7 +104,7 @@ public sealed class TabArea : IBenchArea
         foreach (var measure in starts)
             yield return measure;
 
-        await using var bots = game.StartBots(url, Others);
+        await using var bots = Start(["bots", url, "--count", $"{Others}", "--json"]);
         await bots.ReadAsync("{", WaitTimeout, cancellation).ConfigureAwait(false);
         await tab.WriteAsync("frames").ConfigureAwait(false);
         var frames = await ReadFramesAsync(tab, cancellation).ConfigureAwait(false);

@@ -5,8 +5,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Egregore.Tools.Bench.Net;
 
 /// <summary>
-/// The only link between two processes, each in a network namespace of its own. It carries IP packets between their tun
-/// devices, delays each, and drops some at random. Unlike netem, it needs no kernel module.
+/// The only link between some processes, each in a network namespace of its own. It carries IP packets between their
+/// tun devices, delays each, and drops some at random. Unlike netem, it needs no kernel module.
 /// </summary>
 /// <remarks>
 /// Packets that a process sends to its own address cross the link too, so one process can hold several players with a
@@ -37,11 +37,18 @@ internal sealed class LossyLink : IDisposable
     /// <param name="directMs">The delay between two players, one way.</param>
     /// <param name="jitterMs">The largest random addition to a delay. Packets keep their order.</param>
     public LossyLink(ChildProcess server, ChildProcess players, double loss = 0, int directMs = 0, int jitterMs = 0)
+        : this([server, players], Uniform(loss, directMs, jitterMs)) { }
+
+    /// <summary>Connects processes whose addresses count up from <see cref="ServerAddress"/>.</summary>
+    public LossyLink(ChildProcess[] processes, Arrival arrival)
     {
-        _ends = [OpenDevice(server), OpenDevice(players)];
-        _thread = new Thread(() => Run(loss, directMs, jitterMs)) { IsBackground = true, Name = "lossy link" };
+        _ends = [.. processes.Select(OpenDevice)];
+        _thread = new Thread(() => Run(arrival)) { IsBackground = true, Name = "lossy link" };
         _thread.Start();
     }
+
+    /// <summary>When a packet from one process reaches another, in microseconds; null if it is lost.</summary>
+    public delegate long? Arrival(int from, int to, ReadOnlySpan<byte> packet, long nowUs);
 
     /// <summary>The traffic that the server's kernel has sent so far.</summary>
     public Egress Sent => _sent;
@@ -103,13 +110,22 @@ internal sealed class LossyLink : IDisposable
             : throw new BenchException($"a tun device cannot be opened: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
-    private void Run(double loss, int directMs, int jitterMs)
+    private static Arrival Uniform(double loss, int directMs, int jitterMs)
     {
         var random = new Random(Seed);
+        var drainedUs = 0L;
+        return (from, to, _, nowUs) =>
+        {
+            drainedUs = Math.Max(drainedUs + 1, nowUs + random.Next(jitterMs * 1_000));
+            return random.NextDouble() < loss ? null : drainedUs + ((from == to ? directMs : DelayMs) * 1_000);
+        };
+    }
+
+    private void Run(Arrival arrival)
+    {
         var buffer = new byte[PacketBytesMax];
         var files = new Libc.PollFile[_ends.Length];
         var flying = new PriorityQueue<(SafeFileHandle To, byte[] Packet), long>();
-        var drainedUs = 0L;
         while (!_isStopped)
         {
             for (var i = 0; i < files.Length; i++)
@@ -123,12 +139,10 @@ internal sealed class LossyLink : IDisposable
                     continue;
                 if (i == 0)
                     _sent = _sent.Add(length, isTcp: buffer[9] == (int)ProtocolType.Tcp);
-                var isDirect = buffer.AsSpan(12, 4).SequenceEqual(buffer.AsSpan(16, 4));
-                Interlocked.Add(ref _directBytes, isDirect ? length : 0);
-                var (to, delayMs) = isDirect ? (_ends[i], directMs) : (_ends[1 - i], DelayMs);
-                drainedUs = Math.Max(drainedUs + 1, Libc.NowUs + random.Next(jitterMs * 1_000));
-                if (random.NextDouble() >= loss)
-                    flying.Enqueue((to, buffer[..length]), drainedUs + (delayMs * 1_000));
+                var to = buffer[19] - 1;
+                Interlocked.Add(ref _directBytes, to == i ? length : 0);
+                if ((uint)to < _ends.Length && arrival(i, to, buffer.AsSpan(0, length), Libc.NowUs) is { } atUs)
+                    flying.Enqueue((_ends[to], buffer[..length]), atUs);
             }
 
             for (; flying.TryPeek(out var next, out dueUs) && dueUs <= Libc.NowUs; flying.Dequeue())
