@@ -16,18 +16,19 @@ internal sealed class CornerDuel() : SkirmishContest(isReplicated: true)
     public static readonly TopDownInput Out = new(-49, -117);
     public static readonly TopDownInput Back = new(49, 117);
 
+    private const int HolderIntervalMs = 300;
     private const double RangeUnits = 9.9;
+    private const double BodyRadius = 0.54;
+    private const double AimStep = Math.Tau / 256;
     private const double UnitsPerTick = 0.2;
 
     // The cover is 0.66 units behind the holder's line of sight.
     private static readonly Position[] Posts = [Position.At(5.795, 8.84), Position.At(12, 5), Position.At(1.5, 12.5)];
-    private static readonly double[] BodyOffsets = [0, 0.2, -0.2, 0.35, -0.35, 0.45, -0.45, 0.53, -0.53];
-    private static readonly int[] ShotIntervalsMs = [230, 300];
+    private static readonly int[] AimSteps = [0, 1, -1, 2, -2, 3, -3, 4, -4];
 
-    private readonly long[] _shotMs = new long[2];
+    private long _shotMs;
     private TestPlayer? _bystander;
     private long _peekTick;
-    private bool _hasFired;
     private int _frames;
     private int _visibleFrames;
 
@@ -41,14 +42,15 @@ internal sealed class CornerDuel() : SkirmishContest(isReplicated: true)
     public static bool IsInCover(Position at) => at.DistanceTo(Posts[0]) < 0.05;
 
     /// <summary>The angle of a free ray that touches the target's body; null if there is none.</summary>
+    /// <remarks>An input has one of 256 directions, which miss a thin slice of a body that a screen shows.</remarks>
     public static double? Aim(Position from, Position to)
     {
-        var distance = from.DistanceTo(to);
-        foreach (var offset in distance > RangeUnits ? [] : BodyOffsets)
+        var (distance, centre) = (from.DistanceTo(to), Math.Atan2(to.Y - from.Y, to.X - from.X));
+        foreach (var steps in distance > RangeUnits ? [] : AimSteps)
         {
-            var angle = Math.Atan2(to.Y - from.Y, to.X - from.X) + Math.Asin(Math.Clamp(offset / distance, -1, 1));
+            var angle = (Math.Round(centre / AimStep) + steps) * AimStep;
             var end = Position.At(from.X + (Math.Cos(angle) * distance), from.Y + (Math.Sin(angle) * distance));
-            if (Level.IsClear(from, end))
+            if (end.DistanceTo(to) < BodyRadius && Level.IsClear(from, end))
                 return angle;
         }
 
@@ -58,7 +60,7 @@ internal sealed class CornerDuel() : SkirmishContest(isReplicated: true)
     public static TopDownInput WithShot(TopDownInput held, double radians) =>
         held with
         {
-            Aim = (byte)(int)Math.Round(radians / Math.Tau * 256),
+            Aim = (byte)(int)Math.Round(radians / AimStep),
             Buttons = TopDownButtons.Primary,
         };
 
@@ -76,10 +78,11 @@ internal sealed class CornerDuel() : SkirmishContest(isReplicated: true)
         if (player is { Seat: 0, IsPlaying: true } && !IsPeekForged)
         {
             if (tick - _peekTick >= PeekIntervalTicks && IsInCover(here) && AreAlive(player))
-                (_peekTick, _hasFired) = (tick, false);
+                _peekTick = tick;
             move = (tick - _peekTick) switch
             {
-                0 or 1 => Out,
+                0 => Out,
+                1 => PeekAndShoot(player, state, tick),
                 2 or 3 => Back,
                 _ => move,
             };
@@ -90,17 +93,13 @@ internal sealed class CornerDuel() : SkirmishContest(isReplicated: true)
 
     public override void Act(Contestant player)
     {
-        if (!AreAlive(player) || player.Test.Draws(player.Rival!.Test) is not { } drawn)
+        if (player.Seat != 1 || !AreAlive(player) || player.Test.Draws(player.Rival!.Test) is not { } drawn)
             return;
         var aim = Aim(player.Test.Position, drawn);
-        if (player.Seat == 1)
-            (_frames, _visibleFrames) = (_frames + 1, _visibleFrames + (aim is null ? 0 : 1));
-        else if (_hasFired || IsPeekForged)
+        (_frames, _visibleFrames) = (_frames + 1, _visibleFrames + (aim is null ? 0 : 1));
+        if (aim is not { } angle || player.World.NowMs - _shotMs < HolderIntervalMs)
             return;
-        if (aim is not { } angle || player.World.NowMs - _shotMs[player.Seat] < ShotIntervalsMs[player.Seat])
-            return;
-        _hasFired |= player.Seat == 0;
-        _shotMs[player.Seat] = player.World.NowMs;
+        _shotMs = player.World.NowMs;
         player.Press<TopDownInput>(held => WithShot(held, angle));
     }
 
@@ -109,6 +108,17 @@ internal sealed class CornerDuel() : SkirmishContest(isReplicated: true)
 
     public override double? Visible(Contestant player) =>
         player.Seat == 0 ? _visibleFrames / Math.Max(1.0, _frames) : null;
+
+    /// <summary>A shot leaves from where its tick's step ends.</summary>
+    private static TopDownInput PeekAndShoot(Contestant player, ReadOnlySpan<byte> state, long tick)
+    {
+        var next = state.ToArray();
+        player.Step(next, MemoryMarshal.AsBytes([Out]).ToArray(), tick);
+        var from = player.Rules.Position(next);
+        return player.Test.Draws(player.Rival!.Test) is { } drawn && Aim(from, drawn) is { } angle
+            ? WithShot(Out, angle)
+            : Out;
+    }
 
     private static TopDownInput Toward(Position here, Position goal)
     {
