@@ -35,9 +35,9 @@ export class RowFormat {
     return this.readView(viewOf(bytes));
   }
 
-  readView(view: DataView): Row {
+  readView(view: DataView, at = 0): Row {
     budget = 2 * view.byteLength;
-    return this.readTable(view, view.getUint32(0, true));
+    return this.readTable(view, at + view.getUint32(at, true));
   }
 
   /**

@@ -4,6 +4,8 @@ import type { Smoother } from './smooth';
 /** Gets the new and the old row. `before` is undefined for an insert, and `now` is undefined for a delete. */
 export type ChangeListener = (now: Row | undefined, before: Row | undefined) => void;
 
+const notifyNobody = () => {};
+
 /** A live table: the rows that the server has, with the player's own predicted changes on top. */
 export class Table implements Iterable<Row> {
   private readonly rows = new Map<unknown, Row>();
@@ -60,6 +62,7 @@ export class Table implements Iterable<Row> {
     else this.rows.delete(key);
     // A listener that is added meanwhile has seen the row already.
     const { listeners } = this;
+    if (listeners.length === 0) return notifyNobody;
     return () => {
       for (const listener of listeners)
         if (this.listeners.includes(listener)) call(() => listener(exists ? row : undefined, before));

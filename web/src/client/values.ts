@@ -101,6 +101,20 @@ function enumeration(values: Record<string, number | string>, base: Scalar): Fix
   };
 }
 
+export type Read<Source> = (source: Source, at: number) => unknown;
+
+/** Combines the readers of an object's members. */
+export function objectReader<Source>(names: readonly string[], readers: readonly Read<Source>[]): Read<Source> {
+  const [x, y, z] = readers;
+  // Most moving rows have a position, and a literal is several times as fast.
+  if (`${names}` === 'x,y,z') return (source, at) => ({ x: x!(source, at), y: y!(source, at), z: z!(source, at) });
+  return (source, at) => {
+    const object: Record<string, unknown> = {};
+    for (let i = 0; i < names.length; i++) object[names[i]!] = readers[i]!(source, at);
+    return object;
+  };
+}
+
 function struct(fields: readonly FixedField[], size: number): FixedValue {
   const parts = fields.map(({ name, type, offset }) => ({ name: camelCase(name), offset, value: fixedValue(type) }));
   const names = parts.map(({ name }) => name);
@@ -108,8 +122,10 @@ function struct(fields: readonly FixedField[], size: number): FixedValue {
     size,
     align: Math.max(1, ...parts.map(({ value }) => value.align)),
     empty: Object.fromEntries(parts.map(({ name, value }) => [name, value.empty])),
-    read: (view, at) =>
-      Object.fromEntries(parts.map(({ name, offset, value }) => [name, value.read(view, at + offset)])),
+    read: objectReader(
+      names,
+      parts.map(({ offset, value }) => (view, at) => value.read(view, at + offset)),
+    ),
     write(view, at, value, fieldName) {
       const members = objectOf(value, names, fieldName);
       for (const part of parts)

@@ -4,7 +4,7 @@ import { RowFormat, type Row } from '../client/rows';
 import { comparable, keyOf } from '../client/table';
 import { concat } from '../edge/bytes';
 import { RefusalCode } from '../wire/egregore_generated';
-import { HAS_LAYOUT, Reader, Section, type Held } from './delta';
+import { HAS_LAYOUT, Reader, readRecord, Section, type Held } from './delta';
 
 /** Matches `ClientCacheOptions` in C#. */
 const ROWS_MAX = 1_100_000;
@@ -22,10 +22,11 @@ export class RowCache {
   readonly #host: CoreHost;
   #parts: Uint8Array[] = [];
   #partBytes = 0;
+  #smoothTimeMs = 0;
 
   constructor(game: GameDescription, host: CoreHost) {
     this.#host = host;
-    this.#tables = game.tables.map((table) => new CachedTable(table));
+    this.#tables = game.tables.map((table, i) => new CachedTable(table, (row, exists) => host.row(i, row, exists, this.#smoothTimeMs)));
   }
 
   /** Whether no rows are known to be on their way. */
@@ -47,14 +48,10 @@ export class RowCache {
   }
 
   /** Returns the number that the server wants acknowledged, or 0. */
-  onDelta(payload: Uint8Array): number {
+  onDelta(payload: Uint8Array, readRow = readRecord): number {
     const reader = new Reader(payload);
-    const [isReset, ack, transaction, smoothTimeMs] = [
-      reader.byte(),
-      reader.varint(),
-      reader.varint(),
-      reader.varint(),
-    ];
+    const [isReset, ack, transaction] = [reader.byte(), reader.varint(), reader.varint()];
+    this.#smoothTimeMs = reader.varint();
     if (isReset) {
       this.sections.clear();
       for (const table of this.#tables) table.clear();
@@ -65,13 +62,16 @@ export class RowCache {
       const section = this.sections.get(head >> 3)!;
       // A newer server may have tables that this page lacks.
       const table = this.#tables.find(({ name }) => name === section.name);
-      for (const row of section.read(reader, head, ({ key }) => table?.remove(key)))
-        if (section.build(row)) table?.put(row);
+      for (const row of section.read(reader, head, readRow, ({ key }) => table?.remove(key))) {
+        const { view } = row;
+        if (!section.build(row)) continue;
+        // Most rows are updated in place, and need no bookkeeping.
+        if (view) table?.report(view, true);
+        else table?.put(row);
+      }
     }
     [this.transaction, this.#isStale] = [BigInt(transaction), false];
-    this.#tables.forEach((table, i) =>
-      table.takeChanges((row, exists) => this.#host.row(i, row, exists, smoothTimeMs)),
-    );
+    for (const table of this.#tables) table.reportChanges();
     if (this.#tables.reduce((sum, { rows }) => sum + rows.size, 0) > ROWS_MAX) this.#giveUp();
     return ack;
   }
@@ -84,17 +84,18 @@ export class RowCache {
 
 class CachedTable {
   readonly name: string;
+  readonly report: (view: DataView, exists: boolean) => void;
   /** Each row's FlatBuffer, by its key. */
   readonly rows = new Map<unknown, DataView>();
-  /** The rows that the current delta has changed, with their previous buffers. Most are updated in place. */
+  /** The rows that the current delta has added, replaced or removed, with their previous buffers. */
   #changes: { key: unknown; before: DataView | undefined }[] = [];
   readonly #keyName: string;
-  readonly #format: RowFormat;
   readonly #keyFormat: RowFormat;
 
-  constructor(table: TableDescription) {
+  constructor(table: TableDescription, report: (row: Row, exists: boolean) => void) {
     [this.name, this.#keyName] = [table.name, camelCase(table.key)];
-    this.#format = new RowFormat(table.fields);
+    const format = new RowFormat(table.fields);
+    this.report = (view, exists) => report(format.readView(view), exists);
     this.#keyFormat = new RowFormat(table.fields.filter(({ name }) => table.key.split(',').includes(name)));
   }
 
@@ -114,14 +115,14 @@ class CachedTable {
   }
 
   /** Reports the net changes in ascending order of keys, as in C#. */
-  takeChanges(report: (row: Row, exists: boolean) => void): void {
+  reportChanges(): void {
     // The sort is stable, so a key's first change has the row from before the delta.
     const changes = this.#changes.sort(({ key: a }, { key: b }) => (a === b ? 0 : a! < b! ? -1 : 1));
     this.#changes = [];
     changes.forEach(({ key, before }, i) => {
       const now = this.rows.get(key);
       if (changes[i - 1]?.key === key || (now === before ? !now : now && before && isSame(now, before))) return;
-      report(this.#format.readView((now ?? before)!), now !== undefined);
+      this.report((now ?? before)!, now !== undefined);
     });
   }
 }

@@ -6,6 +6,8 @@ export const [HAS_LAYOUT, HAS_CLOCK, HAS_CELLS] = [1, 2, 4];
 export const MORE_MASKS = 0x80;
 export const HAS_STEP = 0x10;
 
+const NO_TAIL = new Uint8Array();
+
 /** By a lane's type: how it is stored, and its range. Type 0 is a velocity, which is not stored. */
 const TYPES = [
   undefined,
@@ -63,8 +65,8 @@ export interface Held {
   tail: Uint8Array;
   /** Its FlatBuffer, which {@link Section.build} updates in place; missing while the tail is new. */
   view?: DataView | undefined;
-  /** Whether it has changed since that was built. */
-  isChanged?: boolean;
+  /** This many of its first lanes may have changed since that was built. */
+  staleLanes: number;
   /** For the cache. */
   key?: unknown;
 }
@@ -97,10 +99,13 @@ export class Section {
     this.layout = reader.bytes.slice(start, reader.at);
   }
 
-  /** Applies the rest of a section. It reports the removed rows, and returns the changed ones. */
-  read(reader: Reader, parts: number, onRemoved: (row: Held) => void): Held[] {
+  /** Applies the rest of a section. It reports the removed rows, and returns those to build. */
+  read(reader: Reader, parts: number, readRow: typeof readRecord, onRemoved: (row: Held) => void): Held[] {
     const changed: Held[] = [];
-    const mark = (row: Held) => (row.isChanged ||= changed.push(row) > 0);
+    const mark = (row: Held, lanes: number) => {
+      if (row.staleLanes === 0) changed.push(row);
+      row.staleLanes = lanes;
+    };
     if (parts & HAS_CLOCK) this.#advance(reader.varint(), mark);
     if (parts & HAS_CELLS) this.cells = Array.from({ length: 4 }, () => reader.signed());
     for (let left = reader.varint(), handle = 0; left > 0; left--) {
@@ -108,18 +113,18 @@ export class Section {
       onRemoved(row);
       this.rows.delete(handle);
       this.#moving.delete(row);
-      row.isChanged = false;
+      row.staleLanes = 0;
     }
     const smooth = this.#smoothCount;
     for (let left = reader.varint(), handle = 0; left > 0; left--) {
       let row = this.rows.get((handle += reader.signed()));
-      if (!row) this.rows.set(handle, (row = { values: this.#lanes.map(() => 0), tail: new Uint8Array() }));
-      readRecord(reader, row);
+      if (!row) this.rows.set(handle, (row = { values: this.#lanes.map(() => 0), tail: NO_TAIL, staleLanes: 0, view: undefined, key: undefined }));
+      readRow(reader, row);
       if (row.values.some((value, i) => value && i >= smooth && i < 2 * smooth)) this.#moving.add(row);
       else this.#moving.delete(row);
-      mark(row);
+      mark(row, row.values.length);
     }
-    return changed.filter((row) => row.isChanged);
+    return changed;
   }
 
   /** Brings a row's FlatBuffer up to date. Returns whether that has changed it. */
@@ -132,19 +137,19 @@ export class Section {
       bytes.set(tail, this.#template.length);
       row.view = viewOf(bytes);
     }
-    for (let i = 0; i < values.length; i++) {
+    for (let i = 0; i < row.staleLanes; i++) {
       const { type, offset, step } = this.#lanes[i]!;
       if (!type) continue;
-      const before = type.get.call(row.view, offset, true);
+      const before: unknown = isChanged || type.get.call(row.view, offset, true);
       // Dead reckoning and rounding can leave a field's range.
       type.set.call(row.view, offset, Math.max(type.min, Math.min(type.max, values[i]! * step)), true);
       isChanged ||= !Object.is(before, type.get.call(row.view, offset, true));
     }
-    row.isChanged = false;
+    row.staleLanes = 0;
     return isChanged;
   }
 
-  #advance(clockMs: number, onMoved: (row: Held) => void): void {
+  #advance(clockMs: number, onMoved: (row: Held, lanes: number) => void): void {
     const fromMs = this.clockMs % 1000;
     const toMs = fromMs + clockMs - this.clockMs;
     for (const row of this.#moving) {
@@ -153,13 +158,13 @@ export class Section {
         const velocity = values[this.#smoothCount + i]!;
         values[i] = (values[i]! + Math.trunc((velocity * toMs) / 1000) - Math.trunc((velocity * fromMs) / 1000)) | 0;
       }
-      onMoved(row);
+      onMoved(row, this.#smoothCount);
     }
     this.clockMs = clockMs;
   }
 }
 
-function readRecord(reader: Reader, row: Held): void {
+export function readRecord(reader: Reader, row: Held): void {
   const { values } = row;
   for (let first = 0, mask = MORE_MASKS; mask & MORE_MASKS; first += 7) {
     mask = reader.byte();
