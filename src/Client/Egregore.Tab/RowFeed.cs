@@ -18,6 +18,10 @@ internal sealed class RowFeed
         (_cache, _records) = (cache, records);
         for (var i = 0; i < tables.Length; i++)
             Watch(tables[i], i);
+        cache.Forward(
+            delta => delta.CopyTo(records.Add(RecordType.Forwarded, IsMuted ? 1 : 0, delta.Length)),
+            table => records.Add(RecordType.ForwardingEnd, Array.IndexOf(tables, table.Name), 0)
+        );
     }
 
     /// <summary>While true, changes are not reported, because the rows come from the page.</summary>

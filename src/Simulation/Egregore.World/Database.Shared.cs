@@ -67,6 +67,7 @@ public sealed partial class Database
     /// <summary>A reducer on the server gets the shared rows themselves; all other code gets the mirror.</summary>
     private Table Resolve(Table table)
     {
+        table.Unpack?.Invoke(table);
         HasOpenedHiddenRows |= table.Definition.HasSecrets;
         // Ties in a ranking depend on rows that only the server has.
         if (!table.Definition.IsSimulated || table.Definition.Rankings.Count > 0)

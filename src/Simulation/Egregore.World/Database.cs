@@ -257,6 +257,8 @@ public sealed partial class Database
     /// <summary>Makes <see cref="Reading"/> the current context, until the result is disposed.</summary>
     internal ReadingScope EnterReading() => new(ReducerContext.Enter(Reading));
 
+    internal Table? FindLocal(string name) => _byName.GetValueOrDefault(name);
+
     internal Table? Find(uint id) => _byId.GetValueOrDefault(id);
 
     internal Table? FindDurable(uint id) => Find(id) is { Definition.IsDurable: true } table ? table : null;

@@ -35,6 +35,9 @@ public abstract class Table
     /// <summary>Null unless this is the server's shared table, and its rows load on demand.</summary>
     internal IRowSource? Source { get; set; }
 
+    /// <summary>Set while a client forwards the table's rows. Call it before any code gets to read them.</summary>
+    internal Action<Table>? Unpack { get; set; }
+
     /// <summary>In a replay: the rows of a non-durable table that the reducer counted, but did not read.</summary>
     internal int UnreadCount { get; set; }
 

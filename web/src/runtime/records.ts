@@ -1,11 +1,12 @@
 import type { CoreHost, Frame, Identity } from '../client/core';
-import { UNLINKED, type Player, type PlayerSample } from '../client/players';
+import type { Player, PlayerSample } from '../client/players';
 import { RowFormat } from '../client/rows';
 import { fromUtf8, viewOf } from '../edge/bytes';
-import { readRecords } from '../edge/queue';
+import { RECORD_HEAD_BYTES } from '../edge/queue';
 import * as format from './frame_generated';
 import { NeighbourPath, RecordType } from './frame_generated';
 import { dev } from './dev';
+import { ForwardedRows } from './forwarded';
 
 /** The further seats on this device have the highest handles; see `PlayerFeed`. */
 const SEAT_HANDLE_MIN = 2 ** 31;
@@ -21,6 +22,7 @@ export class FrameReader {
   onSeatEnd: ((id: string, code: number, text: string) => void) | undefined;
   readonly #host: CoreHost;
   readonly #formats: readonly RowFormat[];
+  readonly #forwarded: ForwardedRows;
   readonly #stateBytes: number;
   /** By handle; 0 is the local player. */
   #people: Map<number, { id: string; name: string }>;
@@ -32,13 +34,24 @@ export class FrameReader {
   constructor({ game, self, name }: Identity, host: CoreHost) {
     this.#host = host;
     this.#formats = game.tables.map(({ fields }) => new RowFormat(fields));
+    this.#forwarded = new ForwardedRows(game, host);
     this.#stateBytes = game.motion.stateBytes + game.motion.inputBytes;
     this.#people = new Map([[0, { id: self, name }]]);
   }
 
   read(bytes: Uint8Array): Frame {
     const frame: Frame = { timeMs: 0, smoothTimeMs: 0, rttMs: null, isReady: false, isSilent: false, players: [] };
-    for (const { source, type, body } of readRecords(bytes)) this.#readRecord(frame, source, type, body);
+    const view = viewOf(bytes);
+    for (let at = 0; at < bytes.length; ) {
+      const source = view.getUint16(at, true);
+      const type = view.getUint8(at + 2);
+      const start = at + RECORD_HEAD_BYTES;
+      at = start + view.getUint32(at + 4, true);
+      // Rows are the bulk of a frame, and are read in place.
+      if (type === RecordType.Row || type === RecordType.RowGone)
+        this.#host.row(source, this.#formats[source]!.readView(view, start), type === RecordType.Row, this.#rowTimeMs);
+      else this.#readRecord(frame, source, type, bytes.subarray(start, at));
+    }
     return frame;
   }
 
@@ -46,9 +59,10 @@ export class FrameReader {
     const [host, view] = [this.#host, viewOf(body)];
     const text = (start: number) => fromUtf8(body.subarray(start));
     switch (type) {
-      case RecordType.Row:
-      case RecordType.RowGone:
-        return host.row(source, this.#formats[source]!.read(body), type === RecordType.Row, this.#rowTimeMs);
+      case RecordType.Forwarded:
+        return this.#forwarded.onDelta(body, source === 1);
+      case RecordType.ForwardingEnd:
+        return this.#forwarded.ended.add(source);
       case RecordType.RowTime:
         return (this.#rowTimeMs = format.readRowTimeHead(view).atMs);
       case RecordType.Clock:
@@ -92,9 +106,9 @@ export class FrameReader {
       case RecordType.Refused:
         return host.notice(text(0));
       case RecordType.ModuleMessage:
-        return host.module(source, 'messages', body);
+        return host.module(source, 'messages', body.slice());
       case RecordType.ModuleEvent:
-        return host.module(source, 'events', body);
+        return host.module(source, 'events', body.slice());
       case RecordType.GameError:
         dev?.fail(text(0));
         return console.error(text(0));
@@ -110,14 +124,19 @@ export class FrameReader {
       const { x, y, z, handle, rttMs, path, isStale, isCorrected } = format.readPlayerHead(view, at);
       const person = people.get(handle)!;
       this.#people.set(handle, person);
-      const link = {
-        way: ROUTES[path as keyof typeof ROUTES],
-        latencyMs: rttMs < 0 ? null : rttMs,
+      const isOther = handle > 0 && handle < SEAT_HANDLE_MIN;
+      players.push({
+        id: person.id,
+        name: person.name,
+        x,
+        y,
+        z,
+        way: isOther ? ROUTES[path as keyof typeof ROUTES] : null,
+        latencyMs: isOther && rttMs >= 0 ? rttMs : null,
         isStale,
         isCorrected,
-      };
-      const state = new DataView(view.buffer, at + format.PLAYER_HEAD_BYTES);
-      players.push({ ...person, x, y, z, ...(handle > 0 && handle < SEAT_HANDLE_MIN ? link : UNLINKED), state });
+        state: new DataView(view.buffer, view.byteOffset + at + format.PLAYER_HEAD_BYTES),
+      });
     }
     return players;
   }

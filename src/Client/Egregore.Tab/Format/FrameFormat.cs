@@ -61,6 +61,12 @@ internal enum RecordType : byte
 
     /// <summary>A <see cref="SeatEndHead"/> and the reason why the server has refused or removed a seat.</summary>
     SeatEnd,
+
+    /// <summary>A delta of forwarded tables. The record's source is 1 if the page has these rows already.</summary>
+    Forwarded,
+
+    /// <summary>The table whose index is the record's source is no longer forwarded.</summary>
+    ForwardingEnd,
 }
 
 [StructLayout(LayoutKind.Sequential, Pack = 1)]

@@ -164,6 +164,35 @@ public sealed class ClientCache
     /// </param>
     public void Watch(TableDefinition table, Action<byte[], bool> changed) => _watches[table.Ordinal].Add(changed);
 
+    /// <summary>
+    /// Leaves the decoding and dead reckoning of smoothed tables to the host, because a browser's interpreter is too
+    /// slow for thousands of moving rows. A table is forwarded, and its watchers hear nothing, until code on this
+    /// client first opens it. Call it before any rows arrive.
+    /// </summary>
+    /// <param name="forwarded">Gets deltas of these tables; see docs/internals/browser.md.</param>
+    /// <param name="ended">Gets each table that is opened. Its watchers continue from the forwarded rows.</param>
+    public void Forward(Action<ReadOnlyMemory<byte>> forwarded, Action<TableDefinition> ended)
+    {
+        if (Db.Definition.IsRollback)
+            return;
+        _deltas.Forwarded = forwarded;
+        foreach (var table in Db.Tables)
+        {
+            // The engine and modules reach the others without opening them.
+            if (table.Definition is { SmoothFields.Count: > 0, IsControlled: false, Extension: null })
+                table.Unpack = Unpack;
+        }
+
+        void Unpack(Table table)
+        {
+            table.Unpack = null;
+            _deltas.Unpack(table);
+            Predictor.Confirm(table);
+            _watches[table.Definition.Ordinal].Skip();
+            ended(table.Definition);
+        }
+    }
+
     /// <summary>Whether a prediction has written or deleted a row, and the server has not confirmed that yet.</summary>
     public bool IsProvisional<TRow, TKey>(TableDefinition<TRow, TKey> table, TKey key)
         where TRow : class, IFlatTable<TRow>

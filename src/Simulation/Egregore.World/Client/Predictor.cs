@@ -193,6 +193,13 @@ public sealed class Predictor
         Array.Clear(_confirmed);
     }
 
+    /// <summary>Takes a table's present rows for the server's.</summary>
+    internal void Confirm(Table table)
+    {
+        if (_confirmed[0] is not null)
+            _confirmed[table.Definition.Ordinal] = table.Snapshot();
+    }
+
     /// <summary>Puts all predictions on top of the server's rows again.</summary>
     /// <param name="confirmedMs">The server time of the smoothed fields that have just arrived, if any.</param>
     internal void Redo(long confirmedMs = 0)

@@ -10,6 +10,9 @@ internal abstract class TableWatch
     /// <param name="corrected">If not null, changes of the rows that it covers are corrections.</param>
     public abstract void Collect(long timeMs, Predictor? corrected);
 
+    /// <summary>Ignores the changes since the last <see cref="Collect"/>.</summary>
+    public abstract void Skip();
+
     /// <summary>Calls the listeners with the collected changes. They may read the cache, and start calls.</summary>
     public abstract void Raise(ClientCache cache);
 
@@ -41,6 +44,8 @@ internal sealed class TableWatch<TRow, TKey>(Table<TRow, TKey> table) : TableWat
         if (_collected is { } before && before != (_collected = table.Snapshot()))
             before.Diff(_collected, OnDifference);
     }
+
+    public override void Skip() => _collected = _collected is null ? null : table.Snapshot();
 
     public override void Raise(ClientCache cache)
     {

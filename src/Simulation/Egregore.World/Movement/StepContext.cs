@@ -53,6 +53,7 @@ public readonly ref struct StepContext
         where TKey : notnull
     {
         var table = Read()?.LocalTable<TRow, TKey>();
+        table?.Unpack?.Invoke(table);
         table?.IsReadBySteps = true;
         if (table is { Definition: { IsPrivate: false, IsSimulated: false } } && _world!.Definition.IsRollback)
         {

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World.Journal;
 
@@ -59,11 +60,14 @@ internal sealed class DeltaReader(Database db, int rowsMax)
 {
     private readonly Dictionary<int, Section> _sections = [];
     private readonly List<Held> _changed = [];
+    private readonly PartWriter _forwarded = new();
     private byte[] _row = new byte[256];
-    private int[] _values = [];
 
     /// <summary>The number of the last reliable delta; 0 until the server starts to count them.</summary>
     public uint Delta { get; private set; }
+
+    /// <summary>Gets what each delta changes in the tables that have a <see cref="Table.Unpack"/>.</summary>
+    public Action<ReadOnlyMemory<byte>>? Forwarded { get; set; }
 
     /// <summary>Applies a delta's sections as one transaction.</summary>
     /// <param name="reader">It stands after the header.</param>
@@ -77,6 +81,9 @@ internal sealed class DeltaReader(Database db, int rowsMax)
             Reset(skipsSimulated);
         if (header.StartsCount || (Delta > 0 && header.Datagram == 0))
             Delta++;
+        _forwarded.Clear();
+        (header with { StartsCount = false }).Write(_forwarded);
+        var headerBytes = _forwarded.Length;
         var (isValid, rows) = (true, 0);
         while (isValid && !reader.IsEnd)
             isValid = TryApplySection(ref reader, header, skipsSimulated) && !reader.Failed;
@@ -90,7 +97,25 @@ internal sealed class DeltaReader(Database db, int rowsMax)
             db.Commit();
         else
             db.Abort();
+        if (code == RefusalCode.None && (header.IsReset || _forwarded.Length > headerBytes))
+            Forwarded?.Invoke(_forwarded.Written);
         return code;
+    }
+
+    /// <summary>Decodes the rows of a table that was forwarded so far. No open transaction can undo that.</summary>
+    public void Unpack(Table table)
+    {
+        foreach (var section in _sections.Values)
+        {
+            if (section.Table != table)
+                continue;
+            foreach (var row in section.Rows.Values)
+            {
+                TrackMotion(section, row);
+                if (TryDecode(section, row))
+                    table.Swap(null, row.Row);
+            }
+        }
     }
 
     /// <summary>Writes each table's number, followed by its name and layout as they have arrived.</summary>
@@ -99,8 +124,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         foreach (var (number, section) in _sections)
         {
             to.Varint((ulong)number);
-            to.Text(section.Table?.Definition.Name ?? "");
-            section.Layout.Write(to);
+            section.WriteLayout(to);
         }
     }
 
@@ -123,7 +147,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         var head = reader.Count();
         var (number, parts) = (head >> 3, (SectionParts)head & SectionParts.All);
         // A newer server may have tables that this client lacks.
-        if (parts.HasFlag(SectionParts.Layout) && db.Find(reader.Text()) is var found)
+        if (parts.HasFlag(SectionParts.Layout) && db.FindLocal(reader.Text()) is var found)
         {
             if (RowLayout.Read(ref reader) is not { } layout || found is { Definition.IsSystem: true })
                 return false;
@@ -142,17 +166,45 @@ internal sealed class DeltaReader(Database db, int rowsMax)
             table?.Known = table.Definition.IsSimulated ? CellRange.All : cells;
         }
 
+        var removals = header.Datagram == 0 ? reader : new PartReader([0]);
         var isValid =
             header.Datagram == 0
                 ? TryReadChanges(ref reader, section, table, clockMs)
                 : TryReadUpdates(ref reader, section, header, clockMs);
+        if (isValid && section.IsForwarded)
+            Forward(head, section, removals);
         foreach (var row in _changed)
         {
-            isValid = isValid && (!row.IsChanged || table is null || TryStore(table, section, row));
+            if (isValid && row.IsChanged && table is { Unpack: null } && (isValid = TryDecode(section, row)))
+                table.Put(row.Row!);
             row.IsChanged = false;
         }
 
         return isValid;
+    }
+
+    /// <summary>Writes a reliable section with whole rows, so that its reader needs no baselines.</summary>
+    private void Forward(int head, Section section, PartReader removals)
+    {
+        _forwarded.Varint((ulong)((head | (int)SectionParts.Clock) & ~(int)SectionParts.Cells));
+        if ((head & (int)SectionParts.Layout) != 0)
+            section.WriteLayout(_forwarded);
+        _forwarded.Varint((ulong)section.ClockMs);
+        var left = removals.Varint();
+        for (_forwarded.Varint(left); left > 0 && !removals.Failed; left--)
+            _forwarded.Varint(removals.Varint());
+        _forwarded.Varint((ulong)_changed.Count);
+        var handle = 0;
+        foreach (var row in _changed)
+        {
+            var newest = row.Newest;
+            _forwarded.Signed(row.Handle - handle);
+            _forwarded.Raw(MemoryMarshal.AsBytes<int>(section.ValuesOf(newest)));
+            _forwarded.Varint((ulong)newest.Tail.Length);
+            if (newest.Tail.Length > 0)
+                _forwarded.Raw(newest.Tail);
+            handle = row.Handle;
+        }
     }
 
     private bool TryReadChanges(ref PartReader reader, Section section, Table? table, long clockMs)
@@ -171,7 +223,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         for (int left = reader.Count(), handle = 0; left > 0 && !reader.Failed; left--)
         {
             if (!section.Rows.TryGetValue(handle += reader.Signed(), out var row))
-                section.Rows.Add(handle, row = new Held(new int[section.Layout.Lanes.Length]));
+                section.Rows.Add(handle, row = new Held(handle, new int[section.Layout.Lanes.Length]));
             section.Layout.Advance(row.Values, row.ClockMs, clockMs);
             (row.ClockMs, row.Number) = (clockMs, Delta);
             row.Updates?.Clear();
@@ -230,9 +282,13 @@ internal sealed class DeltaReader(Database db, int rowsMax)
 
     private void OnRecord(Section section, Held row)
     {
-        _ = section.Layout.IsMoving(row.Newest.Values) ? section.Moving.Add(row) : section.Moving.Remove(row);
+        if (!section.IsForwarded)
+            TrackMotion(section, row);
         MarkChanged(row);
     }
+
+    private static void TrackMotion(Section section, Held row) =>
+        _ = section.Layout.IsMoving(row.Newest.Values) ? section.Moving.Add(row) : section.Moving.Remove(row);
 
     private void Advance(Section section, long clockMs)
     {
@@ -250,18 +306,13 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         row.IsChanged = true;
     }
 
-    private bool TryStore(Table table, Section section, Held row)
+    private bool TryDecode(Section section, Held row)
     {
         var (layout, newest) = (section.Layout, row.Newest);
         var size = layout.HeadBytes + newest.Tail.Length;
         _row = _row.Length < size ? new byte[2 * size] : _row;
-        _values = _values.Length < layout.Lanes.Length ? new int[layout.Lanes.Length] : _values;
-        newest.CopyTo(_values, layout, section.ClockMs);
-        layout.Build(_values, newest.Tail, _row);
-        if ((row.Row = table.ReadRow(_row.AsSpan(0, size))) is null)
-            return false;
-        table.Put(row.Row);
-        return true;
+        layout.Build(section.ValuesOf(newest), newest.Tail, _row);
+        return (row.Row = section.Table!.ReadRow(_row.AsSpan(0, size))) is not null;
     }
 
     private static bool TryReadRecord(ref PartReader reader, Version row)
@@ -302,7 +353,11 @@ internal sealed class DeltaReader(Database db, int rowsMax)
     /// <summary>What the connection has brought of one table.</summary>
     private sealed class Section(Table? table, RowLayout layout)
     {
+        private readonly int[] _values = new int[layout.Lanes.Length];
+
         public Table? Table => table;
+
+        public bool IsForwarded => table?.Unpack is not null;
 
         public RowLayout Layout => layout;
 
@@ -314,6 +369,21 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         public Dictionary<int, Held> Rows { get; } = [];
 
         public HashSet<Held> Moving { get; } = [];
+
+        /// <summary>A version's lanes at <see cref="ClockMs"/>. They are valid until the next call.</summary>
+        public int[] ValuesOf(Version version)
+        {
+            if (version.ClockMs == ClockMs)
+                return version.Values;
+            version.CopyTo(_values, layout, ClockMs);
+            return _values;
+        }
+
+        public void WriteLayout(PartWriter to)
+        {
+            to.Text(table?.Definition.Name ?? "");
+            layout.Write(to);
+        }
     }
 
     /// <summary>A row at a reading of its table's clock, and the number of its delta or datagram.</summary>
@@ -332,8 +402,9 @@ internal sealed class DeltaReader(Database db, int rowsMax)
     }
 
     /// <summary>A row's last reliable version, and its updates from datagrams since then, oldest first.</summary>
-    private sealed class Held(int[] values) : Version(values)
+    private sealed class Held(int handle, int[] values) : Version(values)
     {
+        public readonly int Handle = handle;
         public List<Version>? Updates;
         public object? Row;
         public bool IsChanged;
