@@ -18,6 +18,9 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
     // How often a visibility rule that reads positions runs again.
     private const int PositionsMs = 100;
 
+    // Load shedding never delays a row within this distance of its viewer.
+    private const int NearRaw = 8 * Position.RawPerUnit;
+
     private readonly TableDefinition<TRow, TKey> _type = table.Typed;
 
     // The changes since the last flush: each row before all of them, and after all of them.
@@ -174,12 +177,18 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
             return;
         if (entry.Version.IsMoving != had.IsMoving)
             _ = had.IsMoving ? _moving.Remove(entry) : _moving.Add(entry);
+        var at = Publisher.DistantRowsMs > 0 ? PositionOf(row) : null;
         foreach (var member in entry.Members)
         {
             foreach (var view in member.Channel.Views)
-                view.Change(member, had);
+                view.Change(member, had, isDistant: at is { } far && view.Viewer.At?.IsWithinRaw(NearRaw, far) == false);
         }
     }
+
+    private Position? PositionOf(TRow row) =>
+        table.NearPlayerOf(row) is { } player ? Publisher.ViewpointOf(player)
+        : _type.Range > 0 ? _type.PositionOf?.Invoke(row)
+        : null;
 
     private bool IsDisplaced(TRow before, TRow after) =>
         PlaceOf(before) != PlaceOf(after)

@@ -38,6 +38,7 @@ internal sealed class Publisher
     private PartWriter _message = new();
     private List<RowChange> _inFlight = [];
     private bool _isDurableShown;
+    private bool _holdsDistant;
 
     public Publisher(Database db, ITransactorOutput output)
     {
@@ -67,6 +68,11 @@ internal sealed class Publisher
 
     /// <summary>The position around which a player is sent rows with cells; null while it has none.</summary>
     public Func<PeerId, Position?> ViewpointOf { get; set; } = static _ => null;
+
+    /// <summary>
+    /// For load shedding: a viewer gets the updates of its distant ranked rows once in this time; 0 for every flush.
+    /// </summary>
+    public int DistantRowsMs { get; set; }
 
     public long FlushCount { get; private set; }
 
@@ -238,6 +244,9 @@ internal sealed class Publisher
 
         if (viewer is { DueViews.Count: 0, Events.Count: 0, IsAnswered: false, IsReset: false })
             return;
+        // The viewers take turns, so that each flush has as much to do.
+        var period = DistantRowsMs == 0 ? 0 : (nowMs + (long)(viewer.Player.Low >> 32)) / DistantRowsMs;
+        (_holdsDistant, viewer.DistantPeriod) = (DistantRowsMs > 0 && period == viewer.DistantPeriod, period);
         var budget = viewer.Budget?.Changes.Refill(nowMs) ?? long.MaxValue;
         // Both lanes may spend the budget, and then repay the debt together. So neither starves the other.
         if (Math.Min(viewer.Lane?.Room ?? 0, budget) is > 0 and var fastRoom)
@@ -260,7 +269,7 @@ internal sealed class Publisher
                 continue;
             foreach (var (member, pending) in view.Pending)
             {
-                if (view.IsForDatagram(pending))
+                if (view.IsForDatagram(pending) && !IsHeld(pending))
                     _ranked.Add((view, member));
             }
         }
@@ -269,7 +278,8 @@ internal sealed class Publisher
         foreach (var view in viewer.DueViews)
         {
             // Any other section has the clock too.
-            var isOnlyClock = view is { IsClockDue: true, Pending.Count: 0, Unsent: SectionParts.None };
+            var isOnlyClock =
+                view is { IsClockDue: true, Unsent: SectionParts.None } && (view.Pending.Count == 0 || _holdsDistant);
             if (view.Chosen.Count > 0 || (isOnlyClock && view.TakesDatagrams))
                 Datagrams.Add(view, _records.Written.Span, nowMs);
         }
@@ -287,7 +297,7 @@ internal sealed class Publisher
             {
                 if (isWhole || pending.IsUrgent)
                     room -= Choose(view, member, pending);
-                else if (!view.IsForDatagram(pending))
+                else if (!view.IsForDatagram(pending) && !IsHeld(pending))
                     _ranked.Add((view, member));
             }
         }
@@ -309,6 +319,8 @@ internal sealed class Publisher
         viewer.Events.Clear();
         (viewer.IsReset, viewer.IsAnswered, viewer.EventBytes) = (false, false, 0);
     }
+
+    private bool IsHeld(in PendingRow row) => _holdsDistant && row.IsDistant;
 
     /// <summary>Chooses all ranked rows if they fit, and otherwise the most important ones.</summary>
     private void ChooseRanked(Viewer viewer, long room)

@@ -147,9 +147,10 @@ internal sealed class View(Viewer viewer, Feed feed)
     /// <param name="member">The row.</param>
     /// <param name="had">That version; null if it holds none.</param>
     /// <param name="isLoad">Whether the row is part of a place that has come into range.</param>
-    public void Change(Member member, RowVersion? had, bool isLoad = false)
+    /// <param name="isDistant">See <see cref="PendingRow"/>.</param>
+    public void Change(Member member, RowVersion? had, bool isLoad = false, bool isDistant = false)
     {
-        Pending.TryAdd(member, new PendingRow(had, feed.Publisher.FlushCount, isLoad));
+        Pending.TryAdd(member, new PendingRow(had, feed.Publisher.FlushCount, isLoad, isDistant));
         viewer.LoadedBytes += isLoad ? Feed.BytesPerRead + member.Entry.Version.Tail.Length : 0;
         MarkDue();
     }
@@ -230,7 +231,8 @@ internal sealed class View(Viewer viewer, Feed feed)
 /// <param name="Had">The version that the client holds; null if none.</param>
 /// <param name="SinceFlush">The flush since which it has waited.</param>
 /// <param name="IsUrgent">Whether it goes into the next reliable delta whatever its priority.</param>
-internal readonly record struct PendingRow(RowVersion? Had, long SinceFlush, bool IsUrgent);
+/// <param name="IsDistant">Whether it may wait for <see cref="Publisher.DistantRowsMs"/>.</param>
+internal readonly record struct PendingRow(RowVersion? Had, long SinceFlush, bool IsUrgent, bool IsDistant);
 
 /// <summary>What one session is sent.</summary>
 internal sealed class Viewer(ulong session, PeerId player)
@@ -296,6 +298,9 @@ internal sealed class Viewer(ulong session, PeerId player)
 
     /// <summary>Where it was when its views were last moved.</summary>
     public Position? At { get; set; }
+
+    /// <summary>The last period of <see cref="Publisher.DistantRowsMs"/> in which it was sent distant rows.</summary>
+    public long DistantPeriod { get; set; }
 
     /// <summary>Whether the next delta is the connection's first.</summary>
     public bool IsReset { get; set; }

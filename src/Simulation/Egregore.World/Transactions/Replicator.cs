@@ -33,6 +33,13 @@ public sealed class Replicator
     /// <summary>Whether the last flush has left rows or events waiting for a budget or a slow client.</summary>
     internal bool HasBacklog => _publisher.HasBacklog;
 
+    /// <inheritdoc cref="Publisher.DistantRowsMs"/>
+    internal int DistantRowsMs
+    {
+        get => _publisher.DistantRowsMs;
+        set => _publisher.DistantRowsMs = value;
+    }
+
     /// <summary>The last transaction that a flush has covered.</summary>
     internal ulong FlushedTransaction { get; private set; }
 
