@@ -33,8 +33,10 @@ internal ref struct TilePaths(TileMap map, StepContext step, Func<int, int, bool
         var open = new PriorityQueue<int, long>();
         var best = start;
         open.Enqueue(start, 0);
-        for (var visited = 0; visited < VisitedMax && best != goal && open.TryDequeue(out var tile, out _); visited++)
+        var nearest = DepthOf(goal);
+        for (var visited = 0; visited < VisitedMax && Estimate(best, goal) > nearest && open.Count > 0; visited++)
         {
+            var tile = open.Dequeue();
             best = Estimate(tile, goal) < Estimate(best, goal) ? tile : best;
             var (x, y, cost) = (tile % map.Width, tile / map.Width, reached[tile].Cost);
             for (var i = 0; i < 9; i++)
@@ -99,6 +101,30 @@ internal ref struct TilePaths(TileMap map, StepContext step, Func<int, int, bool
                         * (Math.Clamp(x, from.RawX, to.RawX) - (long)from.RawX)
                         / ((long)to.RawX - from.RawX)
                     );
+    }
+
+    /// <summary>
+    /// A lower bound of the distance from a tile to a free one. No path gets nearer, so a search can end there.
+    /// </summary>
+    private int DepthOf(int tile)
+    {
+        const int TilesMax = 12;
+        var (x, y, depth) = (tile % map.Width, tile / map.Width, TilesMax * Straight);
+        for (var ring = 0; ring * Straight < depth; ring++)
+        {
+            for (var i = -ring; i <= ring; i++)
+            {
+                var isFree =
+                    IsFree(x + i, y - ring)
+                    || IsFree(x + i, y + ring)
+                    || IsFree(x - ring, y + i)
+                    || IsFree(x + ring, y + i);
+                if (isFree)
+                    depth = Math.Min(depth, (Straight * ring) + ((Diagonal - Straight) * Math.Abs(i)));
+            }
+        }
+
+        return depth;
     }
 
     private bool IsFree(int x, int y)
