@@ -182,7 +182,9 @@ public abstract class Table
 
     /// <summary>The rows that move between zones with a player.</summary>
     internal IEnumerable<object> RowsOf(PeerId owner) =>
-        Definition.IsDerived ? [] : RowsOfSeat(owner).Concat(RowsOfPlayer(owner).Where(row => SeatOf(row) is null));
+        Definition.IsDerived ? []
+        : !Definition.IsControlled ? RowsOfPlayer(owner)
+        : RowsOfSeat(owner).Concat(RowsOfPlayer(owner).Where(row => SeatOf(row) is null));
 
     /// <summary>Deletes a row of this table, logging the write if a transaction is open.</summary>
     internal abstract void Drop(object row);

@@ -50,7 +50,7 @@ public sealed class BorderWatch
     /// The next update, with about 256 KiB of cells and 2 MiB of players at most; null if there is none. Full cells may
     /// be ahead of the journal. If those changes are undone, everything is sent again.
     /// </summary>
-    /// <param name="players">Players in the zone who can be seen from the neighbour.</param>
+    /// <param name="players">Players in the zone who can be seen from the neighbour; a set, if they are many.</param>
     public BorderNews? Take(IReadOnlyCollection<PeerId> players)
     {
         if (_mapVersion != _map.Version)
@@ -77,12 +77,13 @@ public sealed class BorderWatch
             updates.Add(new BorderPlayer(departed, number, false, default));
         }
         var playerBytes = 0;
+        var own = new PartWriter();
         foreach (var player in players.Where(player => !_sent.ContainsKey(player) || _changed.Contains(player)))
         {
-            var own = new PartWriter();
+            own.Clear();
             Write(own, _players.RowsOf(player));
             _sent[player] = _players.WhereIs(player)?.Number ?? 0;
-            updates.Add(new BorderPlayer(player, _sent[player], true, own.Written));
+            updates.Add(new BorderPlayer(player, _sent[player], true, own.Written.ToArray()));
             _changed.Remove(player);
             if ((playerBytes += own.Length) > PlayerBytesMax)
                 break;
