@@ -18,8 +18,8 @@ public sealed class LoadShedderTests : IZoneRegions
     {
         _quadrantsMax = 1;
 
-        Assert.Equal("3 NoExtras, 6 FewerUpdates, 9 split, 9 Split, 12 TimeDilation", Run(20, 80));
-        Assert.Equal("30 Split, 40 merge below 25, 40 FewerUpdates, 50 NoExtras, 60 Normal", Run(100, 10));
+        Assert.Equal("3 FewerUpdates, 6 NoExtras, 9 split, 9 Split, 12 TimeDilation", Run(20, 80));
+        Assert.Equal("30 Split, 40 merge below 25, 40 NoExtras, 50 FewerUpdates, 60 Normal", Run(100, 10));
     }
 
     [Fact]
@@ -58,6 +58,25 @@ public sealed class LoadShedderTests : IZoneRegions
         Assert.True(_ladder.FitsInto(21));
     }
 
+    [Fact]
+    public void Late_ticks_slow_distant_updates_unless_the_world_is_calm()
+    {
+        Assert.Equal("", Run(20, 20, latePercent: 50) + Run(20, 60, latePercent: 5));
+        Assert.Equal("43 FewerUpdates", Run(20, 60, latePercent: 10));
+    }
+
+    [Fact]
+    public void A_recovery_that_brings_the_overload_back_waits_for_a_lower_load_or_five_minutes()
+    {
+        var steps = Enumerable.Range(0, 400).Select(_ => Run(1, _ladder.Step == LoadStep.Normal ? 100 : 30));
+
+        Assert.Equal(
+            "3 FewerUpdates, 13 Normal, 16 FewerUpdates, 316 Normal, 319 FewerUpdates",
+            string.Join(", ", steps.Where(step => step != ""))
+        );
+        Assert.Equal("419 Normal", Run(20, 20));
+    }
+
     bool IZoneRegions.TrySplit()
     {
         if (_quadrants == _quadrantsMax)
@@ -75,7 +94,7 @@ public sealed class LoadShedderTests : IZoneRegions
         _events.Add($"{_second} merge below {roomPercent}");
     }
 
-    private string Run(int seconds, int percent)
+    private string Run(int seconds, int percent, int latePercent = 0)
     {
         _events.Clear();
         for (var i = 0; i < seconds; i++)
@@ -83,7 +102,7 @@ public sealed class LoadShedderTests : IZoneRegions
             var before = _ladder.Step;
             _second++;
             _ladder.Pass(1_000);
-            _ladder.Measure(percent, players: 0);
+            _ladder.Measure(percent, players: 0, latePercent);
             if (_ladder.Step != before)
                 _events.Add($"{_second} {_ladder.Step}");
         }

@@ -119,7 +119,7 @@ public record AuthorityOptions : IValidatableObject
     [Range(1, 16)]
     public int BorderCells { get; init; } = 12;
 
-    /// <summary>Load shedding in zones.</summary>
+    /// <summary>Load shedding in the main world, in rooms and in zones.</summary>
     public LoadOptions ZoneLoad { get; init; } = new();
 
     /// <summary>The largest message on a socket, in bytes. A module's own endpoint may have another bound.</summary>

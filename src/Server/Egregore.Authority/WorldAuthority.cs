@@ -51,6 +51,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     private readonly bool _opensOnDemand;
     private long _tick;
     private long _tickBefore;
+    private int _lateTicks;
     private ulong _heartbeatGroup;
     private bool _isResting;
 
@@ -151,6 +152,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         {
             if (setup.Room is null && Definition.ZoneCells > 0 && Motion is not null)
                 Zone = new ZoneHost(this, zone, options, services, setup.Log);
+            Shedder = Zone?.Load.Shedder ?? new LoadShedder(options.ZoneLoad, land: null);
             Router = new MessageRouter(options, Definition, Sessions, _queue, services, Zone?.Ghosts, Links);
             Modules.Start(this, services);
             if (setup.HostReports is { } hostReports)
@@ -267,7 +269,9 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     /// <summary>Null for a room: only the main world has detailed statistics.</summary>
     public WorldStatistics? Statistics { get; }
 
-    public LoadStep Step => Zone?.Load.Shedder.Step ?? LoadStep.Normal;
+    public LoadShedder Shedder { get; }
+
+    public LoadStep Step => Shedder.Step;
 
     public long NowMs => _time.NowMs();
 
@@ -372,9 +376,17 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
             Admission.RenewTurnLogins(nowMs);
         }
 
-        if (IsDue(StorePositionsSeconds * _options.TickRateHz))
+        var storeTicks = StorePositionsSeconds * _options.TickRateHz;
+        foreach (var session in Sessions.All)
         {
-            StorePositions();
+            if (IsDue(storeTicks, session.PhaseMs * _options.TickRateHz / 1_000))
+                Motion?.Store(session);
+        }
+
+        if (IsDue(storeTicks))
+        {
+            Transactor.Journal.StoreSteps();
+            Bots?.StorePositions();
             if (Transactor.Journal.NextGroup == _heartbeatGroup)
                 Outages.Heartbeat(Game, Transactor, nowMs);
             _heartbeatGroup = Transactor.Journal.NextGroup;
@@ -384,12 +396,12 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         ServerMeter.TickMs.Record(elapsed);
         Meter.TickDone(elapsed);
         Statistics?.TickDone();
+        _lateTicks += Loop.Clock.IsDue ? 1 : 0;
         if (!IsDue(_options.TickRateHz))
             return;
         Motion?.Ticks.Rollback?.Store();
         _relays.Tick(Log.Logger, nowMs);
-        Zone?.Measure(Loop.TakeLoadPercent(), nowMs);
-        _pace?.Update(Loop.TakeLoadPercent(), nowMs);
+        MeasureLoad(nowMs);
         Refresh();
     }
 
@@ -500,9 +512,26 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Waiting.Retry();
     }
 
+    private void MeasureLoad(long nowMs)
+    {
+        var (percent, before) = (Loop.TakeLoadPercent(), Step);
+        var players = Zone?.CountPlayers(nowMs) ?? Sessions.Count;
+        Shedder.Measure(percent, players, latePercent: 100 * _lateTicks / _options.TickRateHz);
+        _lateTicks = 0;
+        Transactor.Replicator.DistantRowsMs = Shedder.DistantMs;
+        Zone?.Load.Report(players, nowMs);
+        _pace?.Update(percent, nowMs);
+        if (Step > LoadStep.Normal)
+            ServerMeter.SheddingSeconds.Add(1);
+        if (Step == before)
+            return;
+        ServerMeter.ZoneSteps.Add(1, new KeyValuePair<string, object?>("step", Step.ToString()));
+        Log.LogStep(Step > before ? LogLevel.Warning : LogLevel.Information, Name, Shedder.LoadPercent, before, Step);
+    }
+
     private void SendUpdates(long nowMs)
     {
-        var sendRateHz = Step >= LoadStep.FewerUpdates ? Math.Max(1, SendRateHz / 2) : SendRateHz;
+        var sendRateHz = Step == LoadStep.TimeDilation ? Math.Max(1, SendRateHz / 2) : SendRateHz;
         var sends = _tick * sendRateHz / _options.TickRateHz != _tickBefore * sendRateHz / _options.TickRateHz;
         Motion?.Ticks.Rollback?.Send(nowMs);
         if (sends)
@@ -527,7 +556,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     /// <summary>
     /// Whether something that happens once every given number of ticks is due. Ticks may have been skipped.
     /// </summary>
-    private bool IsDue(int everyTicks) => _tick / everyTicks != _tickBefore / everyTicks;
+    private bool IsDue(int everyTicks, int phaseTicks = 0) => (_tick + phaseTicks) % everyTicks < _tick - _tickBefore;
 
     /// <summary>The ticks before the next multiple of a period, or before a call if that is due earlier.</summary>
     private int RestUntil(int periodTicks, long? callMs)

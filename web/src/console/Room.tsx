@@ -31,8 +31,8 @@ const UNITS_PER_CELL = 16;
 /** The label for each `LoadStep` in src/Server/Egregore.Authority/Zones/LoadShedder.cs. */
 const LOAD_STEPS: Record<string, string> = {
   Normal: 'no',
-  NoExtras: '1 of 4: no pictures',
-  FewerUpdates: '2 of 4: half as many updates',
+  FewerUpdates: '1 of 4: fewer distant updates',
+  NoExtras: '2 of 4: no pictures',
   Split: '3 of 4: splits where it can',
   TimeDilation: '4 of 4: slower time',
 };

@@ -18,6 +18,10 @@ namespace Egregore.Authority.Interest;
 /// Viewers extrapolate (dead reckoning): with the body's last input, or along a straight line if they lack the game's
 /// rules. So a moving body is due only when that would go wrong, and in a refresh about twice a second.
 /// </para>
+/// <para>
+/// A full relevant set is stable, since a new member costs an introduction, a whole state and its rows. The
+/// <see cref="NearBodies"/> nearest always get in. Any other body must be much nearer than the one that it replaces.
+/// </para>
 /// </summary>
 /// <remarks>
 /// One thread. It allocates only when a body joins or a relevant set grows. A snapshot costs O(relevant
@@ -32,12 +36,27 @@ internal sealed class InterestManager
 
     public const int NearRateHzDefault = 4;
 
+    /// <summary>
+    /// This many of the nearest bodies are always relevant, and never slowed by load shedding. An update replaces at
+    /// most as many members of a full set.
+    /// </summary>
+    public const int NearBodies = 16;
+
+    // A body replaces a member at this share of its squared distance, which is three quarters of the distance.
+    private const double MuchNearer = 0.75 * 0.75;
+
     private const int FarRateHz = 1;
 
     // A packet's headers are larger than several records. So these records wait for company: a change of course
     // outside of the focus, and the refresh of a body that moves as predicted.
     private const int FarWaitMs = 150;
     private const int RefreshWaitMs = 400;
+
+    // In turns, a distant body that moves as predicted is due after this long. Clients extrapolate for a second.
+    private const int DistantRefreshMs = 750;
+
+    // An acknowledgement covers 32 snapshots, so it is applied this often to the bodies that wait.
+    private const int AckSnapshots = 24;
 
     // Between these numbers of relevant bodies, a viewer's budget grows linearly.
     private const int FewBodies = 20;
@@ -53,15 +72,17 @@ internal sealed class InterestManager
     private readonly InterestViewer?[] _viewers;
     private readonly SnapshotBody?[] _bodies;
     private readonly HashSet<SnapshotBody> _placed = [];
-    private readonly int[] _x;
-    private readonly int[] _z;
     private readonly ushort[] _generations;
     private readonly ushort[] _free;
-    private readonly int[] _mark;
+
+    // During an update, the ranks of the set's members by their handles; otherwise 0.
+    private readonly long[] _ranks;
+    private readonly long[] _outsiders;
     private readonly long[] _scratch;
     private readonly ushort[] _entered;
     private readonly ushort[] _left;
     private readonly long[] _due;
+    private readonly int[] _sizes;
     private int _freeHead;
     private int _enteredCount;
     private int _leftCount;
@@ -77,17 +98,17 @@ internal sealed class InterestManager
         _grid = new InterestGrid(capacity);
         _viewers = new InterestViewer?[slots];
         _bodies = new SnapshotBody?[slots];
-        _x = new int[slots];
-        _z = new int[slots];
         _generations = new ushort[slots];
-        _mark = new int[slots];
-        _scratch = new long[slots];
+        _ranks = new long[slots];
+        _outsiders = new long[options.RelevantMax];
+        _scratch = new long[options.RelevantMax];
         _free = new ushort[capacity];
         for (var i = 0; i < capacity; i++)
             _free[i] = (ushort)(i + 1);
         _entered = new ushort[options.RelevantMax];
         _left = new ushort[options.RelevantMax];
         _due = new long[options.RelevantMax];
+        _sizes = new int[options.RelevantMax];
     }
 
     /// <summary>Decides whether a viewer may see a body in range. If null, all bodies in range are visible.</summary>
@@ -122,6 +143,13 @@ internal sealed class InterestManager
     /// lists now belongs to another body. Valid until the next call.
     /// </summary>
     public ReadOnlySpan<ushort> Left => _left.AsSpan(0, _leftCount);
+
+    private long Range => IsRangeUnlimited ? InterestGrid.Unlimited : (long)_options.Radius << 8;
+
+    // Hysteresis: a relevant body stays until it is an eighth beyond the radius, so that it does not flicker.
+    private long OuterRange => Range + (Range / 8);
+
+    private int NearCount => Math.Max(NearBodies, _options.Focus);
 
     /// <summary>
     /// Allocates a handle for a body, which is also a viewer. False if none is free. Handles are reused as late as
@@ -159,23 +187,45 @@ internal sealed class InterestManager
     internal void SendAtOnce(ushort handle) => _bodies[handle]!.UrgentAt = _bodies[handle]!.ChangedAt;
 
     /// <summary>
-    /// The bodies that a viewer may see within a range, in no order, without a change to its relevant set. Each has its
-    /// handle in the low 16 bits, and its squared distance above them. Valid until the next call of any method.
+    /// The bodies within a range, visible or not, as <see cref="InterestGrid.Around"/> lists them. Valid until the next
+    /// search or update.
     /// </summary>
     internal ReadOnlySpan<long> Within(ushort viewer, int blocks) =>
-        _scratch.AsSpan(0, Find(viewer, ViewerOf(viewer), Math.Min(blocks, _options.Radius)));
+        _grid.Around(viewer, (long)Math.Min(blocks, _options.Radius) << 8);
+
+    /// <summary>
+    /// The viewers that should soon learn of a body's arrival or departure: those with few others in sight, and those
+    /// to which it is one of the nearest. Listed as by <see cref="Within"/>.
+    /// </summary>
+    internal ReadOnlySpan<long> CloseViewersOf(ushort handle)
+    {
+        var around = _grid.Contains(handle) ? _grid.Around(handle, OuterRange) : [];
+        var count = 0;
+        foreach (var rank in around)
+        {
+            var viewer = _viewers[(ushort)rank]!;
+            if (viewer.Count <= 2 * NearBodies || rank >> 16 < viewer.NearRank >> 16)
+                around[count++] = rank;
+        }
+
+        return around[..count];
+    }
 
     /// <summary>Whether a body is within the radius of a viewer and visible to it, however many are nearer.</summary>
     internal bool CanSee(ushort viewer, ushort other) =>
-        HasPosition(other)
-        && double.Hypot((double)_x[other] - _x[viewer], (double)_z[other] - _z[viewer]) <= _options.Radius << 8
+        _grid.Contains(other)
+        && Math.Sqrt(_grid.RankOf(other, viewer) >> 16) <= _options.Radius << 8
         && IsVisible?.Invoke(viewer, other) != false;
 
     /// <summary>
     /// Resets a viewer that has a new connection: the next update of its relevant set lists all bodies again. Its body
     /// stays.
     /// </summary>
-    public void ClearView(ushort handle) => ViewerOf(handle).Count = 0;
+    public void ClearView(ushort handle)
+    {
+        ViewerOf(handle).Count = 0;
+        ViewerOf(handle).Near.Clear();
+    }
 
     /// <summary>
     /// Frees a handle. Viewers get no more states of it, and it leaves their relevant sets at the next update.
@@ -183,8 +233,7 @@ internal sealed class InterestManager
     public void Leave(ushort handle)
     {
         _ = ViewerOf(handle);
-        if (HasPosition(handle))
-            _grid.Remove(handle, Cell.OnAxis(_x[handle]), Cell.OnAxis(_z[handle]));
+        _grid.Remove(handle);
         _placed.Remove(_bodies[handle]!);
         _bodies[handle]!.Clear();
         _generations[handle]++;
@@ -197,9 +246,9 @@ internal sealed class InterestManager
     public void SetBody(ushort handle, int x, int y, int z, ReadOnlySpan<byte> packed)
     {
         _ = ViewerOf(handle);
-        Move(handle, x, z);
-        _x[handle] = x;
-        _z[handle] = z;
+        if (!_grid.Contains(handle))
+            _placed.Add(_bodies[handle]!);
+        _grid.Place(handle, x, z);
         _bodies[handle]!.Set([x, y, z], packed, Number);
     }
 
@@ -207,7 +256,7 @@ internal sealed class InterestManager
     public bool TryPosition(ushort handle, out int x, out int y, out int z)
     {
         x = y = z = 0;
-        if (!HasPosition(handle))
+        if (!_grid.Contains(handle))
             return false;
         var axes = _bodies[handle]!.Axes;
         (x, y, z) = (axes[0], axes[1], axes[2]);
@@ -255,32 +304,41 @@ internal sealed class InterestManager
         var interest = ViewerOf(viewer);
         _enteredCount = 0;
         _leftCount = 0;
-        if (!HasPosition(viewer))
+        if (!_grid.Contains(viewer))
             return false;
 
-        (interest.List, interest.Old) = (interest.Old, interest.List);
-        var oldCount = interest.Count;
-        for (var i = 0; i < oldCount; i++)
-            _mark[interest.Old[i].Handle] = i + 1;
-        var found = IsRangeUnlimited ? FindAll(viewer) : Find(viewer, interest, _options.Radius);
-        _scratch.AsSpan(0, found).Sort();
-        interest.Count = Math.Min(found, _options.RelevantMax);
-        if (interest.List.Length < interest.Count)
-            interest.List = new InterestViewer.Relevant[Math.Min(2 * interest.Count, _options.RelevantMax)];
-        for (var i = 0; i < interest.Count; i++)
-            interest.List[i] = MakeRelevant(interest, (ushort)_scratch[i], _scratch[i] >> 16, i);
-        for (var i = 0; i < oldCount; i++)
+        var members = RankMembers(viewer, interest);
+        var free = _options.RelevantMax - members.Length;
+        var outsiders = FindOutsiders(viewer, Math.Min(free + NearCount, _options.RelevantMax));
+        interest.NearRank = RankAt(NearCount, members, outsiders);
+        var focusRank = RankAt(_options.Focus, members, outsiders);
+        foreach (var rank in outsiders)
         {
-            var handle = interest.Old[i].Handle;
-            if (_mark[handle] != 0)
-                _left[_leftCount++] = handle;
-            _mark[handle] = 0;
+            if (_enteredCount >= free)
+            {
+                var share = rank <= interest.NearRank ? 1 : MuchNearer;
+                if (rank >> 16 >= share * (members[^1] >> 16))
+                    break;
+                _ranks[(ushort)members[^1]] = 0;
+                members = members[..^1];
+            }
+
+            _entered[_enteredCount++] = (ushort)rank;
         }
 
-        // Snapshots are written in the order of handles.
-        for (var i = 0; i < interest.Count; i++)
-            _scratch[i] = interest.List[i].Handle;
-        _scratch.AsSpan(0, interest.Count).Sort(interest.List.AsSpan(0, interest.Count));
+        RemoveUnranked(interest);
+        Insert(interest, outsiders[.._enteredCount]);
+        interest.Near.Clear();
+        for (ushort i = 0; i < interest.Count; i++)
+        {
+            ref var other = ref interest.List[i];
+            (var rank, _ranks[other.Handle]) = (_ranks[other.Handle], 0);
+            other.Weight = rank <= focusRank ? InterestViewer.Due : WeightAt((long)Math.Sqrt(rank >> 16));
+            other.IsDistant = rank > interest.NearRank;
+            if (!other.IsDistant)
+                interest.Near.Add(i);
+        }
+
         return _enteredCount + _leftCount > 0;
     }
 
@@ -302,6 +360,7 @@ internal sealed class InterestManager
     /// <param name="isRefresh">Whether it includes the bodies that move as predicted.</param>
     /// <param name="acked">The snapshots that the viewer has acknowledged; null if this one cannot be lost.</param>
     /// <param name="ackTicks">A snapshot that is unacknowledged after this many ticks counts as lost.</param>
+    /// <param name="scope">The bodies to consider.</param>
     /// <returns>Bytes written; 0 if nothing is due.</returns>
     public int Compose(
         ushort viewer,
@@ -309,7 +368,8 @@ internal sealed class InterestManager
         Span<byte> destination,
         bool isRefresh = false,
         SnapshotSet? acked = null,
-        int ackTicks = 0
+        int ackTicks = 0,
+        SnapshotScope scope = SnapshotScope.All
     )
     {
         var interest = ViewerOf(viewer);
@@ -319,12 +379,15 @@ internal sealed class InterestManager
         interest.Reserve = Math.Min(interest.Reserve + (allowed / 4), (long)allowed * _rateHz / 8);
         var tokens = Math.Max(interest.Tokens, interest.Reserve);
         var room = (int)Math.Min((tokens / _rateHz) - overheadBytes, destination.Length);
-        var due = CountDue(interest, isRefresh, acked.GetValueOrDefault(), ackTicks);
+        var due = CountDue(interest, isRefresh, acked.GetValueOrDefault(), ackTicks, scope);
+        interest.Skipped = scope == SnapshotScope.Near ? interest.Skipped + 1 : 0;
+        foreach (ref var other in (interest.Skipped + 1) % AckSnapshots == 0 ? interest.Members : [])
+            other.Acknowledge(acked.GetValueOrDefault());
         var sizeMax = _bodies[viewer]!.RecordBytesMax;
         if (due == 0 || room < sizeMax)
             return 0;
         if (due * sizeMax > room)
-            due = ChooseDue(interest, due, room, destination);
+            due = ChooseDue(interest, due, room);
 
         var written = 0;
         ushort last = 0;
@@ -357,22 +420,22 @@ internal sealed class InterestManager
     /// <param name="interest">The viewer.</param>
     /// <param name="due">The number of due bodies.</param>
     /// <param name="room">The available space, in bytes.</param>
-    /// <param name="scratch">A buffer of at least that size, which is overwritten.</param>
     /// <returns>How many fit. They are moved to the front, in the order of their handles.</returns>
-    private int ChooseDue(InterestViewer interest, int due, int room, Span<byte> scratch)
+    private int ChooseDue(InterestViewer interest, int due, int room)
     {
-        _due.AsSpan(0, due).Sort();
-        var chosen = 0;
-        for (var i = due - 1; i >= 0 && chosen < due; i--)
+        var total = 0;
+        foreach (var one in _due.AsSpan(0, due))
         {
-            // An upper bound: without a preceding record, the handle's encoding is longest.
-            ref var other = ref interest.List[(int)(_due[i] & 0xFFFF)];
-            room -= _bodies[other.Handle]!.Write(scratch, other.Handle, 0, other.AckedAt, interest.IsThin);
-            if (room < 0)
-                break;
-            _scratch[chosen++] = _due[i] & 0xFFFF;
+            ref var other = ref interest.List[(ushort)one];
+            total += _sizes[(ushort)one] = _bodies[other.Handle]!.SizeMax(other.AckedAt, interest.IsThin);
         }
 
+        if (total <= room)
+            return due;
+        _due.AsSpan(0, due).Sort();
+        var chosen = 0;
+        for (var i = due - 1; (room -= _sizes[(ushort)_due[i]]) >= 0; i--)
+            _scratch[chosen++] = (ushort)_due[i];
         _scratch.AsSpan(0, chosen).Sort();
         _scratch.AsSpan(0, chosen).CopyTo(_due);
         return chosen;
@@ -391,110 +454,141 @@ internal sealed class InterestManager
         return -1;
     }
 
-    private bool HasPosition(ushort handle) => _bodies[handle] is { ChangedAt: not 0 };
-
     /// <summary>Lists the due bodies, unless all of them can wait to share a later packet.</summary>
-    private int CountDue(InterestViewer interest, bool isRefresh, SnapshotSet acked, int ackTicks)
+    private int CountDue(InterestViewer interest, bool isRefresh, SnapshotSet acked, int ackTicks, SnapshotScope scope)
     {
-        var (due, needsPacket) = (0, isRefresh);
-        for (var i = 0; i < interest.Count; i++)
+        var (due, needsPacket) = (0, isRefresh || scope == SnapshotScope.Turn);
+        var seesTurns = interest.IsThin || AreStepsUncertain;
+        var count = scope == SnapshotScope.Near ? interest.Near.Count : interest.Count;
+        var refreshAge = DistantRefreshMs * _rateHz / 1_000;
+        for (var next = 0; next < count; next++)
         {
+            var i = scope == SnapshotScope.Near ? interest.Near[next] : next;
             ref var other = ref interest.List[i];
-            var body = _bodies[other.Handle]!;
-            var sentAt = other.Sent.Newest;
-            other.AckedAt = Math.Max(other.AckedAt, other.Sent.NewestCommon(acked));
-            var isLost = other.AckedAt < sentAt && (acked.Newest > sentAt || Number - sentAt > ackTicks);
+            var (body, sentAt, isLost) = (_bodies[other.Handle]!, other.Sent.Newest, false);
+            if (other.AckedAt < sentAt)
+            {
+                other.Acknowledge(acked);
+                isLost = other.AckedAt < sentAt && (acked.Newest > sentAt || Number - sentAt > ackTicks);
+            }
+
             // A loss does not make a body urgent, since the viewer could claim any.
             var isUrgent = sentAt < body.UrgentAt;
-            other.Credit = Math.Min(other.Credit + (isUrgent ? InterestViewer.Due : other.Weight), CreditMax);
-            other.IsStale |= isRefresh && body.ChangedAt > sentAt;
-            var isSurprise =
-                isLost
-                || body.UnpredictableAt > sentAt
-                || (body.TurnedAt > sentAt && (interest.IsThin || AreStepsUncertain));
-            var waits = !isUrgent && !isSurprise && !other.IsStale;
-            if ((body.ChangedAt <= sentAt && !isLost) || waits || other.Generation != _generations[other.Handle])
-                other.Credit = Math.Min(other.Credit, InterestViewer.Due);
-            else if (other.Credit >= InterestViewer.Due)
-                Add(i, other, isSurprise, mayWait: !isUrgent);
-        }
-
-        return needsPacket ? due : 0;
-
-        void Add(int index, in InterestViewer.Relevant other, bool isSurprise, bool mayWait)
-        {
-            var surpriseWaitMs = other.Weight < InterestViewer.Due ? FarWaitMs : 0;
-            var waitMs = isSurprise ? surpriseWaitMs : RefreshWaitMs;
-            _due[due++] = ((long)other.Credit << 16) | (uint)index;
-            var creditMax = Math.Min(InterestViewer.Due + (other.Weight * _rateHz * waitMs / 1_000), CreditMax);
-            needsPacket |= !mayWait || other.Credit >= creditMax;
-        }
-    }
-
-    private int FindAll(ushort viewer)
-    {
-        var count = 0;
-        for (var slot = 1; slot < _bodies.Length; slot++)
-        {
-            var other = (ushort)slot;
-            if (other == viewer || !HasPosition(other) || IsVisible?.Invoke(viewer, other) == false)
-                continue;
-            var (dx, dz) = ((double)_x[other] - _x[viewer], (double)_z[other] - _z[viewer]);
-            _scratch[count++] = ((long)Math.Min((dx * dx) + (dz * dz), long.MaxValue >> 17) << 16) | other;
-        }
-
-        return count;
-    }
-
-    private int Find(ushort viewer, InterestViewer interest, int blocks)
-    {
-        var x = _x[viewer];
-        var z = _z[viewer];
-        var inner = (long)blocks << 8;
-        var outer = inner + (inner >> 3);
-        var count = 0;
-        for (var cellX = Cell.OnAxis((int)(x - outer)); cellX <= Cell.OnAxis((int)(x + outer)); cellX++)
-        {
-            for (var cellZ = Cell.OnAxis((int)(z - outer)); cellZ <= Cell.OnAxis((int)(z + outer)); cellZ++)
+            var hasWaited = scope == SnapshotScope.Turn && other.IsDistant;
+            // Weights are rounded down, which must not cost a body a whole turn.
+            var gain = hasWaited ? (other.Weight + 1) * (interest.Skipped + 1) : other.Weight;
+            other.Credit = Math.Min(other.Credit + (isUrgent ? InterestViewer.Due : gain), CreditMax);
+            other.IsStale |= (hasWaited ? Number - sentAt >= refreshAge : isRefresh) & (body.ChangedAt > sentAt);
+            var isSurprise = isLost || body.UnpredictableAt > sentAt || (seesTurns && body.TurnedAt > sentAt);
+            if (!(isUrgent || isSurprise || other.IsStale) || other.Generation != _generations[other.Handle])
             {
-                for (var other = _grid.First(cellX, cellZ); other != 0; other = _grid.Next(other))
-                {
-                    long dx = _x[other] - x,
-                        dz = _z[other] - z;
-                    var distance = (dx * dx) + (dz * dz);
-                    // Hysteresis: a relevant body stays until it is an eighth beyond the radius, so that it does not
-                    // flicker.
-                    var rim =
-                        _mark[other] != 0 && interest.Old[_mark[other] - 1].Generation == _generations[other]
-                            ? outer
-                            : inner;
-                    if (other != viewer && distance <= rim * rim && IsVisible?.Invoke(viewer, other) != false)
-                        _scratch[count++] = (distance << 16) | other;
-                }
+                other.Credit = Math.Min(other.Credit, InterestViewer.Due);
+            }
+            else if (other.Credit >= InterestViewer.Due)
+            {
+                _due[due++] = ((long)other.Credit << 16) | (uint)i;
+                needsPacket = needsPacket || isUrgent || HasWaitedEnough(other, isSurprise);
             }
         }
 
-        return count;
+        return needsPacket ? due : 0;
     }
 
-    private InterestViewer.Relevant MakeRelevant(InterestViewer interest, ushort handle, long distanceSquared, int rank)
+    private bool HasWaitedEnough(in InterestViewer.Relevant other, bool isSurprise)
     {
-        var weight = rank < _options.Focus ? InterestViewer.Due : WeightAt((long)Math.Sqrt(distanceSquared));
-        var mark = _mark[handle];
-        if (mark != 0 && interest.Old[mark - 1].Generation == _generations[handle])
+        var surpriseWaitMs = other.Weight < InterestViewer.Due ? FarWaitMs : 0;
+        var waitMs = isSurprise ? surpriseWaitMs : RefreshWaitMs;
+        return other.Credit >= Math.Min(InterestViewer.Due + (other.Weight * _rateHz * waitMs / 1_000), CreditMax);
+    }
+
+    /// <summary>The highest of the lowest ranks in two sorted lists.</summary>
+    private static long RankAt(int count, ReadOnlySpan<long> some, ReadOnlySpan<long> others)
+    {
+        if (count > some.Length + others.Length)
+            return long.MaxValue;
+        var rank = 0L;
+        for (var (i, j) = (0, 0); i + j < count; )
+            rank = j == others.Length || (i < some.Length && some[i] < others[j]) ? some[i++] : others[j++];
+        return rank;
+    }
+
+    /// <summary>The sorted ranks of the members that the viewer can still see.</summary>
+    private Span<long> RankMembers(ushort viewer, InterestViewer interest)
+    {
+        var (count, range) = (0, OuterRange);
+        foreach (ref var other in interest.Members)
         {
-            _mark[handle] = 0;
-            return interest.Old[mark - 1] with { Weight = weight };
+            var rank = _grid.RankOf(other.Handle, viewer);
+            var isInRange = other.Generation == _generations[other.Handle] && rank >> 16 <= range * range;
+            if (isInRange && IsVisible?.Invoke(viewer, other.Handle) != false)
+                _scratch[count++] = _ranks[other.Handle] = rank;
         }
 
-        _entered[_enteredCount++] = handle;
-        return new InterestViewer.Relevant
+        _scratch.AsSpan(0, count).Sort();
+        return _scratch.AsSpan(0, count);
+    }
+
+    /// <summary>The sorted ranks of the nearest visible bodies that are not members.</summary>
+    private Span<long> FindOutsiders(ushort viewer, int countMax)
+    {
+        var nearest = _outsiders.AsSpan(0, countMax);
+        var count = 0;
+        foreach (var rank in _grid.Around(viewer, Range))
         {
-            Handle = handle,
-            Generation = _generations[handle],
-            Weight = weight,
-            Credit = InterestViewer.Due,
-        };
+            // The game's rule is the most expensive test, and most of a crowd never reaches it.
+            var isCandidate = (count < countMax || rank < nearest[^1]) && _ranks[(ushort)rank] == 0;
+            if (!isCandidate || IsVisible?.Invoke(viewer, (ushort)rank) == false)
+                continue;
+            count = Math.Min(count + 1, countMax);
+            var at = count - 1;
+            for (; at > 0 && nearest[at - 1] > rank; at--)
+                nearest[at] = nearest[at - 1];
+            nearest[at] = rank;
+        }
+
+        return nearest[..count];
+    }
+
+    private void RemoveUnranked(InterestViewer interest)
+    {
+        var count = 0;
+        foreach (ref var other in interest.Members)
+        {
+            if (_ranks[other.Handle] == 0)
+                _left[_leftCount++] = other.Handle;
+            else
+                interest.List[count++] = other;
+        }
+
+        interest.Count = count;
+    }
+
+    /// <summary>Merges new members into a set, from its end. It overwrites their list.</summary>
+    private void Insert(InterestViewer interest, Span<long> ranks)
+    {
+        foreach (ref var rank in ranks)
+        {
+            _ranks[(ushort)rank] = rank;
+            rank = (ushort)rank;
+        }
+
+        ranks.Sort();
+        var old = interest.Count - 1;
+        interest.Count += ranks.Length;
+        if (interest.List.Length < interest.Count)
+            Array.Resize(ref interest.List, Math.Min(2 * interest.Count, _options.RelevantMax));
+        for (var i = ranks.Length - 1; i >= 0; i--)
+        {
+            var handle = (ushort)ranks[i];
+            for (; old >= 0 && interest.List[old].Handle > handle; old--)
+                interest.List[old + i + 1] = interest.List[old];
+            interest.List[old + i + 1] = new InterestViewer.Relevant
+            {
+                Handle = handle,
+                Generation = _generations[handle],
+                Credit = InterestViewer.Due,
+            };
+        }
     }
 
     private int WeightAt(long distance)
@@ -503,23 +597,6 @@ internal sealed class InterestManager
         var nearRateHz = Math.Min(NearRateHz, _rateHz);
         var fall = (nearRateHz - FarRateHz) * (long)InterestViewer.Due * Math.Min(distance, rawRadius) / rawRadius;
         return (int)(((nearRateHz * (long)InterestViewer.Due) - fall) / _rateHz);
-    }
-
-    private void Move(ushort handle, int x, int z)
-    {
-        var (cellX, cellZ) = (Cell.OnAxis(x), Cell.OnAxis(z));
-        if (!HasPosition(handle))
-        {
-            _grid.Add(handle, cellX, cellZ);
-            _placed.Add(_bodies[handle]!);
-            return;
-        }
-
-        var (oldX, oldZ) = (Cell.OnAxis(_x[handle]), Cell.OnAxis(_z[handle]));
-        if (oldX == cellX && oldZ == cellZ)
-            return;
-        _grid.Remove(handle, oldX, oldZ);
-        _grid.Add(handle, cellX, cellZ);
     }
 
     private InterestViewer ViewerOf(ushort handle) =>

@@ -62,7 +62,6 @@ internal sealed partial class MotionHost
 
     public void RemoveBody(Session session)
     {
-        InvalidateViewersOf(session);
         Remove(session);
         session.IsOpen = false;
         _world.Sessions.RemoveBot(session);
@@ -74,7 +73,8 @@ internal sealed partial class MotionHost
         foreach (var found in _interest.Within(bot.Handle, units))
         {
             var other = _byHandle[(ushort)found]!;
-            seen.Add((other.Peer, _motion.Position(other.LastState), other.Bot is not null));
+            if (IsVisible(bot.Handle, other.Handle))
+                seen.Add((other.Peer, _motion.Position(other.LastState), other.Bot is not null));
         }
     }
 
@@ -91,13 +91,5 @@ internal sealed partial class MotionHost
         Span<byte> released = stackalloc byte[_motion.InputSizeBytes];
         _simulation.Release(state, released);
         return state.EndsWith(released);
-    }
-
-    /// <summary>A bot has no relevant set from which to find its viewers.</summary>
-    private void InvalidateViewersOf(Session bot)
-    {
-        foreach (var found in _interest.Within(bot.Handle, _world.Game.SightRange))
-            _byHandle[(ushort)found]!.IsRelevanceStale = true;
-        StayBusy();
     }
 }

@@ -49,12 +49,13 @@ internal sealed partial class MotionHost
     /// </summary>
     public void Reintroduce(Session session)
     {
-        foreach (var viewer in _byHandle)
+        if (Introduce(session) is not { } neighbour)
+            return;
+        var message = new Neighbours { Peers = [neighbour] }.ToArray();
+        foreach (var viewer in _world.Sessions.All)
         {
-            if (viewer is { Connection: not null } && Sees(viewer, session) && Introduce(session) is { } neighbour)
-            {
-                _world.Sender.Send(viewer, Kind.Neighbours, new Neighbours { Peers = [neighbour] }.ToArray());
-            }
+            if (Sees(viewer, session))
+                _world.Sender.Send(viewer, Kind.Neighbours, message);
         }
     }
 

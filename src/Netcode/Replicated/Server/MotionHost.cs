@@ -1,8 +1,10 @@
+using System.Buffers;
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using Egregore.Authority.Interest;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
+using Egregore.Authority.Zones;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Interest;
@@ -22,8 +24,15 @@ internal sealed partial class MotionHost
     // The minimum interval between early updates of a relevant set, which follow a join or a leave.
     private const int StaleRelevanceIntervalMs = 200;
 
+    // This many neighbours learn of a newcomer in the tick of its join. It links to fewer.
+    private const int IntroducedMax = 32;
+
     // A player who moves as its viewers predict is still sent this often.
     private const int RefreshMs = 400;
+
+    // A viewer with more relevant bodies gets the distant ones in turns. Examining 128 in every tick takes 6 µs.
+    private const int CrowdBodies = 64;
+    private const int CrowdTurnMs = 200;
 
     // A change has reached every viewer after this long.
     private const int BusyMs = 1_100;
@@ -198,7 +207,7 @@ internal sealed partial class MotionHost
     {
         if (session.Handle == 0)
             return;
-        InvalidateNeighbours(session);
+        InvalidateViewersOf(session);
         _byHandle[session.Handle] = null;
         _interest.Leave(session.Handle);
         session.Handle = 0;
@@ -362,10 +371,10 @@ internal sealed partial class MotionHost
             if (UpdateRelevance(session, nowMs))
                 SendNeighbours(session);
             session.IsJoining = isNew && session.RelevanceUpdatedMs != 0;
+            if (session.IsJoining)
+                InvalidateViewersOf(session);
             if (session.IsJoining && HasMesh)
                 IntroduceToNeighbours(session);
-            else if (session.IsJoining)
-                InvalidateNeighbours(session);
         }
 
         _mustCheckVisibility = false;
@@ -411,15 +420,17 @@ internal sealed partial class MotionHost
         // A fight has many rows and events, and needs recent states all the more. A joining page waits for them.
         if (_motion.RewindMs == 0 && !(session.IsJoining && session.IsThin))
             _interest.Charge(viewer, (int)Math.Clamp(queued - charged, 0, int.MaxValue));
+        var refreshMs = _world.Step == LoadStep.Normal ? RefreshMs : LoadShedder.FewerUpdatesMs;
         if (isRefresh)
-            session.RefreshAtMs = nowMs + RefreshMs;
+            session.RefreshAtMs = session.NextTurnMs(nowMs, refreshMs);
+        var scope = ChooseScope(session, nowMs);
 
         var acked = connection.Datagrams?.BeginSnapshot(session.RttMs, nowMs);
         var ackTicks = acked is null
             ? 0
             : 1 + ((session.RttMs + ProtocolLimits.SnapshotAckMs) * _world.SendRateHz / 1_000);
         var records = _frame.AsSpan(SnapshotHeader.SizeBytes);
-        var written = _interest.Compose(viewer, SnapshotOverheadBytes, records, isRefresh, acked, ackTicks);
+        var written = _interest.Compose(viewer, SnapshotOverheadBytes, records, isRefresh, acked, ackTicks, scope);
         var header = new SnapshotHeader(_interest.Number);
         if (!Ticks.Acknowledge(session, ref header, isDue: written > 0, nowMs))
             return;
@@ -435,6 +446,19 @@ internal sealed partial class MotionHost
         session.ChargedBytes += Math.Min(connection.BytesQueued - queued, SnapshotOverheadBytes + written);
     }
 
+    /// <summary>In a crowd or an overloaded world, a viewer gets its distant players together, in turns.</summary>
+    private SnapshotScope ChooseScope(Session session, long nowMs)
+    {
+        var isCrowd = _motion.RewindMs == 0 && _interest.RelevantCount(session.Handle) > CrowdBodies;
+        var intervalMs = Math.Max(_world.Shedder.DistantMs, isCrowd ? CrowdTurnMs : 0);
+        if (intervalMs == 0)
+            return SnapshotScope.All;
+        if (nowMs < session.DistantAtMs && !session.IsJoining)
+            return SnapshotScope.Near;
+        session.DistantAtMs = session.NextTurnMs(nowMs, intervalMs);
+        return SnapshotScope.Turn;
+    }
+
     /// <summary>Updates the session's relevant set if it is time to. Returns whether that has changed.</summary>
     private bool UpdateRelevance(Session session, long nowMs)
     {
@@ -445,17 +469,17 @@ internal sealed partial class MotionHost
             : HidesPlayers ? VisibilityMs
             : session.IsRelevanceStale ? StaleRelevanceIntervalMs
             : RelevanceIntervalMs;
-        if (nowMs - session.RelevanceUpdatedMs < intervalMs || session.Inputs?.CatchUp is not null)
+        if (nowMs < session.NextTurnMs(session.RelevanceUpdatedMs, intervalMs) || session.Inputs?.CatchUp is not null)
             return false;
         (session.RelevanceUpdatedMs, session.IsRelevanceStale) = (nowMs, false);
         return _interest.UpdateRelevance(session.Handle);
     }
 
     /// <summary>Schedules an early relevance update for the neighbours of a player who has joined or left.</summary>
-    private void InvalidateNeighbours(Session session)
+    private void InvalidateViewersOf(Session session)
     {
-        for (var i = 0; i < _interest.RelevantCount(session.Handle); i++)
-            _byHandle[_interest.Relevant(session.Handle, i)]?.IsRelevanceStale = true;
+        foreach (var rank in _interest.CloseViewersOf(session.Handle))
+            _byHandle[(ushort)rank]!.IsRelevanceStale = true;
         StayBusy();
     }
 
@@ -464,16 +488,18 @@ internal sealed partial class MotionHost
     /// </summary>
     private void IntroduceToNeighbours(Session newcomer)
     {
-        for (var i = 0; i < _interest.RelevantCount(newcomer.Handle); i++)
+        // Its first update has just listed them, nearest first.
+        Span<ushort> entered = stackalloc ushort[_interest.Entered.Length];
+        _interest.Entered.CopyTo(entered);
+        var count = 0;
+        foreach (var handle in entered)
         {
-            if (
-                _byHandle[_interest.Relevant(newcomer.Handle, i)] is not { Connection: not null } other
-                || !_interest.UpdateRelevance(other.Handle)
-            )
-            {
+            if (_byHandle[handle] is not { Connection: not null, RelevanceUpdatedMs: not 0 } other)
                 continue;
-            }
-            SendNeighbours(other);
+            if (++count > IntroducedMax)
+                break;
+            if (!Sees(other, newcomer) && _interest.UpdateRelevance(handle))
+                SendNeighbours(other);
         }
     }
 
@@ -490,16 +516,17 @@ internal sealed partial class MotionHost
             ListNeighbours(session);
         if (peers.Count > 0)
             session.Connection?.Datagrams?.FollowSocket(_interest.Number);
-        session.Send(
-            Kind.Neighbours,
-            new Neighbours { Peers = peers.DrainToImmutable(), Left = [.. _interest.Left] }.ToArray()
-        );
+        var message = new Neighbours { Peers = peers.DrainToImmutable(), Left = [.. _interest.Left] };
+        var bytes = ArrayPool<byte>.Shared.Rent(message.SizeMax);
+        session.Send(Kind.Neighbours, bytes.AsSpan(0, message.Write(bytes)));
+        ArrayPool<byte>.Shared.Return(bytes);
     }
 
     /// <summary>Passes a session's relevant set to replication.</summary>
     private void ListNeighbours(Session session)
     {
-        List<PeerId> players = new(_interest.RelevantCount(session.Handle));
+        var players = session.Neighbours;
+        players.Clear();
         for (var i = 0; i < _interest.RelevantCount(session.Handle); i++)
             players.Add(_byHandle[_interest.Relevant(session.Handle, i)]!.Peer);
         if (_world.Transactor.Sessions.Find(session.Id)?.Viewer is { } viewer)
@@ -563,6 +590,7 @@ internal sealed partial class MotionHost
             (session.MovedMs, session.MovedSinceStored, session.HasUnsentState) = (_world.NowMs, true, true);
         session.NeedsStoring |= changes.HasFlag(AvatarChanges.Teleported);
         session.Edits += isEdited ? (byte)1 : (byte)0;
+        session.EditedMs = isEdited ? _world.NowMs : session.EditedMs;
         session.Bot?.WasChanged |= isEdited;
         // A ghost's session will start from the stored state.
         if (isEdited && session is { Inputs: null, Bot: null })

@@ -1,4 +1,6 @@
+using System.Numerics;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 using Egregore.World.Interest;
 
 namespace Egregore.Authority.Interest;
@@ -7,17 +9,27 @@ namespace Egregore.Authority.Interest;
 /// A body's newest bytes, each with the number of the first snapshot that has its value. It writes the records that
 /// <see cref="SnapshotReader"/> describes.
 /// </summary>
+/// <remarks>
+/// States are compared once, when they are set. A viewer's record only selects bytes by their numbers.
+/// </remarks>
 internal sealed class SnapshotBody(int packedBytes)
 {
     // A thin client's straight line may be this far off on an axis, in 1/256 unit.
     private const int DriftMax = 16;
 
+    private const ulong VelocityBits = (1UL << SnapshotReader.HeadBytes) - (1UL << SnapshotReader.PositionBytes);
+
     private readonly byte[] _bytes = new byte[SnapshotReader.HeadBytes + packedBytes];
-    private readonly uint[] _changedAt = new uint[SnapshotReader.HeadBytes + packedBytes];
+
+    // Padded to eight numbers for each byte of the mask.
+    private readonly uint[] _changedAt = new uint[(SnapshotReader.HeadBytes + packedBytes + 7) & ~7];
 
     // The position at the last snapshot, and the one that its velocity predicts for that time.
     private readonly int[] _last = new int[3];
     private readonly double[] _reckoned = new double[3];
+
+    // The last mask, which viewers with the same acknowledged snapshot share.
+    private (uint? After, ulong Low, ulong High) _mask;
 
     /// <summary>The first snapshot that has its newest state; 0 while it has no state.</summary>
     public uint ChangedAt { get; private set; }
@@ -90,11 +102,12 @@ internal sealed class SnapshotBody(int packedBytes)
         if (!isOff)
             return;
         Set(SnapshotReader.PositionBytes, MemoryMarshal.AsBytes(next), number, isNew: false);
-        TurnedAt = number;
+        TurnedAt = ChangedAt;
     }
 
     private void Set(int offset, ReadOnlySpan<byte> bytes, uint number, bool isNew)
     {
+        _mask = default;
         for (var i = 0; i < bytes.Length; i++)
         {
             if (isNew || _bytes[offset + i] != bytes[i])
@@ -110,16 +123,40 @@ internal sealed class SnapshotBody(int packedBytes)
         MemoryMarshal.Write(record[1..], handle);
         var maskAt = isNear ? 1 : 3;
         var at = maskAt + MaskBytes;
-        record[maskAt..at].Clear();
-        for (var i = 0; i < _bytes.Length; i++)
+        var (low, high) = ChangedAfter(sinceNumber, withVelocity);
+        MemoryMarshal.AsBytes([low, high])[..MaskBytes].CopyTo(record[maskAt..]);
+        for (; low != 0; low &= low - 1)
+            record[at++] = _bytes[BitOperations.TrailingZeroCount(low)];
+        for (; high != 0; high &= high - 1)
+            record[at++] = _bytes[64 + BitOperations.TrailingZeroCount(high)];
+        return at;
+    }
+
+    /// <summary>The length of such a record with the longest encoding of its handle.</summary>
+    public int SizeMax(uint sinceNumber, bool withVelocity)
+    {
+        var (low, high) = ChangedAfter(sinceNumber, withVelocity);
+        return 3 + MaskBytes + BitOperations.PopCount(low) + BitOperations.PopCount(high);
+    }
+
+    /// <summary>A bit for each byte. <see cref="InterestManager.PackedBytesMax"/> keeps them within 128.</summary>
+    private (ulong Low, ulong High) ChangedAfter(uint number, bool withVelocity)
+    {
+        if (_mask.After != number)
+            UpdateMask(number);
+        return (withVelocity ? _mask.Low : _mask.Low & ~VelocityBits, _mask.High);
+    }
+
+    private void UpdateMask(uint number)
+    {
+        var (low, high) = (0UL, 0UL);
+        var numbers = MemoryMarshal.Cast<uint, Vector256<uint>>(_changedAt);
+        for (var i = numbers.Length - 1; i >= 0; i--)
         {
-            var isVelocity = i is >= SnapshotReader.PositionBytes and < SnapshotReader.HeadBytes;
-            if (_changedAt[i] <= sinceNumber || (isVelocity && !withVelocity))
-                continue;
-            record[maskAt + (i / 8)] |= (byte)(1 << (i % 8));
-            record[at++] = _bytes[i];
+            high = (high << 8) | (low >> 56);
+            low = (low << 8) | Vector256.GreaterThan(numbers[i], Vector256.Create(number)).ExtractMostSignificantBits();
         }
 
-        return at;
+        _mask = (number, low, high);
     }
 }

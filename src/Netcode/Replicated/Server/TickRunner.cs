@@ -138,12 +138,14 @@ internal sealed class TickRunner
     {
         (session.Avatar!.Inputs, session.Avatar.IsBot) = (inputs, session.Bot is not null);
         session.History ??= Rewind.NewHistory();
-        if (!_stepped.Contains(session))
+        if (!session.IsStepped)
             _stepped.Add(session);
+        session.IsStepped = true;
     }
 
     public void Remove(Session session)
     {
+        session.IsStepped = false;
         if (_stepped.Remove(session) && (session.Bot is not null || session.Avatar!.Inputs == session.Inputs))
             session.Avatar!.Inputs = null;
     }

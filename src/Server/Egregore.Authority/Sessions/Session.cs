@@ -116,6 +116,9 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// </summary>
     public PlayerInputs? Inputs { get; set; }
 
+    /// <summary>Whether the <see cref="TickRunner"/> has it.</summary>
+    public bool IsStepped { get; set; }
+
     /// <summary>Null in a game without lag compensation.</summary>
     public PositionHistory? History { get; set; }
 
@@ -132,8 +135,14 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>When its neighbours' vote against it expires.</summary>
     public long SuspectedUntilMs { get; set; }
 
+    /// <summary>The offset of its periodic work, which spreads that of a crowd over the ticks.</summary>
+    public int PhaseMs { get; set; }
+
     /// <summary>When its snapshot next includes the players who move as predicted.</summary>
     public long RefreshAtMs { get; set; }
+
+    /// <summary>In a crowd or an overloaded world, when its snapshot next includes distant players.</summary>
+    public long DistantAtMs { get; set; }
 
     /// <summary>How much of the match it has asked to watch; null if no request waits.</summary>
     public uint? WantedReplaySeconds { get; set; }
@@ -166,6 +175,9 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>When <see cref="LastState"/> last changed.</summary>
     public long MovedMs { get; set; }
 
+    /// <summary>When a reducer last changed it.</summary>
+    public long EditedMs { get; set; }
+
     public bool MovedSinceStored { get; set; }
 
     /// <summary>Whether a teleport has to be stored, so that a crash does not undo it.</summary>
@@ -192,6 +204,9 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>When its relevant set was last updated; 0 if never.</summary>
     public long RelevanceUpdatedMs { get; set; }
 
+    /// <summary>The players of its relevant set, in a game whose rows follow players.</summary>
+    public List<PeerId> Neighbours => field ??= [];
+
     /// <summary>Whether this tick sends its connection the first players in sight.</summary>
     public bool IsJoining { get; set; }
 
@@ -209,6 +224,10 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
         number == 0 ? this
         : Seats.ElementAtOrDefault(number)?.Session is { IsOpen: true } seat && seat.DetachedMs == DetachedMs ? seat
         : null;
+
+    /// <summary>When periodic work is due again: an interval after it was done, or earlier to keep its phase.</summary>
+    public long NextTurnMs(long doneMs, int intervalMs) =>
+        doneMs + intervalMs - (PhaseMs == 0 || intervalMs == 0 ? 0 : (doneMs + PhaseMs) % intervalMs);
 
     public void Flush() => _connection?.Flush();
 }

@@ -9,6 +9,13 @@ namespace Egregore.Authority.Sessions;
 /// </summary>
 internal sealed class SessionTable(AuthorityOptions options)
 {
+    // This many sessions have no phase, so that a room stores all its positions in one commit.
+    private const int UnphasedMax = 32;
+
+    // The step is near the golden section of the longest period, so consecutive phases fill the period evenly.
+    private const int PhasePeriodMs = WorldAuthority.StorePositionsSeconds * 1_000;
+    private const int PhaseStepMs = 6_181;
+
     private readonly ConcurrentDictionary<PeerId, Session> _byPeer = new();
     private readonly ConcurrentDictionary<ulong, Session> _byId = new();
     private readonly ConcurrentDictionary<long, Connection> _connections = new();
@@ -18,6 +25,7 @@ internal sealed class SessionTable(AuthorityOptions options)
     private readonly OrderedDictionary<PeerId, Allowance> _departed = [];
     private readonly Dictionary<PeerId, Session> _bots = [];
     private long _lastConnection;
+    private int _phaseMs;
     private volatile Session[] _all = [];
     private readonly AddressSlots _slots = new(options.SessionsMax, options.ConnectionsPerAddressMax);
 
@@ -57,6 +65,8 @@ internal sealed class SessionTable(AuthorityOptions options)
     public void Add(Session session)
     {
         WasUsed = true;
+        if (_all.Length >= UnphasedMax)
+            session.PhaseMs = _phaseMs = (_phaseMs + PhaseStepMs) % PhasePeriodMs;
         if (!session.IsSpectator)
             _slots.Take(session.Address);
         _byId[session.Id] = session;

@@ -80,7 +80,12 @@ internal static class ServerMeter
     public static readonly Counter<long> ZoneSteps = Meter.CreateCounter<long>(
         "egregore.zones.steps",
         "{step}",
-        "Steps by which zones shed load or recovered, by the step reached"
+        "Steps by which worlds shed load or recovered, by the step reached"
+    );
+    public static readonly Counter<long> SheddingSeconds = Meter.CreateCounter<long>(
+        "egregore.shedding",
+        "s",
+        "The time in which worlds have shed load; its rate is the number of overloaded worlds"
     );
     public static readonly Counter<long> ZoneSplits = Meter.CreateCounter<long>(
         "egregore.zones.splits",

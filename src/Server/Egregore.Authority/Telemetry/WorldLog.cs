@@ -1,5 +1,6 @@
 using Egregore.Authority.Effects;
 using Egregore.Authority.Routing;
+using Egregore.Authority.Zones;
 using Egregore.Wire;
 
 namespace Egregore.Authority.Telemetry;
@@ -67,6 +68,9 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
             );
         }
     }
+
+    [LoggerMessage(Message = "world {World} has a load of {Percent} %: from {Before} to {Step}")]
+    public partial void LogStep(LogLevel level, string world, int percent, LoadStep before, LoadStep step);
 
     [LoggerMessage(Message = "anti-cheat: player {Player} ({Name}): {Stage}: {Reason}")]
     private partial void LogSuspect(LogLevel level, PeerId player, string name, SuspectStage stage, string reason);

@@ -8,20 +8,22 @@ public enum LoadStep : byte
     /// <summary>No load shedding.</summary>
     Normal = 0,
 
-    /// <summary>Helpers get no work that the game can do without: new photos are refused.</summary>
-    NoExtras = 1,
+    /// <summary>Distant players and rows are updated twice a second.</summary>
+    FewerUpdates = 1,
 
-    /// <summary>Changed rows and motion snapshots are sent half as often.</summary>
-    FewerUpdates = 2,
+    /// <summary>
+    /// They are updated once a second, and modules skip optional work, such as photos. Only zones go further.
+    /// </summary>
+    NoExtras = 2,
 
     /// <summary>Quadrants become zones of their own.</summary>
     Split = 3,
 
-    /// <summary>The time of reducers and scheduled calls runs at half speed.</summary>
+    /// <summary>The time of reducers and scheduled calls runs at half speed, and so does sending.</summary>
     TimeDilation = 4,
 }
 
-/// <summary>Load shedding: when a zone counts as overloaded, and when it recovers.</summary>
+/// <summary>Load shedding: when a world, a room or a zone counts as overloaded, and when it recovers.</summary>
 public sealed record LoadOptions
 {
     /// <summary>The load from which a zone is busy, in percent of its thread's time.</summary>
@@ -57,13 +59,22 @@ public interface IZoneRegions
 }
 
 /// <summary>
-/// Decides how a zone sheds load: one <see cref="LoadStep"/> up for each period in which it was busy throughout, and
+/// Decides how a world sheds load: one <see cref="LoadStep"/> up for each period in which it was busy throughout, and
 /// one down for each in which it was calm. Between the two bounds nothing changes.
 /// </summary>
 /// <param name="options">The bounds.</param>
-/// <param name="land">Splits and merges.</param>
-public sealed class LoadShedder(LoadOptions options, IZoneRegions land)
+/// <param name="land">Splits and merges; null if the world is not a zone.</param>
+public sealed class LoadShedder(LoadOptions options, IZoneRegions? land)
 {
+    /// <summary>The interval of distant updates at the first step. Clients extrapolate for twice as long.</summary>
+    internal const int FewerUpdatesMs = 500;
+
+    // With this share of late ticks, a world takes the first step although its mean load is not too high.
+    private const int LatePercent = 10;
+
+    // A recovery that has brought the overload back is tried again after this long, or at a lower load.
+    private const int RetrySeconds = 300;
+
     // Time catches up by a tenth, so that timers do not bring the load back at once.
     private const int CatchUpParts = 10;
 
@@ -75,6 +86,8 @@ public sealed class LoadShedder(LoadOptions options, IZoneRegions land)
     private int _peakPercent;
     private int _peakBeforePercent;
     private long _lagParts;
+    private long _seconds;
+    private (long Second, int Percent, bool HasFailed)? _recovery;
 
     /// <summary>The current level.</summary>
     public LoadStep Step { get; private set; }
@@ -84,6 +97,9 @@ public sealed class LoadShedder(LoadOptions options, IZoneRegions land)
 
     /// <summary>How far the zone's time is behind the clock, milliseconds.</summary>
     public long LagMs => _lagParts / CatchUpParts;
+
+    /// <summary>The interval between updates of distant players and rows; 0 while they are not slowed.</summary>
+    internal int DistantMs => FewerUpdatesMs * Math.Min((int)Step, (int)LoadStep.NoExtras);
 
     /// <summary>Whether the zone has recovered, and has had less than this load in percent for a calm period.</summary>
     public bool FitsInto(int roomPercent) =>
@@ -101,12 +117,15 @@ public sealed class LoadShedder(LoadOptions options, IZoneRegions land)
     /// <summary>Records one second's measurements.</summary>
     /// <param name="threadPercent">The share of that second in which the zone's thread was busy.</param>
     /// <param name="players">The number of connected players.</param>
-    public void Measure(int threadPercent, int players)
+    /// <param name="latePercent">The share of the ticks that ended after the next one was due.</param>
+    public void Measure(int threadPercent, int players, int latePercent = 0)
     {
+        _seconds++;
         var playersPercent = options.BusyPlayers == 0 ? 0 : players * options.BusyPercent / options.BusyPlayers;
         LoadPercent = Math.Max(threadPercent, playersPercent);
         var isCalm = LoadPercent < options.CalmPercent;
-        _busySeconds = LoadPercent >= options.BusyPercent ? _busySeconds + 1 : 0;
+        var isLate = Step == LoadStep.Normal && !isCalm && latePercent >= LatePercent;
+        _busySeconds = LoadPercent >= options.BusyPercent || isLate ? _busySeconds + 1 : 0;
         _calmSeconds = isCalm ? _calmSeconds + 1 : 0;
         _peakPercent = isCalm ? Math.Max(_peakPercent, LoadPercent) : 0;
         if (_busySeconds >= options.BusySeconds)
@@ -122,11 +141,13 @@ public sealed class LoadShedder(LoadOptions options, IZoneRegions land)
     private void Shed()
     {
         _busySeconds = 0;
-        if (Step < LoadStep.FewerUpdates)
+        if (_recovery is { } last && _seconds - last.Second <= options.BusySeconds + options.CalmSeconds)
+            _recovery = last with { HasFailed = true };
+        if (Step < LoadStep.NoExtras)
         {
             Step++;
         }
-        else
+        else if (land is not null)
         {
             Step = land.TrySplit() && Step != LoadStep.TimeDilation ? LoadStep.Split : LoadStep.TimeDilation;
         }
@@ -138,11 +159,15 @@ public sealed class LoadShedder(LoadOptions options, IZoneRegions land)
         // A quadrant that is too busy to come back does not keep this zone's updates slow; it is asked again later.
         if (Step != LoadStep.TimeDilation)
         {
-            land.Merge(options.CalmPercent - _peakBeforePercent);
+            land?.Merge(options.CalmPercent - _peakBeforePercent);
         }
-        if (Step != LoadStep.Normal)
-        {
-            Step--;
-        }
+        var wouldFail =
+            _recovery is { HasFailed: true } last
+            && _seconds - last.Second < RetrySeconds
+            && _peakBeforePercent > Math.Max(last.Percent * 3 / 4, options.CalmPercent / 4);
+        if (Step == LoadStep.Normal || wouldFail)
+            return;
+        Step--;
+        _recovery = (_seconds, _peakBeforePercent, HasFailed: false);
     }
 }

@@ -136,15 +136,14 @@ internal sealed partial class ZoneHost
         ZoneGhostList? ghosts = null;
         if (neighbour.Watch is { } watch)
         {
-            var seen = _sessions.All.Where(session =>
-                !session.IsMoving && CellOf(session) is { } cell && _map.Outside(next, cell) <= _borderCells
-            );
-            var bodies = seen.ToArray();
-            update = watch.Take([.. bodies.Select(session => session.Peer)]) is { } some ? Write(some) : null;
-            var latest = bodies.Select(session => session.MovedMs).Append(bodies.Length).Max();
+            var latest = ListBorderPlayers(next, neighbour.SentMs, nowMs);
+            update = watch.Take(_borderPlayers) is { } some ? Write(some) : null;
+            // A player's rows must not arrive before its ghost.
+            foreach (var player in (update?.Players ?? []).Where(player => player.IsThere))
+                _dueGhosts.Add(_sessions.Find(Read(player.Peer))!);
             if (latest != neighbour.GhostsSentMs || nowMs - neighbour.SentMs >= GhostIntervalMs)
             {
-                ghosts = new ZoneGhostList { Bodies = [.. bodies.Select(Write)] };
+                ghosts = new ZoneGhostList { Bodies = [.. _dueGhosts.Select(Write)] };
                 (neighbour.GhostsSentMs, neighbour.SentMs) = (latest, nowMs);
             }
         }
@@ -171,6 +170,31 @@ internal sealed partial class ZoneHost
                 neighbour.Watch?.Restart();
             }
         );
+    }
+
+    /// <summary>
+    /// Lists the players whom a neighbour mirrors, and those whose ghosts are due. In a crowd, a ghost that no player
+    /// of the neighbour can see is due once a second.
+    /// </summary>
+    /// <returns>A number that changes when one of them has moved.</returns>
+    private long ListBorderPlayers(ZoneId next, long sentMs, long nowMs)
+    {
+        _borderPlayers.Clear();
+        _dueGhosts.Clear();
+        var latest = 0L;
+        foreach (var session in _sessions.All)
+        {
+            var cells = !session.IsMoving && CellOf(session) is { } cell ? _map.Outside(next, cell) : long.MaxValue;
+            if (cells > _borderCells)
+                continue;
+            _borderPlayers.Add(session.Peer);
+            latest = Math.Max(latest, session.MovedMs);
+            var mayWait = cells > _sightCells && session.PhaseMs != 0 && session.EditedMs < sentMs;
+            if (!mayWait || nowMs >= session.NextTurnMs(sentMs, GhostIntervalMs))
+                _dueGhosts.Add(session);
+        }
+
+        return Math.Max(latest, _borderPlayers.Count);
     }
 
     private bool HasLeft(ZonePlayer player) =>

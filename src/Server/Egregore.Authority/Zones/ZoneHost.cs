@@ -65,6 +65,9 @@ internal sealed partial class ZoneHost
     private readonly Dictionary<PeerId, long> _stays = [];
     private readonly Dictionary<PeerId, int> _redirects = [];
     private readonly Dictionary<ZoneId, Neighbour> _neighbours = [];
+    private readonly HashSet<PeerId> _borderPlayers = [];
+    private readonly HashSet<Session> _dueGhosts = [];
+    private readonly int _sightCells;
     private volatile bool _isStopped;
     private long _sweptMs;
     private long _nowMs;
@@ -93,6 +96,8 @@ internal sealed partial class ZoneHost
         _links = world.Links;
         _services = services;
         _borderCells = options.BorderCells;
+        // A neighbour's players may stand beyond its border, and keep seeing a body a little beyond their range.
+        _sightCells = (int)Math.Ceiling((double)world.Game.SightRange / CellUnits) + HysteresisCells + 1;
         _sessionsMax = options.SessionsMax;
         _startedMs = nowMs;
         _announces = options.HelloTimeoutMs >= HelloTimeoutMsMin;
@@ -102,7 +107,7 @@ internal sealed partial class ZoneHost
         Ghosts = new ZoneGhosts(_motion, world.Definition.Motion!.StateSizeBytes) { Woken = _wake };
         _messenger = new ZoneMessenger(world.Definition, _partition, services.Zones, _wake);
         _regions = new ZoneRegions(_transactor, _partition, _messenger, _sessions, options, sideCellsMin, log);
-        Load = new ZoneLoad(new LoadShedder(options.ZoneLoad, _regions), _map, _messenger, log);
+        Load = new ZoneLoad(new LoadShedder(options.ZoneLoad, _regions), _map, _messenger);
         _partition.Redirect = (session, other) =>
             _sessions.Find(session) is { } found && !MustStay(found.Peer) && Begin(found, other);
         Resume();
@@ -256,16 +261,14 @@ internal sealed partial class ZoneHost
         WatchNeighbours(nowMs);
     }
 
-    /// <summary>Once a second, with the load of the zone's thread in percent.</summary>
-    public void Measure(int threadPercent, long nowMs)
-    {
-        // A zone that has just started must not count as calm merely because its players have not arrived yet.
-        var players =
-            nowMs - _startedMs < ReconnectMs
-                ? _transactor.Sessions.Count
-                : _sessions.All.Count(one => one.Connection is not null);
-        Load.Measure(threadPercent, players, nowMs);
-    }
+    /// <summary>
+    /// The connected players. A zone that has just started also counts those who have not arrived yet, so that it does
+    /// not seem calm.
+    /// </summary>
+    public int CountPlayers(long nowMs) =>
+        nowMs - _startedMs < ReconnectMs
+            ? _transactor.Sessions.Count
+            : _sessions.All.Count(one => one.Connection is not null);
 
     /// <summary>Fails all requests that still wait for a reply.</summary>
     public void Stop()

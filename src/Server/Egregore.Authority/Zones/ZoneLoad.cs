@@ -3,12 +3,9 @@ using Egregore.World.Zones;
 
 namespace Egregore.Authority.Zones;
 
-/// <summary>
-/// Feeds a zone's <see cref="LoadShedder"/> and makes its steps visible: in the log, in a meter, and to the main world,
-/// which collects all zones for the console.
-/// </summary>
+/// <summary>Reports a zone's load to the main world, which collects all zones for the console.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>
-internal sealed partial class ZoneLoad(LoadShedder shedder, ZoneMap map, ZoneMessenger mail, ILogger log)
+internal sealed class ZoneLoad(LoadShedder shedder, ZoneMap map, ZoneMessenger mail)
 {
     private const int ReportEveryMs = 5_000;
     private const int ForgottenMs = 3 * ReportEveryMs;
@@ -29,17 +26,8 @@ internal sealed partial class ZoneLoad(LoadShedder shedder, ZoneMap map, ZoneMes
         ];
 
     /// <summary>Records the zone's load. Call it once a second.</summary>
-    public void Measure(int threadPercent, int players, long nowMs)
+    public void Report(int players, long nowMs)
     {
-        var before = shedder.Step;
-        shedder.Measure(threadPercent, players);
-        if (shedder.Step != before)
-        {
-            ServerMeter.ZoneSteps.Add(1, new KeyValuePair<string, object?>("step", shedder.Step.ToString()));
-            var level = shedder.Step > before ? LogLevel.Warning : LogLevel.Information;
-            LogStep(log, level, map.Here, shedder.LoadPercent, before, shedder.Step);
-        }
-
         var status = new ZoneStatus
         {
             IsMerged = !map.IsZone(map.Here),
@@ -83,14 +71,4 @@ internal sealed partial class ZoneLoad(LoadShedder shedder, ZoneMap map, ZoneMes
             ((LoadStep)status.Step).ToString(),
             status.LagMs
         );
-
-    [LoggerMessage(Message = "zone {Zone} has a load of {Percent} %: from {Before} to {Step}")]
-    private static partial void LogStep(
-        ILogger log,
-        LogLevel level,
-        ZoneId zone,
-        int percent,
-        LoadStep before,
-        LoadStep step
-    );
 }

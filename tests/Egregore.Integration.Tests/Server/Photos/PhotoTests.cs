@@ -75,7 +75,7 @@ public sealed class PhotoTests
             game: new PhotoGame { Cells = 32 }
         );
         await using var player = await TestClient.JoinAsync(server);
-        await server.WaitAsync(report => report.Zones is [{ Step: not "Normal" }]);
+        await server.WaitAsync(report => report.Zones is [{ Step: not ("Normal" or "FewerUpdates") }]);
 
         Assert.Equal("the world is too busy for photos", await RefusedAsync(player, Request(1)));
     }
