@@ -23,7 +23,7 @@ internal sealed class DatagramWriter
         var (lane, count, handle) = (view.Viewer.Lane!, 0, 0);
         if (_sections.Length > RecordBytesMax)
             Send(view.Viewer, view.Feed.Publisher.SmoothTimeMs, nowMs);
-        foreach (var (member, bytes) in view.Chosen)
+        foreach (var (next, bytes, baseline) in view.Chosen)
         {
             if (_sections.Length + _rows.Length + records[bytes].Length > RecordBytesMax)
             {
@@ -33,10 +33,10 @@ internal sealed class DatagramWriter
                 (count, handle) = (0, 0);
             }
 
-            _rows.Signed(member.Handle - handle);
-            _rows.Varint(lane.AddRow(view, member));
+            _rows.Signed(next - handle);
+            _rows.Varint(lane.AddRow(view, baseline!));
             _rows.Raw(records[bytes]);
-            (count, handle) = (count + 1, member.Handle);
+            (count, handle) = (count + 1, next);
         }
 
         EndSection(view, count);

@@ -18,20 +18,38 @@ internal interface IRowChannel
     void GiveUp();
 }
 
-/// <summary>The versions of a fast row on which one client can build. Each reliable record starts a new one.</summary>
-/// <param name="reliable">The version of that record, on which the next reliable one builds.</param>
-/// <param name="delta">The number of its delta; 0 if deltas were not counted yet.</param>
-internal sealed class Baseline(RowVersion reliable, uint delta)
+/// <summary>The versions of a fast row on which one client can build.</summary>
+internal sealed class Baseline(Member member, RowVersion reliable)
 {
-    public RowVersion Reliable => reliable;
+    public Member Member => member;
 
-    public uint Delta => delta;
+    /// <summary>The version of the last reliable record, on which the next reliable one builds.</summary>
+    public RowVersion Reliable { get; private set; } = reliable;
+
+    /// <summary>The number of its delta; 0 if deltas were not counted yet.</summary>
+    public uint Delta { get; private set; }
+
+    /// <summary>That record has replaced the versions in the datagrams before this one.</summary>
+    public uint FirstDatagram { get; private set; }
 
     /// <summary>The version on which datagrams build, and the datagram that had it, or 0.</summary>
     public (RowVersion Version, uint Datagram) Acked { get; set; } = (reliable, 0);
 
-    /// <summary>The last datagram with the row, or 0.</summary>
+    /// <summary>The last datagram with the row; 0 if none needs to arrive.</summary>
     public uint Sent { get; set; }
+
+    /// <summary>Notes that the next reliable delta has the row.</summary>
+    public void Restart(FastLane lane)
+    {
+        (Reliable, Delta, FirstDatagram) = (member.Entry.Version, lane.NextDelta, lane.NextDatagram);
+        (Acked, Sent) = ((Reliable, 0), 0);
+    }
+
+    public void Acknowledge(RowVersion version, uint datagram)
+    {
+        if (datagram >= FirstDatagram && datagram > Acked.Datagram)
+            Acked = (version, datagram);
+    }
 }
 
 /// <summary>
@@ -108,17 +126,16 @@ internal sealed class FastLane(IRowChannel channel)
     public void AddClock(View view)
     {
         view.SentClock = (view.Feed.ClockMs, NextDatagram);
-        Add(new Record(view, null, null, null));
+        Add(new Record(view, null, null));
     }
 
     /// <summary>Notes that the next datagram has a row. Returns the name of its baseline on the wire.</summary>
-    public ulong AddRow(View view, Member member)
+    public ulong AddRow(View view, Baseline baseline)
     {
-        var baseline = view.Baselines[member];
         baseline.Sent = NextDatagram;
         // A client skips a record whose delta it lacks, so the datagram's acknowledgement would prove nothing.
         var isAhead = baseline.Delta > AckedDelta;
-        Add(new Record(view, member, baseline, isAhead ? null : member.Entry.Version));
+        Add(new Record(view, baseline, isAhead ? null : baseline.Member.Entry.Version));
         if (baseline.Acked.Datagram > 0)
             return (2UL * (NextDatagram - baseline.Acked.Datagram)) + 1;
         return isAhead ? 2UL * (baseline.Delta - AckedDelta) : 0;
@@ -150,8 +167,8 @@ internal sealed class FastLane(IRowChannel channel)
             var isNews = !datagram.IsAcked && acked.Contains(datagram.Number);
             for (var i = first; isNews && i < first + datagram.Records; i++)
             {
-                if (_records[i] is (_, _, { } baseline, { } version) && baseline.Acked.Datagram < datagram.Number)
-                    baseline.Acked = (version, datagram.Number);
+                if (_records[i] is (_, { } baseline, { } version))
+                    baseline.Acknowledge(version, datagram.Number);
             }
 
             datagram.IsAcked |= isNews;
@@ -184,12 +201,12 @@ internal sealed class FastLane(IRowChannel channel)
 
     private static void RepeatIfMissing(in Record record, in Datagram datagram)
     {
-        var (view, member, baseline, _) = record;
-        if (baseline?.Sent == datagram.Number && view.Baselines.GetValueOrDefault(member!) == baseline)
+        var (view, baseline, _) = record;
+        if (baseline?.Sent == datagram.Number)
         {
-            view.RepeatIfUnacked(member!);
+            view.RepeatIfUnacked(baseline);
         }
-        else if (member is null && !datagram.IsAcked && view.SentClock.Datagram == datagram.Number)
+        else if (baseline is null && !datagram.IsAcked && view.SentClock.Datagram == datagram.Number)
         {
             view.SentClock = default;
             view.MarkDue();
@@ -199,5 +216,5 @@ internal sealed class FastLane(IRowChannel channel)
     private record struct Datagram(uint Number, long SentMs, int Bytes, uint Mark, int Records, bool IsAcked = false);
 
     /// <summary>A row, or else the view's clock. The version is null if the client may have skipped it.</summary>
-    private readonly record struct Record(View View, Member? Member, Baseline? Baseline, RowVersion? Version);
+    private readonly record struct Record(View View, Baseline? Baseline, RowVersion? Version);
 }

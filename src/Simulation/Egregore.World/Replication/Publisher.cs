@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World.Journal;
 
@@ -30,13 +31,13 @@ internal sealed class Publisher
     private readonly Database _db;
     private readonly Feed?[] _feeds;
     private readonly bool[] _changedTables;
-    private readonly List<RowVersion> _recorded = [];
-    private readonly List<(View View, Member Member)> _ranked = [];
-    private readonly PriorityQueue<(View View, Member Member), double> _queue = new();
+    private readonly List<Candidate> _ranked = [];
+    private readonly PriorityQueue<int, double> _queue = new();
     private PartWriter _records = new();
     private PartWriter _sections = new();
     private PartWriter _message = new();
     private List<RowChange> _inFlight = [];
+    private (long Encoded, long Sent) _recordCounts;
     private bool _isDurableShown;
     private bool _holdsDistant;
 
@@ -75,6 +76,9 @@ internal sealed class Publisher
     public int DistantRowsMs { get; set; }
 
     public long FlushCount { get; private set; }
+
+    /// <summary>How many records were encoded so far, and how many were sent.</summary>
+    public (long Encoded, long Sent) RecordCounts => _recordCounts;
 
     /// <summary>Whether the last flush has left something to send.</summary>
     public bool HasBacklog { get; private set; }
@@ -166,8 +170,6 @@ internal sealed class Publisher
         }
 
         _isDurableShown = false;
-        _recorded.ForEach(static version => version.Record = null);
-        _recorded.Clear();
         Recycle(ref _records);
     }
 
@@ -189,6 +191,16 @@ internal sealed class Publisher
         viewer.Views?.ForEach(static view => view.Feed.OnSeatsChanged(view));
     }
 
+    private void OpenViews(Viewer viewer)
+    {
+        viewer.Views = [];
+        foreach (var feed in _feeds)
+        {
+            if (feed is not null && viewer.Skips?.Invoke(feed.Definition) != true)
+                viewer.Views.Add(feed.Open(viewer));
+        }
+    }
+
     private void MoveViews(Viewer viewer, ulong transaction, long nowMs)
     {
         var mayLoad = viewer.Budget?.Loads.TryTake(0, nowMs) != false && viewer.Window is not { Room: <= 0 };
@@ -198,21 +210,18 @@ internal sealed class Publisher
         {
             if (!mayLoad || viewer.OpenedAt > transaction)
                 return;
-            viewer.Views =
-            [
-                .. _feeds
-                    .OfType<Feed>()
-                    .Where(feed => viewer.Skips?.Invoke(feed.Definition) != true)
-                    .Select(feed => feed.Open(viewer)),
-            ];
+            OpenViews(viewer);
         }
 
-        var at = ViewpointOf(viewer.Player);
+        // Ranges are whole units, so a move within one changes no cell.
+        Position? at = ViewpointOf(viewer.Player) is { } exact
+            ? Position.At(Math.Floor(exact.X), Math.Floor(exact.Y), Math.Floor(exact.Z))
+            : null;
         if (at == viewer.At && viewer.NewNeighbours is null)
             return;
         // The durable rows of a player who has just left the fog still say where it was hiding.
         var isEarly = viewer.NeighboursAt > transaction;
-        foreach (var view in viewer.Views)
+        foreach (var view in viewer.Views!)
         {
             if (view.Feed.Definition.Range > 0 && at is not null && at != viewer.At)
                 view.Feed.Follow(view, at.Value, mayLoad);
@@ -267,10 +276,10 @@ internal sealed class Publisher
         {
             if (!view.TakesDatagrams)
                 continue;
-            foreach (var (member, pending) in view.Pending)
+            foreach (var (_, pending) in view.Pending)
             {
                 if (view.IsForDatagram(pending) && !IsHeld(pending))
-                    _ranked.Add((view, member));
+                    _ranked.Add(new Candidate(view, pending));
             }
         }
 
@@ -293,12 +302,12 @@ internal sealed class Publisher
         foreach (var view in viewer.DueViews)
         {
             var isWhole = viewer.IsReset || !view.Feed.Definition.IsRanked;
-            foreach (var (member, pending) in view.Pending)
+            foreach (var (_, pending) in view.Pending)
             {
                 if (isWhole || pending.IsUrgent)
-                    room -= Choose(view, member, pending);
+                    room -= Choose(new Candidate(view, pending));
                 else if (!view.IsForDatagram(pending) && !IsHeld(pending))
-                    _ranked.Add((view, member));
+                    _ranked.Add(new Candidate(view, pending));
             }
         }
 
@@ -325,58 +334,56 @@ internal sealed class Publisher
     /// <summary>Chooses all ranked rows if they fit, and otherwise the most important ones.</summary>
     private void ChooseRanked(Viewer viewer, long room)
     {
-        var left = _ranked.Count > RankedRowsMax ? -1 : room;
-        for (var i = 0; i < _ranked.Count && left >= 0; i++)
-            left -= SizeOf(RecordOf(_ranked[i].View, _ranked[i].Member, _ranked[i].View.Pending[_ranked[i].Member]));
-        var at =
-            viewer.At is { } position && _ranked.Count > 0
-                ? Cell.Of(position, _ranked[0].View.Feed.Definition.IsFlat)
-                : default;
-        foreach (var (view, member) in _ranked)
+        var ranked = CollectionsMarshal.AsSpan(_ranked);
+        var left = ranked.Length > RankedRowsMax ? -1 : room;
+        for (var i = 0; i < ranked.Length && left >= 0; i++)
+            left -= SizeOf(RecordOf(ranked[i]));
+        if (left >= 0)
         {
-            var pending = view.Pending[member];
-            if (left >= 0)
-            {
-                Choose(view, member, pending);
-                continue;
-            }
+            foreach (ref var candidate in ranked)
+                Choose(candidate);
+            return;
+        }
 
-            var distance =
-                view.Feed.Definition.Range > 0 && !member.Channel.Place.IsPlayer
-                    ? member.Channel.Place.Cell.DistanceTo(at)
-                    : 0;
-            var age = 1 + FlushCount - pending.SinceFlush;
-            _queue.Enqueue((view, member), -view.Feed.PriorityOf(member.Entry) * age / (1 + distance));
+        var at = viewer.At is { } position ? Cell.Of(position, ranked[0].View.Feed.Definition.IsFlat) : default;
+        for (var i = 0; i < ranked.Length; i++)
+        {
+            var (feed, member) = (ranked[i].View.Feed, ranked[i].Row.Member);
+            var place = member.Channel.Place;
+            var distance = feed.Definition.Range > 0 && !place.IsPlayer ? place.Cell.DistanceTo(at) : 0;
+            var age = 1 + FlushCount - ranked[i].Row.SinceFlush;
+            _queue.Enqueue(i, -feed.PriorityOf(member.Entry) * age / (1 + distance));
         }
 
         for (var count = 0; room > 0 && count < RankedRowsMax && _queue.TryDequeue(out var next, out _); count++)
-            room -= Choose(next.View, next.Member, next.View.Pending[next.Member]);
+            room -= Choose(ranked[next]);
         _queue.Clear();
     }
 
     /// <summary>Adds a pending row to the delta, and returns its size.</summary>
-    private int Choose(View view, Member member, in PendingRow pending)
+    private int Choose(in Candidate candidate)
     {
-        var record = RecordOf(view, member, pending);
-        if (SizeOf(record) > DatagramWriter.RecordBytesMax && view.IsForDatagram(pending))
-            view.Hurry(member);
+        var record = RecordOf(candidate);
+        if (SizeOf(record) > DatagramWriter.RecordBytesMax && candidate.IsForDatagram)
+            candidate.View.Hurry(candidate.Row.Member);
         else
-            view.Choose(member, record);
+            candidate.View.Choose(candidate, record);
+        _recordCounts.Sent++;
         return SizeOf(record);
     }
 
     /// <summary>Viewers who hold the same version share one record.</summary>
-    private Range RecordOf(View view, Member member, in PendingRow pending)
+    private Range RecordOf(in Candidate candidate)
     {
-        var (had, version) = (view.BaseOf(member, pending), member.Entry.Version);
-        if (version.Record is var (known, bytes) && known == had)
-            return bytes;
-        var start = _records.Length;
-        view.Feed.Encoder.WriteRecord(had, version, view.Feed.ClockMs, _records);
-        if (version.Record is null)
-            _recorded.Add(version);
-        version.Record = (had, start.._records.Length);
-        return start.._records.Length;
+        var (had, entry) = (candidate.Base, candidate.Row.Member.Entry);
+        ref var record = ref had is null ? ref entry.Version.Whole : ref had.Update;
+        if (record.Flush == FlushCount)
+            return record.Bytes;
+        var (feed, start) = (candidate.View.Feed, _records.Length);
+        feed.Encoder.WriteRecord(had, entry.Version, feed.ClockMs, _records);
+        _recordCounts.Encoded++;
+        record = (FlushCount, start.._records.Length);
+        return record.Bytes;
     }
 
     /// <summary>A handle usually takes one or two more bytes.</summary>
@@ -417,7 +424,7 @@ internal sealed class Publisher
         var records = _records.Written.Span;
         for (var i = 0; i < view.Chosen.Count; i++)
         {
-            _sections.Signed(view.Chosen[i].Member.Handle - (i == 0 ? 0 : view.Chosen[i - 1].Member.Handle));
+            _sections.Signed(view.Chosen[i].Handle - (i == 0 ? 0 : view.Chosen[i - 1].Handle));
             _sections.Raw(records[view.Chosen[i].Bytes]);
         }
 

@@ -63,7 +63,7 @@ internal sealed class ReliableTransactions(Feed?[] feeds)
     {
         foreach (var (view, member) in transaction.Holders)
         {
-            if (view.Pending.ContainsKey(member) || !view.Covers(member))
+            if (view.Pending.ContainsKey(member.Handle) || !view.Covers(member))
                 _viewers.Add(view.Viewer);
         }
 

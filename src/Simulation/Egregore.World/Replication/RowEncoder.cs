@@ -18,8 +18,11 @@ internal sealed class RowVersion(int[] values, byte[] tail, long clockMs, bool i
 
     public bool IsMoving => isMoving;
 
-    /// <summary>Its last record in this flush, and the version to which that applies.</summary>
-    public (RowVersion? Base, Range Bytes)? Record { get; set; }
+    /// <summary>In one flush, the record that turns this version into the row's current one.</summary>
+    public (long Flush, Range Bytes) Update;
+
+    /// <summary>In one flush, the record of this version for clients that lack the row.</summary>
+    public (long Flush, Range Bytes) Whole;
 }
 
 /// <summary>

@@ -100,17 +100,17 @@ internal sealed class View(Viewer viewer, Feed feed)
     /// <summary>In a table with cells, those among <see cref="Places"/>.</summary>
     public CellRange Cells { get; set; } = CellRange.None;
 
-    /// <summary>The rows that the client has not been sent yet, or only in an older version.</summary>
-    public Dictionary<Member, PendingRow> Pending { get; } = [];
+    /// <summary>By handle, the rows that the client has not been sent yet, or only in an older version.</summary>
+    public Dictionary<int, PendingRow> Pending { get; } = [];
 
     /// <summary>The handles of rows that the client has to drop. They never wait for their priority.</summary>
     public List<int> Removed { get; } = [];
 
     /// <summary>The records for the delta that is being written.</summary>
-    public List<(Member Member, Range Bytes)> Chosen { get; } = [];
+    public List<(int Handle, Range Bytes, Baseline? Baseline)> Chosen { get; } = [];
 
-    /// <summary>For the fast rows that were sent since the viewer's channel first opened.</summary>
-    public Dictionary<Member, Baseline> Baselines { get; } = [];
+    /// <summary>By handle, for the fast rows that were sent since the viewer's channel first opened.</summary>
+    public Dictionary<int, Baseline> Baselines { get; } = [];
 
     /// <summary>The number of the delta with the table's layout, without which no datagram can be read.</summary>
     public uint LayoutDelta { get; set; } = uint.MaxValue;
@@ -150,7 +150,7 @@ internal sealed class View(Viewer viewer, Feed feed)
     /// <param name="isDistant">See <see cref="PendingRow"/>.</param>
     public void Change(Member member, RowVersion? had, bool isLoad = false, bool isDistant = false)
     {
-        Pending.TryAdd(member, new PendingRow(had, feed.Publisher.FlushCount, isLoad, isDistant));
+        Pending.TryAdd(member.Handle, new PendingRow(member, had, feed.Publisher.FlushCount, isLoad, isDistant));
         viewer.LoadedBytes += isLoad ? Feed.BytesPerRead + member.Entry.Version.Tail.Length : 0;
         MarkDue();
     }
@@ -159,26 +159,21 @@ internal sealed class View(Viewer viewer, Feed feed)
 
     public bool IsForDatagram(in PendingRow row) => row is { Had: not null, IsUrgent: false } && TakesDatagrams;
 
-    /// <summary>The version on which a pending row's record builds; null for a new row.</summary>
-    public RowVersion? BaseOf(Member member, in PendingRow row) =>
-        !Baselines.TryGetValue(member, out var baseline) ? row.Had
-        : IsForDatagram(row) ? baseline.Acked.Version
-        : baseline.Reliable;
-
     /// <summary>Makes a row pending if the client may lack its last datagram.</summary>
-    public void RepeatIfUnacked(Member member)
+    public void RepeatIfUnacked(Baseline baseline)
     {
-        if (Baselines.TryGetValue(member, out var baseline) && baseline.Sent > baseline.Acked.Datagram)
-            Change(member, member.Entry.Version);
+        if (baseline.Sent > baseline.Acked.Datagram)
+            Change(baseline.Member, baseline.Member.Entry.Version);
     }
 
     /// <summary>Makes sure that the client has a row's current state after the next reliable delta.</summary>
     public void Hurry(Member member)
     {
-        RepeatIfUnacked(member);
-        if (Pending.TryGetValue(member, out var pending))
+        if (Baselines.TryGetValue(member.Handle, out var baseline))
+            RepeatIfUnacked(baseline);
+        if (Pending.TryGetValue(member.Handle, out var pending))
         {
-            Pending[member] = pending with { IsUrgent = true };
+            Pending[member.Handle] = pending with { IsUrgent = true };
         }
         else if (TakesDatagrams && member.Entry.Version.IsMoving && Covers(member))
         {
@@ -188,17 +183,19 @@ internal sealed class View(Viewer viewer, Feed feed)
     }
 
     /// <summary>Moves a pending row to <see cref="Chosen"/>.</summary>
-    public void Choose(Member member, Range record)
+    public void Choose(in Candidate candidate, Range record)
     {
-        Pending.Remove(member, out var row);
-        Chosen.Add((member, record));
-        MovingCount += (member.Entry.Version.IsMoving ? 1 : 0) - (row.Had is { IsMoving: true } ? 1 : 0);
-        if (viewer.Lane is not { NextDelta: > 0 } lane || !feed.Definition.IsFast)
-            return;
-        if (!IsForDatagram(row))
-            Baselines[member] = new Baseline(member.Entry.Version, lane.NextDelta);
-        else if (!Baselines.ContainsKey(member))
-            Baselines[member] = new Baseline(row.Had!, delta: 0);
+        var (member, had, baseline) = (candidate.Row.Member, candidate.Row.Had, candidate.Baseline);
+        Pending.Remove(member.Handle);
+        MovingCount += (member.Entry.Version.IsMoving ? 1 : 0) - (had is { IsMoving: true } ? 1 : 0);
+        if (viewer.Lane is { NextDelta: > 0 } lane && feed.Definition.IsFast)
+        {
+            baseline ??= Baselines[member.Handle] = new Baseline(member, had ?? member.Entry.Version);
+            if (!candidate.IsForDatagram)
+                baseline.Restart(lane);
+        }
+
+        Chosen.Add((member.Handle, record, baseline));
     }
 
     /// <summary>Call it after a section was written. It releases the memory of a large load.</summary>
@@ -219,8 +216,9 @@ internal sealed class View(Viewer viewer, Feed feed)
 
     public void Remove(Member member)
     {
-        Baselines.Remove(member);
-        if ((Pending.Remove(member, out var pending) ? pending.Had : member.Entry.Version) is not { } had)
+        if (Baselines.Remove(member.Handle, out var baseline))
+            baseline.Sent = 0;
+        if ((Pending.Remove(member.Handle, out var pending) ? pending.Had : member.Entry.Version) is not { } had)
             return;
         MovingCount -= had.IsMoving ? 1 : 0;
         Removed.Add(member.Handle);
@@ -228,11 +226,27 @@ internal sealed class View(Viewer viewer, Feed feed)
     }
 }
 
+/// <param name="Member">The row.</param>
 /// <param name="Had">The version that the client holds; null if none.</param>
 /// <param name="SinceFlush">The flush since which it has waited.</param>
 /// <param name="IsUrgent">Whether it goes into the next reliable delta whatever its priority.</param>
 /// <param name="IsDistant">Whether it may wait for <see cref="Publisher.DistantRowsMs"/>.</param>
-internal readonly record struct PendingRow(RowVersion? Had, long SinceFlush, bool IsUrgent, bool IsDistant);
+internal readonly record struct PendingRow(Member Member, RowVersion? Had, long SinceFlush, bool IsUrgent, bool IsDistant);
+
+/// <summary>A pending row that the message which is being written may take.</summary>
+internal readonly struct Candidate(View view, PendingRow row)
+{
+    public readonly View View = view;
+    public readonly PendingRow Row = row;
+    public readonly bool IsForDatagram = view.IsForDatagram(row);
+    public readonly Baseline? Baseline = view.Baselines.TryGetValue(row.Member.Handle, out var found) ? found : null;
+
+    /// <summary>The version on which its record builds; null for a new row.</summary>
+    public RowVersion? Base =>
+        Baseline is null ? Row.Had
+        : IsForDatagram ? Baseline.Acked.Version
+        : Baseline.Reliable;
+}
 
 /// <summary>What one session is sent.</summary>
 internal sealed class Viewer(ulong session, PeerId player)

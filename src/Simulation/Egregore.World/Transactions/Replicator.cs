@@ -40,6 +40,9 @@ public sealed class Replicator
         set => _publisher.DistantRowsMs = value;
     }
 
+    /// <inheritdoc cref="Publisher.RecordCounts"/>
+    internal (long Encoded, long Sent) RecordCounts => _publisher.RecordCounts;
+
     /// <summary>The last transaction that a flush has covered.</summary>
     internal ulong FlushedTransaction { get; private set; }
 
