@@ -465,7 +465,9 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     public override PeerId? NearPlayerOf(object row) =>
-        (Typed.IsFogged ? SeatOf(row) : null) ?? Typed.NearPlayerOf?.Invoke((TRow)row);
+        Typed is { FollowsPlayers: true, HasCells: true }
+            ? SeatOf(row)
+            : (Typed.IsFogged ? SeatOf(row) : null) ?? Typed.NearPlayerOf?.Invoke((TRow)row);
 
     /// <summary>In a table whose rows follow players: those of one player.</summary>
     internal IEnumerable<TRow> RowsNear(PeerId player) =>

@@ -58,7 +58,8 @@ internal static class ReplicationReader
                 TypeOf(field).ToDisplayString() == PlayerType,
                 $"{field.Name} must be a PeerId to be [Nearby]"
             );
-            Check(field, i == 0 && !hasCell, $"a row of {record.Name} has one place: use one [Nearby] or one [Cell]");
+            var hasOnePlace = i == 0 && (!hasCell || Find(field, "Controlled") is not null);
+            Check(field, hasOnePlace, $"a row of {record.Name} has one place: use one [Nearby] or one [Cell]");
         }
 
         foreach (var (member, i) in With("Priority").Select((member, i) => (member, i)))

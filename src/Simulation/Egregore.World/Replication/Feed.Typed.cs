@@ -290,7 +290,7 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
             rows = rows.Concat(table.RowsOfSeat(channel.Place.Player).Cast<TRow>());
         foreach (var row in rows)
         {
-            if ((!_type.IsFogged || PlaceOf(row) == channel.Place) && Sees(channel.Audience, row))
+            if ((!_type.FollowsPlayers || PlaceOf(row) == channel.Place) && Sees(channel.Audience, row))
                 Show(channel.Audience, row, channel, evaluation);
         }
     }
