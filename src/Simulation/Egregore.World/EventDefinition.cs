@@ -50,6 +50,9 @@ public readonly struct EmittedEvent
     /// <summary>Whether they then wait for its tick's confirmation.</summary>
     internal bool IsHeldBack { get; init; }
 
+    /// <summary>Null unless it goes to a single player.</summary>
+    internal PeerId? Recipient => _audience.Radius == EventAudience.OnePlayer ? _audience.Player : null;
+
     internal static EmittedEvent Read(ReadOnlySpan<byte> bytes) =>
         new(bytes[Unsafe.SizeOf<EventAudience>()..].ToArray(), MemoryMarshal.Read<EventAudience>(bytes));
 

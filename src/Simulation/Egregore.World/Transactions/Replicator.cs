@@ -14,6 +14,7 @@ public sealed class Replicator
     private readonly Transactor _transactor;
     private readonly List<RowChange> _inFlight = [];
     private readonly List<EmittedEvent> _events = [];
+    private readonly Dictionary<PeerId, (Viewer Viewer, Position? At)> _listeners = [];
     private readonly Publisher _publisher;
 
     internal Replicator(Transactor transactor, Publisher publisher)
@@ -116,21 +117,43 @@ public sealed class Replicator
 
     private void QueueEvents()
     {
+        var hasAreas = _events.Exists(static emitted => emitted.Recipient is null);
         foreach (var viewer in _publisher.Viewers)
         {
             if (viewer.IsDelayed)
                 continue;
-            var position = ViewpointOf(viewer.Player);
-            foreach (var emitted in _events)
-            {
-                var reaches = emitted.Reaches(viewer.Player, position);
-                foreach (var seat in viewer.Seats)
-                    reaches |= emitted.Reaches(seat.Player, ViewpointOf(seat.Player));
-                if (viewer.Simulates(emitted.SimulatedTick) || !reaches)
-                    continue;
-                viewer.Events.Add(emitted.Message);
-                viewer.EventBytes += emitted.Message.Length;
-            }
+            _listeners[viewer.Player] = (viewer, hasAreas ? ViewpointOf(viewer.Player) : null);
+            foreach (var seat in viewer.Seats)
+                _listeners[seat.Player] = (viewer, hasAreas ? ViewpointOf(seat.Player) : null);
         }
+
+        foreach (var emitted in _events)
+        {
+            if (emitted.Recipient is not { } player)
+                QueueForArea(emitted);
+            else if (_listeners.TryGetValue(player, out var listener))
+                Queue(emitted, listener.Viewer);
+        }
+
+        _listeners.Clear();
+    }
+
+    private void QueueForArea(in EmittedEvent emitted)
+    {
+        // The seats of one viewer follow each other, and share one message.
+        Viewer? last = null;
+        foreach (var (player, (viewer, at)) in _listeners)
+        {
+            if (viewer != last && emitted.Reaches(player, at))
+                Queue(emitted, last = viewer);
+        }
+    }
+
+    private static void Queue(in EmittedEvent emitted, Viewer viewer)
+    {
+        if (viewer.Simulates(emitted.SimulatedTick))
+            return;
+        viewer.Events.Add(emitted.Message);
+        viewer.EventBytes += emitted.Message.Length;
     }
 }
