@@ -184,13 +184,14 @@ internal abstract class Feed(Publisher publisher, Table table)
             return;
         foreach (var place in view.Places)
             Unlisten(view, place);
-        if (view.Audience is { } old && --old.ViewCount == 0)
+        view.Audience?.Remove(view);
+        if (view.Audience is { Views.Count: 0 } old)
             Audiences.Remove(old.Observer);
         var seats = observer is { Player.IsNone: false } ? view.Viewer.ShownSeats : [];
         view.Audience = observer is { } next
             ? CollectionsMarshal.GetValueRefOrAddDefault(Audiences, next, out _) ??= new Audience(next, seats)
             : null;
-        view.Audience?.ViewCount += 1;
+        view.Audience?.Add(view);
         foreach (var place in view.Places)
             Listen(view, place);
     }
@@ -210,10 +211,10 @@ internal abstract class Feed(Publisher publisher, Table table)
         member.Evaluation = evaluation;
         if (from == to)
             return;
-        from?.Members.Remove(member);
-        foreach (var view in from?.Views ?? [])
+        if (from is not null)
         {
-            if (to?.Views.Contains(view) != true)
+            from.Members.Remove(member);
+            foreach (var view in from.Views.Except(to?.Views))
                 view.Remove(member);
         }
 
@@ -227,11 +228,8 @@ internal abstract class Feed(Publisher publisher, Table table)
         }
 
         (member.Channel = to).Members.Add(member);
-        foreach (var view in to.Views)
-        {
-            if (from?.Views.Contains(view) != true)
-                view.Change(member, had: null, to.IsLoading);
-        }
+        foreach (var view in to.Views.Except(from?.Views))
+            view.Change(member, had: null, to.IsLoading);
     }
 
     private void Enter(View view, Place place)

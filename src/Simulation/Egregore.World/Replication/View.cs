@@ -50,7 +50,7 @@ internal sealed class Channel(Audience audience, Place place)
 
     public HashSet<Member> Members { get; } = [];
 
-    public HashSet<View> Views { get; } = [];
+    public ViewSet Views { get; } = new(audience);
 
     /// <summary>Whether it was opened in this flush, and still has to be filled.</summary>
     public bool IsLoading { get; set; } = true;
@@ -72,7 +72,23 @@ internal sealed class Audience(Observer observer, PeerId[] seats)
 
     public Dictionary<Entry, Member> Members { get; } = [];
 
-    public int ViewCount { get; set; }
+    /// <summary>By <see cref="View.Slot"/>; null in a free slot. The last is never free.</summary>
+    public List<View?> Views { get; } = [];
+
+    public void Add(View view)
+    {
+        if (!Views.Contains(null))
+            Views.Add(null);
+        view.Slot = Views.IndexOf(null);
+        Views[view.Slot] = view;
+    }
+
+    public void Remove(View view)
+    {
+        Views[view.Slot] = null;
+        while (Views is [.., null])
+            Views.RemoveAt(Views.Count - 1);
+    }
 
     public int TakeHandle() => _freeHandles.TryPop(out var handle) ? handle : _handles++;
 
@@ -94,6 +110,9 @@ internal sealed class View(Viewer viewer, Feed feed)
 
     /// <summary>Null while the player has no team, in a table that teams see.</summary>
     public Audience? Audience { get; set; }
+
+    /// <summary>Its index in its audience.</summary>
+    public int Slot { get; set; }
 
     public HashSet<Place> Places { get; } = [];
 
