@@ -42,6 +42,11 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     /// </summary>
     private const int CommandsMax = 8_192;
 
+    /// <summary>
+    /// A larger world commits in every tick, so sending after each commit would double its writes to the sockets.
+    /// </summary>
+    private const int SecondFlushSessionsMax = 256;
+
     private readonly AuthorityOptions _options;
     private readonly TimeProvider _time;
     private readonly CommandQueue _queue;
@@ -540,7 +545,9 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
             Transactor.Replicator.Flush();
             // Calls run in the tick, so their outcomes would otherwise wait for the next one.
             _sendsAfterCommit =
-                Motion?.Ticks.HasTicks == true && Transactor.DurableTransaction < Transactor.Transaction;
+                Motion?.Ticks.HasTicks == true
+                && Transactor.DurableTransaction < Transactor.Transaction
+                && Sessions.Count <= SecondFlushSessionsMax;
         }
 
         Sender.SendBacklogs(nowMs);
