@@ -46,9 +46,6 @@ public sealed partial class Referee(Battlefield battlefield, Spawning spawning, 
             EndRound(ctx, round);
     }
 
-    [Query]
-    private int Goal() => killsToWin;
-
     /// <summary>It runs on the server alone, since only the server has the players' accounts.</summary>
     [Reducer(Internal = true)]
     private void Reward(ReducerContext ctx, Team winner)

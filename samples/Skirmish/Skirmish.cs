@@ -24,6 +24,9 @@ public sealed partial class Skirmish : Game
     /// <summary>What the room list shows.</summary>
     public partial record Lobby(string Host, string Picks);
 
+    /// <summary>What the page needs for its first frame: the map, and the kills that win a round.</summary>
+    public partial record Briefing(string Tiles, int Goal);
+
     /// <summary>The page reads it as <c>world.data.tuning</c>.</summary>
     [Data("balance.json")]
     public static partial BalanceData Tuning { get; }
@@ -88,6 +91,7 @@ public sealed partial class Skirmish : Game
         return new Lobby(NameOf(sign.Host), sign.Picks);
     }
 
-    [Query]
-    private string LevelText() => _battlefield.Level.Text;
+    /// <summary>It is a reducer, because a query has no result until the page has loaded .NET.</summary>
+    [Reducer]
+    private Briefing Brief(ReducerContext ctx) => new(_battlefield.Level.Text, KillsToWin);
 }

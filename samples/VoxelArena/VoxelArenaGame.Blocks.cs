@@ -141,6 +141,28 @@ public partial class VoxelArenaGame
         return blocks;
     }
 
+    // The same chunk for a page that has not loaded .NET yet: pairs of a count and a kind, column by column, upwards.
+    [Reducer]
+    private ReadOnlyMemory<byte> ChunkRuns(ReducerContext ctx, int x, int z)
+    {
+        const int ChunksAwayMax = 8;
+        if (Math.Max(Math.Abs(x - (ctx.Here.X / 16)), Math.Abs(z - (ctx.Here.Z / 16))) > ChunksAwayMax)
+            throw ctx.Reject("That chunk is too far away.");
+        Span<byte> rest = new byte[TerrainGenerator.ChunkBytes];
+        VoxelWorld.CopyChunk(Terrain, Blocks, x, z, rest);
+        List<byte> runs = [];
+        while (!rest.IsEmpty)
+        {
+            var end = rest.IndexOfAnyExcept(rest[0]);
+            var count = (byte)Math.Min(end < 0 ? rest.Length : end, byte.MaxValue);
+            runs.Add(count);
+            runs.Add(rest[0]);
+            rest = rest[count..];
+        }
+
+        return runs.ToArray();
+    }
+
     private VoxelWorld Voxels => new(Terrain, Blocks);
 
     private BlockKind KindAt(BlockAt at) => Voxels.KindAt(at.X, at.Y, at.Z);

@@ -11,7 +11,7 @@ public sealed class FloatingPointTests(BrowserFixture browser) : IClassFixture<B
         using var server = await ServerProcess.StartAsync(ServerProcess.Game("Meadow", "tests"));
         await using var ada = await browser.VisitAsync(server.Address + "/health");
         var inBrowser = await ada.Page.EvaluateAsync<string>(
-            "async () => (await (await import('/egregore.js')).join()).mathHashes()"
+            "async () => (await (await import('/egregore.js')).join({ runtime: 'first' })).mathHashes()"
         );
         Assert.Equal($"{MathSamples.Deterministic()}\n{MathSamples.Allowed()}".Split('\n'), inBrowser.Split('\n'));
     }

@@ -157,7 +157,7 @@ public sealed class LibraryTests(BrowserFixture browser) : IClassFixture<Browser
     private async Task<Player> CompareAsync(Maker maker, MakerCommand server)
     {
         var player = await browser.VisitAsync(maker.Address);
-        await player.UntilAsync("window.world");
+        await player.UntilAsync("window.world?.hasRuntime");
         var expected = Features.Select(feature => feature.Value).ToArray();
         Assert.Equal(expected, await player.EvaluateAsync<string[]>("world.runOnServer()"));
         Assert.Equal(expected, await player.EvaluateAsync<string[]>("world.runInPage()"));

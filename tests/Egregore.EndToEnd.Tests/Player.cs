@@ -33,7 +33,7 @@ public sealed class Player : IAsyncDisposable
     public static async Task<Player> WalkInAsync(IBrowserContext context, string address, string name)
     {
         var player = await TryJoinAsync(context, address, name);
-        await player.UntilAsync("window.egregore?.walking() === true");
+        await player.UntilAsync("window.egregore?.loaded() === true");
         return player;
     }
 
@@ -59,7 +59,7 @@ public sealed class Player : IAsyncDisposable
     public async Task EnterAsync(string name)
     {
         await SubmitNameAsync(name);
-        await UntilAsync("window.egregore?.walking() === true");
+        await UntilAsync("window.egregore?.loaded() === true");
     }
 
     private async Task SubmitNameAsync(string name)

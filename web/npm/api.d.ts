@@ -110,7 +110,7 @@ export interface JoinOptions extends LoadOptions {
   onStatus?: (change: StatusChange) => void;
 }
 
-/** Begins to load the game, for pages that ask the player something before they join. Rejects as `join` does. */
+/** Loads .NET while the page asks the player something. Join without waiting for it. Rejects as `join` does. */
 export function load(
   options?: LoadOptions & {
     /** Gets an estimate of how much has loaded, from 0 to 1. It never falls, and is 1 just before `load` resolves. */
@@ -460,7 +460,7 @@ export interface Members {
   onSay(listener: (said: Said) => void): () => void;
   /**
    * Sends a JSON value of at most 1 KiB to all other pages. Returns false if it is too long or over ten a second, or if
-   * the server allows no mesh. Throws unless the game has `SharedStateModule`.
+   * there is no mesh, as before .NET runs. Throws unless the game has `SharedStateModule`.
    */
   broadcast(value: unknown): boolean;
   /** Another page has broadcast a value. Any player can send anything: check it. */
@@ -771,7 +771,7 @@ export interface Reducers {}
 /** The game's data files, by the names of their properties. */
 export interface Data {}
 
-/** The game's queries. They run synchronously in the page's own .NET, on the cached rows. */
+/** The game's queries. They run synchronously on the cached rows, and return undefined until `hasRuntime` is true. */
 export interface Queries {}
 
 /** The names of the game's leaderboards, as keys. */

@@ -91,10 +91,10 @@ world.fighters.onChange((now, before) => {
 
 /** Shows the title screen until the player has joined. A reloaded tab skips it. */
 async function enter() {
-  load().catch(() => {});
   $('name').value = localStorage.heroName ?? '';
   for (let name = new URLSearchParams(location.search).get('name') ?? sessionStorage.heroName; ; name = null) {
     name ??= await new Promise((resolve) => {
+      load().catch(() => {});
       $('title').onsubmit = (event) => (event.preventDefault(), resolve($('name').value));
     });
     $('problem').textContent = 'Loading…';

@@ -11,10 +11,10 @@ const $ = (selector) => document.querySelector(selector);
 const world = await enter();
 // From balance.json. The rules enforce it; the page uses it to draw shots and to time its presses.
 const { tuning } = world.data;
-const view = new View(world);
+const { tiles, goal } = await world.brief();
+const view = new View(world, tiles);
 const rifle = world.loadouts.get(0);
 const RELOAD_MS = { rifle: rifle.reloadMs, rocket: tuning.rocket.reloadMs, grenade: rifle.reloadMs };
-const goal = world.goal();
 const poses = new Map(); // by seat: what the page remembers of a fighter between frames
 let figures = []; // the living fighters, as last drawn
 let lastFrameMs = performance.now();

@@ -39,9 +39,9 @@ export class View {
   #doors = new Map(); // how far each is open, from 0 to 1
   #shake = 0;
 
-  constructor(world) {
+  constructor(world, tiles) {
     this.#world = world;
-    this.#tiles = world.levelText().split(/\r?\n/);
+    this.#tiles = tiles.split(/\r?\n/);
     this.#camera = { x: world.me.x, y: world.me.y };
   }
 

@@ -61,7 +61,7 @@ internal sealed class GameTab
         Core.Cache.Settled = OnSettled;
         Core.Cache.PredictionFailed = (reducer, exception) =>
             _records.AddText(RecordType.GameError, $"The prediction of {reducer} failed: {exception}");
-        Core.Modules.MessageReceived += (module, body) => AddModuleRecord(RecordType.ModuleMessage, module, body);
+        Core.Modules.MessageReceived += OnModuleMessage;
         Core.Modules.Emitted += (module, body) => AddModuleRecord(RecordType.ModuleEvent, module, body);
         Core.Modules.Failed += (module, exception) =>
             _records.AddText(RecordType.GameError, $"The module {module} failed: {exception}");
@@ -179,6 +179,13 @@ internal sealed class GameTab
         NowMs = (long)nowMs;
         Host.Pump(NowMs, queues);
         _trace?.Read(Core.Neighbours, nowMs);
+    }
+
+    private void OnModuleMessage(string module, ReadOnlyMemory<byte> body)
+    {
+        // A takeover repeats messages that the page has had already.
+        if (!_rowFeed.IsMuted)
+            AddModuleRecord(RecordType.ModuleMessage, module, body);
     }
 
     private void AddModuleRecord(RecordType type, string module, ReadOnlyMemory<byte> body)

@@ -20,7 +20,7 @@ public sealed partial class PageTypesTests
         for (const thing of world.things) {
           const { title, paint, large, at, limit, way } = thing;
           console.log(title.length, paint === 'DarkBlue', large + 1n, at.left + 1, limit?.toFixed(), way[0]?.top);
-          console.log(world.placeOf(thing.id)?.left, world.titlesOf(paint).length);
+          console.log(world.placeOf(thing.id)?.left, world.titlesOf(paint)?.length);
           const { id, isOpen, small, medium, speed, mass, owner, guest, data, tags, lives } = thing;
           console.log(world.things.get(id)?.id, guest, lives, world.nameOf(owner ?? world.self));
           await world.putThing(
@@ -40,6 +40,7 @@ public sealed partial class PageTypesTests
         world.move({ z: 1 });
         world.say(5);
         world.placeOf('5');
+        world.titlesOf('Red').length;
         """;
 
     [Fact]
@@ -131,7 +132,7 @@ public sealed partial class PageTypesTests
             "interface Entry {\n      readonly day: number;",
             "interface Entry2 {\n      readonly text: string;",
             "sign(text: string): Promise<void>;",
-            "signed(): number;",
+            "signed(): number | undefined;",
         ];
         Assert.All(lines, line => Assert.Contains(line, types, StringComparison.Ordinal));
 

@@ -10,7 +10,7 @@ public sealed class RuntimeNeedTests
     [InlineData(typeof(PlainGame), RuntimeNeed.Never)]
     [InlineData(typeof(PredictingGame), RuntimeNeed.Later)]
     [InlineData(typeof(Bazaar), RuntimeNeed.Later)]
-    [InlineData(typeof(QueryingGame), RuntimeNeed.First)]
+    [InlineData(typeof(QueryingGame), RuntimeNeed.Later)]
     [InlineData(typeof(ConvertedKeyGame), RuntimeNeed.Never)]
     public void A_page_loads_dotnet_when_the_rules_need_it(Type type, string expected)
     {

@@ -31,7 +31,7 @@ function watchGame() {
     await world.loadRuntime();
     const walkingAfterMs = performance.now();
     window.egregore = {
-      walking: () => true,
+      loaded: () => true,
       stats: () => ({ walkingAfterMs }),
       others: () => world.players.slice(1),
       stepTimes: () => times.splice(0),
@@ -59,7 +59,7 @@ async function walkIn(query = '') {
   });
   await page.goto(`${url}/?walk=Bench${query}`, { waitUntil: 'commit' });
   await page
-    .waitForFunction(() => window.egregore?.walking() === true, undefined, { timeout: 120_000, polling: 100 })
+    .waitForFunction(() => window.egregore?.loaded() === true, undefined, { timeout: 120_000, polling: 100 })
     .catch((error) => {
       throw new Error(`the tab did not join the game: ${problems.join(' | ') || error.message}`);
     });

@@ -61,7 +61,7 @@ for (let tries = 0; tries < 3; tries++) {
   await until(() => window.egregore?.walking() || document.body.innerText.includes('does not answer'));
   if (await page.evaluate(() => window.egregore?.walking())) break;
 }
-await until(() => window.egregore?.walking());
+await until(() => window.egregore?.loaded());
 for (let i = 0; i < 2 * runs; i++) {
   const isHelped = i % 2 === 1;
   await page.selectOption('#set-drawing-help', isHelped ? 'on' : 'off', { force: true });

@@ -23,8 +23,8 @@ export interface GameDescription {
   smoothDelayMs: number;
   /** Present if the server's environment is Development. */
   isDevelopment?: true;
-  /** When a page loads .NET by default. A page cannot override `required`. */
-  runtime: 'required' | 'first' | 'later' | 'never';
+  /** When a page loads .NET by default. */
+  runtime: 'later' | 'never';
   motion: MotionDescription;
   tables: TableDescription[];
   /** A reducer's return value is the one field of `result`; a void reducer has none. */
@@ -47,6 +47,8 @@ export interface MotionDescription {
   /** The size of a motion state in bytes. The input that led to it follows the state. */
   stateBytes: number;
   state: FixedField[];
+  /** If snapshots carry packed states: their size, and for each bit of a state, the packed bit that sets it, or -1. */
+  packing?: { bytes: number; sources: number[] };
 }
 
 export interface TableDescription {

@@ -133,7 +133,7 @@ const isBackFromSignIn = Boolean(tabValue(SIGN_IN_REDIRECT));
 tabValue(SIGN_IN_REDIRECT, '');
 sessionUse(server);
 
-/** Begins to load the game, for pages that ask the player something before they join. Rejects as `join` does. */
+/** Loads .NET while the page asks the player something. Join without waiting for it. Rejects as `join` does. */
 export async function load(options: LoadOptions & { onProgress?: (share: number) => void } = {}): Promise<void> {
   dotnet.onProgress = options.onProgress ?? dotnet.onProgress;
   try {
@@ -338,7 +338,7 @@ function runtimeOf(
 ): NonNullable<JoinOptions['runtime']> {
   if (runtime && !['first', 'later', 'never'].includes(runtime))
     throw new EgregoreError('bad-arguments', `runtime is '${runtime}'; it must be first, later or never.`);
-  return game.runtime === 'required' || early || seats > 1 ? 'first' : (runtime ?? game.runtime);
+  return early || seats > 1 ? 'first' : (runtime ?? game.runtime);
 }
 
 async function enter(options: JoinOptions, progress: Progress): Promise<World> {

@@ -34,8 +34,6 @@ export async function connect(server: string | URL, options: ConnectOptions = {}
 async function enter(server: string, options: ConnectOptions, progress: Progress): Promise<World> {
   const { name = 'Guest', room, create, spectate = false, onStatus, keys = await createKeys() } = options;
   const [game, key] = await Promise.all([describe(server), exportKey(keys)]);
-  if (game.runtime === 'required')
-    throw new EgregoreError('no-runtime', `Only .NET can read the messages of ${game.name}: use Egregore.Client.`);
   const roomOptions = writeRoomOptions(game, { ...options.options });
   const wanted = { room, create, private: options.private, spectate };
   const found = room || create || wanted.private ? await post<RoomInfo>('/api/rooms', wanted, server) : null;

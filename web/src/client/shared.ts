@@ -4,6 +4,14 @@ import { SharedMessage } from './shared_generated';
 import { call } from './table';
 
 const MODULE = 'shared-state';
+/** The keys that can be written before .NET runs. They fit into one burst of the module's rate limit. */
+const EARLY_KEYS_MAX = 16;
+
+interface SharingWorld {
+  modules: readonly string[];
+  hasRuntime: boolean;
+  module(name: string): Module;
+}
 
 /** The page's side of `SharedStateModule`: broadcasts and the shared map. */
 export class SharedState {
@@ -11,11 +19,15 @@ export class SharedState {
     this.#request({ entry: { key, value: value ?? '', isRemoved: value === null } }),
   );
   readonly #module: Module | undefined;
+  readonly #world: SharingWorld;
+  /** The newest write of each key, until .NET runs. */
+  readonly #early = new Map<unknown, Given<SharedMessage>>();
 
   constructor(
-    world: { modules: readonly string[]; module(name: string): Module },
+    world: SharingWorld,
     onBroadcast: (id: string, value: unknown) => void,
   ) {
+    this.#world = world;
     this.#module = world.modules.includes(MODULE) ? world.module(MODULE) : undefined;
     this.#module?.onEvent((bytes) => {
       const { entry, broadcast, sender } = SharedMessage.read(bytes);
@@ -35,7 +47,14 @@ export class SharedState {
       throw new TypeError(
         "Broadcasts and the shared map need a module: add new SharedStateModule() to the game's Modules.",
       );
-    return this.#module.request(SharedMessage.write(message))[0] === 1;
+    if (this.#world.hasRuntime) return this.#module.request(SharedMessage.write(message))[0] === 1;
+    const key = message.entry?.key;
+    if (!this.#early.has(key)) {
+      if (!message.entry || this.#early.size >= EARLY_KEYS_MAX) return false;
+      this.#module.load().then(() => this.#request(this.#early.get(key)!), console.warn);
+    }
+    this.#early.set(key, message);
+    return true;
   }
 }
 

@@ -560,6 +560,7 @@ export class World {
     return (...given) => {
       if (given.length !== args.names.length)
         throw new TypeError(`${camelCase(name)} takes ${args.names.join(', ') || 'nothing'}.`);
+      if (!this.hasRuntime) return undefined;
       return answer.read(this.#tab.ask(name, args.write(given)))[answer.names[0]!];
     };
   }
@@ -587,6 +588,7 @@ export class World {
   }
 
   #step(): void {
+    const hadRuntime = this.hasRuntime;
     let frame: Frame;
     try {
       this.#connection.step(clockNow());
@@ -598,6 +600,8 @@ export class World {
       this.#end('game-error', 'The game stopped', `${messageOf(error)}.`);
       return;
     }
+    // Queries have results from now on.
+    this.#haveRowsChanged ||= this.hasRuntime !== hadRuntime;
     if (frame.isSilent) this.#connection.dropSilent();
     this.#isReplacing &&= !frame.isReady && this.#connection.state !== 'refused';
     if (!this.#isReplacing) this.#show(frame);

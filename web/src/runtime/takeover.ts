@@ -45,7 +45,7 @@ export function writeTakeover(thin: ThinCore, identity: Identity): [session: Uin
     stateTick: BigInt(stateTick),
     inputs: concat(identity.isSpectator ? [] : inputs.recent.slice(stateTick - oldest)),
   });
-  const messages = [...repeatRows(thin), ...repeatPlayers(thin)];
+  const messages = [...repeatRows(thin), ...repeatPlayers(thin), ...thin.moduleMessages];
   for (const { result } of calls) if (result) messages.push(...inParts(Kind.CallResult, wire.CallResult.write(result)));
   if (thin.iceServers) messages.push(thin.iceServers);
   return [session, concat(messages.flatMap((message) => [lengthOf(message), message]))];

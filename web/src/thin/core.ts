@@ -16,6 +16,8 @@ const PROTOCOL = 11;
 const CHAT_BYTES_MAX = 1_024;
 const REASON_BYTES_MAX = 200;
 const MODULE_BYTES_MAX = 60_000;
+/** The first messages of modules are kept for their client parts, which start with .NET. */
+const MODULE_MESSAGES_MAX = 256;
 /** `Offence.Reported`. */
 const REPORTED = 8;
 
@@ -33,6 +35,8 @@ export class ThinCore implements Core {
   welcome: (wire.Read<typeof wire.Welcome> & { bytes: Uint8Array }) | null = null;
   /** The newest renewal of the welcome's TURN login, as an envelope. */
   iceServers: Uint8Array | undefined;
+  /** As envelopes. */
+  readonly moduleMessages: Uint8Array[] = [];
   camera: Point | undefined;
   /** Whether the server has dropped a message unread, which may have been a call. */
   hasDropped = false;
@@ -88,6 +92,7 @@ export class ThinCore implements Core {
     else if (kind === Kind.Pong) clock.onPong(payload, nowMs);
     else if (kind === Kind.Refusal) this.#onRefusal(wire.Refusal.read(payload));
     else if (kind === Kind.IceServers) this.iceServers = bytes;
+    if (kind === Kind.Module && this.moduleMessages.length < MODULE_MESSAGES_MAX) this.moduleMessages.push(bytes);
     calls.settleUpTo(cache.transaction);
     this.#flush();
   }

@@ -60,7 +60,7 @@ export class VisiblePlayers {
     this.#identity = identity;
     this.#tickMs = 1000 / tickRateHz;
     this.#delayMs = 2 * Math.max(this.#tickMs, SERVER_TICK_MS) + JITTER_MS;
-    this.#stateBytes = motion.stateBytes + motion.inputBytes + 1;
+    this.#stateBytes = (motion.packing?.bytes ?? motion.stateBytes + motion.inputBytes) + 1;
   }
 
   /** Handles belong to one connection. The players stay for a moment, so that they do not flicker at a border. */
@@ -101,7 +101,7 @@ export class VisiblePlayers {
       const mask = payload.subarray(at, (at += (bytes.length + 7) >> 3));
       for (let i = 0; i < bytes.length; i++) if ((mask[i >> 3]! >> (i & 7)) & 1) bytes[i] = payload[at++]!;
       if (!other) continue;
-      Object.assign(other, { bytes, state: bytes.subarray(HEAD_BYTES), tick });
+      Object.assign(other, { bytes, state: this.#unpack(bytes.subarray(HEAD_BYTES)), tick });
       const [view, velocity] = [viewOf(bytes), { ...ORIGIN }];
       axes.forEach((axis, i) => {
         other[axis] = view.getInt32(4 * i, true) / 256;
@@ -124,6 +124,14 @@ export class VisiblePlayers {
       else if (state) all.push({ ...UNLINKED, ...draw(other), id: peer, name, way: 'server', state: viewOf(state) });
     }
     return all;
+  }
+
+  #unpack(packed: Uint8Array): Uint8Array {
+    const sources = this.#identity.game.motion.packing?.sources;
+    if (!sources) return packed;
+    const state = new Uint8Array(sources.length / 8 + 1).fill(packed.at(-1)!, -1);
+    sources.forEach((source, i) => (state[i >> 3]! |= ((packed[source >> 3]! >> (source & 7)) & 1) << (i & 7)));
+    return state;
   }
 
   #move(body: Body, velocity: Point): void {

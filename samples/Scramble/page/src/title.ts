@@ -7,9 +7,7 @@ export async function enter(ready: Promise<unknown>): Promise<World> {
   const consent = $<HTMLInputElement>('#strangers input');
   consent.checked = linkWithStrangers();
   consent.onchange = () => linkWithStrangers(consent.checked);
-  // The game loads while the player types. `join` reports a failure.
   const onProgress = (value: number) => Object.assign(bar, { value, hidden: value === 1 });
-  const loading = load({ onProgress }).catch(() => {});
   // Somebody who reloads the page goes straight back in.
   let name = resumed()?.name ?? query('name') ?? (query('room') && session.playerName);
   field.value = name || local.playerName || '';
@@ -17,6 +15,8 @@ export async function enter(ready: Promise<unknown>): Promise<World> {
     write('#play', query('room') ? 'Join' : 'Play');
     $('#friends').hidden = Boolean(query('room'));
     if (!name) {
+      // .NET loads while the player types, but after the courses. `join` does not wait for it.
+      ready.then(() => load({ onProgress })).catch(() => {});
       form.querySelector('fieldset')!.disabled = false;
       // On a phone, the keyboard would cover the screen.
       if (matchMedia('(pointer: fine)').matches) field.focus();
@@ -27,7 +27,7 @@ export async function enter(ready: Promise<unknown>): Promise<World> {
     form.querySelector('fieldset')!.disabled = true;
     write('#problem', 'Loading…');
     // The race does not wait for a page that is still loading.
-    await Promise.all([ready, loading]);
+    await ready;
     write('#problem', query('room') || way === 'private' ? 'Joining…' : 'Finding racers…');
     try {
       const onStatus = ({ text }: StatusChange) => text && write('#problem', text);

@@ -17,10 +17,12 @@ import type { MeshReply, MeshRequest } from './mesher.worker';
 import { tileNumber } from './tiles';
 import { UNLOAD_MARGIN, WantedChunks } from './wanted';
 
-/** Where blocks come from: the game's query. */
+/** Where blocks come from: the game's query, or the server until .NET runs. */
 export interface ChunkSource {
   /** Returns the kinds of a chunk's 16 x 64 x 16 blocks, indexed by `(y * 16 + z) * 16 + x`. */
-  chunk(x: number, z: number): Uint8Array;
+  chunk(x: number, z: number): Uint8Array | undefined;
+  /** The same blocks as pairs of a count and a kind, column by column. */
+  chunkRuns(x: number, z: number): Promise<Uint8Array>;
 }
 
 interface Chunk {
@@ -74,6 +76,8 @@ export class ChunkField {
   private readonly wanted = new WantedChunks();
   /** The chunks whose rows have changed. */
   private readonly touched = new Set<string>();
+  /** The chunks that the server is sending, and whether a block in them has changed since. */
+  private readonly requested = new Map<string, { isStale: boolean }>();
   private nextId = 1;
   private indices = quadIndices(QUADS_AT_FIRST);
 
@@ -102,7 +106,7 @@ export class ChunkField {
    * The number of chunks that still have to be fetched, or that are ready for a missing or outdated mesh to be built.
    */
   get pending(): number {
-    let count = this.wanted.left + this.touched.size + this.orders.size;
+    let count = this.wanted.left + this.touched.size + this.orders.size + this.requested.size;
     for (const chunk of this.chunks.values()) if ((chunk.dirty || chunk.meshing) && this.surrounded(chunk)) count++;
     return count;
   }
@@ -155,6 +159,8 @@ export class ChunkField {
     const key = keyOf(x, z);
     const isKnown = this.chunks.has(key);
     if (isKnown) this.touched.add(key);
+    const request = this.requested.get(key);
+    if (request) request.isStale = true;
     for (let dz = -1; dz <= 1; dz++) {
       for (let dx = -1; dx <= 1; dx++) {
         const order = this.orders.get(keyOf(x + dx, z + dz));
@@ -166,9 +172,25 @@ export class ChunkField {
     }
   }
 
-  /** Reads the blocks of a new or changed chunk, and marks it and the affected neighbours for meshing. */
+  /** Reads the blocks of a new or changed chunk. */
   private fetch(x: number, z: number): void {
     const blocks = this.source.chunk(x, z);
+    if (blocks) this.store(x, z, blocks);
+    else if (!this.requested.has(keyOf(x, z))) void this.request(x, z);
+  }
+
+  private async request(x: number, z: number): Promise<void> {
+    const request = { isStale: false };
+    this.requested.set(keyOf(x, z), request);
+    const runs = await this.source.chunkRuns(x, z).catch(() => null);
+    this.requested.delete(keyOf(x, z));
+    if (runs) this.store(x, z, blocksOf(runs));
+    else this.wanted.reset();
+    if (request.isStale || !runs) this.touched.add(keyOf(x, z));
+  }
+
+  /** Marks the chunk and the affected neighbours for meshing. */
+  private store(x: number, z: number, blocks: Uint8Array): void {
     const known = this.chunks.get(keyOf(x, z));
     if (!known) return void this.add(x, z, blocks);
     const reach = changedReach(known.blocks, blocks);
@@ -328,6 +350,14 @@ export class ChunkField {
     this.group.add(created);
     return created;
   }
+}
+
+function blocksOf(runs: Uint8Array): Uint8Array {
+  const blocks = new Uint8Array(SIZE * SIZE * HEIGHT);
+  for (let run = 0, at = 0; run < runs.length; run += 2)
+    for (const end = at + runs[run]!; at < end; at++)
+      blocks[(at % HEIGHT) * SIZE * SIZE + Math.floor(at / HEIGHT)] = runs[run + 1]!;
+  return blocks;
 }
 
 /** The distance from a point to a chunk's nearest column. */

@@ -40,6 +40,8 @@ export interface DebugHandle {
   serverGone(): boolean;
   /** True once the first frame with ground was drawn. */
   walking(): boolean;
+  /** True once .NET runs the session, too. */
+  loaded(): boolean;
   /** Holds buttons for `ms` milliseconds. Their names are forward, back, left, right, jump, run and sneak. */
   press(buttons: (keyof typeof BUTTONS)[] | number, ms: number): void;
   look(yaw: number, pitch: number): void;
@@ -141,6 +143,7 @@ export function debugHandle(game: VoxelArena): DebugHandle {
       })),
     npcs: () => game.village.npcs().map(({ id, x, y, z }) => ({ ...world.npcs.get(id)!, x, y, z })),
     connection,
+    loaded: () => game.walkingAfterMs > 0 && world.hasRuntime,
     serverGone: () => world.status !== 'live',
     walking: () => game.walkingAfterMs > 0,
     press: (buttons, ms) =>

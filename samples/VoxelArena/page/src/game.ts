@@ -31,6 +31,8 @@ import { Village } from './village';
 const HUD_MS = 200;
 /** The first seconds are reserved for loading the terrain around the player. */
 const AUTO_QUALITY_AFTER_MS = 10_000;
+/** Until .NET generates the terrain, the server sends it, and the view ends after this many chunks. */
+const EARLY_VIEW_DISTANCE = 2;
 const HOTBAR_SLOTS = 12;
 /** The number of frame times stored for {@link VoxelArena.takeStepTimes}: twenty seconds at 60 frames per second. */
 const STEP_TIMES_MAX = 1200;
@@ -65,12 +67,12 @@ export async function startGame(): Promise<void> {
   const consent = element('strangers').querySelector('input')!;
   consent.checked = linkWithStrangers();
   consent.onchange = () => linkWithStrangers(consent.checked);
-  // .NET loads while the player types a name.
-  const loaded = load({ onProgress: (share) => screens.downloading(share) });
-  loaded.catch(() => {});
+  const knownName = resumed()?.name ?? new URLSearchParams(location.search).get('walk');
+  // .NET loads while the player types a name. `join` does not wait for it.
+  if (knownName === null) load({ onProgress: (share) => screens.downloading(share) }).catch(() => {});
   // If the server is unreachable, the links to the account's page remain.
   showAccount().catch(() => {});
-  const name = await screens.waitForEntry(loaded, resumed()?.name ?? new URLSearchParams(location.search).get('walk'));
+  const name = await screens.waitForEntry(knownName);
   element('menu-helping').before(element('strangers'));
   const input = new Input(element('world'), settings);
   element('hud').hidden = false;
@@ -197,6 +199,7 @@ export class VoxelArena {
     const { world, scene, hud } = this;
     this.call(world.setName(world.me.name, 0));
     world.move(() => this.held());
+    world.loadRuntime().then(() => this.applyQuality(), console.warn);
     world.blocks.onChange((now, before) => {
       const { x, z } = blockOf((now ?? before)!.at);
       scene.chunks.touch(x >> 4, z >> 4);
@@ -349,6 +352,7 @@ export class VoxelArena {
   }
 
   private get viewDistance(): number {
+    if (!this.world.hasRuntime) return EARLY_VIEW_DISTANCE;
     return this.settings.viewDistance || this.level.viewDistance;
   }
 

@@ -62,40 +62,29 @@ export class Screens {
   }
 
   /** Resolves to the player's name once they enter the game. */
-  waitForEntry(ready: Promise<unknown>, autoJoinName: string | null): Promise<string> {
+  waitForEntry(autoJoinName: string | null): Promise<string> {
     const form = element('start-form') as HTMLFormElement;
     const name = element('name') as HTMLInputElement;
     const button = element('walk-in') as HTMLButtonElement;
-    const note = element('start-note');
     if (!matchMedia('(pointer: coarse)').matches) name.focus();
     return new Promise((resolve) => {
-      const enter = async () => {
+      const enter = () => {
         const chosen = name.value.trim() || `Wanderer ${Math.floor(Math.random() * 900 + 100)}`;
         this.settings.name = name.value.trim();
         saveSettings(this.settings);
         button.disabled = true;
-        note.classList.remove('bad');
-        note.textContent = 'Starting…';
-        try {
-          await ready;
-        } catch (error) {
-          note.classList.add('bad');
-          note.textContent = error instanceof Error ? error.message : String(error);
-          button.disabled = false;
-          return;
-        }
         element('start').hidden = true;
         resolve(chosen);
       };
       form.addEventListener('submit', (e) => {
         e.preventDefault();
-        void enter();
+        enter();
       });
       // The button was disabled until now, because the browser would have submitted the form and reloaded the page.
       button.disabled = false;
       if (autoJoinName !== null) {
         name.value = cutName(autoJoinName);
-        void enter();
+        enter();
       }
     });
   }

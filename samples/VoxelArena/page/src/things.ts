@@ -151,7 +151,7 @@ export class PlacedAssets {
     panel.show({
       title: item.name,
       creation: item.creation,
-      lines: world.texts(item.id).slice(1),
+      lines: world.texts(item.id)!.slice(1),
       choices: [
         {
           text: 'Drop it',

@@ -26,6 +26,11 @@ export class WantedChunks {
           if (!has(x + dx, z + dz)) this.list.push([x + dx, z + dz]);
   }
 
+  /** Makes the next {@link around} list the missing chunks again. */
+  reset(): void {
+    this.middle = '';
+  }
+
   /** Returns the next chunk to fetch, or null. */
   take(): [x: number, z: number] | null {
     return this.list[this.next++] ?? ((this.next = this.list.length), null);

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Serialization;
 using Egregore.World;
+using Egregore.World.Interest;
 
 namespace Egregore.Server.Pages;
 
@@ -52,7 +53,7 @@ internal sealed record GameDescription(
     public ImmutableArray<FieldDescription>? RoomListing { get; init; }
 
     /// <summary>When a page loads .NET; see <see cref="RuntimeNeed"/>.</summary>
-    public string Runtime { get; init; } = RuntimeNeed.First;
+    public string Runtime { get; init; } = RuntimeNeed.Later;
 
     /// <summary>The paths of the kernels that .NET in a page needs; null if there is none.</summary>
     public IReadOnlyList<string>? Kernels { get; init; }
@@ -94,7 +95,8 @@ internal sealed record GameDescription(
                 motion.InputSizeBytes,
                 [.. MotionPart.Of(motion.InputFields).Select(part => part.Describe(DescribeEnum))],
                 motion.StateSizeBytes - motion.InputSizeBytes,
-                [.. MotionPart.Of(motion.StateFields).Select(part => part.Describe(DescribeEnum))]
+                [.. MotionPart.Of(motion.StateFields).Select(part => part.Describe(DescribeEnum))],
+                motion is IStateCompression compression ? PackingDescription.Of(compression, motion) : null
             ),
             [.. world.Tables.Where(table => !table.IsHidden).Select(DescribeTable)],
             [.. world.Reducers.Where(reducer => !reducer.IsInternal).Select(DescribeReducer)],
@@ -212,8 +214,34 @@ internal sealed record MotionDescription(
     int InputBytes,
     IReadOnlyList<MotionPartDescription> Input,
     int StateBytes,
-    IReadOnlyList<MotionPartDescription> State
+    IReadOnlyList<MotionPartDescription> State,
+    PackingDescription? Packing
 );
+
+/// <summary>How a thin client unpacks the states of an <see cref="IStateCompression"/>.</summary>
+/// <param name="Bytes">The size of a packed state.</param>
+/// <param name="Sources">For each bit of a state, the packed bit that sets it, or -1.</param>
+internal sealed record PackingDescription(int Bytes, int[] Sources)
+{
+    public static PackingDescription Of(IStateCompression compression, IMotion motion)
+    {
+        var state = new byte[motion.StateSizeBytes];
+        var sources = Enumerable.Repeat(-1, 8 * state.Length).ToArray();
+        for (var source = 0; source < 8 * compression.PackedBytes; source++)
+        {
+            var packed = new byte[compression.PackedBytes];
+            packed[source / 8] = (byte)(1 << (source % 8));
+            compression.Unpack(default, packed, state);
+            for (var bit = 0; bit < sources.Length; bit++)
+            {
+                if ((state[bit / 8] & (1 << (bit % 8))) != 0)
+                    sources[bit] = source;
+            }
+        }
+
+        return new(compression.PackedBytes, sources);
+    }
+}
 
 /// <summary>A table that players see, with the names of the fields that pages interpolate.</summary>
 internal sealed record TableDescription(

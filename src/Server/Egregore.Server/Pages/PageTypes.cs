@@ -146,7 +146,7 @@ public static class PageTypes
 
     private static string DeclareQuery(QueryDefinition query, ApiTypes types) =>
         $"{CamelCase(query.Name)}({Parameters(types.OfDefinition(query).Fields)}): "
-        + $"{ValueOf(types.OfDefinition(query, 1))};";
+        + $"{ValueOf(types.OfDefinition(query, 1))} | undefined;";
 
     private static string DeclareEvent(EventDefinition declared, ApiTypes types)
     {

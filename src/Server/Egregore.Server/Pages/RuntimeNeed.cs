@@ -1,33 +1,25 @@
 using System.Reflection;
 using Egregore.Modules;
 using Egregore.World;
-using Egregore.World.Interest;
 
 namespace Egregore.Server.Pages;
 
 /// <summary>Decides when a game's pages load .NET. docs/guides/client.md lists the rules for game developers.</summary>
 internal static class RuntimeNeed
 {
-    /// <summary>Only the game's code can decode what the server sends, so no page can join without it.</summary>
-    public const string Required = "required";
-
-    /// <summary>Before joining, since the page may call C# synchronously.</summary>
-    public const string First = "first";
-
-    /// <summary>After joining, for prediction and the mesh.</summary>
+    /// <summary>After joining, for prediction, queries, client modules and the mesh.</summary>
     public const string Later = "later";
 
     /// <summary>Only if the page asks for it.</summary>
     public const string Never = "never";
 
-    public static string Of(Game game, WorldDefinition world)
-    {
-        if (world.Motion is IStateCompression)
-            return Required;
-        if (world.Queries.Any() || game.ActiveModules.Any(StartsWithPage))
-            return First;
-        return world.UsesMesh || world.Reducers.Any(reducer => reducer.IsPredicted) ? Later : Never;
-    }
+    public static string Of(Game game, WorldDefinition world) =>
+        world.UsesMesh
+        || world.Queries.Any()
+        || world.Reducers.Any(reducer => reducer.IsPredicted)
+        || game.ActiveModules.Any(StartsWithPage)
+            ? Later
+            : Never;
 
     public static bool IsOnDemand(Assembly assembly) => assembly.IsDefined(typeof(LoadOnDemandAttribute));
 

@@ -8,7 +8,8 @@ namespace Egregore.World.Interest;
 /// may implement it. Otherwise, snapshots carry whole states (<see cref="UncompressedStates"/>).
 /// </summary>
 /// <remarks>
-/// Implementations must be pure, allocate nothing, and give the same result on every host.
+/// Implementations must be pure, allocate nothing, and give the same result on every host. A thin client has no rules,
+/// and takes each bit of a state from the packed bit that sets it. So only drop and move bits, and extend signs.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IStateCompression
