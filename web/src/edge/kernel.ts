@@ -1,5 +1,6 @@
 import type { ByteView } from './bytes';
 import { send } from './http';
+import { precompile } from './precompile';
 
 /** The physics kernel has 1 MB when compressed. */
 const DOWNLOAD_MS_MAX = 300_000;
@@ -36,7 +37,7 @@ export function kernelRun(kernel: number, input: Uint8Array, fuel: number, outpu
 export async function kernelsFetch(paths: string[], addressOf: (path: string) => string): Promise<void> {
   for (const path of paths) {
     const response = send(addressOf(path), { timeoutMs: DOWNLOAD_MS_MAX });
-    resident.push({ path, module: await WebAssembly.compileStreaming(response) });
+    resident.push({ path, module: await precompile(response) });
   }
 }
 
