@@ -49,7 +49,7 @@ export class Director {
     if (race.ticksLeft !== this.#clock.ticksLeft || race.phase === 'Lobby')
       this.#clock = { ticksLeft: race.ticksLeft, sinceMs: performance.now() };
     else if (world.status === 'live' && performance.now() - this.#clock.sinceMs > STALL_MS) toast('Reconnecting…', 0.5);
-    const [course, runners, own] = [this.#view.courses[race.round]!, runnersOf(world), world.racers.get(world.self)];
+    const [course, runners, own] = [this.#view.course(race.round), runnersOf(world), world.racers.get(world.self)];
     if (this.#highlight?.isOver || secondsLeft(race) < SCORES_SECONDS) this.#highlight?.close();
     document.body.classList.toggle('racing', own?.place === 0 && race.phase !== 'Podium');
     course.showCheckpoint(own?.checkpoint ?? 0);

@@ -45,7 +45,7 @@ world.onFrame(() => {
 function drawTitle() {
   titleFrame = requestAnimationFrame(drawTitle);
   if (navigator.getGamepads?.().some((pad) => pad?.buttons[0]?.pressed)) $('#play').click();
-  const course = view.courses[0]!;
+  const course = view.course(0);
   const { x, y, z } = course.start;
   const [columns, gap] = camera.aspect < 1 ? [4, 1.3] : [12, 1.1];
   const poses = COLOURS.map((_, seat) => {

@@ -21,9 +21,9 @@ export type Part = [keyof typeof SHAPES, THREE.ColorRepresentation, size: Triple
 export function merge(parts: Part[]) {
   return mergeGeometries(
     parts.map(([shape, colour, size, at, turn = [0, 0, 0]]) => {
-      const geometry = new THREE.BufferGeometry().copy(SHAPES[shape]);
-      geometry.scale(...(Array.isArray(size) ? size : ([size, size, size] as Triple)));
-      geometry.applyQuaternion(new THREE.Quaternion().setFromEuler(new THREE.Euler(...turn))).translate(...at);
+      const matrix = new THREE.Matrix4().makeRotationFromEuler(new THREE.Euler(...turn)).setPosition(...at);
+      matrix.scale(Array.isArray(size) ? new THREE.Vector3(...size) : new THREE.Vector3().setScalar(size));
+      const geometry = new THREE.BufferGeometry().copy(SHAPES[shape]).applyMatrix4(matrix);
       return fill(geometry, 'color', new THREE.Color(colour).toArray());
     }),
   );

@@ -1,7 +1,7 @@
 import { join, linkWithStrangers, load, resumed, type EgregoreError, type StatusChange, type World } from 'egregore';
 import { $, local, session, toast, write } from './dom';
 
-/** Shows the title screen until the player is in a room. It joins only when `ready` has resolved. */
+/** Shows the title screen until the player is in a room. `ready` resolves when the courses have loaded. */
 export async function enter(ready: Promise<unknown>): Promise<World> {
   const [form, field, bar] = [$('#title'), $<HTMLInputElement>('#name'), $<HTMLProgressElement>('#loading')];
   const consent = $<HTMLInputElement>('#strangers input');
@@ -25,9 +25,6 @@ export async function enter(ready: Promise<unknown>): Promise<World> {
       name = (local.playerName = field.value.trim()) || 'Guest';
     }
     form.querySelector('fieldset')!.disabled = true;
-    write('#problem', 'Loading…');
-    // The race does not wait for a page that is still loading.
-    await ready;
     write('#problem', query('room') || way === 'private' ? 'Joining…' : 'Finding racers…');
     try {
       const onStatus = ({ text }: StatusChange) => text && write('#problem', text);

@@ -7,12 +7,12 @@ import { confetti, puffs } from './particles';
 import { Podium } from './scenery';
 import { play } from './sound';
 import { camera, render, scene, setAir } from './stage';
-import { ROUNDS } from './themes';
 
 /** Draws a set with its beans and obstacles. It does not know whether they are live, replayed or staged. */
 export class View {
-  readonly courses: Course[];
-  readonly podium = new Podium();
+  readonly #level: Level;
+  readonly #courses: Course[] = [];
+  #podium?: Podium;
   readonly #obstacles: Mirror<Game.Obstacle>;
   readonly #beans = new Mirror<Pose, Bean>(scene, {
     key: ({ seat, tag, hasCrown }) => `${seat} ${hasCrown} ${tag}`,
@@ -37,8 +37,17 @@ export class View {
   }
 
   private constructor(level: Level) {
-    this.courses = Array.from({ length: ROUNDS }, (_, number) => new Course(level, number));
+    this.#level = level;
     this.#obstacles = new Mirror(scene, { key: ({ node }) => node, create: ({ node }) => level.model(node) });
+  }
+
+  /** Each set is built when it is first shown, so that a phone starts sooner. */
+  course(number: number) {
+    return (this.#courses[number] ??= new Course(this.#level, number));
+  }
+
+  get podium() {
+    return (this.#podium ??= new Podium());
   }
 
   beanOf(seat: number) {

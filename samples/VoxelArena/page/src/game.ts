@@ -89,8 +89,8 @@ export async function startGame(): Promise<void> {
     screens.loading(null);
     screens.fatal(end.title, end.text, end.button);
   };
-  // The reason for a refusal is already on screen.
-  const world = await join({ name, onStatus }).catch(() => null);
+  // The reason for a refusal is already on screen. `showLoading` loads .NET, so that the ground comes first.
+  const world = await join({ name, onStatus, runtime: 'never' }).catch(() => null);
   if (!world) return;
   isIn = true;
   if (typeof RTCPeerConnection === 'undefined')
@@ -199,7 +199,6 @@ export class VoxelArena {
     const { world, scene, hud } = this;
     this.call(world.setName(world.me.name, 0));
     world.move(() => this.held());
-    world.loadRuntime().then(() => this.applyQuality(), console.warn);
     world.blocks.onChange((now, before) => {
       const { x, z } = blockOf((now ?? before)!.at);
       scene.chunks.touch(x >> 4, z >> 4);
@@ -342,6 +341,7 @@ export class VoxelArena {
       return;
     }
     this.walkingAfterMs = performance.now();
+    this.world.loadRuntime().then(() => this.applyQuality(), console.warn);
     this.screens.loading(null);
     if (isTouch()) this.hud.toast('info', 'Drag on the left to walk, on the right to look.');
     else

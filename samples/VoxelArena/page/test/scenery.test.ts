@@ -43,7 +43,10 @@ describe('a chunk from helpers', () => {
     const own: string[] = [];
     const orders = new Map<string, { resolve(chunk: SceneryChunk): void; reject(error: Error): void }>();
     const material = new MeshBasicMaterial();
-    const source = { chunk: (x: number, z: number) => (own.push(`${x},${z}`), HELPED.blocks), chunkRuns: () => Promise.reject() };
+    const source = {
+      chunk: (x: number, z: number) => (own.push(`${x},${z}`), HELPED.blocks),
+      chunkRuns: () => Promise.reject(),
+    };
     const field = new ChunkField(source, KINDS, { opaque: material, translucent: material }, 1);
     field.helpers = { chunk: (x, z) => new Promise((resolve, reject) => orders.set(`${x},${z}`, { resolve, reject })) };
     field.update(8, 8, 1);
