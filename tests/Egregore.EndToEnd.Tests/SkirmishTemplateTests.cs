@@ -55,7 +55,9 @@ public sealed class SkirmishTemplateTests(BrowserFixture browser) : IClassFixtur
         await dora.Page.WaitForURLAsync(address =>
             address != match && address.Contains("?room=", StringComparison.Ordinal)
         );
-        await dora.UntilAsync($"(await {World}.brief()).tiles.split('\\n')[1].startsWith('#.#.') && {World}.rounds.get(0)");
+        await dora.UntilAsync(
+            $"(await {World}.brief()).tiles.split('\\n')[1].startsWith('#.#.') && {World}.rounds.get(0)"
+        );
 
         // Alone now, Cid plays a new draft straight from the editor.
         var weapon = await StudioTests.NewAsync(cid, "Weapon");

@@ -287,6 +287,7 @@ public sealed class ClientCore
         Cache.TakeOver(session);
         for (var messages = new BatchReader(known); messages.TryNext(out var message); )
             _serverMessages.Receive(message);
+        Checkpoint.Reached?.Invoke();
         // Last, since steps read rows.
         Player.ResumeFrom(session.StateTick, session.State.Span, session.Inputs.Span);
     }

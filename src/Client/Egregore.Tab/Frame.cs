@@ -3,6 +3,7 @@ using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Loader;
 using Egregore.Peer;
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Tab;
 
@@ -14,10 +15,23 @@ internal static partial class Frame
 {
     private static GameTab? s_tab;
     private static Assembly? s_rules;
+    private static Rehearsal? s_rehearsal;
 
     private static GameTab Tab => s_tab ?? throw new InvalidOperationException("Start must be called first.");
 
     private static ClientCore Core => Tab.Core;
+
+    /// <summary>Begins a <see cref="Rehearsal"/> of <see cref="Start"/>, which ends it.</summary>
+    [JSExport]
+    internal static void RehearseStart(string type, string seed, string[] tables, bool defersModules) =>
+        s_rehearsal = new Rehearsal(() => CreateGame(type, defersModules), ulong.Parse(seed), tables);
+
+    [JSExport]
+    internal static void RehearseTakeOver(byte[] session, byte[] known, double nowMs) =>
+        s_rehearsal?.AddSession(session, known, (long)nowMs);
+
+    [JSExport]
+    internal static bool Rehearse() => s_rehearsal?.RunSlice() == true;
 
     /// <summary>Creates the game and its client core.</summary>
     /// <param name="type">The assembly-qualified name of the game's class. The page has loaded the assembly.</param>
@@ -44,12 +58,11 @@ internal static partial class Frame
         double nowMs
     )
     {
-        Modules.ResidentKernels.OpenInBrowser = Interop.Kernels.OpenResident;
-        var rules = s_rules?.GetType(type[..type.IndexOf(',')]) ?? Type.GetType(type, throwOnError: true)!;
-        var game = (Game)Activator.CreateInstance(rules, nonPublic: true)!;
-        game.AreModulesDeferred = defersModules;
+        s_rehearsal = null;
+        var game = CreateGame(type, defersModules);
+        var world = WorldDefinition.Of(game, new WorldOptions { Seed = ulong.Parse(seed), Room = room });
         var options = new ClientCoreOptions { IsSpectator = isSpectator, RoomOptions = roomOptions };
-        s_tab = new GameTab(game, ulong.Parse(seed), name, options, room, tables, modules, (long)nowMs);
+        s_tab = new GameTab(game, world, name, options, tables, modules, (long)nowMs);
     }
 
     /// <summary>For <c>egregore dev</c>: loads a new build of the game's assembly, which later starts use.</summary>
@@ -182,6 +195,15 @@ internal static partial class Frame
     {
         Core.Leave((long)nowMs, mayReturn);
         Tab.Host.Flush();
+    }
+
+    private static Game CreateGame(string type, bool defersModules)
+    {
+        Modules.ResidentKernels.OpenInBrowser = Interop.Kernels.OpenResident;
+        var rules = s_rules?.GetType(type[..type.IndexOf(',')]) ?? Type.GetType(type, throwOnError: true)!;
+        var game = (Game)Activator.CreateInstance(rules, nonPublic: true)!;
+        game.AreModulesDeferred = defersModules;
+        return game;
     }
 
     /// <summary>Sends what a call has queued, without waiting for the next frame.</summary>

@@ -25,10 +25,9 @@ internal sealed class GameTab
 
     public GameTab(
         Game game,
-        ulong seed,
+        WorldDefinition world,
         string name,
         ClientCoreOptions options,
-        string room,
         string[] tables,
         string[] modules,
         long nowMs
@@ -36,7 +35,6 @@ internal sealed class GameTab
     {
         _game = game;
         (_modules, _tables) = (modules, tables);
-        var world = WorldDefinition.Of(game, new WorldOptions { Seed = seed, Room = room });
         NowMs = nowMs;
         Core = new ClientCore(
             Crypto.PublicKey(),
@@ -48,6 +46,7 @@ internal sealed class GameTab
             nowMs
         );
         Host.ClientCore = Core;
+        Checkpoint.Reached?.Invoke();
         Core.Cache.Db.Meter.Clock = TimeProvider.System;
         _players = new PlayerFeed(Core, _records);
         // A meeting code can open a link before the server has answered.

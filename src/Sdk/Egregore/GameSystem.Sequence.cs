@@ -34,7 +34,10 @@ public abstract partial class GameSystem
         public void OnTick(ReducerContext ctx)
         {
             foreach (var system in systems)
+            {
+                World.Checkpoint.Reached?.Invoke();
                 system.OnTick(ctx);
+            }
         }
 
         public void OnCross(ReducerContext ctx, Area area, bool isExit)

@@ -91,6 +91,7 @@ public sealed partial class Database
         _tables = new Table[definition.AllTables.Length];
         for (var i = 0; i < _tables.Length; i++)
         {
+            Checkpoint.Reached?.Invoke();
             var table = definition.AllTables[i].Create(this);
             _tables[i] = table;
             _byName.Add(table.Definition.Name, table);

@@ -432,6 +432,7 @@ public sealed class WorldBuilder
 
     private T Add<T>(T definition)
     {
+        Checkpoint.Reached?.Invoke();
         if (definition is TableDefinition table)
         {
             foreach (var other in _tables)

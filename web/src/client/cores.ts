@@ -12,6 +12,7 @@ export class Cores {
   runtime: RuntimeCore | null = null;
   #thin: ThinCore | null = null;
   readonly #create: (runtime: Runtime) => RuntimeCore;
+  readonly #identity: Identity;
   #dotnet: Runtime | undefined;
   #lastFrame: Frame | undefined;
   #drawnFrame: Frame | undefined;
@@ -20,7 +21,8 @@ export class Cores {
 
   /** With `runtime`, there is no thin core. */
   constructor(identity: Identity, host: CoreHost, socket: Socket, runtime: Runtime | undefined) {
-    this.#create = (runtime) => (this.#dotnet = runtime)(identity, host, socket);
+    this.#identity = identity;
+    this.#create = (runtime) => (this.#dotnet = runtime).create(identity, host, socket);
     if (runtime) this.#switched = Promise.resolve((this.runtime = this.#create(runtime)));
     else this.#thin = new ThinCore(identity, host);
   }
@@ -39,7 +41,10 @@ export class Cores {
     return (this.#switched ??= new Promise<RuntimeCore>((resolve, reject) => {
       this.#waiting = { resolve, reject };
       load()
-        .then((runtime) => this.#waiting && (this.#waiting.core = this.#create(runtime)))
+        .then(async (runtime) => {
+          await runtime.rehearse(this.#thin!, this.#identity);
+          if (this.#waiting) this.#waiting.core = this.#create(runtime);
+        })
         .catch(reject);
     }).catch((error: unknown) => {
       this.#waiting = null;

@@ -384,7 +384,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
     ),
     run: runInPage,
     Leaderboard: leaderboards?.Leaderboard,
-    runtime: runtime === 'never' ? undefined : dotnet.loaded,
+    runtime: runtime === 'first' ? dotnet.loaded : undefined,
     loadRuntime: () => sleep(FIRST_FRAMES_MS).then(() => loadRuntime(game)),
     early,
     hidesAddress: dotnet.hidesAddress,

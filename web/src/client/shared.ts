@@ -23,10 +23,7 @@ export class SharedState {
   /** The newest write of each key, until .NET runs. */
   readonly #early = new Map<unknown, Given<SharedMessage>>();
 
-  constructor(
-    world: SharingWorld,
-    onBroadcast: (id: string, value: unknown) => void,
-  ) {
+  constructor(world: SharingWorld, onBroadcast: (id: string, value: unknown) => void) {
     this.#world = world;
     this.#module = world.modules.includes(MODULE) ? world.module(MODULE) : undefined;
     this.#module?.onEvent((bytes) => {

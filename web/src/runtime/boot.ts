@@ -2,12 +2,16 @@ import { messageOf } from '../edge/errors';
 import { dev } from './dev';
 import type { TabExports } from './frame';
 import type { Page } from './main';
+import { afterFrame } from './rehearsal';
 
 /** The tab's program for any game, and its namespace. */
 const PROGRAM = 'Egregore.Tab';
 
 /** In the progress, downloading and starting the runtime counts as this many assemblies. */
 const RUNTIME_STEPS = 10;
+
+/** With the loader's own 16, the game's requests would wait for a connection, and its messages in the router. */
+const DOWNLOADS_MAX = 3;
 
 /** `dotnet.js`, which the .NET SDK writes. It names the other files, and their names carry hashes. */
 interface Loader {
@@ -21,6 +25,7 @@ interface Resources {
 }
 
 interface DotnetBuilder {
+  withConfig(config: object): DotnetBuilder;
   withOnConfigLoaded(change: (config: { resources: Resources }) => void): DotnetBuilder;
   withModuleConfig(
     config: { onAbort(reason: unknown): void } | { onDownloadResourceProgress(files: number): void },
@@ -56,8 +61,10 @@ export async function bootTab({ game, folder, loader, onProgress }: Page, import
         addGame(resources, game.files, game.onDemand);
         steps = resources.assembly.length + (resources.coreAssembly?.length ?? 0) + RUNTIME_STEPS;
       })
+      .withConfig({ maxParallelDownloads: DOWNLOADS_MAX })
       .withModuleConfig({ onDownloadResourceProgress: (files) => runtime || onProgress(files / steps) });
     runtime = await create(builder, folder);
+    await afterFrame();
     runtime.setModuleImports('egregore', imports);
     exported = await runtime.getAssemblyExports(`${PROGRAM}.dll`);
   } catch (error) {

@@ -25,7 +25,7 @@ const SocketEvent = { Message: 0, Opened: 1, Closed: 2 } as const;
 const QueueFlag = { Socket: 1, Links: 2 } as const;
 /** Incoming messages are read at once, but at most once in this time, because each read has a fixed cost. */
 const RECEIVE_MS = 8;
-/** Creating the core blocks the page. It gets this long to catch up before the takeover blocks it again. */
+/** After the core was created, the page gets this long to catch up before the takeover. */
 const RECOVER_MS = 250;
 /** The server paces long replays, so the next one can take half a minute. */
 const REPLAY_WAIT_MS = 45_000;

@@ -3,6 +3,10 @@
 
 /** What C# exports; `boot.ts` takes the methods with C#'s capital initials. */
 export interface TabExports {
+  /** See rehearsal.ts. `rehearse` runs one slice, and returns false if nothing was left. */
+  rehearseStart(type: string, seed: string, tables: string[], defersModules: boolean): void;
+  rehearseTakeOver(session: Uint8Array, known: Uint8Array, nowMs: number): void;
+  rehearse(): boolean;
   /** Creates the client core. Records name tables and modules by their indexes in these lists. */
   start(
     type: string,

@@ -8,8 +8,10 @@ import { messageOf } from '../edge/errors';
 import { kernelCall, kernelLoad, kernelOpen, kernelRun, kernelsFetch } from '../edge/kernel';
 import { rtcClose, rtcConfigure, rtcDrain, rtcHideAddress, rtcOffer, rtcSend, rtcSignal } from '../edge/rtc';
 import type { Socket } from '../edge/socket';
+import type { ThinCore } from '../thin/core';
 import { bootTab } from './boot';
 import { RuntimeCore } from './core';
+import { rehearseStart, rehearseTakeOver } from './rehearsal';
 
 /** What .NET uses of the page's client. */
 export interface Page {
@@ -25,13 +27,18 @@ export interface Page {
   onProgress(share: number): void;
 }
 
-/** Creates the core for a world. The previous one must have stopped. */
-export type Runtime = (identity: Identity, host: CoreHost, socket: Socket) => RuntimeCore;
+export interface Runtime {
+  /** Prepares .NET for a session in short tasks, so that the takeover does not freeze the page. */
+  rehearse(thin: ThinCore, identity: Identity): Promise<void>;
+  /** Creates the core for a world. The previous one must have stopped. */
+  create(identity: Identity, host: CoreHost, socket: Socket): RuntimeCore;
+}
 
 /** Starts .NET, once in a page. Rejects with a sentence for the player. */
 export async function boot(page: Page): Promise<Runtime> {
   let core: RuntimeCore;
-  let socket: Socket;
+  // The rehearsal comes before the first core. It has no socket, and opens no links.
+  let socket: Socket | undefined;
   setTransmit(page.carry);
   const kernels = kernelsFetch(page.game.kernels ?? [], (path) => `${page.folder}..${path}`).catch((error: unknown) => {
     throw new Error(`A kernel of the game did not load (${messageOf(error)}).`);
@@ -46,25 +53,29 @@ export async function boot(page: Page): Promise<Runtime> {
     kernelRun,
     rtcClose,
     rtcDrain,
-    rtcOffer,
+    rtcOffer: (peer: string, connection: number) => (socket ? rtcOffer(peer, connection) : -1),
     rtcSend,
     rtcSignal,
     // The host of the WebSocket answers STUN.
     rtcConfigure: (urls: string, user: string, password: string, stunPort: number, relayOnly: boolean) =>
       rtcConfigure(
-        stunPort && socket.host ? `${urls}\nstun:${socket.host}:${stunPort}` : urls,
+        stunPort && socket?.host ? `${urls}\nstun:${socket.host}:${stunPort}` : urls,
         user,
         password,
         relayOnly,
       ),
     socketDrain: (destination: ByteView) => core.queue.drain(destination),
-    socketSend: (message: ByteView) => socket.send(message.slice()),
+    socketSend: (message: ByteView) => socket?.send(message.slice()),
   });
   const [booted] = await Promise.all([tab, kernels]);
-  return (identity, host, own) => {
-    socket = own;
-    if (core) core.isReplaced = true;
-    if (page.hidesAddress()) rtcHideAddress();
-    return (core = new RuntimeCore(booted, identity, host));
+  await rehearseStart(booted.tab, page.game);
+  return {
+    rehearse: (thin, identity) => rehearseTakeOver(booted.tab, thin, identity),
+    create(identity, host, own) {
+      socket = own;
+      if (core) core.isReplaced = true;
+      if (page.hidesAddress()) rtcHideAddress();
+      return (core = new RuntimeCore(booted, identity, host));
+    },
   };
 }

@@ -80,8 +80,8 @@ async function enterNewRoom() {
   isBobHidden = hideAddress;
   const room = `latency-${Date.now()}`;
   [worlds.ada, worlds.bob] = await Promise.all([
-    clients.ada.join({ name: 'Ada', room }),
-    clients.bob.join({ name: 'Bob', room, hideAddress }),
+    clients.ada.join({ name: 'Ada', room, runtime: 'first' }),
+    clients.bob.join({ name: 'Bob', room, hideAddress, runtime: 'first' }),
   ]);
   walkAndMeasure(worlds);
 }

@@ -110,6 +110,15 @@ public sealed class RollbackClient
         Run(Replica.Tick);
     }
 
+    /// <summary>For a rehearsal: makes up a keyframe from what a thin client has handed over.</summary>
+    public byte[] Improvise()
+    {
+        List<(PeerId, byte[], bool)> players = [(_context.Self, _prediction.Now, false)];
+        foreach (var neighbour in _neighbours.All)
+            players.Add((neighbour.Peer, neighbour.ServerState, neighbour.IsBot));
+        return Replica.Improvise(_prediction.Tick, players);
+    }
+
     /// <summary>Puts the digest in front of the player's inputs. The result is valid until the next call.</summary>
     internal ReadOnlySpan<byte> WithDigest(ReadOnlySpan<byte> inputs)
     {

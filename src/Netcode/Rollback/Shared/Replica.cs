@@ -287,6 +287,29 @@ public sealed class Replica : ISimulationHost
         _expected = default;
     }
 
+    /// <summary>For a rehearsal: makes up a keyframe from some players and the rows that the tables have.</summary>
+    public byte[] Improvise(long tick, List<(PeerId Id, byte[] State, bool IsBot)> players)
+    {
+        _simulation.Avatars.Clear();
+        foreach (var (id, state, isBot) in players)
+        {
+            var avatar = new Avatar(id, state.Length)
+            {
+                IsPresent = true,
+                IsBot = isBot,
+                RunsBot = isBot,
+            };
+            state.CopyTo(avatar.State, 0);
+            _simulation.Avatars.Add(avatar);
+        }
+
+        var keyframe = new PartWriter();
+        keyframe.Int64(tick);
+        keyframe.Byte(0);
+        _state.WriteAll(keyframe);
+        return keyframe.Written.ToArray();
+    }
+
     /// <summary>Plays and settles the events of the ticks that have run.</summary>
     public void RaiseEvents(IPredictedEventListener listener) => _events.Raise(listener, ConfirmedTick, Tick);
 

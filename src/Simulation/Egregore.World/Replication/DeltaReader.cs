@@ -86,7 +86,10 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         var headerBytes = _forwarded.Length;
         var (isValid, rows) = (true, 0);
         while (isValid && !reader.IsEnd)
+        {
             isValid = TryApplySection(ref reader, header, skipsSimulated) && !reader.Failed;
+            Checkpoint.Reached?.Invoke();
+        }
         foreach (var section in _sections.Values)
             rows += section.Rows.Count;
         var code =

@@ -177,7 +177,9 @@ public sealed class Simulation
         var isPaused = Db.Definition.IsRollback && isEmpty;
         if (!isPaused)
             RunStepRules(host);
+        Checkpoint.Reached?.Invoke();
         Bots?.ChooseAll();
+        Checkpoint.Reached?.Invoke();
         for (var i = 0; i < Avatars.All.Count; i++)
         {
             if (Avatars.All[i] is { IsPresent: true } avatar && TryReadInput(avatar, tick))
