@@ -81,6 +81,7 @@ public static class EgregoreCli
             new TypesCommand(),
             new BrowserCommand(),
             new CheckCommand(),
+            new TrimRuntimeCommand(),
             new ExportCommand(),
             new DoctorCommand(),
         ];
