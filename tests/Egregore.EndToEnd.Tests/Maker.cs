@@ -124,7 +124,13 @@ internal sealed class Maker : IDisposable
         using (var publish = Start(["publish", "-o", folder, .. options]))
         {
             await publish.EndsAsync();
-            Assert.DoesNotContain("wasm-tools", publish.Output, StringComparison.Ordinal);
+            // Only the engine recommends the workload, and only for rollback. A machine that has it uses tab-auto.
+            var gains = File.Exists(Path.Combine(Game, "obj/Release/net10.0/tab/game/rollback"));
+            var advice = publish
+                .Output.Split('\n')
+                .Where(line => line.Contains("wasm-tools", StringComparison.Ordinal));
+            Assert.Equal(gains, advice.Any());
+            Assert.All(advice, line => Assert.Contains("warning EGAOT", line, StringComparison.Ordinal));
         }
 
         Directory.Move(Path.Combine(Game, folder), Published);

@@ -37,16 +37,19 @@ internal sealed class BrowserCommand : Command
             var netcode = game.GetType().GetProperty(nameof(Netcode), BindingFlags.Instance | BindingFlags.NonPublic);
             if (netcode?.DeclaringType == typeof(Game))
                 File.WriteAllBytes(Path.Combine(folder, "no-rollback"), []);
-            if (!MayLink(library, room: "") && !MayLink(library, room: "any"))
+            WorldDefinition[] worlds = [Define(library, room: ""), Define(library, room: "any")];
+            if (!worlds.Any(world => world is { UsesMesh: true, HidesPositions: not { Value: true } }))
                 File.WriteAllBytes(Path.Combine(folder, "no-mesh"), []);
             if (new BrowserCheck(game.GetType()).Reflects)
                 File.WriteAllBytes(Path.Combine(folder, "reflects"), []);
+            // Such a game gains from being compiled ahead of time.
+            if (worlds.Any(world => world.IsRollback))
+                File.WriteAllBytes(Path.Combine(folder, "rollback"), []);
         });
         return ExitCodes.Success;
     }
 
-    /// <summary>A game's motion and its fog of war may differ between the main world and rooms.</summary>
-    private static bool MayLink(string library, string room) =>
-        WorldDefinition.Of(GameLibrary.Load(library), new WorldOptions { Room = room })
-            is { UsesMesh: true, HidesPositions: not { Value: true } };
+    /// <summary>A game's netcode, motion and fog of war may differ between the main world and rooms.</summary>
+    private static WorldDefinition Define(string library, string room) =>
+        WorldDefinition.Of(GameLibrary.Load(library), new WorldOptions { Room = room });
 }
