@@ -78,6 +78,7 @@ public static class EgregoreCli
             new ReplayCommand(),
             new SchemaCommand(),
             new StaticCommand(),
+            new CdnCommand(),
             new TypesCommand(),
             new BrowserCommand(),
             new CheckCommand(),

@@ -98,6 +98,12 @@ public sealed record ServerOptions : AuthorityOptions
     /// </summary>
     public IReadOnlyList<string> ContentSecurityPolicy { get; init; } = [];
 
+    /// <summary>
+    /// The address of a CDN, such as <c>https://cdn.example</c>, from which pages download .NET, the game's assemblies
+    /// and its kernels. Pages check each file's hash, and fall back to this server.
+    /// </summary>
+    public string Cdn { get; init; } = "";
+
     /// <summary>The folder of the engine's pages and scripts, such as <c>egregore.js</c>.</summary>
     /// <value><c>web/dist</c> beside the server</value>
     public string PagesFolder { get; init; } = "web/dist";
@@ -300,6 +306,14 @@ public sealed record ServerOptions : AuthorityOptions
             yield return new(
                 $"Proxies contains '{proxy}'; a proxy is an IP address, or a network such as 10.0.0.0/8",
                 [nameof(Proxies)]
+            );
+        }
+
+        if (Cdn.Length > 0 && CdnFiles.OriginOf(Cdn) is null)
+        {
+            yield return new(
+                $"Cdn (--cdn) is '{Cdn}'; it must be https://HOST[:PORT][/PATH], such as https://cdn.example",
+                [nameof(Cdn)]
             );
         }
 

@@ -10,6 +10,8 @@ export interface GameDescription {
   onDemand: string[];
   /** The paths of the kernels that the game's simulation uses. */
   kernels?: string[];
+  /** The files that a CDN has as `FOLDER/HASH.wasm`, by their paths on the server. The hash is SHA-256. */
+  cdn?: { folder: string; files: { path: string; hash: string; bytes: number }[] };
   /** The names of the game's modules. */
   modules: string[];
   /** Identifies the game's build. The page reloads when it changes. */

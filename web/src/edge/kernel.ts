@@ -34,9 +34,13 @@ export function kernelRun(kernel: number, input: Uint8Array, fuel: number, outpu
 }
 
 /** Downloads and compiles the kernels of the game's simulation. */
-export async function kernelsFetch(paths: string[], addressOf: (path: string) => string): Promise<void> {
+export async function kernelsFetch(
+  paths: string[],
+  addressOf: (path: string) => string,
+  fromCdn: (address: string) => Promise<Response> | undefined,
+): Promise<void> {
   for (const path of paths) {
-    const response = send(addressOf(path), { timeoutMs: DOWNLOAD_MS_MAX });
+    const response = fromCdn(addressOf(path)) ?? send(addressOf(path), { timeoutMs: DOWNLOAD_MS_MAX });
     resident.push({ path, module: await precompile(response) });
   }
 }

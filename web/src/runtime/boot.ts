@@ -1,4 +1,5 @@
 import { messageOf } from '../edge/errors';
+import { fromCdn } from './cdn';
 import { dev } from './dev';
 import type { TabExports } from './frame';
 import type { Page } from './main';
@@ -30,6 +31,7 @@ interface DotnetBuilder {
   withModuleConfig(
     config: { onAbort(reason: unknown): void } | { onDownloadResourceProgress(files: number): void },
   ): DotnetBuilder;
+  withResourceLoader(load: (type: string, name: string, url: string) => Promise<Response> | undefined): DotnetBuilder;
   create(): Promise<DotnetRuntime>;
 }
 
@@ -57,6 +59,7 @@ export async function bootTab({ game, folder, loader, onProgress }: Page, import
     // The loader's own total grows with each download that it starts.
     let steps = Infinity;
     const builder = dotnet
+      .withResourceLoader((_type, _name, url) => fromCdn(game, url))
       .withOnConfigLoaded(({ resources }) => {
         addGame(resources, game.files, game.onDemand);
         steps = resources.assembly.length + (resources.coreAssembly?.length ?? 0) + RUNTIME_STEPS;

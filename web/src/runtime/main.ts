@@ -10,6 +10,7 @@ import { rtcClose, rtcConfigure, rtcDrain, rtcHideAddress, rtcOffer, rtcSend, rt
 import type { Socket } from '../edge/socket';
 import type { ThinCore } from '../thin/core';
 import { bootTab } from './boot';
+import { fromCdn } from './cdn';
 import { RuntimeCore } from './core';
 import { rehearseStart, rehearseTakeOver } from './rehearsal';
 
@@ -40,7 +41,11 @@ export async function boot(page: Page): Promise<Runtime> {
   // The rehearsal comes before the first core. It has no socket, and opens no links.
   let socket: Socket | undefined;
   setTransmit(page.carry);
-  const kernels = kernelsFetch(page.game.kernels ?? [], (path) => `${page.folder}..${path}`).catch((error: unknown) => {
+  const kernels = kernelsFetch(
+    page.game.kernels ?? [],
+    (path) => `${page.folder}..${path}`,
+    (address) => fromCdn(page.game, address),
+  ).catch((error: unknown) => {
     throw new Error(`A kernel of the game did not load (${messageOf(error)}).`);
   });
   const tab = bootTab(page, {

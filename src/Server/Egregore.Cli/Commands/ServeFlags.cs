@@ -48,6 +48,7 @@ internal static class ServeFlags
         List("--origin", "AllowedOrigins", "Another origin whose pages may join, such as https://play.example"),
         List("--frame-ancestor", "FrameAncestors", "A site that may show the game in a frame"),
         List("--csp", "ContentSecurityPolicy", "More sources for the game's pages: \"img-src https://cdn.example\""),
+        new("--cdn", "Cdn", "A CDN for the large, immutable files, such as https://cdn.example"),
         List("--proxy", "Proxies", "The address or network of a trusted reverse proxy"),
         List("--host-name", "HostNames", "Accept only logins for this host name, such as play.example"),
         new("--sessions", "SessionsMax", "The maximum number of concurrent sessions"),

@@ -43,6 +43,7 @@ internal sealed class GameFiles
     public GameFiles(Game game, WorldDefinition world, ServerOptions options, IHostEnvironment? environment = null)
     {
         Name = world.Name;
+        Kernels = [.. world.ClientKernels.Keys];
         var modules = game.ActiveModules;
         var assembly = game.GetType().Assembly;
         Maps = new EmbeddedPages(assembly, "server");
@@ -94,6 +95,9 @@ internal sealed class GameFiles
 
     /// <summary>Has the game's Tiled maps under <see cref="MapsPrefix"/>. Its other files are secret.</summary>
     public EmbeddedPages Maps { get; }
+
+    /// <summary>The paths of the kernels that pages load.</summary>
+    public string[] Kernels { get; }
 
     /// <summary>The game's name.</summary>
     public string Name { get; }

@@ -37,6 +37,8 @@ internal sealed partial class PageFiles : IDisposable
     private readonly PhysicalFileProvider? _browser;
     private readonly CompositeFileProvider _modules;
     private readonly ServerOptions _options;
+    private readonly Lazy<CdnFiles> _cdn;
+    private readonly Lazy<byte[]> _description;
 
     public PageFiles(ServerOptions options, GameFiles game, ServerModules modules)
     {
@@ -46,6 +48,10 @@ internal sealed partial class PageFiles : IDisposable
         _gamePages = Provider(options.GamePagesFolder);
         _pages = Provider(options.PagesFolder);
         _browser = Provider(game.RuntimeFolder ?? options.BrowserFolder);
+        _cdn = new(() => new(options.Cdn.Length > 0 ? ReadCdnFiles() : []));
+        _description = new(() =>
+            options.Cdn.Length > 0 ? _cdn.Value.AddTo(game.DescriptionJson, options.Cdn) : game.DescriptionJson
+        );
     }
 
     public async Task<bool> TryServeAsync(HttpContext context)
@@ -53,6 +59,17 @@ internal sealed partial class PageFiles : IDisposable
         var path = context.Request.Path.Value ?? "/";
         if (!HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method))
             return false;
+        var isForCdn = context.Request.Path.StartsWithSegments(CdnFiles.Folder);
+        if (isForCdn)
+        {
+            // A CDN must not store a miss: during an update, another node may have the file.
+            context.Response.Headers.CacheControl = "no-store";
+            if (_cdn.Value.Find(path) is not { } original)
+                return false;
+            context.Response.Headers.AccessControlAllowOrigin = "*";
+            path = original;
+        }
+
         if (path is "/" or "/appeal" or "/console" || _modules.GetFileInfo(path + ".html").Exists)
         {
             await ServePageAsync(context, path == "/" ? "/index.html" : path + ".html");
@@ -66,7 +83,7 @@ internal sealed partial class PageFiles : IDisposable
         {
             SecurityHeaders.ReduceTo(context.Response, SecurityHeaders.Json);
             context.Response.Headers.CacheControl = "no-cache";
-            await TypedResults.Bytes(_game.DescriptionJson, "application/json; charset=utf-8").ExecuteAsync(context);
+            await TypedResults.Bytes(_description.Value, "application/json; charset=utf-8").ExecuteAsync(context);
             return true;
         }
 
@@ -92,18 +109,12 @@ internal sealed partial class PageFiles : IDisposable
             return true;
         }
 
-        var (provider, name) =
-            path.StartsWith(GameFiles.MapsPrefix, StringComparison.Ordinal) ? (_game.Maps, path)
-            : path.StartsWith(BrowserPrefix, StringComparison.Ordinal)
-                ? ((IFileProvider?)_browser, path[(BrowserPrefix.Length - 1)..])
-            : _gamePages?.GetFileInfo(path) is { Exists: true, IsDirectory: false } ? (_gamePages, path)
-            : _modules.GetFileInfo(path) is { Exists: true, IsDirectory: false } ? (_modules, path)
-            : (_pages, path);
+        var (provider, name) = Locate(path);
         if (provider?.GetFileInfo(name) is not { IsDirectory: false } file)
             return false;
         if (!file.Exists && (provider != _browser || !provider.GetFileInfo(name + BrotliSuffix).Exists))
             return false;
-        await ServeAsync(context, provider, name, file);
+        await ServeAsync(context, provider, name, file, isForCdn || IsHashed(provider, name));
         return true;
     }
 
@@ -111,6 +122,28 @@ internal sealed partial class PageFiles : IDisposable
     /// Whether the engine has a file whose name is a hash of its content, so that it fits every version.
     /// </summary>
     public bool HasHashed(string path) => PageHash().IsMatch(path) && _pages?.GetFileInfo(path).Exists == true;
+
+    /// <summary>The WebAssembly of .NET, which includes a published game's assemblies, and the kernels.</summary>
+    public IEnumerable<(string Path, byte[] Bytes)> ReadCdnFiles()
+    {
+        var runtime = (_browser?.GetDirectoryContents("") ?? NotFoundDirectoryContents.Singleton)
+            .Select(file => BrowserPrefix + file.Name.Replace(".wasm.br", ".wasm", StringComparison.Ordinal))
+            .Where(path => path.EndsWith(".wasm", StringComparison.Ordinal));
+        foreach (var path in runtime.Union(_game.Kernels))
+        {
+            var (provider, name) = Locate(path);
+            using var content =
+                provider?.GetFileInfo(name) is { Exists: true } plain ? plain.CreateReadStream()
+                : provider?.GetFileInfo(name + BrotliSuffix) is { Exists: true } packed
+                    ? new BrotliStream(packed.CreateReadStream(), CompressionMode.Decompress)
+                : null;
+            if (content is null)
+                continue;
+            using var bytes = new MemoryStream();
+            content.CopyTo(bytes);
+            yield return (path, bytes.ToArray());
+        }
+    }
 
     public bool HasPanel(string module) =>
         new IFileProvider?[] { _gamePages, _modules }.Any(pages =>
@@ -124,13 +157,21 @@ internal sealed partial class PageFiles : IDisposable
         _browser?.Dispose();
     }
 
+    private (IFileProvider? Provider, string Name) Locate(string path) =>
+        path.StartsWith(GameFiles.MapsPrefix, StringComparison.Ordinal) ? (_game.Maps, path)
+        : path.StartsWith(BrowserPrefix, StringComparison.Ordinal)
+            ? ((IFileProvider?)_browser, path[(BrowserPrefix.Length - 1)..])
+        : _gamePages?.GetFileInfo(path) is { Exists: true, IsDirectory: false } ? (_gamePages, path)
+        : _modules.GetFileInfo(path) is { Exists: true, IsDirectory: false } ? (_modules, path)
+        : (_pages, path);
+
     private async Task ServePageAsync(HttpContext context, string name)
     {
         foreach (var pages in (IFileProvider?[])[_gamePages, _modules, _pages])
         {
             if (pages?.GetFileInfo(name) is not { Exists: true } file)
                 continue;
-            await ServeAsync(context, pages, name, file);
+            await ServeAsync(context, pages, name, file, isHashed: false);
             return;
         }
 
@@ -140,7 +181,13 @@ internal sealed partial class PageFiles : IDisposable
         await context.Response.WriteAsync(NotBuilt);
     }
 
-    private async Task ServeAsync(HttpContext context, IFileProvider provider, string name, IFileInfo file)
+    private static async Task ServeAsync(
+        HttpContext context,
+        IFileProvider provider,
+        string name,
+        IFileInfo file,
+        bool isHashed
+    )
     {
         var headers = context.Response.Headers;
         headers.Append(HeaderNames.Vary, HeaderNames.AcceptEncoding);
@@ -167,7 +214,7 @@ internal sealed partial class PageFiles : IDisposable
         var decompresses = !file.Exists;
         if (decompresses)
             file = provider.GetFileInfo(name + BrotliSuffix);
-        await SendAsync(context, file, type, encoding, IsHashed(provider, name), decompresses);
+        await SendAsync(context, file, type, encoding, isHashed, decompresses);
     }
 
     private static Task SendAsync(

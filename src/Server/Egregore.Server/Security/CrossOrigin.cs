@@ -34,6 +34,8 @@ internal static class CrossOrigin
         app.Use(
             (context, next) =>
             {
+                if (IsForCdn(context))
+                    return next(context);
                 if ((origins.HostRefusal(context) ?? OriginRefusal(origins, context.Request)) is { } refusal)
                     return RefuseAsync(context, refusal);
                 // A cache must not give an answer without CORS headers to a page that needs them.
@@ -46,7 +48,9 @@ internal static class CrossOrigin
             return;
         // The console of one node reads from the others. Any site can make itself an opaque origin.
         app.UseWhen(
-            context => IsForPlayers(context) || (hasNodes && context.Request.Headers.Origin != OriginPolicy.Opaque),
+            context =>
+                !IsForCdn(context)
+                && (IsForPlayers(context) || (hasNodes && context.Request.Headers.Origin != OriginPolicy.Opaque)),
             allowed =>
                 allowed.UseCors(policy =>
                     policy
@@ -57,6 +61,10 @@ internal static class CrossOrigin
                 )
         );
     }
+
+    /// <summary>A CDN asks under its own host name, and gives one answer to all origins.</summary>
+    private static bool IsForCdn(HttpContext context) =>
+        context.GetEndpoint() is null && context.Request.Path.StartsWithSegments(CdnFiles.Folder);
 
     private static bool IsForPlayers(HttpContext context) =>
         context.GetEndpoint() is null || PlayerRoutes.Any(route => context.Request.Path.StartsWithSegments(route));

@@ -55,6 +55,9 @@ internal sealed class SecurityHeaders
             _strictPolicy,
             [.. options.ContentSecurityPolicy, .. options.FrameAncestors.Select(one => $"{FrameAncestors} {one}")]
         );
+        // Never in script-src: a browser cannot check the hash of an imported script.
+        if (CdnFiles.OriginOf(options.Cdn) is { } cdn)
+            _gamePolicy = Widen(_gamePolicy, [$"connect-src {cdn}"]);
         // To a page in a sandboxed frame, even its own style sheets and images are of another origin.
         _resourcePolicy = options.AllowedOrigins.Contains(OriginPolicy.Opaque) ? "cross-origin" : "same-origin";
     }
