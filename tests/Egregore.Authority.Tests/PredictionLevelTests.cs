@@ -56,7 +56,7 @@ public sealed partial class PredictionLevelTests
             seat.Move(Right);
             world.Advance(seconds: 0.07);
             Assert.Equal(level == PredictionLevel.None ? 0 : 2, Moved());
-            world.Advance(seconds: 0.4);
+            world.Advance(seconds: 0.45);
             Assert.Equal(2, Moved());
             ada.Stop();
             seat.Move(default(Rally.Pad));

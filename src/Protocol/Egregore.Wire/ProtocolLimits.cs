@@ -83,6 +83,9 @@ public static class ProtocolLimits
     /// </summary>
     public const ushort Version = 11;
 
+    /// <summary>A client at <see cref="PredictionLevel.None"/> gets its states and rows this often, in ms.</summary>
+    public const int UnpredictedUpdateMs = 100;
+
     /// <summary>How many matches a client tries, if running ones reject its player.</summary>
     public const int MatchAttemptsMax = 8;
 }

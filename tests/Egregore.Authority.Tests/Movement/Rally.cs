@@ -43,6 +43,8 @@ public sealed partial class Rally : Game
 
     public float WalkSpeed { get; init; } = 0.2f;
 
+    public override int LocalPlayersMax => 2;
+
     protected override Netcode Netcode => IsRollback ? Netcode.Rollback : Netcode.Replicated;
 
     protected override IMotion Motion => new Controls<Pad> { TickRateHz = 30 };

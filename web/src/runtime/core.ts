@@ -252,7 +252,8 @@ export class RuntimeCore implements Core {
 
   /** Reads in a separate task, so that messages that arrive together are read together. */
   #receiveSoon(): void {
-    if (this.#isReceiving) return;
+    // Without prediction, nothing needs them before the next frame.
+    if (this.#isReceiving || this.budget.level === 'none') return;
     this.#isReceiving = true;
     const receive = () => {
       this.#isReceiving = false;

@@ -61,7 +61,13 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
     /// <summary>Call it once per frame.</summary>
     public void Update()
     {
-        if (_state == State.Waiting && context.NowMs >= _dueMs)
+        // Repeats and acknowledgements would triple the messages that a slow device has to handle.
+        if (context.Budget.Level == PredictionLevel.None)
+        {
+            if (_state >= State.Dialing)
+                Close();
+        }
+        else if (_state == State.Waiting && context.NowMs >= _dueMs)
         {
             (_state, _dueMs) = (State.Dialing, context.NowMs + ConnectMsMax);
             context.Host.Dial(default, ++_attempt);

@@ -68,6 +68,9 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     /// <summary>How often a second the server sends snapshots.</summary>
     public int SendRateHz { get; private set; } = 1;
 
+    /// <summary>How much longer than usual this client waits for an update, in milliseconds.</summary>
+    public int PauseMs => context.Budget.Level == PredictionLevel.None ? ProtocolLimits.UnpredictedUpdateMs : 0;
+
     public ulong Seed { get; private set; }
 
     /// <summary>The server's clock minus the host's, in milliseconds.</summary>

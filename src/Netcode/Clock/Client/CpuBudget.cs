@@ -10,7 +10,8 @@ namespace Egregore.Peer;
 /// </remarks>
 public sealed class CpuBudget
 {
-    // While frames are slow, the engine's time beyond this share of them is a debt.
+    // While frames are slow, the engine's time beyond this share of them, or beyond this much of each, is a debt.
+    private const int BusyMsMax = 16;
     private const double ShareMax = 0.5;
     private const int SmoothFrameMs = 21;
     private const int DebtMsMax = 500;
@@ -18,9 +19,9 @@ public sealed class CpuBudget
     // One stall, such as a garbage collection, is no overload.
     private const int StallMsMax = 300;
 
-    // A higher level is tried after this long with at most this share.
+    // A higher level is tried after this long with at most this fraction of the budget.
     private const int CalmMs = 5_000;
-    private const double CalmShare = 0.25;
+    private const double CalmFraction = 0.5;
 
     // An attempt has failed if it ends within the shorter of these times.
     private const int BackoffMsMin = 60_000;
@@ -34,8 +35,7 @@ public sealed class CpuBudget
     private PredictionLevel _affordable;
     private double _nowMs;
     private double _debtMs;
-    private double _windowMs;
-    private double _windowBusyMs;
+    private (double PassedMs, double BusyMs, double BudgetMs) _window;
 
     /// <summary>A level to keep whatever it costs. Default null: the level follows the device.</summary>
     /// <exception cref="ArgumentOutOfRangeException">It is no level.</exception>
@@ -60,20 +60,21 @@ public sealed class CpuBudget
     public void Charge(int frames, double passedMs, double busyMs)
     {
         _nowMs += passedMs;
-        if (Fixed is not null || _affordable != Level)
+        if (Fixed is not null || _affordable < Level)
             return;
-        var excessMs = (passedMs > frames * SmoothFrameMs ? busyMs : 0) - (ShareMax * passedMs);
+        var budgetMs = Math.Min(ShareMax * passedMs, frames * BusyMsMax);
+        var excessMs = (passedMs > frames * SmoothFrameMs ? busyMs : 0) - budgetMs;
         _debtMs = Math.Clamp(_debtMs + Math.Min(excessMs, StallMsMax), 0, DebtMsMax);
-        (_windowMs, _windowBusyMs) = (_windowMs + passedMs, _windowBusyMs + busyMs);
-        if (_debtMs == DebtMsMax && Level != PredictionLevel.None)
+        _window = (_window.PassedMs + passedMs, _window.BusyMs + busyMs, _window.BudgetMs + budgetMs);
+        if (_debtMs == DebtMsMax && _affordable != PredictionLevel.None)
             StepDown();
-        else if (_windowMs >= CalmMs)
-            TryStepUp(_windowBusyMs / _windowMs);
+        else if (_window.PassedMs >= CalmMs)
+            TryStepUp(_window.BusyMs / _window.BudgetMs);
     }
 
     private void StepDown()
     {
-        _debtMs = _windowMs = _windowBusyMs = 0;
+        (_debtMs, _window) = (0, default);
         ref var last = ref _attempts[(int)++_affordable];
         var hasFailed = last.AtMs > 0 && _nowMs - last.AtMs < BackoffMsMin;
         last.BackoffMs = hasFailed ? Math.Clamp(2 * last.BackoffMs, BackoffMsMin, BackoffMsMax) : 0;
@@ -81,10 +82,10 @@ public sealed class CpuBudget
 
     private void TryStepUp(double share)
     {
-        _windowMs = _windowBusyMs = 0;
-        ref var last = ref _attempts[(int)Level];
+        _window = default;
+        ref var last = ref _attempts[(int)_affordable];
         var isDue = _nowMs >= last.AtMs + last.BackoffMs || share < ReliefFraction * last.Share;
-        if (Level == PredictionLevel.Full || share > CalmShare || !isDue)
+        if (_affordable == PredictionLevel.Full || share > CalmFraction || !isDue)
             return;
         (last.AtMs, last.Share, _debtMs) = (_nowMs, share, 0);
         _affordable--;

@@ -81,7 +81,7 @@ internal sealed class InputExchanges(
         {
             var after = Math.Min(_sent.Last, last - clock.TickAt(CoveredMs));
             _sent = (Math.Max(after, Math.Max(_startTick, last - ProtocolLimits.InputTicksMax)) + 1, last);
-            _repeatAtMs = hasChanged ? context.NowMs + RepeatMs : null;
+            _repeatAtMs = hasChanged && server.PauseMs == 0 ? context.NowMs + RepeatMs : null;
             SendInputs();
         }
         else if (context.NowMs >= _repeatAtMs)

@@ -49,8 +49,8 @@ internal sealed class NeighbourView(
         // The peer chooses when its inputs arrive, so that can only shorten the delay.
         if (neighbour.Exchange == ExchangeState.Ahead)
             knownMs = Math.Min(knownMs, exchanges!.Find(neighbour.Peer)!.ArrivalMs + tickMs);
-        knownMs += JitterMs;
-        if (context.Budget.Level != PredictionLevel.Full && context.Motion.RewindMs == 0)
+        knownMs += JitterMs + server.PauseMs;
+        if (context.Budget.Level != PredictionLevel.Full && (context.Motion.RewindMs == 0 || context.World.IsRollback))
             return knownMs + (context.World.IsRollback ? 0 : NearIntervalMs);
         var leadMs = own.Lead.OffsetMs - server.OffsetMs;
         return Math.Max(

@@ -174,7 +174,7 @@ public sealed class OwnMotion
         if (_context.Rollback is { } rollback)
             _trackOffsetMs = rollback.DrawnOffsetMs(nowMs);
         else if (IsUnpredicted)
-            _trackOffsetMs = _server.OffsetMs - (_server.RttMs / 2) - (1.5 * _clock.TimeOf(1));
+            _trackOffsetMs = _server.OffsetMs - (_server.RttMs / 2) - _server.PauseMs - _clock.TimeOf(1);
         return track.Show(nowMs, _trackOffsetMs, out _);
     }
 

@@ -24,12 +24,21 @@ internal sealed partial class MotionHost
         _world.Sender.SendInParts(session, Kind.Prediction, [(byte)level]);
     }
 
+    /// <summary>Each message costs a slow device more than its contents do, so it gets few.</summary>
+    private void Pace(Session session, long nowMs)
+    {
+        if (nowMs >= session.NextTurnMs(session.UpdatedMs, ProtocolLimits.UnpredictedUpdateMs))
+            session.UpdatedMs = nowMs;
+        _world.Transactor.Sessions.Find(session.Id)?.Viewer.IsPaused = session.IsPaused(nowMs);
+    }
+
     private void ChangePrediction(Session session, PredictionLevel level)
     {
         var (wasThin, hasSimulated) = (session.IsThin, RollbackHost.Simulates(session));
         (session.IsThin, session.Prediction) = (false, level);
         if (session.Handle != 0)
             _interest.SetThin(session.Handle, isThin: false);
+        Pace(session, _world.NowMs);
         Ticks.Rollback?.ChangeView(session, hasSimulated);
         if (_hasNearbyTables && session.Handle != 0)
             ListNeighbours(session);

@@ -367,6 +367,8 @@ internal sealed partial class MotionHost
         {
             if (session is not { Connection: not null, Handle: not 0 })
                 continue;
+            if (session.Prediction == PredictionLevel.None)
+                Pace(session, nowMs);
             var isNew = session.RelevanceUpdatedMs == 0;
             if (UpdateRelevance(session, nowMs))
                 SendNeighbours(session);
@@ -429,10 +431,10 @@ internal sealed partial class MotionHost
         var ackTicks = acked is null
             ? 0
             : 1 + ((session.RttMs + ProtocolLimits.SnapshotAckMs) * _world.SendRateHz / 1_000);
-        var records = _frame.AsSpan(SnapshotHeader.SizeBytes);
+        var records = session.IsPaused(nowMs) ? [] : _frame.AsSpan(SnapshotHeader.SizeBytes);
         var written = _interest.Compose(viewer, SnapshotOverheadBytes, records, isRefresh, acked, ackTicks, scope);
         var header = new SnapshotHeader(_interest.Number);
-        if (!Ticks.Acknowledge(session, ref header, isDue: written > 0, nowMs))
+        if (records.IsEmpty || !Ticks.Acknowledge(session, ref header, isDue: written > 0, nowMs))
             return;
         if (written > 0)
             StayBusy();
@@ -453,7 +455,7 @@ internal sealed partial class MotionHost
         var intervalMs = Math.Max(_world.Shedder.DistantMs, isCrowd ? CrowdTurnMs : 0);
         if (intervalMs == 0)
             return SnapshotScope.All;
-        if (nowMs < session.DistantAtMs && !session.IsJoining)
+        if ((nowMs < session.DistantAtMs || session.IsPaused(nowMs)) && !session.IsJoining)
             return SnapshotScope.Near;
         session.DistantAtMs = session.NextTurnMs(nowMs, intervalMs);
         return SnapshotScope.Turn;

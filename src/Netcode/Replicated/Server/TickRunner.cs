@@ -267,7 +267,8 @@ internal sealed class TickRunner
             inputs.NeedsCorrection &= !session.IsThin;
             if (session.Prediction == PredictionLevel.None)
             {
-                SendState(session, connection);
+                if (!session.IsPaused(nowMs))
+                    SendState(session, connection);
             }
             else if (
                 inputs is { NeedsCorrection: true, CatchUp: null }
@@ -321,7 +322,7 @@ internal sealed class TickRunner
 
     private bool IsSimulatedBy(Session session) => Rollback is not null && session.Prediction == PredictionLevel.Full;
 
-    /// <summary>A client without prediction gets each change of its body. Deltas have its rows.</summary>
+    /// <summary>A client without prediction gets its body when that has changed. Deltas have its rows.</summary>
     private void SendState(Session session, Routing.Connection connection)
     {
         if (session.HasUnsentState || session.Inputs!.NeedsCorrection)

@@ -163,6 +163,9 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
         set;
     }
 
+    /// <summary>When a client without prediction was last due for an update.</summary>
+    public long UpdatedMs { get; set; }
+
     /// <summary>When <see cref="Prediction"/> may rise again.</summary>
     public long PredictionRiseDueMs { get; set; }
 
@@ -228,6 +231,9 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>When periodic work is due again: an interval after it was done, or earlier to keep its phase.</summary>
     public long NextTurnMs(long doneMs, int intervalMs) =>
         doneMs + intervalMs - (PhaseMs == 0 || intervalMs == 0 ? 0 : (doneMs + PhaseMs) % intervalMs);
+
+    /// <summary>Whether its states and rows wait, because its client gets fewer updates than others.</summary>
+    public bool IsPaused(long nowMs) => Prediction == PredictionLevel.None && (Owner ?? this).UpdatedMs != nowMs;
 
     public void Flush() => _connection?.Flush();
 }

@@ -92,7 +92,7 @@ internal sealed class Publisher
     public void Connect(Viewer viewer)
     {
         Disconnect(viewer);
-        (viewer.IsConnected, viewer.IsReset) = (true, true);
+        (viewer.IsConnected, viewer.IsReset, viewer.IsPaused) = (true, true, false);
         Viewers.Add(viewer);
     }
 
@@ -252,6 +252,9 @@ internal sealed class Publisher
         }
 
         if (viewer is { DueViews.Count: 0, Events.Count: 0, IsAnswered: false, IsReset: false })
+            return;
+        HasBacklog |= viewer.IsPaused;
+        if (viewer is { IsPaused: true, IsAnswered: false, IsReset: false, EventBytes: <= EventBytesMax })
             return;
         // The viewers take turns, so that each flush has as much to do.
         var period = DistantRowsMs == 0 ? 0 : (nowMs + (long)(viewer.Player.Low >> 32)) / DistantRowsMs;

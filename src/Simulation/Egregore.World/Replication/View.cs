@@ -291,6 +291,9 @@ internal sealed class Viewer(ulong session, PeerId player)
     /// <summary>The ticks of a rollback room that its client runs, and whose events it emits itself.</summary>
     public (long After, long Last) SimulatedTicks { get; set; }
 
+    /// <summary>Whether its changes wait for a later flush, unless they answer a call.</summary>
+    public bool IsPaused { get; set; }
+
     /// <summary>Whether it gets no events, as for a delayed spectator.</summary>
     public bool IsDelayed { get; set; }
 
