@@ -245,7 +245,7 @@ public sealed class ClientCore
         Server.Listen();
         Server.AskForLevelIfDue();
         Pacer.SendPaced();
-        if (Server.PingIfDue())
+        if (Server.PingIfDue(_view))
             SendReports();
         Datagrams.Update();
         Interest.Update();

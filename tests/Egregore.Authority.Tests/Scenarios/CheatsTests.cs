@@ -23,6 +23,15 @@ public sealed class CheatsTests
     }
 
     [Fact]
+    public void A_shot_that_is_an_input_hits_a_peeker_where_a_link_has_shown_it()
+    {
+        // The gain is 0 if either player never hits.
+        var row = Assert.Single(Run("--games corner --links on --cheaters zero-margin", seeds: 1).Rows);
+
+        Assert.InRange(row.Gain.Mean, 0.5, 1.5);
+    }
+
+    [Fact]
     public void A_peek_within_one_packet_wins_nothing()
     {
         var report = Run("--games corner --links off --cheaters cover", seeds: 1);

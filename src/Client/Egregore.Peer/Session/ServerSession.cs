@@ -263,7 +263,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     public void DoubtClock() => _isClockInDoubt = true;
 
     /// <summary>Returns whether it has sent a ping.</summary>
-    public bool PingIfDue()
+    public bool PingIfDue(NeighbourView view)
     {
         var intervalMs =
             _burstLeft > 0 ? BurstIntervalMs
@@ -281,6 +281,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
             Id = ++_ping,
             Sent = (ulong)context.NowMs,
             RttMs = WireRttMs,
+            Linked = view.LinkedPlayers(),
             ViewMs = (ushort)Math.Clamp(viewMs, 0, ushort.MaxValue),
         };
         Send(Kind.Ping, ping.ToArray());

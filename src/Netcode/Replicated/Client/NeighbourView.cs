@@ -40,14 +40,14 @@ internal sealed class NeighbourView(
     /// which its authoritative states arrive, up to the server's rewind limit. Other games extrapolate players to the
     /// present.
     /// </remarks>
-    private double DrawDelayMs(Neighbour neighbour)
+    private double DrawDelayMs(Neighbour neighbour, bool usesLink = true)
     {
         var tickMs = 1_000.0 / context.Motion.TickRateHz;
         var knownMs =
             Math.Max(0, server.RttMs / 2)
             + (Math.Ceiling((double)context.Motion.TickRateHz / server.SendRateHz) * tickMs);
         // The peer chooses when its inputs arrive, so that can only shorten the delay.
-        if (neighbour.Exchange == ExchangeState.Ahead)
+        if (usesLink && neighbour.Exchange == ExchangeState.Ahead)
             knownMs = Math.Min(knownMs, exchanges!.Find(neighbour.Peer)!.ArrivalMs + tickMs);
         knownMs += JitterMs + server.PauseMs;
         if (context.Budget.Level != PredictionLevel.Full && (context.Motion.RewindMs == 0 || context.World.IsRollback))
@@ -59,6 +59,22 @@ internal sealed class NeighbourView(
                 ? Math.Min(knownMs, context.Motion.RewindMs - leadMs)
                 : knownMs - (neighbour.IsBot ? 0 : ExtrapolatedMsMax)
         );
+    }
+
+    /// <summary>For shots that are inputs: how much sooner than the server each link shows its player.</summary>
+    public ImmutableArray<SeenPlayer> LinkedPlayers()
+    {
+        if (context.Motion.RewindMs == 0 || context.World.IsRollback)
+            return [];
+        List<SeenPlayer> linked = [];
+        foreach (var neighbour in neighbours.All)
+        {
+            var soonerMs = (short)(DrawDelayMs(neighbour, usesLink: false) - DrawDelayMs(neighbour));
+            if (soonerMs > 0 && linked.Count < ProtocolLimits.SeenPlayersMax)
+                linked.Add(new SeenPlayer(neighbour.Handle, soonerMs));
+        }
+
+        return [.. linked];
     }
 
     /// <summary>

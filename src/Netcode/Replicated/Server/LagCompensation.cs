@@ -49,11 +49,13 @@ internal sealed class LagCompensation(IMotion motion, WorldAuthority world, Simu
 
     public Position? SeenInTick(PeerId player, PeerId target)
     {
-        if (world.Sessions.Find(player) is not { DetachedMs: 0 } || ViewDelayMsOf(player) is not { } delayMs)
+        if (world.Sessions.Find(player) is not { DetachedMs: 0 } viewer || FindTarget(target) is not { } other)
             return null;
         // Players are drawn one snapshot behind the newest.
-        var agoMs = Math.Min(motion.RewindMs, delayMs + (1_000.0 / world.SendRateHz));
-        return FindTarget(target)?.History?.At(simulation.Tick - (agoMs * motion.TickRateHz / 1_000));
+        var agoMs = Math.Min(motion.RewindMs, ViewDelayMsOf(player)!.Value + (1_000.0 / world.SendRateHz));
+        foreach (var linked in (viewer.Owner ?? viewer).DrawnSooner)
+            agoMs -= linked.Handle == other.Handle ? Math.Max(0, (int)linked.AgoMs) : 0;
+        return other.History?.At(simulation.Tick - (agoMs * motion.TickRateHz / 1_000));
     }
 
     public int? ViewDelayMsOf(PeerId player) =>

@@ -156,6 +156,9 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>Whether its client has no game rules, so that it neither predicts nor is in the mesh.</summary>
     public bool IsThin { get; set; }
 
+    /// <summary>What to take off <see cref="ViewDelayMs"/> for linked players, as its client claims.</summary>
+    public SeenPlayer[] DrawnSooner { get; set; } = [];
+
     /// <summary>How much its client predicts, unless that is thin.</summary>
     public PredictionLevel Prediction
     {
