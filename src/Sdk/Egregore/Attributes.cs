@@ -177,7 +177,6 @@ public sealed class KeyAttribute : Attribute
 /// <summary>
 /// Marks the <see cref="PeerId"/> field of a table that names a row's owner. Only that player receives the row, unless
 /// a <see cref="VisibilityAttribute">visibility method</see> shows it to others too. The field may be the key.
-/// A table with a <c>[Cell]</c> can have it on its <c>[Controlled]</c> field. Only rows without a seat then go by cell.
 /// </summary>
 [AttributeUsage(AttributeTargets.Parameter)]
 public sealed class OwnerAttribute : Attribute;
