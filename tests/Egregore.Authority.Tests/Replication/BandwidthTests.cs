@@ -99,6 +99,29 @@ public sealed class BandwidthTests
     }
 
     [Fact]
+    public void After_a_stall_on_a_short_route_rows_flow_at_full_rate_again()
+    {
+        var world = new TestWorld<Frontier>();
+        var (eve, deltas) = Tapped(world, new() { LatencyMs = 2 });
+        world.Call(Calls.Recruit(2_000));
+        Stir(seconds: 2);
+        var before = Stir(seconds: 1);
+        eve.Client.Connection!.IsStalled = true;
+        Stir(seconds: 3);
+        eve.Client.Connection.IsStalled = false;
+        Stir(seconds: 2);
+        Assert.InRange(Stir(seconds: 1), 0.8 * before, 2 * before);
+
+        int Stir(int seconds)
+        {
+            deltas.Clear();
+            for (var step = 0; step < 20 * seconds; step++, world.Advance(seconds: 0.05))
+                world.Call(Calls.Stir());
+            return deltas.Sum(delta => delta.Length);
+        }
+    }
+
+    [Fact]
     public void Over_budget_important_and_near_rows_come_first_and_none_starves()
     {
         var world = new TestWorld<Frontier>(options: new() { Server = new() { RowBytesPerSecond = 2_000 } });

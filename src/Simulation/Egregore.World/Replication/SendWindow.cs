@@ -73,7 +73,8 @@ internal sealed class SendWindow(int initialBytes = 32 * 1_024)
             _marks.Dequeue();
             var delayMs = nowMs - mark.AtMs;
             _baseDelayMs = Math.Min(_baseDelayMs, delayMs);
-            if (delayMs - _baseDelayMs < QueuingMsMax / 2 && Room <= _size / 2)
+            // On a short route, one delta is in flight, and it falls a little short of its portion.
+            if (delayMs - _baseDelayMs < QueuingMsMax / 2 && Room <= 2 * _size / 3)
             {
                 _size = Math.Min(_size + Math.Min(_size, mark.Bytes - _ackedBytes), BytesMax);
             }
