@@ -2,7 +2,8 @@ import { cryptoPublicKey, cryptoSign, cryptoStart, cryptoVerify } from '../src/e
 import { fromBase64 } from '../src/edge/bytes';
 import { readRecords } from '../src/edge/queue';
 import { RtcEvent, RtcLinks } from '../src/edge/rtc';
-import { storeLoad, storeSave, storeTake } from '../src/edge/store';
+import { readValue, writeValue } from '../src/edge/store';
+import { storeImports } from '../src/runtime/store';
 
 /** The checks of the edge modules that need a real browser. test/browser.test.ts runs them. */
 const checks = {
@@ -22,6 +23,7 @@ const checks = {
   },
 
   async store() {
+    const { storeLoad, storeSave, storeTake } = storeImports({ read: readValue, write: writeValue });
     const saved = await storeSave('a', Uint8Array.of(1, 2, 3));
     const length = await storeLoad('a');
     const bytes = [...storeTake('a')];

@@ -1,8 +1,7 @@
 import { startError } from '../edge/away';
-import type { ByteView } from '../edge/bytes';
 import { transmit } from '../edge/carry';
 import { cryptoSign, ownKey, playerKey } from '../edge/crypto';
-import { storeLoad, storeSave, storeTake } from '../edge/store';
+import { readValue, writeValue } from '../edge/store';
 import { sessionAddress } from '../edge/session';
 import type { Runtime } from '../runtime/main';
 import { importBundle } from './bundles';
@@ -37,20 +36,15 @@ async function boot(game: GameDescription): Promise<Runtime> {
   const loader = import(/* @vite-ignore */ `${folder}dotnet.js`);
   // The bundle reports its failure.
   loader.catch(() => {});
-  const imports = {
-    cryptoPublicKey: playerKey,
-    cryptoSign,
-    storeLoad: (key: string) => storeLoad(ownKey(key)),
-    storeSave: (key: string, bytes: ByteView) => storeSave(ownKey(key), bytes),
-    storeTake: (key: string) => storeTake(ownKey(key)),
-  };
   return (await importBundle('runtime')).boot({
     game,
     folder,
     loader,
     // The simulation of a slow network may begin later.
     carry: (...message) => transmit(...message),
-    imports,
+    imports: { cryptoPublicKey: playerKey, cryptoSign },
+    read: (key) => readValue(ownKey(key)),
+    write: (key, value) => writeValue(ownKey(key), value),
     hidesAddress: () => !!dotnet.hidesAddress,
     onProgress: (share) => dotnet.onProgress?.(share),
   });

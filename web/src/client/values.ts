@@ -12,7 +12,7 @@ export interface FixedValue {
 }
 
 /** Each scalar's name in a `DataView`, its bytes, and its bounds if it is a whole number. */
-const SCALARS = {
+export const SCALARS = {
   bool: ['Uint8', 1],
   byte: ['Int8', 1, -128, 127],
   ubyte: ['Uint8', 1, 0, 255],
@@ -124,7 +124,11 @@ function struct(fields: readonly FixedField[], size: number): FixedValue {
     empty: Object.fromEntries(parts.map(({ name, value }) => [name, value.empty])),
     read: objectReader(
       names,
-      parts.map(({ offset, value }) => (view, at) => value.read(view, at + offset)),
+      parts.map(
+        ({ offset, value }) =>
+          (view, at) =>
+            value.read(view, at + offset),
+      ),
     ),
     write(view, at, value, fieldName) {
       const members = objectOf(value, names, fieldName);
@@ -148,7 +152,7 @@ const length: FixedValue = {
 };
 
 /** A player's id: two 64-bit numbers on the wire, and 32 hexadecimal digits here. The id zero is null. */
-const peer: FixedValue = {
+export const peer: FixedValue = {
   size: 16,
   align: 8,
   empty: null,

@@ -1,22 +1,15 @@
-import type { ByteView } from './bytes';
 import { messageOf } from './errors';
 
 /**
  * A key-value store in IndexedDB: identities, and the data of modules. If IndexedDB is refused (private windows),
  * damaged or full, a value that cannot be stored stays in memory while the page lives, and the player is told.
- *
- * C# reads in two steps, as a promise cannot carry bytes: `storeLoad(key)` resolves to the length (-1: absent), then
- * `storeTake(key)` returns them.
  */
 const DATABASE = 'egregore';
 const TABLE = 'values';
-/** The maximum size of one value, in bytes. */
-const VALUE_BYTES_MAX = 32 * 1024 * 1024;
 /** If the browser has not opened the database by then, it counts as unavailable. */
 const SILENT_MS = 10_000;
 
 const memory = new Map<string, unknown>();
-const loaded = new Map<string, Uint8Array<ArrayBuffer>>();
 let database: Promise<IDBDatabase | null> | null = null;
 let degraded: string | null = null;
 let onDegraded: (reason: string) => void = () => {};
@@ -70,26 +63,6 @@ export function rememberName(name: string): void {
   } catch {
     // The browser blocks storage.
   }
-}
-
-export async function storeLoad(key: string): Promise<number> {
-  const value = await readValue(key);
-  if (!(value instanceof Uint8Array)) return -1;
-  loaded.set(key, value as Uint8Array<ArrayBuffer>);
-  return value.byteLength;
-}
-
-/** The bytes that `storeLoad` found, once; empty afterwards. */
-export function storeTake(key: string): Uint8Array<ArrayBuffer> {
-  const value = loaded.get(key) ?? new Uint8Array();
-  loaded.delete(key);
-  return value;
-}
-
-/** Resolves to false when the value was too large or could only be kept in memory. */
-export async function storeSave(key: string, bytes: ByteView): Promise<boolean> {
-  if (bytes.byteLength > VALUE_BYTES_MAX) return false;
-  return writeValue(key, bytes.slice());
 }
 
 /** Reads any structured-cloneable value, such as a key pair that cannot be exported. */

@@ -11,17 +11,18 @@ import type { Socket } from '../edge/socket';
 import type { ThinCore } from '../thin/core';
 import { bootTab } from './boot';
 import { fromCdn } from './cdn';
+import { storeImports, type PlayerStore } from './store';
 import { RuntimeCore } from './core';
 import { rehearseStart, rehearseTakeOver } from './rehearsal';
 
 /** What .NET uses of the page's client. */
-export interface Page {
+export interface Page extends PlayerStore {
   game: GameDescription;
   /** The address of `/_egregore/`, and the import of the SDK's loader in it. */
   folder: string;
   loader: Promise<unknown>;
   carry: Transmit;
-  /** The functions for C# that use the player's key and storage. */
+  /** The functions for C# that use the player's key. */
   imports: object;
   hidesAddress(): boolean;
   /** Gets the share of .NET that has loaded, below 1. */
@@ -50,6 +51,7 @@ export async function boot(page: Page): Promise<Runtime> {
   });
   const tab = bootTab(page, {
     ...page.imports,
+    ...storeImports(page),
     cryptoRandom,
     cryptoVerify,
     kernelCall,

@@ -42,7 +42,7 @@ export class FrameReader {
   read(bytes: Uint8Array): Frame {
     const frame: Frame = { timeMs: 0, smoothTimeMs: 0, rttMs: null, isReady: false, isSilent: false, players: [] };
     const view = viewOf(bytes);
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const source = view.getUint16(at, true);
       const type = view.getUint8(at + 2);
       const start = at + RECORD_HEAD_BYTES;

@@ -26,7 +26,9 @@ export class RowCache {
 
   constructor(game: GameDescription, host: CoreHost) {
     this.#host = host;
-    this.#tables = game.tables.map((table, i) => new CachedTable(table, (row, exists) => host.row(i, row, exists, this.#smoothTimeMs)));
+    this.#tables = game.tables.map(
+      (table, i) => new CachedTable(table, (row, exists) => host.row(i, row, exists, this.#smoothTimeMs)),
+    );
   }
 
   /** Whether no rows are known to be on their way. */

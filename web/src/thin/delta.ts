@@ -1,4 +1,5 @@
 // Decodes the deltas that docs/reference/server-protocol.md describes, as DeltaReader.cs does.
+import { SCALARS } from '../client/values';
 import { fromUtf8, viewOf } from '../edge/bytes';
 
 /** What a section has before its rows. The table's number is above these bits. */
@@ -11,19 +12,17 @@ const NO_TAIL = new Uint8Array();
 /** By a lane's type: how it is stored, and its range. Type 0 is a velocity, which is not stored. */
 const TYPES = [
   undefined,
-  laneType('Int8', -0x80, 0x7f),
-  laneType('Uint8', 0, 0xff),
-  laneType('Int16', -0x8000, 0x7fff),
-  laneType('Uint16', 0, 0xffff),
-  laneType('Int32', -(2 ** 31), 2 ** 31 - 1),
-  laneType('Uint32', 0, 2 ** 32 - 1),
-  laneType('Float32', -Infinity, Infinity),
-  laneType('Float64', -Infinity, Infinity),
+  ...(['byte', 'ubyte', 'short', 'ushort', 'int', 'uint', 'float', 'double'] as const).map(laneType),
 ];
 
-function laneType(name: string, min: number, max: number) {
-  const { prototype } = DataView;
-  return { get: prototype[`get${name}` as 'getInt32'], set: prototype[`set${name}` as 'setInt32'], min, max };
+function laneType(type: keyof typeof SCALARS) {
+  const [name, , min = -Infinity, max = Infinity] = SCALARS[type] as readonly [string, number, number?, number?];
+  return {
+    get: DataView.prototype[`get${name}` as 'getInt32'],
+    set: DataView.prototype[`set${name}` as 'setInt32'],
+    min,
+    max,
+  };
 }
 
 /** Each method throws a `RangeError` at the end of the bytes. */
@@ -118,7 +117,11 @@ export class Section {
     const smooth = this.#smoothCount;
     for (let left = reader.varint(), handle = 0; left > 0; left--) {
       let row = this.rows.get((handle += reader.signed()));
-      if (!row) this.rows.set(handle, (row = { values: this.#lanes.map(() => 0), tail: NO_TAIL, staleLanes: 0, view: undefined, key: undefined }));
+      if (!row)
+        this.rows.set(
+          handle,
+          (row = { values: this.#lanes.map(() => 0), tail: NO_TAIL, staleLanes: 0, view: undefined, key: undefined }),
+        );
       readRow(reader, row);
       if (row.values.some((value, i) => value && i >= smooth && i < 2 * smooth)) this.#moving.add(row);
       else this.#moving.delete(row);

@@ -1,4 +1,5 @@
 // The envelope of docs/reference/wire.md, as EnvelopeCodec.cs has it. Pages send none of its optional fields.
+import { peer } from '../client/values';
 import { viewOf } from '../edge/bytes';
 import type { Kind } from './egregore_generated';
 
@@ -13,10 +14,9 @@ export const Envelope = {
     const flags = view.getUint16(6, true);
     const payloadAt = FIELD_BYTES.reduce((at, size, bit) => at + ((flags >> bit) & 1) * size, HEADER_BYTES);
     if (flags >> FIELD_BYTES.length || payloadAt > bytes.length) throw new RangeError('An envelope is malformed.');
-    const half = (at: number) => view.getBigUint64(at, true).toString(16).padStart(16, '0');
     return {
       header: { sequence: view.getUint32(0, true), kind: bytes[4] as Kind },
-      sender: flags & 1 ? half(HEADER_BYTES) + half(HEADER_BYTES + 8) : '',
+      sender: ((flags & 1 && peer.read(view, HEADER_BYTES)) || '') as string,
       hasTarget: (flags & 2) !== 0,
       payload: new Uint8Array(bytes.subarray(payloadAt)),
     };

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices.JavaScript;
 
 namespace Egregore.Tab.Interop;
 
-/// <summary>web/src/edge/store.ts: what the browser stores for this tab's player.</summary>
+/// <summary>web/src/runtime/store.ts: what the browser stores for this tab's player.</summary>
 internal static partial class Store
 {
     /// <summary>Loads a value for <see cref="Take"/>, and returns its length; -1 if there is none.</summary>
