@@ -54,6 +54,8 @@ internal sealed class FrameRecords
     /// <summary>Appends a record whose body ends with a text, and returns the body.</summary>
     public Span<byte> AddText(RecordType type, string text, int headBytes = 0)
     {
+        if (text.Length == 0)
+            return Add(type, 0, headBytes);
         var body = Add(type, 0, headBytes + Encoding.UTF8.GetByteCount(text));
         Encoding.UTF8.GetBytes(text, body[headBytes..]);
         return body;

@@ -17,8 +17,8 @@ internal sealed class PlayerFeed(ClientCore core, FrameRecords records)
     /// <summary>A player is shown as corrected for this long after its inputs were found forged or too fast.</summary>
     private const int CorrectedMs = 2_000;
 
-    private readonly Dictionary<Neighbour, Shown> _shown = [];
-    private readonly List<Neighbour> _gone = [];
+    // One for each neighbour, in the same order.
+    private readonly List<Shown> _shown = [];
     private uint _handle;
 
     /// <summary>Adds one record with all players, the local one first.</summary>
@@ -27,15 +27,13 @@ internal sealed class PlayerFeed(ClientCore core, FrameRecords records)
         var own = core.Player;
         if (!own.HasBegun)
             return;
-        foreach (var neighbour in core.Neighbours)
-            Introduce(neighbour);
-        ForgetGone();
+        var others = FollowNeighbours();
         var seats = core.Seats.Joined;
         for (var i = 0; i < seats.Count; i++)
             records.Add(RecordType.Person, new PersonHead { Id = seats[i].Id, Handle = SeatHandle(i) }, seats[i].Name);
 
         var size = Unsafe.SizeOf<PlayerHead>() + own.Now.Length;
-        var body = records.Add(RecordType.Players, 0, size * (1 + seats.Count + _shown.Count));
+        var body = records.Add(RecordType.Players, 0, size * (1 + seats.Count + others));
         Write(body, default, own.ShownAt(nowMs), own.ShownState(nowMs));
         for (var i = 0; i < seats.Count; i++)
         {
@@ -44,8 +42,11 @@ internal sealed class PlayerFeed(ClientCore core, FrameRecords records)
             Write(body, new PlayerHead { Handle = SeatHandle(i) }, motion.ShownAt(nowMs), motion.ShownState(nowMs));
         }
 
-        foreach ((var neighbour, var shown) in _shown)
+        foreach (var shown in CollectionsMarshal.AsSpan(_shown))
         {
+            if (shown.Name is null)
+                continue;
+            var neighbour = shown.Neighbour;
             body = body[size..];
             core.TryShow(neighbour, nowMs, out var position, out var state);
             Write(body, HeadOf(neighbour, shown.Handle, nowMs), position, state);
@@ -73,35 +74,42 @@ internal sealed class PlayerFeed(ClientCore core, FrameRecords records)
         };
     }
 
+    /// <summary>Returns how many neighbours the page shows.</summary>
+    private int FollowNeighbours()
+    {
+        var (neighbours, count, shownCount) = (core.Neighbours, core.Neighbours.Count, 0);
+        for (var i = 0; i < count; i++)
+        {
+            // New neighbours come last, so one that is out of place has gone.
+            var neighbour = neighbours[i];
+            while (i < _shown.Count && _shown[i].Neighbour != neighbour)
+                _shown.RemoveAt(i);
+            if (i == _shown.Count)
+                _shown.Add(new Shown(neighbour, ++_handle));
+            var shown = _shown[i];
+            if (shown.Name != neighbour.Name)
+                Introduce(shown, neighbour);
+            shownCount += shown.Name is null ? 0 : 1;
+        }
+
+        _shown.RemoveRange(count, _shown.Count - count);
+        return shownCount;
+    }
+
     /// <summary>Shows a player that has a position, once the server or the mesh has supplied its name.</summary>
-    private void Introduce(Neighbour neighbour)
+    private void Introduce(Shown shown, Neighbour neighbour)
     {
         if (neighbour.Track.IsEmpty || (neighbour.Name.Length == 0 && !neighbour.IsInSight))
-            return;
-        if (!_shown.TryGetValue(neighbour, out var shown))
-            _shown[neighbour] = shown = new Shown(++_handle);
-        if (shown.Name == neighbour.Name)
             return;
         shown.Name = neighbour.Name;
         records.Add(RecordType.Person, new PersonHead { Id = neighbour.Peer, Handle = shown.Handle }, neighbour.Name);
     }
 
-    private void ForgetGone()
-    {
-        foreach (var neighbour in _shown.Keys)
-        {
-            if (core.FindNeighbour(neighbour.Peer) != neighbour)
-                _gone.Add(neighbour);
-        }
-
-        foreach (var neighbour in _gone)
-            _shown.Remove(neighbour);
-        _gone.Clear();
-    }
-
     /// <summary>A neighbour as the page knows it.</summary>
-    private sealed class Shown(uint handle)
+    private sealed class Shown(Neighbour neighbour, uint handle)
     {
+        public Neighbour Neighbour => neighbour;
+
         public uint Handle => handle;
 
         /// <summary>The name that the page has; null until it has one.</summary>

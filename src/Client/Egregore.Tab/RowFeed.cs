@@ -19,7 +19,7 @@ internal sealed class RowFeed
         for (var i = 0; i < tables.Length; i++)
             Watch(tables[i], i);
         cache.Forward(
-            delta => delta.CopyTo(records.Add(RecordType.Forwarded, IsMuted ? 1 : 0, delta.Length)),
+            delta => delta.Span.CopyTo(records.Add(RecordType.Forwarded, IsMuted ? 1 : 0, delta.Length)),
             table => records.Add(RecordType.ForwardingEnd, Array.IndexOf(tables, table.Name), 0)
         );
     }
@@ -42,7 +42,7 @@ internal sealed class RowFeed
                 _records.Add(RecordType.RowTime, new RowTimeHead { AtMs = _rowTimeMs }, "");
             }
 
-            row.CopyTo(_records.Add(isThere ? RecordType.Row : RecordType.RowGone, index, row.Length));
+            row.Span.CopyTo(_records.Add(isThere ? RecordType.Row : RecordType.RowGone, index, row.Length));
         });
     }
 }

@@ -36,10 +36,18 @@ internal sealed class InputQuantizer(IMotion motion)
     private byte[] _held = new byte[motion.InputSizeBytes];
     private byte[] _next = new byte[motion.InputSizeBytes];
 
+    // The last sample, and whether it has left the input as it was. Then it would do so again.
+    private readonly byte[] _sample = new byte[motion.InputSizeBytes];
+    private bool _isSettled;
+
     /// <summary>Returns the input to send for a sample. It is valid until the next call.</summary>
     public ReadOnlySpan<byte> Apply(ReadOnlySpan<byte> sample)
     {
-        sample[.._next.Length].CopyTo(_next);
+        sample = sample[.._next.Length];
+        if (_isSettled && sample.SequenceEqual(_sample))
+            return _held;
+        sample.CopyTo(_sample);
+        sample.CopyTo(_next);
         _normalizer?.Apply(_next);
         var hasChanged = false;
         foreach (var field in _fields)
@@ -58,6 +66,7 @@ internal sealed class InputQuantizer(IMotion motion)
                 RoundAngle(field);
         }
 
+        _isSettled = _next.AsSpan().SequenceEqual(_held);
         (_held, _next) = (_next, _held);
         return _held;
     }

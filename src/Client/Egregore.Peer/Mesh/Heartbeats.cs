@@ -32,8 +32,9 @@ internal sealed class Heartbeats(IMeshHost host, LinkTable links, LinkChooser ch
     public void Tick()
     {
         var nowMs = host.NowMs;
-        foreach (var link in links.All)
+        for (var i = 0; i < links.Count; i++)
         {
+            var link = links.All[i];
             if (nowMs < link.HeartbeatDueMs)
                 continue;
             Request(link);

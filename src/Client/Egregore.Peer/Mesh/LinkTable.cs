@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Egregore.Wire;
 
 namespace Egregore.Peer.Mesh;
@@ -24,7 +25,7 @@ internal sealed class LinkTable(IMeshHost host, MeshStats stats)
 
     public PeerLink? Find(PeerId peer)
     {
-        foreach (var link in All)
+        foreach (var link in CollectionsMarshal.AsSpan(All))
         {
             if (link.Peer == peer)
                 return link;

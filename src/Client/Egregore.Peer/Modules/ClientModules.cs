@@ -11,6 +11,10 @@ namespace Egregore.Peer;
 /// </summary>
 public sealed class ClientModules
 {
+    // Modules poll their timers, which in each frame would cost a browser 0.2 ms.
+    private const int TickMs = 50;
+
+    private long _tick;
     private readonly ClientContext _context;
     private readonly ServerSession _server;
     private readonly RequestPacer _pacer;
@@ -111,6 +115,9 @@ public sealed class ClientModules
 
     internal void Tick()
     {
+        if (_context.NowMs / TickMs == _tick)
+            return;
+        _tick = _context.NowMs / TickMs;
         foreach (var host in _hosts)
             host.Guard(0, [], static (module, _, _) => module.Tick());
     }

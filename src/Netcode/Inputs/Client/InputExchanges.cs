@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Egregore.Immunity;
 using Egregore.Peer.Mesh;
 using Egregore.Wire;
@@ -53,7 +54,7 @@ internal sealed class InputExchanges(
 
     public InputExchange? Find(PeerId peer)
     {
-        foreach (var exchange in _all)
+        foreach (var exchange in CollectionsMarshal.AsSpan(_all))
         {
             if (exchange.Peer == peer)
                 return exchange;
@@ -140,8 +141,9 @@ internal sealed class InputExchanges(
     /// <summary>Follows links that open and close, and submits evidence. Call it once per frame.</summary>
     public void Update()
     {
-        foreach (var link in network.Mesh.Links)
+        for (var i = 0; i < network.Mesh.LinkCount; i++)
         {
+            var link = network.Mesh.Links[i];
             if (link.IsDirect && Find(link.Peer) is null)
                 Add(link.Peer);
         }
@@ -164,10 +166,12 @@ internal sealed class InputExchanges(
 
     private void Apply(InputExchange exchange, Neighbour neighbour)
     {
-        HasNews |= neighbour.Exchange != exchange.State;
-        (neighbour.Exchange, neighbour.Contradictions) = (exchange.State, exchange.Contradictions);
-        neighbour.Track.Inputs = exchange.Stream;
-        if (exchange.Stream is not null && !neighbour.Track.IsEmpty)
+        var (state, stream) = (exchange.State, exchange.Stream);
+        HasNews |= neighbour.Exchange != state;
+        (neighbour.Exchange, neighbour.Contradictions) = (state, exchange.Contradictions);
+        neighbour.Track.Inputs = stream;
+        // A replica has its own states, and this would run the neighbour's steps a second time.
+        if (stream is not null && !context.IsRollback && !neighbour.Track.IsEmpty)
             context.Cache.States.Set(neighbour.Peer, neighbour.Track.Newest);
     }
 
@@ -207,7 +211,7 @@ internal sealed class InputExchanges(
 
     private bool IsAdmitted(Neighbour neighbour) =>
         neighbour.IsInSight
-            ? !neighbour.Marks.HasFlag(AvatarMarks.ServerOnly)
+            ? (neighbour.Marks & AvatarMarks.ServerOnly) == 0
             : !server.IsLive || context.NowMs - _welcome.AtMs < ReturnMs;
 
     private void SendInputs()

@@ -160,7 +160,7 @@ public sealed class MotionTrack : LinkedSeat
         if (_simulation.Db.Definition.IsRollback && IsStepped)
         {
             // Fields that are not smoothed show the newest tick, as those of rows and of the local player do.
-            _base.CopyTo(_shown, 0);
+            _base.AsSpan().CopyTo(_shown);
             _motion.Interpolate(StateAt(_baseTick - 1), Math.Max(0, tick + 1 - _baseTick), _shown);
         }
 

@@ -16,7 +16,7 @@ internal sealed class NeighbourTable(ClientContext context)
     /// <summary>The neighbours, in the order in which they were added. Only this class changes the list.</summary>
     public List<Neighbour> All { get; } = [];
 
-    public Neighbour? Find(PeerId peer) => _neighbours.GetValueOrDefault(peer);
+    public Neighbour? Find(PeerId peer) => _neighbours.TryGetValue(peer, out var neighbour) ? neighbour : null;
 
     /// <summary>Finds or adds a neighbour. Null for this player, for a removed one, or if the table is full.</summary>
     public Neighbour? FindOrAdd(PeerId peer)

@@ -21,7 +21,7 @@ public sealed class ClientCache
     private readonly PeerId _self;
     private readonly List<PendingCall> _pending = [];
     private readonly DeltaReader _deltas;
-    private readonly List<TableWatch> _watches = [];
+    private readonly TableWatch[] _watches;
     private bool _awaitsReset = true;
     private uint _request;
     private Replica? _replica;
@@ -37,10 +37,11 @@ public sealed class ClientCache
         Simulation = new Simulation(new Database(definition)) { IsPrediction = true, StepFailed = OnStepFailed };
         _deltas = new DeltaReader(Db, _options.RowsMax);
         Predictor = new Predictor(this, _pending);
+        _watches = new TableWatch[Db.Tables.Length];
         foreach (var table in Db.Tables)
         {
             table.Known = CellRange.None;
-            _watches.Add(table.CreateWatch());
+            _watches[table.Definition.Ordinal] = table.CreateWatch();
         }
     }
 
@@ -128,14 +129,18 @@ public sealed class ClientCache
     /// <param name="isCorrection">Whether the server has caused them, so that predicted rows were wrong.</param>
     public void RaiseChanges(long smoothTimeMs = 0, bool isCorrection = false)
     {
+        var corrected = isCorrection && Predictor.HasRows ? Predictor : null;
         foreach (var watch in _watches)
-            watch.Collect(smoothTimeMs, isCorrection && Predictor.HasRows ? Predictor : null);
+            watch.Collect(smoothTimeMs, corrected);
         // A watcher may start a call, whose prediction raises the rest of these changes.
         var outerTimeMs = SmoothTimeMs;
         try
         {
             foreach (var watch in _watches)
-                watch.Raise(this);
+            {
+                if (watch.HasChanges)
+                    watch.Raise(this);
+            }
         }
         finally
         {
@@ -160,9 +165,11 @@ public sealed class ClientCache
     /// <summary>Watches a table whose types the caller does not know.</summary>
     /// <param name="table">A table of the cache's world definition.</param>
     /// <param name="changed">
-    /// Gets a row's bytes, and whether it exists. For a deleted row, these are its last bytes.
+    /// Gets a row's bytes, which are valid until it returns or starts a call, and whether the row exists. For a deleted
+    /// row, these are its last bytes.
     /// </param>
-    public void Watch(TableDefinition table, Action<byte[], bool> changed) => _watches[table.Ordinal].Add(changed);
+    public void Watch(TableDefinition table, Action<ReadOnlyMemory<byte>, bool> changed) =>
+        _watches[table.Ordinal].Add(changed);
 
     /// <summary>
     /// Leaves the decoding and dead reckoning of smoothed tables to the host, because a browser's interpreter is too
@@ -462,6 +469,9 @@ public sealed class ClientCache
         if (code == RefusalCode.None)
         {
             (Transaction, IsLoaded) = (header.Transaction, true);
+        }
+        if (code == RefusalCode.None && _pending.Count > 0)
+        {
             done = _pending.FindAll(action => action.Transaction != 0 && action.Transaction <= Transaction);
             _pending.RemoveAll(done.Contains);
         }

@@ -399,7 +399,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
 
         public void CopyTo(int[] later, RowLayout layout, long clockMs)
         {
-            Values.CopyTo(later, 0);
+            Values.AsSpan().CopyTo(later);
             layout.Advance(later, ClockMs, clockMs);
         }
     }
