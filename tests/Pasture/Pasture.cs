@@ -38,6 +38,9 @@ public sealed partial class Pasture : Game
         ctx.Emit(new Bleat(0));
     }
 
+    [Reducer(Predicted = true)]
+    private void Rename(ReducerContext ctx, int id, string name) => Sheeps.Put(Sheeps.Find(id)! with { Name = name });
+
     /// <summary>Causes a delta that travels in several parts.</summary>
     [Reducer]
     private void PutUpSigns(ReducerContext ctx)

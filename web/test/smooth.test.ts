@@ -28,6 +28,32 @@ describe('smoothed fields', () => {
     expect(table.get(1)).toMatchObject({ turn: { x: 0.3, w: 0.9 } });
   });
 
+  it('leave a row at rest untouched while another moves', () => {
+    const { table, put, draw } = monsters();
+    const resting = { id: 2, at: { x: 1, y: 1 }, size: 1 };
+    table.change({ ...resting, size: 0 }, true);
+    table.change(resting, true, 1000, DELAY_MS);
+    put(0, 0);
+    draw(5000);
+    Object.freeze(resting);
+    for (let x = 1; x <= 100; x++) {
+      put(10_000 + 50 * x, x);
+      const drawn = draw(10_000 + 50 * x - 125);
+      if (x > 3) expect(drawn).toBe(x - 2.5);
+    }
+    expect(table.get(2)).toBe(resting);
+  });
+
+  it('never change a struct that a page has kept from an earlier frame', () => {
+    const { table, put, draw } = monsters();
+    put(0, 0);
+    put(10_000, 30);
+    draw(9_925);
+    const kept = table.get(1)!['at'];
+    draw(10_000);
+    expect(kept).toEqual({ x: 15, y: 7 });
+  });
+
   it('glide all the way when a row at rest is corrected', () => {
     const { put, draw } = monsters();
     put(0, 0);
