@@ -20,6 +20,12 @@ public sealed class TabArea : IBenchArea
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(130);
 
+    private enum TabPart
+    {
+        Rows,
+        Samples,
+    }
+
     private sealed record Start(double StartS, long Bytes, Dictionary<string, int> Encodings);
 
     private sealed record Frames(double MeanMs, double MedianMs, double P95Ms, double Fps, double Others);
@@ -32,7 +38,7 @@ public sealed class TabArea : IBenchArea
         new(
             "start, download and frame time of the game in a tab",
             "Node, Chromium, built pages and packages",
-            Seconds: 220
+            Seconds: 260
         );
 
     /// <inheritdoc/>
@@ -43,6 +49,15 @@ public sealed class TabArea : IBenchArea
     {
         RequirePages(context);
         await NodePeers.InstallAsync(context, cancellation).ConfigureAwait(false);
+        var parts = context.Parts<TabPart>();
+        if (parts.Contains(TabPart.Rows))
+        {
+            await foreach (var measure in MovingRows.RunAsync(context, cancellation).ConfigureAwait(false))
+                yield return measure;
+        }
+
+        if (!parts.Contains(TabPart.Samples))
+            yield break;
         await foreach (var measure in MeasureArenaAsync(context, cancellation).ConfigureAwait(false))
             yield return measure;
         var published = await PublishedSamples.PublishAsync(["CoinRush"], context, cancellation).ConfigureAwait(false);
