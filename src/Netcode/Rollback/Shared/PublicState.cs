@@ -37,14 +37,28 @@ internal sealed class PublicState(Simulation simulation)
         return JournalFormat.Crc32C(_scratch.Written.Span);
     }
 
+    /// <summary>Returns a function for the <see cref="Checksum"/> as it is now, and encodes no row yet.</summary>
+    public Func<uint> DeferChecksum()
+    {
+        _scratch.Clear();
+        WriteAvatars(_scratch, []);
+        var avatars = _scratch.Written.ToArray();
+        var snapshots = Array.ConvertAll(Tables, static table => table.Snapshot());
+        return () =>
+        {
+            _scratch.Clear();
+            _scratch.Raw(avatars);
+            for (var i = 0; i < Tables.Length; i++)
+                WriteRows(_scratch, Tables[i], Tables[i].ObjectsIn(snapshots[i]));
+            return JournalFormat.Crc32C(_scratch.Written.Span);
+        };
+    }
+
     public void WriteAll(PartWriter to)
     {
         WriteAvatars(to, []);
         foreach (var table in Tables)
-        {
-            foreach (var row in table.Objects)
-                WriteRow(to, new RowChange(table, null, row));
-        }
+            WriteRows(to, table, table.Objects);
     }
 
     /// <summary>Writes the avatars that differ from an earlier list of all of them.</summary>
@@ -132,6 +146,12 @@ internal sealed class PublicState(Simulation simulation)
         }
 
         return null;
+    }
+
+    private static void WriteRows(PartWriter to, Table table, IEnumerable<object> rows)
+    {
+        foreach (var row in rows)
+            WriteRow(to, new RowChange(table, null, row));
     }
 
     private static Table[] SimulatedTables(Database db)

@@ -282,8 +282,9 @@ public sealed class Replica : ISimulationHost
 
         if (_expected.Tick == 0 || _expected.Tick > Tick)
             return;
-        if (InfoOf(_expected.Tick).Checksum != _expected.Value && State == ReplicaState.Synchronized)
+        if (InfoOf(_expected.Tick).Checksum?.Invoke() != _expected.Value && State == ReplicaState.Synchronized)
             State = ReplicaState.Desynchronized;
+        InfoOf(_expected.Tick).Checksum = null;
         _expected = default;
     }
 
@@ -390,8 +391,7 @@ public sealed class Replica : ISimulationHost
             _simulation.Skip(tick, _runCalls);
         else
             _simulation.Step(tick, this, _runCalls);
-        if (tick % _rateHz == 0)
-            InfoOf(tick).Checksum = _state.Checksum();
+        InfoOf(tick).Checksum = tick % _rateHz == 0 ? _state.DeferChecksum() : null;
         ReportAvatars();
     }
 
@@ -406,7 +406,7 @@ public sealed class Replica : ISimulationHost
 
     private void ReportAvatars()
     {
-        foreach (var avatar in _simulation.Avatars.All)
+        foreach (var avatar in CollectionsMarshal.AsSpan(_simulation.Avatars.All))
         {
             if (avatar.IsPresent)
                 Stepped?.Invoke(avatar.Id, avatar.State, avatar.Changes.HasFlag(AvatarChanges.Teleported));
@@ -434,7 +434,7 @@ public sealed class Replica : ISimulationHost
             return;
         }
 
-        foreach (var call in _calls)
+        foreach (var call in CollectionsMarshal.AsSpan(_calls))
         {
             // A call that has missed its tick runs in the server's next one.
             if (Math.Max(call.Tick, ConfirmedTick + 1) != tick)
@@ -494,7 +494,7 @@ public sealed class Replica : ISimulationHost
         }
 
         _simulation.Commit();
-        foreach (var emitted in _simulation.Context.Events!)
+        foreach (var emitted in CollectionsMarshal.AsSpan(_simulation.Context.Events))
             Emit(emitted);
     }
 
@@ -523,7 +523,9 @@ public sealed class Replica : ISimulationHost
         /// <summary>Whether its last run has predicted a call.</summary>
         public bool HasOwnCalls;
 
-        /// <summary>For the last tick of each second, the checksum of the state after its latest run.</summary>
-        public uint Checksum;
+        /// <summary>
+        /// For the last tick of each second, the checksum after its latest run. Only the confirmed run computes it.
+        /// </summary>
+        public Func<uint>? Checksum;
     }
 }
