@@ -22,7 +22,9 @@ public sealed class OrderedMap<TKey, TValue>(World.KeyCodec<TKey> keys) : IEnume
 {
     private const int ChunkEntriesMax = 128;
 
-    private readonly List<Chunk> _chunks = [];
+    // While there is a snapshot, it shares this array.
+    private Chunk[] _chunks = [];
+    private int _chunkCount;
     private OrderedMap<TKey, TValue>? _snapshot;
     private int _version;
 
@@ -50,38 +52,44 @@ public sealed class OrderedMap<TKey, TValue>(World.KeyCodec<TKey> keys) : IEnume
         return Search(key);
     }
 
-    /// <summary>
-    /// Sets a key's value, or removes the key if the value is null. Returns the previous value, or null.
-    /// </summary>
-    internal TValue? Set(TKey key, TValue? value)
+    /// <summary>Sets a key's value, or removes the key if the value is null.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal void Set(TKey key, TValue? value)
     {
+        var (chunk, at) = (_lastChunk, _lastAt);
         if (value is null)
-        {
-            return Remove(key);
-        }
-        var (chunk, at, index) = (_lastChunk, _lastAt, 0);
-        if (chunk is null || chunk.IsShared || at >= chunk.Count || Compare(chunk.Keys[at], key) != 0)
-        {
-            if (Count == 0)
-                _chunks.Add(new Chunk(4));
-            chunk = Writable(index = ChunkOf(key));
-            at = chunk.Search(key, this);
-        }
+            Remove(key);
+        else if (chunk is { IsShared: false } && at < chunk.Count && Compare(chunk.Keys[at], key) == 0)
+            chunk.Values[at] = value;
+        else
+            SearchAndSet(key, value);
+    }
+
+    private void SearchAndSet(TKey key, TValue value)
+    {
+        if (Count == 0)
+            (_chunks, _chunkCount) = ([new Chunk(4)], 1);
+        var index = ChunkOf(key);
+        var chunk = Writable(index);
+        var at = chunk.Search(key, this);
         if (at >= 0)
         {
-            var before = chunk.Values[at];
-            chunk.Values[at] = value;
-            return before;
+            chunk.Values[_lastAt = at] = value;
+            return;
         }
+        chunk.OwnKeys();
         _version++;
         Count++;
         at = ~at;
         if (chunk.Count == ChunkEntriesMax)
         {
             // Appending in key order fills chunks completely. Any other insert splits a full chunk in half.
-            var append = index == _chunks.Count - 1 && at == chunk.Count;
+            var append = index == _chunkCount - 1 && at == chunk.Count;
             var upper = chunk.SplitAt(append ? chunk.Count : ChunkEntriesMax / 2);
-            _chunks.Insert(index + 1, upper);
+            if (_chunkCount == _chunks.Length)
+                Array.Resize(ref _chunks, 2 * _chunkCount);
+            Array.Copy(_chunks, index, _chunks, index + 1, _chunkCount++ - index);
+            _chunks[index + 1] = upper;
             if (append || at > chunk.Count)
             {
                 at -= chunk.Count;
@@ -89,7 +97,6 @@ public sealed class OrderedMap<TKey, TValue>(World.KeyCodec<TKey> keys) : IEnume
             }
         }
         chunk.Insert(at, key, value);
-        return null;
     }
 
     /// <summary>Copies all values in order: references, 8 bytes each, about 4 ns a row.</summary>
@@ -97,7 +104,7 @@ public sealed class OrderedMap<TKey, TValue>(World.KeyCodec<TKey> keys) : IEnume
     {
         var copy = new TValue[Count];
         var at = 0;
-        foreach (var chunk in _chunks)
+        foreach (var chunk in new ReadOnlySpan<Chunk>(_chunks, 0, _chunkCount))
         {
             Array.Copy(chunk.Values, 0, copy, at, chunk.Count);
             at += chunk.Count;
@@ -106,6 +113,7 @@ public sealed class OrderedMap<TKey, TValue>(World.KeyCodec<TKey> keys) : IEnume
     }
 
     /// <summary>Enumerates the values in ascending key order.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public Enumerator GetEnumerator() => new(this, hasFrom: false, default!);
 
     /// <summary>The values in ascending key order, starting at <paramref name="from"/> (inclusive).</summary>
@@ -116,22 +124,13 @@ public sealed class OrderedMap<TKey, TValue>(World.KeyCodec<TKey> keys) : IEnume
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
     /// <summary>The entries as they are now. It is the same object until the map changes. Do not modify it.</summary>
-    internal OrderedMap<TKey, TValue> Snapshot()
-    {
-        if (_snapshot is not null)
-            return _snapshot;
-        foreach (var chunk in _chunks)
-            chunk.IsShared = true;
-        _snapshot = new OrderedMap<TKey, TValue>(keys) { Count = Count };
-        _snapshot._chunks.AddRange(_chunks);
-        return _snapshot;
-    }
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal OrderedMap<TKey, TValue> Snapshot() => _snapshot ?? TakeSnapshot();
 
     /// <summary>Returns to a <see cref="Snapshot"/>.</summary>
     internal void Restore(OrderedMap<TKey, TValue> snapshot)
     {
-        _chunks.Clear();
-        _chunks.AddRange(snapshot._chunks);
+        (_chunks, _chunkCount) = (snapshot._chunks, snapshot._chunkCount);
         (Count, _snapshot, _lastChunk) = (snapshot.Count, snapshot, null);
         _version++;
     }
@@ -143,10 +142,10 @@ public sealed class OrderedMap<TKey, TValue>(World.KeyCodec<TKey> keys) : IEnume
     internal void Diff(OrderedMap<TKey, TValue> other, Action<TKey, TValue?, TValue?> differs)
     {
         var (leftIndex, leftAt, rightIndex, rightAt) = (0, 0, 0, 0);
-        while (leftIndex < _chunks.Count || rightIndex < other._chunks.Count)
+        while (leftIndex < _chunkCount || rightIndex < other._chunkCount)
         {
-            var left = leftIndex < _chunks.Count ? _chunks[leftIndex] : null;
-            var right = rightIndex < other._chunks.Count ? other._chunks[rightIndex] : null;
+            var left = leftIndex < _chunkCount ? _chunks[leftIndex] : null;
+            var right = rightIndex < other._chunkCount ? other._chunks[rightIndex] : null;
             if (left == right)
                 leftAt = rightAt = left!.Count;
             while (leftAt != left?.Count && rightAt != right?.Count)
@@ -169,6 +168,19 @@ public sealed class OrderedMap<TKey, TValue>(World.KeyCodec<TKey> keys) : IEnume
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private OrderedMap<TKey, TValue> TakeSnapshot()
+    {
+        for (var i = 0; i < _chunkCount; i++)
+            _chunks[i].IsShared = true;
+        return _snapshot = new(keys)
+        {
+            Count = Count,
+            _chunks = _chunks,
+            _chunkCount = _chunkCount,
+        };
+    }
+
     private TValue? Search(TKey key)
     {
         if (Count == 0)
@@ -181,37 +193,38 @@ public sealed class OrderedMap<TKey, TValue>(World.KeyCodec<TKey> keys) : IEnume
 
     private Chunk Writable(int index)
     {
-        _snapshot = null;
-        return _lastChunk = _chunks[index] = _chunks[index].IsShared ? _chunks[index].Copy() : _chunks[index];
+        if (_snapshot is not null)
+            (_snapshot, _chunks) = (null, _chunkCount == 1 ? [_chunks[0]] : (Chunk[])_chunks.Clone());
+        if (_chunks[index].IsShared)
+            _chunks[index] = _chunks[index].Copy();
+        return _lastChunk = _chunks[index];
     }
 
-    private TValue? Remove(TKey key)
+    private void Remove(TKey key)
     {
         if (Find(key) is null)
-        {
-            return null;
-        }
+            return;
         var index = ChunkOf(key);
         var chunk = Writable(index);
-        var at = chunk.Search(key, this);
-        var before = chunk.Values[at];
-        chunk.RemoveAt(at);
+        chunk.OwnKeys();
+        chunk.RemoveAt(chunk.Search(key, this));
         if (chunk.Count == 0)
         {
-            _chunks.RemoveAt(index);
+            Array.Copy(_chunks, index + 1, _chunks, index, --_chunkCount - index);
+            _chunks[_chunkCount] = null!;
         }
         Count--;
         _version++;
-        return before;
     }
 
     /// <summary>
     /// The last chunk whose first key is not above <paramref name="key"/>; the first chunk when there is none.
     /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int ChunkOf(TKey key)
     {
         var low = 1;
-        var high = _chunks.Count - 1;
+        var high = _chunkCount - 1;
         while (low <= high)
         {
             var middle = (low + high) >> 1;
@@ -229,28 +242,37 @@ public sealed class OrderedMap<TKey, TValue>(World.KeyCodec<TKey> keys) : IEnume
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int Compare(TKey left, TKey right) =>
-        // The commonest key needs no virtual call.
+        // The commonest keys need no virtual call.
         typeof(TKey) == typeof(int)
             ? Unsafe.As<TKey, int>(ref left).CompareTo(Unsafe.As<TKey, int>(ref right))
-            : keys.Compare(left, right);
+        : typeof(TKey) == typeof(PeerId)
+            ? Unsafe.As<TKey, PeerId>(ref left).CompareTo(Unsafe.As<TKey, PeerId>(ref right))
+        : keys.Compare(left, right);
 
-    private sealed class Chunk(int capacity)
+    private sealed class Chunk(TKey[] keys, TValue[] values)
     {
-        public TKey[] Keys = new TKey[capacity];
-        public TValue[] Values = new TValue[capacity];
+        public TKey[] Keys = keys;
+        public TValue[] Values = values;
         public int Count;
 
         /// <summary>Whether a snapshot has it, so that it must not change.</summary>
         public bool IsShared;
 
-        public Chunk Copy()
+        private bool _sharesKeys;
+
+        public Chunk(int capacity)
+            : this(new TKey[capacity], new TValue[capacity]) { }
+
+        /// <summary>Most writes replace a value, so the copy shares the keys until <see cref="OwnKeys"/>.</summary>
+        public Chunk Copy() => new(Keys, (TValue[])Values.Clone()) { Count = Count, _sharesKeys = true };
+
+        public void OwnKeys()
         {
-            var copy = new Chunk(Keys.Length) { Count = Count };
-            Array.Copy(Keys, copy.Keys, Count);
-            Array.Copy(Values, copy.Values, Count);
-            return copy;
+            if (_sharesKeys)
+                (Keys, _sharesKeys) = ((TKey[])Keys.Clone(), false);
         }
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public int Search(TKey key, OrderedMap<TKey, TValue> map)
         {
             var low = 0;
@@ -344,6 +366,7 @@ public sealed class OrderedMap<TKey, TValue>(World.KeyCodec<TKey> keys) : IEnume
         private int _chunk;
         private int _at;
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         internal Enumerator(OrderedMap<TKey, TValue> map, bool hasFrom, TKey from)
         {
             _map = map;
@@ -357,6 +380,7 @@ public sealed class OrderedMap<TKey, TValue>(World.KeyCodec<TKey> keys) : IEnume
 
         readonly object IEnumerator.Current => Current;
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public bool MoveNext()
         {
             if (!_started)
@@ -378,12 +402,12 @@ public sealed class OrderedMap<TKey, TValue>(World.KeyCodec<TKey> keys) : IEnume
                 Seek(_last, inclusive: false);
             }
             var chunks = _map._chunks;
-            if (_chunk < chunks.Count && _at >= chunks[_chunk].Count)
+            if (_chunk < _map._chunkCount && _at >= chunks[_chunk].Count)
             {
                 _chunk++;
                 _at = 0;
             }
-            if (_chunk >= chunks.Count)
+            if (_chunk >= _map._chunkCount)
             {
                 Current = null!;
                 return false;
@@ -406,7 +430,7 @@ public sealed class OrderedMap<TKey, TValue>(World.KeyCodec<TKey> keys) : IEnume
         {
             _chunk = 0;
             _at = 0;
-            if (_map._chunks.Count == 0)
+            if (_map._chunkCount == 0)
             {
                 return;
             }

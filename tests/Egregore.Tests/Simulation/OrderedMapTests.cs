@@ -16,18 +16,17 @@ public sealed class OrderedMapTests
             var key = random.Next(range);
             if (random.Chance(2, 5))
             {
-                model.TryGetValue(key, out var was);
-                Assert.Equal(was, map.Set(key, null));
+                map.Set(key, null);
                 model.Remove(key);
             }
             else
             {
                 var value = $"{key}:{i}";
-                model.TryGetValue(key, out var was);
-                Assert.Equal(was, map.Set(key, value));
+                map.Set(key, value);
                 model[key] = value;
             }
             Assert.Equal(model.Count, map.Count);
+            Assert.Equal(model.GetValueOrDefault(key), map.Find(key));
             Assert.Equal(model.GetValueOrDefault(i % range), map.Find(i % range));
         }
         Assert.Equal(model.Values, map);
