@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text.Json.Serialization;
 
@@ -69,7 +70,18 @@ public readonly partial record struct PeerId : IComparable<PeerId>
     }
 
     /// <summary>Compares the 16 bytes, most significant first.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int CompareTo(PeerId other) => High != other.High ? High.CompareTo(other.High) : Low.CompareTo(other.Low);
+
+    /// <summary>Differs between processes, so that players cannot choose ids that collide.</summary>
+    /// <remarks>Pair-multiply-shift (Thorup, 2015). <see cref="HashCode"/> costs a browser eight calls.</remarks>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public override int GetHashCode()
+    {
+        var high = (HashSeeds.A + (High >> 32)) * (HashSeeds.B + (uint)High);
+        var low = (HashSeeds.C + (Low >> 32)) * (HashSeeds.D + (uint)Low);
+        return (int)((high + low) >> 32);
+    }
 
     /// <summary>32 lower-case hexadecimal digits.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{High:x16}{Low:x16}");
@@ -81,4 +93,15 @@ public readonly partial record struct PeerId : IComparable<PeerId>
     public static bool operator <=(PeerId left, PeerId right) => left.CompareTo(right) <= 0;
 
     public static bool operator >=(PeerId left, PeerId right) => left.CompareTo(right) >= 0;
+
+    private static class HashSeeds
+    {
+        public static readonly ulong A = Draw(0);
+        public static readonly ulong B = Draw(1);
+        public static readonly ulong C = Draw(2);
+        public static readonly ulong D = Draw(3);
+
+        private static ulong Draw(int index) =>
+            ((ulong)HashCode.Combine(index, 0) << 32) | (uint)HashCode.Combine(index, 1);
+    }
 }

@@ -6,6 +6,7 @@ namespace Egregore.Generator.Emit;
 internal static class StructEmitter
 {
     private const string ByteSpan = "global::System.ReadOnlySpan<byte>";
+    private const string Compiler = "global::System.Runtime.CompilerServices.";
 
     public static string Emit(StructDeclaration declaration)
     {
@@ -79,9 +80,19 @@ internal static class StructEmitter
         code.Close();
         code.Line();
         code.Line("/// <summary>Compares field by field, ignoring padding.</summary>");
+        code.Line($"[{Compiler}MethodImpl({Compiler}MethodImplOptions.AggressiveInlining)]");
         code.Line(
             $"public bool Equals({declaration.CSharp} other) => {string.Join(" && ", fields.Select(f => Equality(f)))};"
         );
+        // An id is hashed in every tick, so it has a faster method of its own.
+        if (declaration.CSharp != "global::Egregore.PeerId")
+            EmitHash(code, fields);
+        code.Close();
+        return code.ToString();
+    }
+
+    private static void EmitHash(CodeWriter code, List<Field> fields)
+    {
         code.Line();
         code.Line("/// <inheritdoc/>");
         code.Open("public override int GetHashCode()");
@@ -92,8 +103,6 @@ internal static class StructEmitter
         }
         code.Line("return hash.ToHashCode();");
         code.Close();
-        code.Close();
-        return code.ToString();
     }
 
     private static string Equality(Field field) =>
