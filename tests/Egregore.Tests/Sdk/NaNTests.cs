@@ -17,6 +17,25 @@ public sealed class NaNTests
     [Fact]
     public void Negative_zero_keeps_its_sign() => Assert.NotEqual(BytesWith(0), BytesWith(1UL << 63));
 
+    [Fact]
+    public void A_row_is_a_copy_of_another_exactly_if_they_write_the_same_bytes()
+    {
+        double[] values = [0, -0.0, 1, double.NaN, -double.NaN];
+        var rows = values
+            .SelectMany(value =>
+                new Drift.Aim[]
+                {
+                    new(default, (float)value, 0, default),
+                    new(default, 0, value, default),
+                    new(default, 0, 0, new Drift.Pair(0, value)),
+                }
+            )
+            .ToArray();
+
+        foreach (var (one, other) in rows.SelectMany(one => rows.Select(other => (one, other))))
+            Assert.Equal(one.ToArray().SequenceEqual(other.ToArray()), ((IFlatTable<Drift.Aim>)one).IsCopyOf(other));
+    }
+
     private static byte[] BytesWith(ulong bits)
     {
         var wide = BitConverter.UInt64BitsToDouble(bits);

@@ -41,6 +41,7 @@ public ref struct FlatWriter
         double.IsNaN(value) ? BitConverter.UInt64BitsToDouble(DoubleNaN) : value;
 
     /// <summary>Whether two numbers are written alike: -0 differs from 0, and all NaNs are equal.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool IsSame(float left, float right) =>
         BitConverter.SingleToInt32Bits(left) == BitConverter.SingleToInt32Bits(right)
         || (float.IsNaN(left) && float.IsNaN(right));

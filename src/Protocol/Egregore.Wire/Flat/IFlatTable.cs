@@ -30,6 +30,9 @@ public interface IFlatTable<TSelf>
     /// <returns>Bytes written.</returns>
     /// <exception cref="ArgumentException">The destination is too small.</exception>
     int Write(Span<byte> destination);
+
+    /// <summary>True only if both write the same bytes. False also if that is not known without writing them.</summary>
+    bool IsCopyOf(TSelf other) => false;
 }
 
 /// <summary>The schema of a table, which is compared between versions of a game.</summary>

@@ -57,6 +57,39 @@ internal static class DeclaredTableEmitter
         code.Close();
     }
 
+    /// <summary>Writes <c>IsCopyOf</c> for a record of numbers, strings and structs.</summary>
+    public static void EmitIsCopyOf(CodeWriter code, TableDeclaration table)
+    {
+        if (!table.LiveFields.TrueForAll(IsPlain))
+            return;
+        code.Line($"bool {Wire}IFlatTable<{table.CSharp}>.IsCopyOf({table.CSharp} other) =>");
+        code.Line($"    {AreSame(table.LiveFields, "")};");
+
+        static bool IsPlain(Field field) =>
+            field
+                is { IsConverted: false }
+                    and (
+                        { Type.Kind: TypeKind.Struct, IsValue: true }
+                        or { Type.Kind: TypeKind.Text }
+                        or { Type: { IsReference: false, Scalar.IsReal: false } }
+                        or { Type: { IsReference: false, Scalar.IsReal: true }, IsOptional: false }
+                    );
+
+        static string AreSame(IEnumerable<Field> fields, string path) =>
+            string.Join(
+                " && ",
+                fields.Select(field => IsSame(field.Type, $"{path}.{field.Property}")).DefaultIfEmpty("true")
+            );
+
+        static string IsSame(TypeReference type, string path) =>
+            type switch
+            {
+                { Declaration: StructDeclaration inner } => AreSame(inner.Fields, path),
+                { Scalar.IsReal: true } => $"{Wire}FlatWriter.IsSame(this{path}, other{path})",
+                _ => $"this{path} == other{path}",
+            };
+    }
+
     /// <summary>Writes a class for each nested table, whose own type need not be partial or the game's.</summary>
     public static void EmitCodecs(CodeWriter code, TableDeclaration[] tables)
     {

@@ -374,6 +374,7 @@ internal static partial class GameEmitter
     {
         DeclaredTableEmitter.Emit(code, table, $"sealed partial record {table.Name}", () =>
         {
+            DeclaredTableEmitter.EmitIsCopyOf(code, table);
             // C# itself would compare vectors by reference.
             if (table.Fields.Exists(field => field.Type.Kind is TypeKind.Vector or TypeKind.Table))
             {

@@ -91,6 +91,9 @@ internal sealed class TableWatch<TRow, TKey>(Table<TRow, TKey> table) : TableWat
 
     private void OnDifference(TKey key, TRow? before, TRow? after)
     {
+        // A rollback computes most rows as they were.
+        if (before is not null && after?.IsCopyOf(before) == true)
+            return;
         // Equal rows can still differ: 0 equals -0, and a struct may define its own equality.
         if (before?.Equals(after) == true && HaveSameBytes(before, after!))
             return;
