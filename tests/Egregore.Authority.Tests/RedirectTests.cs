@@ -19,6 +19,10 @@ public sealed class RedirectTests
             SubstitutesIn((Vector3 v, Quaternion q) => Vector3.Transform(v, q * q).Length())
         );
         Assert.Equal(5, new Vector2(3, 4).Length());
+        Assert.Equal(["Create"], SubstitutesIn((float x) => new Vector3(x, x, x)));
+        var inPlace = new Vector2(3, 4);
+        inPlace.X++;
+        Assert.Equal((4f, 4f), (inPlace.X, inPlace.Y));
     }
 
     [Fact]

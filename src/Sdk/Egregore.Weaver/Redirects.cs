@@ -40,13 +40,14 @@ internal sealed class Redirects
         body.OptimizeMacros();
     }
 
-    private static string KeyOf(MethodReference method) =>
-        SubstituteKey.Of(
-            method.Name,
-            method.HasThis ? method.DeclaringType.Name : null,
-            method.Parameters.Select(parameter => parameter.ParameterType.Name.TrimEnd('&')),
-            method.ReturnType.Name
-        );
+    private static string KeyOf(MethodReference method)
+    {
+        var type = method.DeclaringType.Name;
+        var parameters = method.Parameters.Select(parameter => parameter.ParameterType.Name.TrimEnd('&'));
+        return method.Name == ".ctor"
+            ? SubstituteKey.Of("Create", instance: null, parameters, type)
+            : SubstituteKey.Of(method.Name, method.HasThis ? type : null, parameters, method.ReturnType.Name);
+    }
 
     /// <summary>The original object stays first, because branches, handlers and symbols refer to it.</summary>
     private static void Replace(MethodBody body, Instruction original, Instruction[] code)
@@ -78,7 +79,13 @@ internal sealed class Redirects
         }
         return instruction.OpCode.Code switch
         {
-            Code.Call or Code.Callvirt => [Create(OpCodes.Call, _module.ImportReference(substitute))],
+            // A constructor that runs in place takes the address of its result.
+            Code.Call when method.Name == ".ctor" =>
+            [
+                Create(OpCodes.Call, _module.ImportReference(substitute)),
+                Create(OpCodes.Stobj, method.DeclaringType),
+            ],
+            Code.Call or Code.Callvirt or Code.Newobj => [Create(OpCodes.Call, _module.ImportReference(substitute))],
             Code.Ldftn when !method.HasThis => [Create(OpCodes.Ldftn, _module.ImportReference(substitute))],
             _ => null,
         };
