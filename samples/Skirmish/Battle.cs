@@ -27,8 +27,9 @@ public sealed class Battle(Shooting shooting, Explosives explosives, BotControl 
     /// <summary>The first player or bot that is within a distance of a point on both axes, or null.</summary>
     public static Target? FindInSquare(List<Target> living, Vector2 centre, float reach)
     {
-        foreach (var target in living)
+        for (var i = 0; i < living.Count; i++)
         {
+            var target = living[i];
             var isInside = Math.Abs(target.At.X - centre.X) < reach && Math.Abs(target.At.Y - centre.Y) < reach;
             if (isInside && target.Team != Team.Monsters)
                 return target;

@@ -39,6 +39,9 @@ public abstract class Motion<
     /// <summary>Null for the engine's own motions.</summary>
     private StepMeter? _meter;
 
+    /// <summary>Whether its own methods count steps. Those of a module's motion do not.</summary>
+    private bool _isWoven;
+
     /// <exception cref="ArgumentException">
     /// The state or the input has a field of an unsupported type.
     /// </exception>
@@ -238,6 +241,7 @@ public abstract class Motion<
     {
         Complete(world, modules);
         _meter = GetType().Assembly == typeof(Game).Assembly ? null : new StepMeter(world.Budget);
+        _isWoven = StepMeter.IsWoven(GetType());
         if (ReachPerTick is not > 0 && this is not Still)
         {
             throw new InvalidOperationException(
@@ -248,7 +252,8 @@ public abstract class Motion<
     }
 
     /// <inheritdoc/>
-    Position IMotionRules.Position(ReadOnlySpan<byte> state) => PositionOf(Read(state));
+    Position IMotionRules.Position(ReadOnlySpan<byte> state) =>
+        _isWoven ? PositionOf(Read(state)) : Position(Read(state));
 
     /// <inheritdoc/>
     int IMotionRules.Reach(ReadOnlySpan<byte> state) => RawReach(Read(state));
@@ -279,17 +284,22 @@ public abstract class Motion<
         return value;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private TState Read(ReadOnlySpan<byte> state) =>
         _states is null ? MemoryMarshal.Read<TState>(state) : Read<TState>(state, _states);
 
-    private TInput ReadInput(ReadOnlySpan<byte> input) => Read<TInput>(input, _inputs);
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private TInput ReadInput(ReadOnlySpan<byte> input) =>
+        _inputs is null ? MemoryMarshal.Read<TInput>(input) : Read<TInput>(input, _inputs);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Write(Span<byte> bytes, in TState state)
     {
         MemoryMarshal.Write(bytes, state);
         _states?.Apply(bytes);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void WriteInput(Span<byte> bytes, in TInput input)
     {
         MemoryMarshal.Write(bytes, input);
@@ -297,6 +307,7 @@ public abstract class Motion<
     }
 
     /// <summary>Only a world's meter has a clock, so only steps in a world are throttled, for each player.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private StepScope BeginScope(in StepContext step = default) =>
         _meter is null ? default : (step.Meter ?? _meter).BeginShort(step.Throttle ?? _throttle);
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Egregore.World;
 
 namespace Egregore;
@@ -20,6 +21,7 @@ internal static class MotionEffects
     private const int PushMin = 64;
 
     /// <summary>The speed after a boost, in 1/256 unit per second.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Boosted(int speed, short boostPercent) =>
         speed * 256 * (100 + Math.Clamp((int)boostPercent, -100, BoostPercentMax)) / 100;
 
@@ -27,6 +29,7 @@ internal static class MotionEffects
     public static int RawSpeed(double speed) => Position.At(Math.Clamp(speed, 0, SpeedMax), 0).RawX;
 
     /// <summary>A player's box from its centre's x and its upper and lower edges, in 1/256 unit.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Extent Box(int x, int top, int bottom) =>
         new((x - HalfWidth) << 4, top << 4, -Depth, (x + HalfWidth) << 4, bottom << 4, Depth);
 
@@ -64,6 +67,7 @@ internal static class MotionEffects
     public static short Slowed(int push, int tickRateHz) =>
         (short)(Math.Abs(push) < PushMin ? 0 : push - (push * Drag / tickRateHz));
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ushort Elapsed(ushort stunMs, int tickRateHz) =>
         (ushort)Math.Max(0, stunMs - ((1_000 + (tickRateHz / 2)) / tickRateHz));
 }

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
 
 namespace Egregore;
 
@@ -90,18 +91,24 @@ public sealed class TileMap
     internal IReadOnlyList<Position> Spawns { get; }
 
     /// <summary>The tile in a column and a row; a space outside the map.</summary>
-    public char this[int x, int y] => (uint)x < Width && (uint)y < Height ? _rows[y][x] : ' ';
+    public char this[int x, int y]
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => (uint)x < Width && (uint)y < Height ? _rows[y][x] : ' ';
+    }
 
     /// <summary>
     /// Returns this map with different tiles, for rules that use a <see cref="Layout"/>. The last result is cached.
     /// </summary>
     /// <param name="text">The tiles, in the constructor's format; null returns this map.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public TileMap With(string? text) =>
         text is null ? this
         : _replacement is { } cached && cached.Text == text ? cached
         : _replacement = new TileMap(text);
 
     /// <summary>The tiles at a step's tick.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal TileMap At(in StepContext step) => With(Layout?.Invoke(step));
 
     /// <summary>The centres of all tiles with a character, row by row.</summary>
@@ -329,11 +336,12 @@ public sealed class TileMap
         // These put the box's edges on the borders of tiles.
         var (forward, back) = (-across.Start & (Unit - 1), -(across.End & (Unit - 1)));
         var stopped = Sweep(step, along, across, distance, isVertical);
+        if (stopped == distance)
+            return 0;
         foreach (var shift in (ReadOnlySpan<int>)(forward <= -back ? [forward, back] : [back, forward]))
         {
             if (
-                stopped != distance
-                && Math.Abs(shift) <= shiftMax
+                Math.Abs(shift) <= shiftMax
                 && Sweep(step, across, along, shift, !isVertical) == shift
                 && Sweep(step, along, (across.Start + shift, across.End + shift), distance, isVertical) != stopped
             )

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Egregore;
 
 /// <summary>
@@ -127,6 +129,7 @@ internal ref struct TilePaths(TileMap map, StepContext step, Func<int, int, bool
         return depth;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool IsFree(int x, int y)
     {
         Reads++;
@@ -139,6 +142,7 @@ internal ref struct TilePaths(TileMap map, StepContext step, Func<int, int, bool
     private readonly Position CentreOf(int tile) => Position.At((tile % map.Width) + 0.5, (tile / map.Width) + 0.5);
 
     /// <summary>The octile distance.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private readonly int Estimate(int from, int to)
     {
         var (dx, dy) = (

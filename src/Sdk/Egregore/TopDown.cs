@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Egregore.Modules;
 using Egregore.Wire;
@@ -145,12 +146,13 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, ICollidingMoti
     private static (int X, int Y) Wish(in TopDownState state, TopDownInput input, int rawSpeed, int ticksPerSecond)
     {
         // A key gives 127 in one direction; two keys are no faster than one.
-        var length = (int)IntegerMath.Sqrt((ulong)((input.X * input.X) + (input.Y * input.Y)));
+        var length = (int)Math.Sqrt((input.X * input.X) + (input.Y * input.Y));
         var full = Math.Max(length, sbyte.MaxValue) * ticksPerSecond;
         var speed = state.StunMs > 0 ? 0 : rawSpeed;
         return (input.X * speed / full, input.Y * speed / full);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int SweepObstacles(in StepContext step, int x, int y, int axis, int distance)
     {
         distance = Sweep(step, BoxAt(x, y), axis, distance);
@@ -202,6 +204,7 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, ICollidingMoti
     /// <inheritdoc/>
     protected override Position Position(in TopDownState state) => Egregore.Position.FromRaw(state.RawX, state.RawY, 0);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private (int X, int Y) Within(int x, int y) => (Math.Clamp(x, 0, Width * Unit), Math.Clamp(y, 0, Height * Unit));
 
     private static int Middle(int size, uint random) =>

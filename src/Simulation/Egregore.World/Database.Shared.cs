@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
@@ -27,10 +28,16 @@ public sealed partial class Database
     /// <summary>A table of this database, which for a shared table is the world's mirror.</summary>
     internal Table<TRow, TKey> LocalTable<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull =>
-        _byRow.TryGetValue(typeof(Table<TRow, TKey>), out var table)
-            ? (Table<TRow, TKey>)table
-            : throw new KeyNotFoundException($"No table of {typeof(TRow)} by {typeof(TKey)}.");
+        where TKey : notnull
+    {
+        var ordinal = LastOrdinal<TRow>.Value;
+        if (ordinal < _tables.Length && _tables[ordinal] is Table<TRow, TKey> { IsFirstOfType: true } known)
+            return known;
+        var table = _byRow.GetValueOrDefault(typeof(Table<TRow, TKey>))
+            ?? throw new KeyNotFoundException($"No table of {typeof(TRow)} by {typeof(TKey)}.");
+        LastOrdinal<TRow>.Value = table.Definition.Ordinal;
+        return (Table<TRow, TKey>)table;
+    }
 
     /// <summary>Records a number for the journal and returns it. A replay gets the recorded number instead.</summary>
     internal int RecordOrReplay(int number)
@@ -65,6 +72,7 @@ public sealed partial class Database
     }
 
     /// <summary>A reducer on the server gets the shared rows themselves; all other code gets the mirror.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private Table Resolve(Table table)
     {
         table.Unpack?.Invoke(table);
@@ -72,6 +80,11 @@ public sealed partial class Database
         // Ties in a ranking depend on rows that only the server has.
         if (!table.Definition.IsSimulated || table.Definition.Rankings.Count > 0)
             UsedSecret ??= table.Definition.Name;
+        return table.Definition.IsShared || table.Source is not null ? ResolveShared(table) : table;
+    }
+
+    private Table ResolveShared(Table table)
+    {
         if (RefusesOnDemandTables && table.Source is not null)
         {
             throw new InvalidOperationException(
@@ -92,6 +105,12 @@ public sealed partial class Database
         }
 
         return table;
+    }
+
+    /// <summary>Where a row's table was found last, in any game. It is only a hint.</summary>
+    private static class LastOrdinal<TRow>
+    {
+        public static int Value;
     }
 }
 

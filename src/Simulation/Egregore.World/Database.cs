@@ -96,7 +96,7 @@ public sealed partial class Database
             _tables[i] = table;
             _byName.Add(table.Definition.Name, table);
             _byId.Add(table.Definition.Id, table);
-            _byRow.TryAdd(table.GetType(), table);
+            table.IsFirstOfType = _byRow.TryAdd(table.GetType(), table);
         }
         foreach (var table in _tables)
         {
@@ -268,7 +268,7 @@ public sealed partial class Database
     internal void Begin(int changesMax = WorldLimits.RowChangesMax)
     {
         _changesMax = changesMax;
-        _log.Clear();
+        _log.Reset();
         _isInTransaction = true;
     }
 

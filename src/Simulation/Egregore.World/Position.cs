@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Globalization;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 
 namespace Egregore;
@@ -52,11 +53,15 @@ public readonly record struct Position
 
     /// <summary>The point of a 2D game as a vector.</summary>
     [JsonIgnore]
-    public Vector2 XY => new((float)X, (float)Y);
+    public Vector2 XY
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => new() { X = (float)X, Y = (float)Y };
+    }
 
     /// <summary>The point of a 3D game without its height.</summary>
     [JsonIgnore]
-    public Vector2 XZ => new((float)X, (float)Z);
+    public Vector2 XZ => new() { X = (float)X, Y = (float)Z };
 
     /// <summary>Rounds as <see cref="At"/> does. Z is 0.</summary>
     public static implicit operator Position(Vector2 point) => At(point.X, point.Y);
@@ -84,6 +89,7 @@ public readonly record struct Position
     public static Position At(double x, double y, double z = 0) => FromRaw(ToRaw(x), ToRaw(y), ToRaw(z));
 
     /// <summary>The position at coordinates in 1/256 unit.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Position FromRaw(int x, int y, int z) =>
         new()
         {
@@ -93,11 +99,13 @@ public readonly record struct Position
         };
 
     /// <summary>The distance to another position, in units.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public double DistanceTo(Position other) => DistanceTo(other.X, other.Y, other.Z);
 
     /// <summary>The distance to a point, in units.</summary>
     /// <remarks>The same on every machine: IEEE 754 rounds each of these operations exactly.</remarks>
     /// <example><code>if (ctx.Here.DistanceTo(20, 20) > 1.5) throw ctx.Reject("Too far away.");</code></example>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public double DistanceTo(double x, double y, double z = 0)
     {
         (var dx, var dy, var dz) = (X - x, Y - y, Z - z);
@@ -129,6 +137,7 @@ public readonly record struct Position
             : throw new ArgumentOutOfRangeException(nameof(radius), radius, "A radius must be 0 or more.");
 
     // Before .NET 9, the conversion of NaN and of large values depends on the processor.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int ToRaw(double units) =>
         double.IsNaN(units) ? 0 : (int)Math.Clamp(Math.Round(units * RawPerUnit), int.MinValue, int.MaxValue);
 }

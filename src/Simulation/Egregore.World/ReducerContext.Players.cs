@@ -36,6 +36,12 @@ public sealed partial class ReducerContext
     /// <summary>The states that the reducer has read, in the format of <see cref="Avatars.Load"/>.</summary>
     internal ReadOnlySpan<byte> AskedStates => _statesRead.WrittenSpan;
 
+    private bool HasMoves
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => _moves.Count + _botChanges.Count + _removals.Count > 0;
+    }
+
     /// <summary>
     /// A player's newest position on the server. Null if the player is not in the world: it has left, or has been
     /// disconnected for longer than the server's <c>LingerSeconds</c> (default 5).
@@ -79,7 +85,13 @@ public sealed partial class ReducerContext
     public PeerId[] Players()
     {
         HasReadStates = true;
-        var players = _states.All.FindAll(static avatar => avatar.IsPresent).ConvertAll(static avatar => avatar.Id);
+        var players = new List<PeerId>(_states.Count);
+        foreach (var avatar in CollectionsMarshal.AsSpan(_states.All))
+        {
+            if (avatar.IsPresent)
+                players.Add(avatar.Id);
+        }
+
         PeerId[] ordered = [.. players];
         if (Db is { Reads: null, Recorded: null })
             return ordered;
@@ -169,7 +181,7 @@ public sealed partial class ReducerContext
         var matches = new PriorityQueue<int, double>();
         for (var i = 0; i < _positions.Count; i++)
         {
-            var move = _moves.Count == 0 ? null : FindMove(_positions[i].Player);
+            var move = FindMove(_positions[i].Player);
             if (query.Measure(move is null ? _positions[i].At : _states.PositionOf(move.State)) is { } measure)
                 matches.Enqueue(i, measure);
         }
@@ -330,6 +342,8 @@ public sealed partial class ReducerContext
     /// <summary>Applies the changes of motion states. Call it after the transaction has been committed.</summary>
     internal void CommitMoves()
     {
+        if (!HasMoves)
+            return;
         foreach (var (seat, isAdded) in _botChanges)
         {
             if (isAdded)
@@ -384,19 +398,24 @@ public sealed partial class ReducerContext
         return _moves[player] = new Move(state.ToArray()) { IsAbsent = isAbsent };
     }
 
-    internal Move? FindMove(PeerId player) => _moves.GetValueOrDefault(player);
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal Move? FindMove(PeerId player) => _moves.Count == 0 ? null : _moves.GetValueOrDefault(player);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void BeginPlayers(Avatars states)
     {
-        DiscardMoves();
+        if (HasMoves)
+            DiscardMoves();
         _states = states;
         if (!HasReadStates)
             return;
         HasReadStates = false;
+        _positions.Clear();
+        if (_statesRead.WrittenCount == 0)
+            return;
         _statesRead.ResetWrittenCount();
         _peersRead.Clear();
         _seenPeers.Clear();
-        _positions.Clear();
     }
 
     internal sealed class Move(byte[] state)

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -39,9 +40,11 @@ public sealed partial class ReducerContext
 
     /// <summary>The context of the reducer that runs on this thread.</summary>
     /// <exception cref="InvalidOperationException">No reducer or query is running on this thread.</exception>
-    public static ReducerContext Current =>
-        _s_current
-        ?? throw new InvalidOperationException("A game's tables can be used only inside a reducer or query.");
+    public static ReducerContext Current
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => _s_current ?? throw NotRunning();
+    }
 
     /// <summary>The tables.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -226,6 +229,9 @@ public sealed partial class ReducerContext
 
     /// <summary>Whether it belongs to code that clients repeat freely, and that must have no effects.</summary>
     internal bool IsPure { get; init; }
+
+    private static InvalidOperationException NotRunning() =>
+        new("A game's tables can be used only inside a reducer or query.");
 
     private void RequireReducer(string what)
     {

@@ -233,6 +233,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     /// <summary>Every read by a game's code calls it, which makes the table a dependency of a running rule.</summary>
     /// <param name="count">How many rows the caller is about to hand out at once.</param>
     /// <returns>Null unless the world's journal lacks the table, and a reducer is running on the server.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private TableReads<TRow, TKey>? BeginRead(int count = 0)
     {
         Database.RuleReads?[Typed.Ordinal] = true;
@@ -256,6 +257,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         return _rows.Find(key);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private OrderedMap<TKey, TRow> Lookup<TIndex>(TableIndex<TRow, TKey, TIndex> index, TIndex value)
         where TIndex : notnull
     {
@@ -277,6 +279,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
             SetRow(_key(row), row, null);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private OrderedMap<TKey, TRow> Read(OrderedMap<TKey, TRow> rows)
     {
         BeginRead(rows.Count)?.Record(rows);
@@ -537,6 +540,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     /// memory holds nothing that a restart would change: no lone surrogate, no default array, no buffer that the game
     /// still writes to, and no value that its constructor would adjust.
     /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private TRow AsStored(TRow row)
     {
         var size = row.SizeMax;
@@ -549,10 +553,11 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         {
             CheckPrivateFields(row);
         }
-        if (!IsStored || Typed.IsSystem)
-        {
-            return row;
-        }
+        return IsStored && !Typed.IsSystem ? Decoded(row, size) : row;
+    }
+
+    private TRow Decoded(TRow row, int size)
+    {
         Database.Scratch.Clear();
         var scratch = Database.Scratch.GetSpan(2 * size);
         var bytes = scratch[..row.Write(scratch)];
@@ -610,12 +615,14 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         SetRow(_key(row), (TRow)before, row);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Validate(TRow? before, TRow after)
     {
         Typed.Control?.Validate(this, before, after);
         Typed.Extension?.Validate(Database, after, isNew: before is null);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Write(TKey key, TRow? before, TRow? after)
     {
         if (after is null)
@@ -653,6 +660,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         Database.RowChanged?.Invoke(this, before, after);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Reindex(TKey key, TRow? before, TRow? after)
     {
         foreach (var index in _indexes)

@@ -48,6 +48,9 @@ public abstract class Table
     [EditorBrowsable(EditorBrowsableState.Never)]
     public bool IsReadBySteps { get; internal set; }
 
+    /// <summary>Whether no earlier table has the same row and key types.</summary>
+    internal bool IsFirstOfType { get; set; }
+
     /// <summary>The cells in which this copy is complete. The server has all rows.</summary>
     internal CellRange Known { get; set; } = CellRange.All;
 

@@ -88,7 +88,7 @@ public abstract class TableDefinition
     private protected bool HasPriority { get; set; }
 
     /// <summary>Whether a peer sees only some rows.</summary>
-    public abstract bool IsPrivate { get; }
+    public bool IsPrivate { get; private protected set; }
 
     /// <summary>Whether no peer sees any row.</summary>
     public bool IsHidden { get; private protected set; }
@@ -224,9 +224,6 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     public override bool HasCells => CellOf is not null;
 
     /// <inheritdoc/>
-    public override bool IsPrivate => IsHidden || OwnerOf is not null || Rule is not null;
-
-    /// <inheritdoc/>
     public override IReadOnlyList<string> IndexNames => _indexNames;
 
     /// <summary>
@@ -334,7 +331,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     {
         Open();
         Selectors += $"owner {source};";
-        OwnerOf = selector;
+        (IsPrivate, OwnerOf) = (true, selector);
         return this;
     }
 
@@ -360,6 +357,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     )
     {
         Open();
+        IsPrivate = true;
         Rule = new(isByTeam, readsPositions) { Test = rule, InputsDiffer = inputsDiffer };
         return this;
     }
@@ -372,6 +370,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     )
     {
         Open();
+        IsPrivate = true;
         Rule = new(isByTeam, readsPositions) { Select = rule };
         return this;
     }
@@ -454,7 +453,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     public TableDefinition<TRow, TKey> Hidden()
     {
         Open();
-        IsHidden = true;
+        IsPrivate = IsHidden = true;
         return this;
     }
 

@@ -1,4 +1,6 @@
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Egregore.World.Journal;
 
 namespace Egregore.World.Rollback;
@@ -38,7 +40,7 @@ public sealed class InputHistory(int inputBytes)
     /// <summary>Repeats the last input in each slot that has none for a tick.</summary>
     internal void Predict(long tick)
     {
-        foreach (var slot in _slots)
+        foreach (var slot in CollectionsMarshal.AsSpan(_slots))
         {
             if (tick > slot.KnownTick)
                 slot[tick - 1].CopyTo(slot[tick]);
@@ -59,7 +61,11 @@ public sealed class InputHistory(int inputBytes)
         /// <summary>On the server: the newest tick whose input differs from the one before.</summary>
         public long ChangedTick { get; set; }
 
-        public Span<byte> this[long tick] => _inputs.AsSpan((int)(tick & TicksMax) * inputBytes, inputBytes);
+        public Span<byte> this[long tick]
+        {
+            [MethodImpl(MethodImplOptions.AggressiveInlining)]
+            get => _inputs.AsSpan((int)(tick & TicksMax) * inputBytes, inputBytes);
+        }
 
         public bool ChangesAt(long tick) => !this[tick].SequenceEqual(this[tick - 1]);
 

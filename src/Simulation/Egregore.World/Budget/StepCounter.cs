@@ -53,6 +53,7 @@ public static class StepCounter
     /// <summary>The innermost scope's state. The frame at the bottom has no budget.</summary>
     internal static StepFrame Frame
     {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         get => _s_frame ??= new StepFrame(null);
         set => _s_frame = value;
     }

@@ -12,7 +12,6 @@ namespace Egregore.World;
 internal sealed class StepFrame(StepFrame? outer)
 {
     private const int FirstCheckSteps = 64;
-    private const int CheckSteps = 256;
 
     // The total steps that all finally blocks may take after an overrun.
     private const int CleanUpSteps = 10_000;
@@ -27,6 +26,9 @@ internal sealed class StepFrame(StepFrame? outer)
     private long _startTimestamp;
     private int _outerFuel;
     private int _outerDepth;
+
+    /// <summary>A check takes a browser as long as 30 steps, and protects no other player there.</summary>
+    private static int CheckSteps => OperatingSystem.IsBrowser() ? 4_096 : 256;
 
     public StepFrame? Outer => outer;
 
@@ -58,6 +60,7 @@ internal sealed class StepFrame(StepFrame? outer)
     }
 
     /// <summary>Opens a scope inside this one.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public StepFrame Push(StepBudget? budget, int stepsMax, TimeProvider? clock)
     {
         var frame = _inner ??= new StepFrame(this);
@@ -73,6 +76,7 @@ internal sealed class StepFrame(StepFrame? outer)
     }
 
     /// <summary>Closes this scope. Its steps count in the outer one too.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Pop()
     {
         var steps = Budget is null || outer!.Budget is null ? 0 : Steps;

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -43,7 +44,11 @@ public readonly ref struct StepContext
 
     /// <summary>The world's <see cref="Database.Obstacles"/>; null if it has none.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public IObstacles? Obstacles => _world?.Obstacles is null ? null : Read()!.Obstacles;
+    public IObstacles? Obstacles
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => _world?.Obstacles is null ? null : Read()!.Obstacles;
+    }
 
     /// <summary>A public table.</summary>
     /// <exception cref="KeyNotFoundException">The game has no table with these row and key types.</exception>
@@ -73,6 +78,7 @@ public readonly ref struct StepContext
 
     /// <summary>How far the world's <see cref="IObstacles"/> let a player move along an axis, in 1/4096 unit.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Sweep(in Extent player, int axis, int distance) =>
         distance == 0 ? 0 : Obstacles?.Sweep(TimeMs, player, axis, distance) ?? distance;
 
@@ -92,6 +98,7 @@ public readonly struct StepTable<TRow, TKey>(Table<TRow, TKey>? table)
     where TKey : notnull
 {
     /// <summary>The row of a key, or null.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public TRow? Find(TKey key) => table is { Count: > 0 } ? table.Find(key) : null;
 
     /// <summary>Whether this machine has all rows of a cell. Always true on the server.</summary>

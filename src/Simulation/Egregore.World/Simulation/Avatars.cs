@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Egregore.Wire;
 
@@ -20,6 +21,9 @@ public sealed class Avatars
     // bytes are the Position at which the sender saw the peer.
     private const int HeaderBytes = 18;
     private const int SeenFlag = 0x8000;
+
+    // In a browser, a loop over this many is faster than the calls of a dictionary.
+    private const int ScannedMax = 24;
 
     private readonly Dictionary<PeerId, Avatar> _byId = [];
     private readonly Dictionary<PeerId, Position> _seen = [];
@@ -59,9 +63,11 @@ public sealed class Avatars
     public bool Remove(PeerId peer) => _byId.Remove(peer, out var avatar) && All.Remove(avatar);
 
     /// <summary>A player's state; empty if it is not in the world.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ReadOnlySpan<byte> Find(PeerId peer) => Get(peer) is { IsPresent: true } avatar ? avatar.State : [];
 
     /// <summary>The state of the player at an index below <see cref="Count"/>; empty if it is away.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ReadOnlySpan<byte> StateAt(int index, out PeerId player)
     {
         var avatar = All[index];
@@ -69,7 +75,18 @@ public sealed class Avatars
         return avatar.IsPresent ? avatar.State : [];
     }
 
-    internal Avatar? Get(PeerId peer) => _byId.GetValueOrDefault(peer);
+    internal Avatar? Get(PeerId peer)
+    {
+        if (All.Count > ScannedMax)
+            return _byId.TryGetValue(peer, out var found) ? found : null;
+        foreach (var avatar in CollectionsMarshal.AsSpan(All))
+        {
+            if (avatar.Id.Low == peer.Low && avatar.Id.High == peer.High)
+                return avatar;
+        }
+
+        return null;
+    }
 
     internal Position PositionOf(ReadOnlySpan<byte> state) => _rules!.Position(state);
 

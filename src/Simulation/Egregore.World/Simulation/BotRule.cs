@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Egregore.World;
 
 /// <summary>Writes a seat's input for one tick. Returns false if it has none.</summary>
@@ -27,7 +29,7 @@ internal sealed class BotInputs(Simulation simulation, BotRule rule)
     /// <summary>Chooses the inputs before any seat moves, so that no bot sees a rival's input of this tick.</summary>
     public void ChooseAll()
     {
-        foreach (var avatar in simulation.Avatars.All)
+        foreach (var avatar in CollectionsMarshal.AsSpan(simulation.Avatars.All))
         {
             if (avatar is not { IsPresent: true, RunsBot: true })
                 continue;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Egregore.World.Journal;
 
@@ -22,6 +23,7 @@ internal sealed class RowSteps(Simulation simulation)
         simulation.Db.Definition.Motion!.FollowsRows
         && simulation.Db.Definition.AllTables.Any(static table => table is { IsControlled: true, HasCells: true });
 
+    private readonly MotionClock _clock = new(simulation.Db.Definition.Motion!.TickRateHz);
     private readonly ReducerContext _context = new(simulation.Db) { IsPure = true };
     private readonly List<ControlledRow> _listed = [];
     private readonly StepThrottle _throttle = new();
@@ -70,7 +72,7 @@ internal sealed class RowSteps(Simulation simulation)
     /// <summary>A seat's rows in the order of their steps. The list is valid until the next call.</summary>
     public List<ControlledRow> Of(PeerId seat)
     {
-        _listed.Clear();
+        _listed.Reset();
         foreach (var table in _tables)
             table.Definition.Control!.List(table, seat, _listed);
         return _listed;
@@ -81,18 +83,18 @@ internal sealed class RowSteps(Simulation simulation)
     {
         if (rows.Count == 0)
             return false;
-        var timeMs = new MotionClock(Motion.TickRateHz).TimeOf(tick);
+        var timeMs = _clock.TimeOf(tick);
         _context.Begin(seat, timeMs, 0, 0, 0, simulation.Avatars, prediction: false);
         using var reading = new ReadingScope(ReducerContext.Enter(_context));
         var (throttle, hasChanged) = (simulation.Avatars.Get(seat)?.Throttle ?? _throttle, false);
         _db.UsedSecret = null;
-        for (var i = 0; i < rows.Count; i++)
+        foreach (ref var one in CollectionsMarshal.AsSpan(rows))
         {
-            var (table, before) = (rows[i].Table, rows[i].Row);
+            var (table, before) = (one.Table, one.Row);
             if (Run(table, before, input, throttle) is var after && after == before)
                 continue;
             Changes?.Add(new RowChange(table, before, after));
-            (rows[i], hasChanged) = (new(table, after), true);
+            (one, hasChanged) = (new(table, after), true);
         }
 
         if (_db.UsedSecret is not null)
@@ -104,12 +106,14 @@ internal sealed class RowSteps(Simulation simulation)
     public void StepUnseated(long tick)
     {
         var rows = Of(default);
-        rows.RemoveAll(static one => one.Table.Database.IsLocal?.Invoke(one.Table, one.Row) == false);
+        if (_db.IsLocal is not null)
+            rows.RemoveAll(static one => !one.Table.Database.IsLocal!(one.Table, one.Row));
         Step(rows, default, tick, stackalloc byte[Motion.InputSizeBytes]);
     }
 
     /// <summary>Moves a motion state to the last row that has a position, if the motion follows rows.</summary>
     /// <returns>How far it has moved, in units.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public double Follow(List<ControlledRow> rows, Span<byte> state)
     {
         if (PositionOf(rows) is not { } at)
@@ -120,6 +124,7 @@ internal sealed class RowSteps(Simulation simulation)
     }
 
     /// <summary>Teleports an avatar to its rows if they have jumped.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void FollowJump(List<ControlledRow> rows, Avatar avatar)
     {
         if (PositionOf(rows) is not { } at || at.DistanceTo(Motion.Position(avatar.State)) <= NudgeUnitsMax)
@@ -149,6 +154,7 @@ internal sealed class RowSteps(Simulation simulation)
         avatar.EditedIn = simulation.Transaction;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private Position? PositionOf(List<ControlledRow> rows)
     {
         Position? at = null;

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Egregore.Wire;
 using Egregore.World.Journal;
@@ -102,7 +103,7 @@ public sealed class Simulation
     internal BotInputs? Bots => Db.Definition.Bot is { } rule ? field ??= new BotInputs(this, rule) : null;
 
     /// <summary>The game's <c>OnTick</c>; null if it has none.</summary>
-    internal ReducerDefinition? TickRule => Db.Definition.FindReducer(TickName);
+    internal ReducerDefinition? TickRule => field ??= Db.Definition.FindReducer(TickName);
 
     /// <summary>Called with an exception in the motion. The avatar stays as it was.</summary>
     internal Action<Exception>? StepFailed { get; set; }
@@ -337,6 +338,7 @@ public sealed class Simulation
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool TryReadInput(Avatar avatar, long tick)
     {
         if (avatar.RunsBot && Bots is not null)
@@ -383,7 +385,7 @@ public sealed class Simulation
             return;
         var hasNewInput = !_next.AsSpan().EndsWith(avatar.State.AsSpan(^input.Length));
         avatar.Changes |= AvatarChanges.Stepped | (hasNewInput ? AvatarChanges.InputChanged : 0);
-        _next.CopyTo(avatar.State, 0);
+        _next.AsSpan().CopyTo(avatar.State);
     }
 
     private void FireCrossings(long tick, ISimulationHost host) =>
