@@ -9,7 +9,7 @@ namespace Egregore.Physics;
 #pragma warning disable EGGAME107 // The kernel gets the bytes of bodies and meshes that are validated.
 
 /// <summary>
-/// A thread's instance of the physics kernel. It keeps only the meshes that it has built, so all worlds share it, and
+/// A thread's instance of the physics kernel. It only caches meshes and results, so all worlds share it, and
 /// there is nothing in it to roll back, store or send.
 /// </summary>
 internal sealed class Rapier
@@ -34,6 +34,9 @@ internal sealed class Rapier
 
     private readonly ResidentKernel _kernel = Open();
     private readonly Dictionary<CollisionMesh, int> _numbers = [];
+
+    // A server repeats no tick.
+    private readonly RecentCalls? _recent = OperatingSystem.IsBrowser() ? new() : null;
     private byte[] _output = [];
     private int _triangles;
 
@@ -61,6 +64,16 @@ internal sealed class Rapier
 
     /// <summary>Returns the output, which is valid until the next call.</summary>
     public ReadOnlySpan<byte> Call(Span<byte> input, int outputBytesMax)
+    {
+        if (_recent is null || input.Length > RecentCalls.InputBytesMax)
+            return Run(input, outputBytesMax);
+        var entry = _recent.EntryOf(input);
+        if (!entry.IsFor(input))
+            entry.Set(input, Run(input, outputBytesMax));
+        return entry.Output;
+    }
+
+    private ReadOnlySpan<byte> Run(Span<byte> input, int outputBytesMax)
     {
         if (_output.Length < outputBytesMax)
             _output = new byte[2 * outputBytesMax];
@@ -98,7 +111,7 @@ internal sealed class Rapier
         var input = new ArrayBufferWriter<byte>();
         input.Write(MemoryMarshal.AsBytes<int>([DefineCall]));
         Write(mesh, input);
-        Call(MemoryMarshal.AsMemory(input.WrittenMemory).Span, 0);
+        Run(MemoryMarshal.AsMemory(input.WrittenMemory).Span, 0);
         _triangles += mesh.Indices.Length / 3;
         return _numbers[mesh] = _numbers.Count + 1;
     }
