@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.InteropServices;
 using Egregore.World;
 
 namespace Egregore.Physics;
@@ -40,6 +41,7 @@ public sealed class BodyIndex : IObstacles
     private readonly bool _isFlat;
     private readonly bool _hasGravity;
     private int _reachUnits;
+    private int _lastFound;
     private TrackedBody[]? _ordered;
     private List<TrackedBody>? _sensors;
     private List<(Joint Joint, TrackedBody Body, TrackedBody? Other)>? _joints;
@@ -116,21 +118,11 @@ public sealed class BodyIndex : IObstacles
             return;
         }
 
-        var key = kind.BoxedKeyOf(row);
-        if (!_bodies.TryGetValue((table, key), out var body))
-        {
-            _bodies[(table, key)] = body = new TrackedBody(table, row, Surroundings);
-            foreach (var deleted in _deleted)
-            {
-                if (deleted.Table == table && key.Equals(kind.BoxedKeyOf(deleted.Row)))
-                    body.Continue(deleted);
-            }
-        }
-
+        var body = FindOrdered(table, before) ?? FindOrAdd(table, kind, row);
         var (tag, wasSensor) = (body.Body.Tag, before is not null && body.Body.IsSensor);
         if (after is null)
         {
-            _bodies.Remove((table, key));
+            _bodies.Remove((table, kind.BoxedKeyOf(row)));
             body.IsDeleted = true;
             if (_deleted.Count == DeletedMax)
                 _deleted.Dequeue();
@@ -154,6 +146,18 @@ public sealed class BodyIndex : IObstacles
         if (SolidCount == 0)
             return distance;
         var box = axis == 1 ? player : AboveEdges(player);
+        if (_db.Definition.IsRollback)
+        {
+            var reach = Math.Abs(distance);
+            foreach (var body in Ordered)
+            {
+                if (body.MayReach(player, reach) && body.StopsPlayers)
+                    distance = body.Sweep(timeMs, box, axis, distance);
+            }
+
+            return distance;
+        }
+
         foreach (var body in SolidsNear(player, (Math.Abs(distance) / Extent.PerUnit) + 1))
             distance = body.Sweep(timeMs - DelayMs, box, axis, distance);
         return distance;
@@ -172,7 +176,7 @@ public sealed class BodyIndex : IObstacles
     /// </summary>
     public List<TrackedBody> SolidsNear(in Extent box, int units)
     {
-        _near.Clear();
+        _near.Reset();
         var blocks = new BlockBounds(
             box.MinX >> 12,
             box.MinY >> 12,
@@ -225,7 +229,7 @@ public sealed class BodyIndex : IObstacles
         var rateHz = _db.Definition.Motion!.TickRateHz;
         var clock = new MotionClock(rateHz);
         var beforeMs = clock.TimeOf(clock.TickAt(timeMs) - 1);
-        _near.Clear();
+        _near.Reset();
         Collect(box.Blocks(isFlat: false).Grown(TravelUnits), areSolid: true, _near);
         foreach (var body in _near)
         {
@@ -247,6 +251,36 @@ public sealed class BodyIndex : IObstacles
             if (table.Definition.Extension is BodyTable or JointTable)
                 _ = table.Objects;
         }
+    }
+
+    /// <summary>A rollback room's tick writes its bodies in order, so this is faster than hashing a key.</summary>
+    private TrackedBody? FindOrdered(Table table, object? row)
+    {
+        if (_ordered is not { } bodies || !table.Definition.IsSimulated)
+            return null;
+        for (var i = 0; i < bodies.Length; i++)
+        {
+            _lastFound = (_lastFound + 1) % bodies.Length;
+            if (bodies[_lastFound] is var body && body.Row == row && body.Table == table)
+                return body;
+        }
+
+        return null;
+    }
+
+    private TrackedBody FindOrAdd(Table table, BodyTable kind, object row)
+    {
+        var key = kind.BoxedKeyOf(row);
+        if (_bodies.TryGetValue((table, key), out var body))
+            return body;
+        body = new TrackedBody(table, row, Surroundings);
+        foreach (var deleted in _deleted)
+        {
+            if (deleted.Table == table && key.Equals(kind.BoxedKeyOf(deleted.Row)))
+                body.Continue(deleted);
+        }
+
+        return _bodies[(table, key)] = body;
     }
 
     private void Sense(Solid visitor, TrackedBody? body, PeerId player, List<ReducerCall> contacts)
@@ -304,7 +338,7 @@ public sealed class BodyIndex : IObstacles
             {
                 if (!_squares.TryGetValue(KeyOf(x, z, areSolid), out var square))
                     continue;
-                foreach (var body in square)
+                foreach (var body in CollectionsMarshal.AsSpan(square))
                 {
                     var at = body.Body.At;
                     if (blocks.Contains(at.RawX >> 8, at.RawY >> 8, at.RawZ >> 8))

@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.InteropServices;
 using Egregore.World;
 
 namespace Egregore.Physics;
@@ -38,9 +39,9 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
     private readonly List<(PeerId Id, Aabb Bounds)> _players = [];
     private readonly List<BlockBounds> _regions = [];
 
-    // The indices of the scene's bodies, and what each stands for: a TrackedBody, a PeerId or a level's Solid.
-    private readonly Dictionary<object, int> _indices = [];
+    // What each of the scene's bodies stands for: a TrackedBody, which knows its index, a PeerId or a level's Solid.
     private readonly List<object> _sources = [];
+    private readonly Dictionary<object, int> _indices = [];
     private long _tick;
 
     /// <summary>Moves the bodies, and returns the calls of their contact methods.</summary>
@@ -49,11 +50,11 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
         index.NoteRead();
         _scene.Clear();
         _contacts.Clear();
-        _movers.Clear();
-        _gliders.Clear();
+        _movers.Reset();
+        _gliders.Reset();
         _players.Clear();
         _indices.Clear();
-        _sources.Clear();
+        _sources.Reset();
         var bodies = index.Ordered;
         if (bodies.Length == 0)
             return _contacts;
@@ -81,14 +82,14 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
             Solve(ctx);
         }
 
-        foreach (var glider in _gliders)
+        foreach (var glider in CollectionsMarshal.AsSpan(_gliders))
         {
             Glide(ctx, glider);
             if (glider is { IsDeleted: false, Body.IsAsleep: false })
                 index.Sense(glider, _contacts);
         }
 
-        foreach (var mover in _movers)
+        foreach (var mover in CollectionsMarshal.AsSpan(_movers))
         {
             if (mover.Tracked is { IsDeleted: false, Body.IsAsleep: false })
                 index.Sense(mover.Tracked, _contacts);
@@ -134,7 +135,8 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
 
     private Mover AddMover(TrackedBody body, bool isWoken)
     {
-        if (!_indices.TryGetValue(body, out var at))
+        var at = body.SceneIndex;
+        if (!IsInScene(body))
         {
             var shape = body.Solid.Shape;
             shape.Kind |= body.Kind.HasContactMethod && !body.Body.IsSensor ? KernelBodyKinds.ReportsImpacts : 0;
@@ -145,6 +147,16 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
 
         _movers[at].IsWoken |= isWoken;
         return _movers[at];
+    }
+
+    private bool IsInScene(TrackedBody body) => body.SceneIndex < _sources.Count && _sources[body.SceneIndex] == body;
+
+    private int Add(TrackedBody body, in KernelBody shape, CollisionMesh? mesh)
+    {
+        if (IsInScene(body))
+            return body.SceneIndex;
+        _sources.Add(body);
+        return body.SceneIndex = _scene.Add(shape, mesh);
     }
 
     private int Add(object source, in KernelBody shape, CollisionMesh? mesh)
@@ -212,8 +224,9 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
                 AddMover(bodies[i], isWoken: false);
         }
 
-        foreach (var (joint, body, _) in index.Joints)
+        for (var i = 0; i < index.Joints.Count; i++)
         {
+            var (joint, body, _) = index.Joints[i];
             if (joint.MotorSpeed != 0)
                 AddMover(body, isWoken: true);
         }
@@ -262,7 +275,7 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
     private void AddObstacles(ReducerContext ctx, TrackedBody[] bodies)
     {
         _regions.Clear();
-        foreach (var mover in _movers)
+        foreach (var mover in CollectionsMarshal.AsSpan(_movers))
         {
             if (!mover.Tracked.IsDynamic)
                 continue;
@@ -275,7 +288,7 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
                     StackIfAbove(_movers[at], mover);
             }
 
-            foreach (var (player, bounds) in _players)
+            foreach (var (player, bounds) in CollectionsMarshal.AsSpan(_players))
             {
                 if (!bounds.Meets(mover.Bounds))
                     continue;
@@ -284,21 +297,21 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
                 _scene[mover.Index].PassIfInside(shape);
             }
 
-            _scene.Found.Clear();
+            _scene.Found.Reset();
             _around.Level.Collect(mover.Bounds, _scene.Found);
-            foreach (var solid in _scene.Found)
+            foreach (var solid in CollectionsMarshal.AsSpan(_scene.Found))
                 Add(solid, solid.Shape, solid.Mesh);
             if (_around.HasBlocks)
                 AddRegion(mover.Bounds.Blocks(_around.IsFlat));
         }
 
-        foreach (var region in _regions)
+        foreach (var region in CollectionsMarshal.AsSpan(_regions))
         {
             var boxes = SolidBoxes.Collect(
                 (x, y, z) => _around.IsSolid(new(ctx.Db, default, ctx.WorldTimeMs), x, y, z),
                 region
             );
-            foreach (var box in boxes)
+            foreach (var box in CollectionsMarshal.AsSpan(boxes))
                 _scene.Add(box, _around.IsFlat);
         }
 
@@ -308,7 +321,7 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
                 _scene.Add(joint, IndexOf(body), other is null ? -1 : IndexOf(other));
         }
 
-        bool IsMover(TrackedBody body) => _indices.GetValueOrDefault(body, int.MaxValue) < _movers.Count;
+        bool IsMover(TrackedBody body) => IsInScene(body) && body.SceneIndex < _movers.Count;
 
         int IndexOf(TrackedBody body) => Add(body, body.Solid.Shape.Fixed(), body.Solid.Mesh);
     }
@@ -346,7 +359,7 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
             new(steps, (float)(_seconds / steps), gravity, _around.IsFlat, ImpactsMax),
             out var impacts
         );
-        foreach (var mover in _movers)
+        foreach (var mover in CollectionsMarshal.AsSpan(_movers))
         {
             if (After(mover, results[mover.Index]) is { } body)
                 Write(ctx, mover.Tracked, body);
@@ -419,7 +432,7 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
         public int Index => index;
 
         /// <summary>All that it may reach in this tick.</summary>
-        public Aabb Bounds { get; set; }
+        public Aabb Bounds;
 
         /// <summary>Whether it counts as moving, however slow it is.</summary>
         public bool IsWoken { get; set; }

@@ -123,7 +123,7 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
                 scene[scene.Add(solid.Shape, solid.Mesh)].Groups = WallGroups;
         }
 
-        scene.Found.Clear();
+        scene.Found.Reset();
     }
 
     private static void AddSorted(Scene scene)

@@ -10,6 +10,7 @@ namespace Egregore.Physics;
 internal readonly struct Collider
 {
     private const double PerUnit = Extent.PerUnit;
+    private const int BoxAxes = 15;
 
     private readonly BodyShape _shape;
     private readonly Vec _centre;
@@ -26,7 +27,7 @@ internal readonly struct Collider
         (_shape, _centre) = (body.Shape == BodyShape.Mesh ? BodyShape.Box : body.Shape, new Vec(at));
         _half = new Vec(body.Size.X / 2, body.Size.Y / 2, body.Size.Z / 2);
         (double x, double y, double z, double w) = (rotation.X, rotation.Y, rotation.Z, rotation.W);
-        var s = rotation.Norm() > 0 ? 2 / rotation.Norm() : 0;
+        var s = rotation.Norm() is > 0 and var norm ? 2 / norm : 0;
         _u = new Vec(1 - (s * ((y * y) + (z * z))), s * ((x * y) + (z * w)), s * ((x * z) - (y * w)));
         _v = new Vec(s * ((x * y) - (z * w)), 1 - (s * ((x * x) + (z * z))), s * ((y * z) + (x * w)));
         _w = new Vec(s * ((x * z) + (y * w)), s * ((y * z) - (x * w)), 1 - (s * ((x * x) + (y * y))));
@@ -59,15 +60,31 @@ internal readonly struct Collider
     {
         var (min, max) = (new Vec(box.MinX, box.MinY, box.MinZ), new Vec(box.MaxX, box.MaxY, box.MaxZ));
         var (offset, half) = (((min + max) * (0.5 / PerUnit)) - _centre, (max - min) * (0.5 / PerUnit));
-        if (!OverlapsSwept(offset, half, axis, distance))
+        Span<Separator> gaps = stackalloc Separator[BoxAxes];
+        var (direction, count) = (Vec.Axis(axis), 0);
+        for (var i = 0; i < (_shape == BodyShape.Box ? BoxAxes : 3); i++)
+        {
+            var along = SeparatingAxis(i);
+            var gap = new Separator(along, ReachAlong(along));
+            // The swept box contains the box, so only an axis that separates the box can separate it.
+            if (along.Dot(along) <= 1e-6 || gap.Clearance(offset, half) < -1e-6)
+                continue;
+            var by = direction * (distance / PerUnit / 2);
+            if (gap.Clearance(offset + by, half + by.Abs()) >= 0)
+                return distance;
+            gaps[count++] = gap;
+        }
+
+        gaps = gaps[..count];
+        if (!OverlapsSwept(gaps, offset, half, direction, distance))
             return distance;
-        if (Overlaps(offset, half))
+        if (OverlapsSwept(gaps, offset, half, direction, 0))
             return IsInwards(offset, half, axis, distance) ? 0 : distance;
         var (free, blocked) = (0, distance);
         while (Math.Abs(blocked - free) > 1)
         {
             var middle = free + ((blocked - free) / 2);
-            if (OverlapsSwept(offset, half, axis, middle))
+            if (OverlapsSwept(gaps, offset, half, direction, middle))
                 blocked = middle;
             else
                 free = middle;
@@ -93,55 +110,52 @@ internal readonly struct Collider
         return axis == shortest && offset.Dot(Vec.Axis(axis)) * distance < 0;
     }
 
-    private bool OverlapsSwept(Vec offset, Vec half, int axis, int distance) =>
-        Overlaps(
-            offset + (Vec.Axis(axis) * (distance / PerUnit / 2)),
-            half + (Vec.Axis(axis) * (Math.Abs(distance) / PerUnit / 2))
-        );
-
-    /// <summary>Whether it overlaps an axis-aligned box whose centre is at this offset from its own.</summary>
-    private bool Overlaps(Vec offset, Vec half)
+    private bool OverlapsSwept(ReadOnlySpan<Separator> gaps, Vec offset, Vec half, Vec direction, int distance)
     {
-        for (var i = 0; i < 3; i++)
+        var by = direction * (distance / PerUnit / 2);
+        (offset, half) = (offset + by, half + by.Abs());
+        foreach (ref readonly var gap in gaps)
         {
-            if (IsSeparated(Vec.Axis(i), offset, half))
+            if (gap.Clearance(offset, half) >= 0)
                 return false;
         }
 
-        if (_shape != BodyShape.Box)
+        if (_shape == BodyShape.Box)
+            return true;
+        // A row of spheres, half a radius apart.
+        var steps = DeterministicMath.ToInt(Math.Min(32, Math.Ceiling(2 * HalfSegment / _half.X)));
+        for (var i = -steps; i <= steps; i++)
         {
-            // A row of spheres, half a radius apart.
-            var steps = DeterministicMath.ToInt(Math.Min(32, Math.Ceiling(2 * HalfSegment / _half.X)));
-            for (var i = -steps; i <= steps; i++)
-            {
-                if ((offset + (_v * (steps == 0 ? 0 : HalfSegment * i / steps))).DistanceToBox(half) < _half.X)
-                    return true;
-            }
-
-            return false;
+            if ((offset + (_v * (steps == 0 ? 0 : HalfSegment * i / steps))).DistanceToBox(half) < _half.X)
+                return true;
         }
 
-        // The remaining separating axes: its faces' normals, and the cross products of the edges.
-        for (var i = 0; i < 12; i++)
-        {
-            var own =
-                i % 3 == 0 ? _u
-                : i % 3 == 1 ? _v
-                : _w;
-            var along = i < 3 ? own : own.Cross(Vec.Axis((i / 3) - 1));
-            if (along.Dot(along) > 1e-6 && IsSeparated(along, offset, half))
-                return false;
-        }
-
-        return true;
+        return false;
     }
 
-    private bool IsSeparated(Vec along, Vec offset, Vec half) =>
-        Math.Abs(offset.Dot(along)) >= ReachAlong(along) + half.Dot(along.Abs());
+    /// <summary>The world's three axes, then its faces' normals, and then the cross products of the edges.</summary>
+    private Vec SeparatingAxis(int index)
+    {
+        if (index < 3)
+            return Vec.Axis(index);
+        var own =
+            index % 3 == 0 ? _u
+            : index % 3 == 1 ? _v
+            : _w;
+        return index < 6 ? own : own.Cross(Vec.Axis((index / 3) - 2));
+    }
 
     /// <summary>For a sphere or a capsule, the direction must have the length 1.</summary>
     private double ReachAlong(Vec direction) =>
         _shape == BodyShape.Box
             ? _half.Dot(new Vec(direction.Dot(_u), direction.Dot(_v), direction.Dot(_w)).Abs())
             : _half.X + (HalfSegment * Math.Abs(direction.Dot(_v)));
+
+    /// <summary>An axis, and how far the shape reaches along it.</summary>
+    private readonly struct Separator(Vec along, double reach)
+    {
+        /// <summary>The gap to a box along the axis; negative if they overlap on it.</summary>
+        public double Clearance(in Vec offset, in Vec half) =>
+            Math.Abs(offset.Dot(along)) - (reach + half.Dot(along.Abs()));
+    }
 }

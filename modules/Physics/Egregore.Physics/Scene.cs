@@ -2,6 +2,7 @@ using System.Buffers;
 using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.InteropServices;
+using Egregore.World;
 
 namespace Egregore.Physics;
 
@@ -81,7 +82,7 @@ public sealed class Scene
     public void Add(Level level, in BlockBounds blocks, bool isFlat)
     {
         var box = new Aabb(blocks).Grown(isFlat ? 1 : 0);
-        Found.Clear();
+        Found.Reset();
         level.Collect(box, Found);
         foreach (var solid in Found)
         {
@@ -120,10 +121,10 @@ public sealed class Scene
     internal void Clear()
     {
         Count = 0;
-        _meshes.Clear();
+        _meshes.Reset();
         _blocks.Clear();
         _joints.Clear();
-        Found.Clear();
+        Found.Reset();
     }
 
     /// <summary>Steps the bodies on this thread.</summary>
@@ -218,7 +219,12 @@ public sealed class Scene
     }
 
     private void Write<T>(scoped ReadOnlySpan<T> values)
-        where T : unmanaged => _input.Write(MemoryMarshal.AsBytes(values));
+        where T : unmanaged
+    {
+        var bytes = MemoryMarshal.AsBytes(values);
+        bytes.CopyTo(_input.GetSpan(bytes.Length));
+        _input.Advance(bytes.Length);
+    }
 
     internal readonly record struct BodyResult(
         Vector3 At,

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using Egregore.World;
 
 namespace Egregore.Physics;
@@ -25,6 +26,9 @@ public sealed class TrackedBody(Table table, object row, Surroundings surroundin
     private RigidBody _body;
     private bool _isSolidStale;
 
+    /// <summary>A cube that contains it in any rotation.</summary>
+    private Extent _around;
+
     public Table Table => table;
 
     public BodyTable Kind { get; } = (BodyTable)table.Definition.Extension!;
@@ -43,14 +47,12 @@ public sealed class TrackedBody(Table table, object row, Surroundings surroundin
     /// <summary>The body as it is now. The object changes with it.</summary>
     internal Solid Solid
     {
-        get
-        {
-            if (_isSolidStale)
-                _solid.Set(Body, surroundings.MeshOf(Body), surroundings.IsFlat);
-            _isSolidStale = false;
-            return _solid;
-        }
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => _isSolidStale ? UpdateSolid() : _solid;
     }
+
+    /// <summary>Where it was in the last scene of a <see cref="BodyStep"/> that had it.</summary>
+    internal int SceneIndex { get; set; }
 
     /// <summary>The index's list that contains it, and that list's key.</summary>
     internal (List<TrackedBody>? Bodies, long Key) Square { get; set; }
@@ -72,6 +74,9 @@ public sealed class TrackedBody(Table table, object row, Surroundings surroundin
         var before = Body;
         (Row, _body) = (row, Kind.BodyOf(row));
         IsDynamic = _body.IsDynamic;
+        var radius = DeterministicMath.ToInt(new Vec(_body.Size).Length / 2 * Extent.PerUnit) + 2;
+        var (x, y, z) = (_body.At.RawX << 4, _body.At.RawY << 4, _body.At.RawZ << 4);
+        _around = new(x - radius, y - radius, z - radius, x + radius, y + radius, z + radius);
         _isSolidStale = true;
         // Clients of a rollback room have the current pose, but a keyframe has none of the earlier ones.
         if (table.Definition.IsSimulated)
@@ -129,6 +134,23 @@ public sealed class TrackedBody(Table table, object row, Surroundings surroundin
             .ToFloats();
         _solid.Shape.Spin = (turned == rotation ? default : turn.Axis() * ((turn.W < 0 ? -2 : 2) / seconds)).ToFloats();
         _isSolidStale = true;
+        return _solid;
+    }
+
+    /// <summary>A quick test: whether it may be within a distance of a box now, in 1/4096 unit.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal bool MayReach(in Extent box, long distance) =>
+        _around.MinX - distance <= box.MaxX
+        && _around.MaxX + distance >= box.MinX
+        && _around.MinY - distance <= box.MaxY
+        && _around.MaxY + distance >= box.MinY
+        && _around.MinZ - distance <= box.MaxZ
+        && _around.MaxZ + distance >= box.MinZ;
+
+    private Solid UpdateSolid()
+    {
+        _solid.Set(Body, surroundings.MeshOf(Body), surroundings.IsFlat);
+        _isSolidStale = false;
         return _solid;
     }
 

@@ -64,7 +64,7 @@ internal readonly struct Vec(double x, double y, double z)
     public Position ToPosition() => Position.At(X, Y, Z);
 
     [MethodImpl(AggressiveInlining)]
-    public Vector3 ToFloats() => new((float)X, (float)Y, (float)Z);
+    public Vector3 ToFloats() => Substitutes.Vectors.Create((float)X, (float)Y, (float)Z);
 }
 
 /// <summary>An axis-aligned bounding box, in units.</summary>
