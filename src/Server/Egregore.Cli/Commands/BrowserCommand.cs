@@ -32,7 +32,7 @@ internal sealed class BrowserCommand : Command
         var files = BrowserAssembly.Collect(game.GetType().Assembly, static _ => true);
         OutputFolder.Fill(folder, () =>
         {
-            files.ForEach(file => File.WriteAllBytes(Path.Combine(folder, file.Name), file.Bytes));
+            files.ForEach(file => File.WriteAllBytes(Path.Combine(folder, file.Name), file.Optimized.Bytes));
             // These files tell the trimmer which code to remove. See NoRollback.xml and NoMesh.xml.
             var netcode = game.GetType().GetProperty(nameof(Netcode), BindingFlags.Instance | BindingFlags.NonPublic);
             if (netcode?.DeclaringType == typeof(Game))

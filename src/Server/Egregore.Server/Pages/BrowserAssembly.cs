@@ -28,6 +28,9 @@ internal sealed class BrowserAssembly
 
     private readonly AssemblyName[] _references = [];
 
+    // The assembly that it was made of, if its code may run in each tick.
+    private readonly Assembly? _simulated;
+
     private BrowserAssembly(string path) => (Name, Bytes) = (Path.GetFileName(path), File.ReadAllBytes(path));
 
     private BrowserAssembly(Assembly assembly, byte[] bytes, bool isEngine, HashSet<string>? used = null)
@@ -36,6 +39,8 @@ internal sealed class BrowserAssembly
         Bytes = bytes;
         _references = [.. assembly.GetReferencedAssemblies().Where(one => used?.Contains(one.Name!) ?? true)];
         IsEngine = isEngine;
+        if (isEngine ? AssemblyName is "Egregore.Physics" or "Egregore.Voxels" : used is not null)
+            _simulated = assembly;
     }
 
     /// <summary>The file's name.</summary>
@@ -50,6 +55,16 @@ internal sealed class BrowserAssembly
 
     /// <summary>The hash of <see cref="Bytes"/>.</summary>
     public string Hash => field ??= Convert.ToHexStringLower(SHA256.HashData(Bytes).AsSpan(0, 8));
+
+    /// <summary>The copy for players, with <see cref="InliningHints"/>. Its stack traces lack small methods.</summary>
+    public BrowserAssembly Optimized =>
+        _simulated is { Location: var path }
+            ? field ??= new(
+                _simulated,
+                ServerCodeStripper.Rewrite(Bytes, Path.GetDirectoryName(path)!, InliningHints.Add),
+                IsEngine
+            )
+            : this;
 
     /// <summary>The parts of .NET that a game's assemblies need, and that the generic browser program lacks.</summary>
     public static List<BrowserAssembly> CollectFramework(List<BrowserAssembly> files) =>

@@ -31,6 +31,7 @@ internal sealed class GameFiles
 
     private readonly Lazy<List<BrowserAssembly>> _files;
     private readonly Lazy<List<BrowserAssembly>> _framework;
+    private readonly Lazy<List<BrowserAssembly>> _served;
     private readonly Lazy<byte[]> _description;
 
     /// <param name="game">The game.</param>
@@ -67,6 +68,10 @@ internal sealed class GameFiles
         // Stripping waits for the first page, so that it does not delay the start or a failover.
         _files = new(() => BrowserAssembly.Collect(assembly, static _ => true));
         _framework = new(() => RuntimeFolder is null ? BrowserAssembly.CollectFramework(_files.Value) : []);
+        var isDevelopment = environment?.IsDevelopment() == true;
+        _served = new(() =>
+            [.. _files.Value.Select(file => isDevelopment ? file : file.Optimized), .. _framework.Value]
+        );
         _description = new(() =>
         {
             var all = _files.Value;
@@ -81,7 +86,7 @@ internal sealed class GameFiles
                         ? [.. atStart.Concat(_framework.Value).Select(file => file.Name)]
                         : [],
                     OnDemand = [.. all.Except(atStart).Select(file => file.Name)],
-                    IsDevelopment = environment?.IsDevelopment() == true,
+                    IsDevelopment = isDevelopment,
                 },
                 Json
             );
@@ -111,7 +116,7 @@ internal sealed class GameFiles
     /// <summary>The assembly behind a request's path, or null.</summary>
     public BrowserAssembly? Find(string path) =>
         path.StartsWith(AssembliesPrefix, StringComparison.Ordinal)
-            ? _files.Value.Concat(_framework.Value).FirstOrDefault(file => file.Name == path[AssembliesPrefix.Length..])
+            ? _served.Value.Find(file => file.Name == path[AssembliesPrefix.Length..])
             : null;
 
     /// <summary>Pictures, sounds and models count only by their names and sizes, since they can be large.</summary>
