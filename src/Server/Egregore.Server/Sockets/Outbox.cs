@@ -19,6 +19,10 @@ internal sealed class Outbox
 {
     private const int BufferBytesMin = 1024;
 
+    // A tick fills all queues before it sends any, and the pool has only 32 buffers of a size for each core. So a
+    // connection keeps a small buffer, which a crowd would otherwise allocate anew in each tick.
+    private const int KeptBytesMax = 2048;
+
     private readonly Lock _lock = new();
     private readonly PollSocket? _socket;
     private readonly PipeWriter _output;
@@ -159,7 +163,9 @@ internal sealed class Outbox
 
             if (sent == _length)
             {
-                Release();
+                _length = 0;
+                if (_buffer.Length > KeptBytesMax)
+                    Release();
                 return;
             }
 
