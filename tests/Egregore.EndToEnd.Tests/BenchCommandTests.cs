@@ -71,6 +71,16 @@ public sealed class BenchCommandTests
         Assert.All(lines.Values, line => Assert.InRange(line.Value!.Value, 1_000, 40_000));
     }
 
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public async Task The_area_world_serves_a_crowd_on_both_servers()
+    {
+        var crowd = (await RunQuicklyAsync("world", "--part", "crowd"))["world.crowd_players"];
+
+        // So short a warm-up may leave ticks late. That verdict comes only after all other checks have passed.
+        Assert.Matches("; 100: (on time|ticks were late).* Colyseus: 100: (on time|ticks were late)", crowd.Note);
+    }
+
     [Theory]
     [Trait("Suite", "Soak")]
     [InlineData("football")]

@@ -77,7 +77,7 @@ async function serve() {
   server.define('valley', Valley);
   await server.listen(5170);
   console.log('listening');
-  return () => [(process.cpuUsage().user + process.cpuUsage().system) / 1e6, 0];
+  return () => (process.cpuUsage().user + process.cpuUsage().system) / 1e6;
 }
 
 async function play() {

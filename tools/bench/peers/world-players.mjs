@@ -31,8 +31,7 @@ while (!(await lines.next()).done) {
 process.exit(0);
 
 async function join(i) {
-  // A crowd shares this one thread, so it draws less often. It still sends and receives as much.
-  const world = await connect('http://203.0.113.1:5170', setup.HasOneCore ? { frameMs: 250 } : {});
+  const world = await connect('http://203.0.113.1:5170');
   const decide = setup.IsRts ? commander(world) : adventurer(world, grounds[i]);
   const repeat = () => setTimeout(() => (decide(), repeat()), between(150, 350));
   repeat();
@@ -42,7 +41,7 @@ async function join(i) {
 
 function adventurer(world, ground) {
   let [click, clickedMs, struckMs] = [ground, 0, 0];
-  const heldMs = setup.HasOneCore ? 250 : 100;
+  const heldMs = 100;
   world.move(() => (Date.now() - clickedMs < heldMs ? { rawX: click.x * 256, rawY: click.y * 256 } : {}));
   return () => {
     const { me } = world;

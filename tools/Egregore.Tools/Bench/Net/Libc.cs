@@ -41,6 +41,9 @@ internal static partial class Libc
     public static partial nint write(SafeHandle file, ReadOnlySpan<byte> from, nint length);
 
     [LibraryImport("libc")]
+    public static partial int sched_setaffinity(int thread, nuint maskBytes, in ulong mask);
+
+    [LibraryImport("libc")]
     private static partial int ppoll(Span<PollFile> files, nuint count, ReadOnlySpan<long> timeout, nint signals);
 
     [LibraryImport("libc")]

@@ -27,6 +27,8 @@ public static class NetProgram
             ["bots", var setup] => Bot.PlayAsync(Setup.Parse(setup)),
             ["world", var setup, var data] => Worlds.WorldSetup.Parse(setup).ServeAsync(data),
             ["adventurers", var setup] => Worlds.WorldSetup.Parse(setup).PlayAsync(),
+            ["crowd", var data] => Worlds.CrowdProgram.ServeAsync(data),
+            ["probe", var url] => Worlds.CrowdProgram.ProbeAsync(url),
             ["accounts", var database, var data] => Nodes.AccountLoads.ServeAsync(database, data),
             _ => throw new ArgumentException("There is no such process.", nameof(arguments)),
         };

@@ -20,7 +20,7 @@ internal sealed record Setup(PlayPart Part)
     public const int DirectMs = 20;
 
     // Production compiles a method again after 1,000 calls. After 30, the warm-up is enough to reach the same code.
-    private const string EarlyTiering = "DOTNET_TC_CallCountThreshold=0x1E";
+    public const string EarlyTiering = "DOTNET_TC_CallCountThreshold=0x1E";
 
     // The compiler's thread would exit when it is idle, and take the record of its CPU time with it.
     private const string LastingCompiler = "DOTNET_TC_BackgroundWorkerTimeoutMs=0xFFFFFFF";

@@ -13,7 +13,7 @@ internal sealed class Adventurer(ClientCore core, int index, Action<ReducerCall>
 {
     private const int ClickMs = 100;
 
-    private static readonly Position[] Lairs = [.. "sbwk".SelectMany(Valley.Map.Find)];
+    public static readonly Position[] Lairs = [.. "sbwk".SelectMany(Valley.Map.Find)];
 
     private readonly Random _random = new(index);
     private (Position At, long UntilMs) _click;

@@ -18,7 +18,10 @@ public enum WorldPart
     /// <summary>What direct links cost and save.</summary>
     Mesh,
 
-    /// <summary>How many players of Orchard one core serves.</summary>
+    /// <summary>How many players of Orchard one core serves, spread over its valley. It needs no root.</summary>
+    Spread,
+
+    /// <summary>The same in one place.</summary>
     Crowd,
 
     /// <summary>CoinRush with controlled rows, against its packed bodies. It needs no root.</summary>
@@ -47,7 +50,7 @@ public sealed class WorldArea : IBenchArea
         [EnumeratorCancellation] CancellationToken cancellation
     )
     {
-        if (context.Parts<WorldPart>() is not [WorldPart.Rows])
+        if (context.Parts<WorldPart>() is not [WorldPart.Rows or WorldPart.Spread or WorldPart.Crowd])
             await LossyLink.RequireAsync(cancellation).ConfigureAwait(false);
         var (rpg, rts) = (new WorldSetup(IsRts: false, context.IsQuick ? 10 : 100), new WorldSetup(IsRts: true, 2));
         foreach (var part in context.Parts<WorldPart>())
@@ -66,8 +69,8 @@ public sealed class WorldArea : IBenchArea
                     yield return await BytesAsync("world.rpg_thin_bytes", rpg with { IsThin = true })
                         .ConfigureAwait(false);
                     break;
-                case WorldPart.Crowd:
-                    yield return await CrowdAsync(context, cancellation).ConfigureAwait(false);
+                case WorldPart.Spread or WorldPart.Crowd:
+                    yield return await PlayerLimit.CompareAsync(context, part == WorldPart.Crowd, cancellation);
                     break;
                 case WorldPart.Rts:
                     yield return await BytesAsync("world.rts_bytes", rts).ConfigureAwait(false);
@@ -142,31 +145,5 @@ public sealed class WorldArea : IBenchArea
         {
             File.Delete(recording);
         }
-    }
-
-    /// <summary>Tries more and more players, until a tick is late.</summary>
-    private static async Task<Measure> CrowdAsync(BenchContext context, CancellationToken cancellation)
-    {
-        var (best, note) = (0, "thin clients");
-        foreach (var players in context.IsQuick ? [20] : (int[])[100, 300, 500, 700, 1_000])
-        {
-            var setup = new WorldSetup(IsRts: false, players) { IsThin = true, HasOneCore = true };
-            try
-            {
-                var traffic = await setup.MeasureAsync(context, cancellation).ConfigureAwait(false);
-                note += $"; {players}: {traffic.LateTicks:0.##} late ticks a second, {traffic.Describe(players)}";
-                if (traffic.LateTicks > 0)
-                    break;
-                best = players;
-            }
-            catch (BenchException failure) when (players > 100)
-            {
-                // The players may not even finish joining.
-                note += $"; {players}: {failure.Message.Trim()}";
-                break;
-            }
-        }
-
-        return Measure.Alone("world.rpg_players", "players", best, note);
     }
 }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Diagnostics.Metrics;
 using System.Text.Json;
 using Egregore.Bench.Strategy;
 using Egregore.Client;
@@ -14,14 +13,12 @@ namespace Egregore.Tools.Bench.Worlds;
 /// <param name="Packets">IP packets from the server.</param>
 /// <param name="MeshBytes">IP bytes between players.</param>
 /// <param name="CpuSeconds">The server's CPU time.</param>
-/// <param name="LateTicks">The server's ticks that took longer than their period.</param>
 /// <param name="Counts">What the players have counted, by name.</param>
 internal sealed record Traffic(
     double Bytes,
     double Packets,
     double MeshBytes,
     double CpuSeconds,
-    double LateTicks,
     Dictionary<string, double> Counts
 )
 {
@@ -51,9 +48,6 @@ internal sealed record WorldSetup(bool IsRts, int Players)
     /// <summary>A recording of <see cref="Rehearsal"/>, which Colyseus then serves in place of our server.</summary>
     public string? Recording { get; init; }
 
-    /// <summary>Whether the server may use only one core.</summary>
-    public bool HasOneCore { get; init; }
-
     private string Json => JsonSerializer.Serialize(this);
 
     public static WorldSetup Parse(string json) => JsonSerializer.Deserialize<WorldSetup>(json)!;
@@ -63,7 +57,6 @@ internal sealed record WorldSetup(bool IsRts, int Players)
     {
         var serve =
             Recording is not null ? Node("world-colyseus.mjs", "server", Recording)
-            : HasOneCore ? ["taskset", "--cpu-list", "0", .. NetProgram.Command, "world", Json]
             : [.. NetProgram.Command, "world", Json];
         var players =
             Recording is not null ? Node("world-colyseus.mjs", "players", $"{Players}")
@@ -101,7 +94,6 @@ internal sealed record WorldSetup(bool IsRts, int Players)
                 (to.Packets - from.Packets) / seconds,
                 (to.MeshBytes - from.MeshBytes) / seconds,
                 (to.CpuSeconds - from.CpuSeconds) / seconds,
-                (to.LateTicks - from.LateTicks) / seconds,
                 to.Counts.ToDictionary(
                     one => one.Key,
                     one => (one.Value - from.Counts.GetValueOrDefault(one.Key)) / seconds
@@ -114,13 +106,13 @@ internal sealed record WorldSetup(bool IsRts, int Players)
                 var counts = await NetProgram
                     .QueryAsync<Dictionary<string, double>>(bots, cancellation)
                     .ConfigureAwait(false);
-                var load = await NetProgram.QueryAsync<double[]>(server, cancellation).ConfigureAwait(false);
-                return new Traffic(link.Sent.Bytes, link.Sent.Packets, link.DirectBytes, load[0], load[1], counts);
+                var cpu = await NetProgram.QueryAsync<double>(server, cancellation).ConfigureAwait(false);
+                return new Traffic(link.Sent.Bytes, link.Sent.Packets, link.DirectBytes, cpu, counts);
             }
         }
     }
 
-    /// <summary>The server's process. It reports its CPU time in seconds, and its late ticks.</summary>
+    /// <summary>The server's process. It reports its CPU time in seconds.</summary>
     public async Task ServeAsync(string data)
     {
         var game = CreateGame();
@@ -128,21 +120,9 @@ internal sealed record WorldSetup(bool IsRts, int Players)
         {
             DirectLinks = HasLinks,
             ConnectionsPerAddressMax = 2 * Players,
-            SessionsMax = 2_048,
         };
-        var lateTicks = 0;
-        using var ticks = new MeterListener();
-        ticks.InstrumentPublished = (instrument, listener) =>
-        {
-            if (instrument.Name == "egregore.tick.duration")
-                listener.EnableMeasurementEvents(instrument);
-        };
-        ticks.SetMeasurementEventCallback<double>(
-            (_, ms, _, _) => Interlocked.Add(ref lateTicks, ms > 1_000 / options.TickRateHz ? 1 : 0)
-        );
-        ticks.Start();
         await using var server = await EgregoreServer.StartAsync(game, options).ConfigureAwait(false);
-        NetProgram.Answer<double[]>("listening", () => [Setup.CpuSeconds(), lateTicks]);
+        NetProgram.Answer("listening", Setup.CpuSeconds);
     }
 
     /// <summary>The process of the .NET players. It answers with its counts.</summary>
