@@ -181,7 +181,10 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
         foreach (var member in entry.Members)
         {
             foreach (var view in member.Channel.Views)
-                view.Change(member, had, isDistant: at is { } far && view.Viewer.At?.IsWithinRaw(NearRaw, far) == false);
+            {
+                var isDistant = at is { } far && view.Viewer.At?.IsWithinRaw(NearRaw, far) == false;
+                view.Change(member, had, isDistant: isDistant);
+            }
         }
     }
 
