@@ -1,6 +1,12 @@
 import { readFileSync } from 'node:fs';
-import { it } from 'vitest';
+import { expect, it } from 'vitest';
+import type { CoreHost, Identity } from '../src/client/core';
 import type { GameDescription } from '../src/client/description';
+import { fromBase64, fromUtf8, toUtf8 } from '../src/edge/bytes';
+import { writeTakeover } from '../src/runtime/takeover';
+import { ThinCore } from '../src/thin/core';
+import { Kind } from '../src/wire/egregore_generated';
+import { envelope, Envelope, ModuleMessage } from '../src/wire/messages';
 import { replay, type Conversation } from './replay';
 
 /** Recorded by tests/Egregore.Integration.Tests/Server/Conversations, which holds the C# client to the same file. */
@@ -10,4 +16,16 @@ const { game, conversations } = JSON.parse(
 
 it.each(conversations)('the thin client behaves as recorded: $name', async (conversation) => {
   await replay(game, conversation);
+});
+
+it('hands the first messages of modules over to their client parts', () => {
+  const identity = { game } as Identity;
+  const core = new ThinCore(identity, new Proxy({} as CoreHost, { get: () => () => 0 }));
+  const receive = (bytes: Uint8Array) => core.receive(Envelope.read(bytes), bytes);
+  for (const { what, bytes } of conversations[0]!.steps) if (what === 'receive') receive(fromBase64(bytes));
+  const notes = Array.from({ length: 300 }, (_, i) => `note ${i}.`);
+  for (const note of notes) receive(envelope(Kind.Module, ModuleMessage.write({ name: 'notes', body: toUtf8(note) })));
+
+  const [, known] = writeTakeover(core, identity);
+  expect(fromUtf8(known).match(/note \d+\./g)).toEqual(notes.slice(0, 256));
 });
