@@ -67,17 +67,18 @@ export async function play({ sample, players }) {
     while (world.races.get(0).phase !== 'Running') await sleep(DECIDE_MS);
   }
 
-  const placeOf = (player) => ({ z: 0, ...(world.discs?.find((disc) => disc.player === player.id).at ?? player) });
+  const placeOf = (player) => ({ z: 0, ...(world.discs?.find((disc) => disc.player === player.id)?.at ?? player) });
   const distance = (a, b) => Math.hypot(a.x - b.x, a.y - b.y, a.z - b.z);
   window.measure = async (ms) => {
     const [begunMs, starts] = [performance.now(), new Map(people().map((player) => [player.id, placeOf(player)]))];
     frameTimes.length = 0;
     await sleep(ms);
+    await new Promise(requestAnimationFrame);
     return {
       frames: frameTimes,
       elapsedMs: performance.now() - begunMs,
       links: people().filter(({ way }) => way === 'direct').length,
-      moving: people().filter((player) => distance(placeOf(player), starts.get(player.id)) > MOVING_UNITS).length,
+      moving: people().filter((player) => distance(placeOf(player), starts.get(player.id) ?? {}) > MOVING_UNITS).length,
       status: world.status,
       pingMs: world.latencyMs,
     };

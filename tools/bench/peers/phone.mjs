@@ -4,7 +4,7 @@
 //   node phone.mjs '{"url", "sample", "players", "seconds", "visits", "throttle"}'
 //
 // With EGREGORE_PROFILES=FOLDER, it writes CPU profiles of the frames and of the first visit there.
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { launch } from './browser.mjs';
@@ -40,6 +40,14 @@ async function profiled(cdp, name, action) {
   return result;
 }
 
+/** How long the main threads of all tabs have waited for a core. That time inflates the figures. */
+async function queuedMs() {
+  const { processInfo } = await (await browser.newBrowserCDPSession()).send('SystemInfo.getProcessInfo');
+  return processInfo
+    .filter(({ type }) => type === 'renderer')
+    .reduce((sum, { id }) => sum + readFileSync(`/proc/${id}/schedstat`, 'utf8').split(' ')[1] / 1e6, 0);
+}
+
 async function measureFrames() {
   const { page, cdp, slowDown } = await open();
   await page.evaluate(timeEngine);
@@ -47,19 +55,22 @@ async function measureFrames() {
   await setTimeout(WARM_UP_MS);
   await slowDown();
   await setTimeout(SETTLE_MS);
+  const queuedBeforeMs = await queuedMs();
   const { frames, elapsedMs, links, moving, status, pingMs } = await profiled(cdp, 'frames', () =>
     page.evaluate((ms) => measure(ms), 1000 * seconds),
   );
+  const share = (ms) => `${Math.round((100 * ms) / elapsedMs)} %`;
+  const queued = share((await queuedMs()) - queuedBeforeMs);
   await page.close();
-  if (status !== 'live') throw new Error(`The phone has lost its connection: it is ${status}.`);
   const sumMs = frames.reduce((sum, ms) => sum + ms);
   return {
     meanMs: sumMs / frames.length,
     p99Ms: frames.sort((a, b) => a - b)[Math.ceil(0.99 * frames.length) - 1],
     fps: (1000 * frames.length) / elapsedMs,
     note:
-      `${frames.length} frames, throttled ${throttle} times, ${Math.round((100 * sumMs) / elapsedMs)} % of the thread; ` +
-      `${players} players, ${moving} moving, ${links} linked; ping ${Math.round(pingMs)} ms`,
+      `${frames.length} frames, throttled ${throttle} times, busy ${share(sumMs)}, waiting for a core ${queued}; ` +
+      `${players} players, ${moving} moving, ${links} linked; ping ${Math.round(pingMs)} ms` +
+(status === 'live' ? '' : '; THE PHONE LOST ITS CONNECTION'),
   };
 }
 
