@@ -130,11 +130,14 @@ internal sealed partial class MessageRouter
         if (ping.RttMs > 0)
             session.RttMs = ping.RttMs;
         if (ping.ViewMs > 0)
+        {
             session.ViewDelayMs = ping.ViewMs;
             var linked = new SeenPlayer[Math.Min(ping.Linked.Count, ProtocolLimits.SeenPlayersMax)];
             for (var i = 0; i < linked.Length; i++)
                 linked[i] = ping.Linked[i];
             session.DrawnSooner = linked;
+        }
+
         var pong = new Pong
         {
             Id = ping.Id,
