@@ -28,6 +28,15 @@ describe('smoothed fields', () => {
     expect(table.get(1)).toMatchObject({ turn: { x: 0.3, w: 0.9 } });
   });
 
+  it('take no rectangle for a quaternion', () => {
+    const smoother = new Smoother(['box']);
+    const table = new Table('id', smoother);
+    table.change({ id: 1, box: { x: 9, y: 0, w: 1, h: 1 } }, true);
+    table.change({ id: 1, box: { x: -9, y: 0, w: 1, h: 1 } }, true, 1000, 100);
+    smoother.draw(950);
+    expect(table.get(1)).toMatchObject({ box: { x: 0, w: 1 } });
+  });
+
   it('leave a row at rest untouched while another moves', () => {
     const { table, put, draw } = monsters();
     const resting = { id: 2, at: { x: 1, y: 1 }, size: 1 };

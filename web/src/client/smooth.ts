@@ -123,7 +123,7 @@ export class Smoother {
       return (versions, at) => versions[at + offset];
     }
     const names = Object.keys(value as Row);
-    if (names.length === 4 && names.includes('w')) this.#quaternions.push(offset);
+    if (`${[...names].sort()}` === 'w,x,y,z') this.#quaternions.push(offset);
     return objectReader(
       names,
       names.map((name) => this.#readerOf((value as Row)[name])),
