@@ -119,7 +119,6 @@ public sealed class BrowserFixture : IAsyncLifetime
                 IgnoreHTTPSErrors = true,
             }
         );
-        await context.AddInitScriptAsync(FullPrediction);
         if (!drawn && !Player.TakesScreenshots)
             await context.AddInitScriptAsync(WithoutPixels);
         if (script.Length > 0)

@@ -48,6 +48,7 @@ public sealed class Player : IAsyncDisposable
     /// <summary>Opens a page that joins without further input.</summary>
     public static async Task<Player> PlayAsync(IBrowserContext context, string address)
     {
+        await context.AddInitScriptAsync(BrowserFixture.FullPrediction);
         var page = await context.NewPageAsync();
         var player = new Player(context, page);
         page.PageError += (_, error) => player._errors.Add(error);

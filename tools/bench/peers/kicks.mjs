@@ -39,6 +39,7 @@ async function open(name) {
     const { join, linkWithStrangers } = await import('/egregore.js');
     linkWithStrangers(true);
     window.world = await join();
+    world.setPrediction('full');
     await world.loadRuntime();
   });
   return page;

@@ -70,7 +70,7 @@ async function measureFrames() {
     note:
       `${frames.length} frames, throttled ${throttle} times, busy ${share(sumMs)}, waiting for a core ${queued}; ` +
       `${players} players, ${moving} moving, ${links} linked; ping ${Math.round(pingMs)} ms` +
-(status === 'live' ? '' : '; THE PHONE LOST ITS CONNECTION'),
+      (status === 'live' ? '' : '; THE PHONE LOST ITS CONNECTION'),
   };
 }
 

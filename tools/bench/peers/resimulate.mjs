@@ -13,6 +13,7 @@ async function measure({ ticks, durationMs }) {
   const errors = [];
   console.error = (error) => errors.push(`${error}`);
   const world = await (await import('/egregore.js')).join();
+  world.setPrediction('full');
   await world.loadRuntime();
   const { Frame } = (await getDotnetRuntime(0).getAssemblyExports('Egregore.Tab.dll')).Egregore.Tab;
   await pause(FIRST_TICKS_MS);

@@ -28,6 +28,7 @@ function watchGame() {
     });
   addEventListener('DOMContentLoaded', async () => {
     const world = await (await import('/egregore.js')).join();
+    world.setPrediction('full');
     await world.loadRuntime();
     const walkingAfterMs = performance.now();
     window.egregore = {
