@@ -24,7 +24,14 @@ public sealed partial class PredictionLevelTests
 
         protected override Netcode Netcode => IsRollback ? Netcode.Rollback : Netcode.Replicated;
 
-        protected override IMotion Motion => new TopDown { Speed = 3, TickRateHz = 30, Width = 60, Height = 60 };
+        protected override IMotion Motion =>
+            new TopDown
+            {
+                Speed = 3,
+                TickRateHz = 30,
+                Width = 60,
+                Height = 60,
+            };
 
         protected override void OnTick(ReducerContext ctx)
         {
@@ -46,7 +53,13 @@ public sealed partial class PredictionLevelTests
         var world = NewWorld(() => new Rally { IsRollback = isRollback });
         var ada = world.Join("Ada");
         var seat = ada.AddSeat("Cy");
-        PredictionLevel[] levels = [PredictionLevel.Own, PredictionLevel.None, PredictionLevel.Own, PredictionLevel.Full];
+        PredictionLevel[] levels =
+        [
+            PredictionLevel.Own,
+            PredictionLevel.None,
+            PredictionLevel.Own,
+            PredictionLevel.Full,
+        ];
         foreach (var level in levels)
         {
             SetLevel(world, ada, level);
@@ -110,7 +123,11 @@ public sealed partial class PredictionLevelTests
     [InlineData(true, 6, true)]
     public void Changes_of_level_on_rough_lines_lose_and_double_nothing(bool isRollback, int seed, bool drops)
     {
-        var world = new TestWorld(() => new Parade { IsRollback = isRollback }, (ulong)seed, new() { Lines = TestLines.Rough });
+        var world = new TestWorld(
+            () => new Parade { IsRollback = isRollback },
+            (ulong)seed,
+            new() { Lines = TestLines.Rough }
+        );
         var (ada, bob, random) = (world.Join("Ada"), world.Join("Bob"), new Random(seed));
         HashSet<PredictionLevel> levels = [];
         for (var turn = 0; turn < 100; turn++)

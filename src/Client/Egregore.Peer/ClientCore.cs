@@ -76,7 +76,16 @@ public sealed class ClientCore
         }
 
         if (world.IsRollback && !options.IsSpectator)
-            context.Rollback = _rollback = new RollbackClient(context, Server, prediction, _neighbours, Exchanges, Events);
+        {
+            context.Rollback = _rollback = new RollbackClient(
+                context,
+                Server,
+                prediction,
+                _neighbours,
+                Exchanges,
+                Events
+            );
+        }
         Inputs = new InputSender(context, Server, Datagrams, prediction);
         Player = new OwnMotion(context, Server, prediction, Inputs, Exchanges);
         Player.OtherSeats = Seats = new LocalSeats(this);
@@ -208,7 +217,7 @@ public sealed class ClientCore
     /// <summary>The further players on this device. They advance with <see cref="Player"/>.</summary>
     public LocalSeats Seats { get; }
 
-    /// <summary>The simulation of a rollback room. Null in other games, for a spectator, and with less prediction.</summary>
+    /// <summary>The simulation of a rollback room. Null in other games, for spectators, and at lower levels.</summary>
     public RollbackClient? Rollback => Context.Rollback;
 
     /// <summary>How much this client predicts.</summary>

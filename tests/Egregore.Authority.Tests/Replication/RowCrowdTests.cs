@@ -87,7 +87,11 @@ public sealed partial class RowCrowdTests
     /// <summary>The players' delays differ, and so do the versions that they have acknowledged.</summary>
     private static (TestWorld World, TestPlayer[] Players) Start(int players, int relevantMax)
     {
-        var server = new AuthorityOptions { DirectLinks = false, Interest = new() { RelevantMax = relevantMax } };
+        var server = new AuthorityOptions
+        {
+            DirectLinks = false,
+            Interest = new() { RelevantMax = relevantMax },
+        };
         var world = new TestWorld<Square>(options: new() { Server = server });
         var crowd = Enumerable
             .Range(0, players)

@@ -22,9 +22,11 @@ internal sealed partial class Dust : Game
     private void Drift(ReducerContext ctx)
     {
         for (var id = Motes.Count; id < MoteCount; id++)
+        {
             Motes.Put(
                 new Mote(id, Position.At(ctx.Random.Next(SideUnits), ctx.Random.Next(SideUnits)), (byte)id, Turn())
             );
+        }
         foreach (var mote in Motes.Rows)
         {
             var step = ctx.Random.Next(StepsPerTurn) == 0 ? Turn() : mote.Step;

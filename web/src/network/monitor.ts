@@ -192,7 +192,8 @@ export class Monitor {
     sample.durationMs = this.#sample.startMs - sample.startMs;
     sample.corrections = (now.corrections ?? 0) - (before.corrections ?? 0);
     sample.rollbacks = now.rollback && before.rollback ? now.rollback.rollbacks - before.rollback.rollbacks : 0;
-    sample.repeatedTicks = now.rollback && before.rollback ? now.rollback.repeatedTicks - before.rollback.repeatedTicks : 0;
+    sample.repeatedTicks =
+      now.rollback && before.rollback ? now.rollback.repeatedTicks - before.rollback.repeatedTicks : 0;
     if (this.samples.push(sample) > SAMPLES_MAX) this.samples.shift();
     // A hidden page draws no frames.
     if (document.hidden) this.#frameMs = clockNow();

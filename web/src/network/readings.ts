@@ -55,7 +55,12 @@ export function tilesOf(report: NetworkReport): HTMLElement[] {
       `longest ${ms(frameMsMax)}`,
       frameMsMax > FRAME_MS_MAX ? 'warn' : '',
     ),
-    tile('Prediction', report.prediction, PREDICTIONS[report.prediction], report.prediction === 'full' || isThin ? '' : 'warn'),
+    tile(
+      'Prediction',
+      report.prediction,
+      PREDICTIONS[report.prediction],
+      report.prediction === 'full' || isThin ? '' : 'warn',
+    ),
     ...(rollback
       ? [
           tile('Rollbacks', `${count(rollback.perSecond)}/s`, `${count(rollback.depthTicks)} ticks deep`),

@@ -187,7 +187,9 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     /// <summary>Asks for the wanted level of prediction, until the server answers: a rate limit may drop it.</summary>
     public void AskForLevelIfDue()
     {
-        var isDue = _askedLevel is null ? context.Budget.Wanted != context.Budget.Level : context.NowMs - _askedMs >= LevelRetryMs;
+        var isDue = _askedLevel is null
+            ? context.Budget.Wanted != context.Budget.Level
+            : context.NowMs - _askedMs >= LevelRetryMs;
         if (isDue && IsLive)
             AskForLevel(context.Budget.Wanted);
     }

@@ -153,7 +153,9 @@ internal sealed class InputExchanges(
             var (exchange, neighbour) = (_all[i], neighbours.Find(_all[i].Peer));
             if (neighbour is not null)
                 exchange.CheckUnconfirmed(neighbour);
-            exchange.SetOpen(UsesInputs && neighbour is not null && context.Motion is not Still && MayExchange(neighbour));
+            exchange.SetOpen(
+                UsesInputs && neighbour is not null && context.Motion is not Still && MayExchange(neighbour)
+            );
             if (exchange.IsForgettable && !network.IsDirect(exchange.Peer))
                 _all.RemoveAt(i);
             if (neighbour is null)

@@ -170,7 +170,10 @@ public sealed class OwnMotion
     public ShownPosition ShownAt(double nowMs)
     {
         if (_prediction.Track is not { } track)
-            return ShownPosition.Between(_camera ?? _motion.Position(_prediction.Before), Position, FractionAt(nowMs)) + _error;
+        {
+            return ShownPosition.Between(_camera ?? _motion.Position(_prediction.Before), Position, FractionAt(nowMs))
+                + _error;
+        }
         if (_context.Rollback is { } rollback)
             _trackOffsetMs = rollback.DrawnOffsetMs(nowMs);
         else if (IsUnpredicted)

@@ -115,7 +115,10 @@ internal sealed class TickRunner
         session.Inputs = new PlayerInputs(session, _motion, _simulation, tick)
         {
             // The ticks that the last connection has missed come before the keyframe, so that their events play.
-            Viewer = RollbackHost.Simulates(session) && session.Inputs!.Viewer is { } before ? new(before.AckedTick) { WantsKeyframe = true } : null,
+            Viewer =
+                RollbackHost.Simulates(session) && session.Inputs!.Viewer is { } before
+                    ? new(before.AckedTick) { WantsKeyframe = true }
+                    : null,
             CatchUp =
                 tick < _simulation.Tick
                     ? new CatchUp(nowMs + CatchUpMs, outageEndMs is { } endMs ? _clock.TickAt(endMs) : null)

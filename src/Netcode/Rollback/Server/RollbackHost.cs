@@ -65,7 +65,8 @@ internal sealed class RollbackHost
     public long Keyframes { get; private set; }
 
     /// <summary>Whether a session's client runs the simulation. The others get the replicated view.</summary>
-    public static bool Simulates(Session session) => session is { IsThin: false, Prediction: PredictionLevel.Full, Inputs: not null };
+    public static bool Simulates(Session session) =>
+        session is { IsThin: false, Prediction: PredictionLevel.Full, Inputs: not null };
 
     /// <summary>Switches between ticks and rows, after a player's level of prediction has changed.</summary>
     public void ChangeView(Session session, bool hasSimulated)

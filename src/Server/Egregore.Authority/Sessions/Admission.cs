@@ -262,7 +262,8 @@ internal sealed class Admission(
         var viewer = _transactor.Sessions.Find(session.Id)!.Viewer;
         (viewer.Budget, viewer.Window) = (connection.Allowance.Rows, connection.Window);
         // Such a client may get other tables later, which the datagrams in flight would not fit.
-        var isInterim = world.Definition.IsRollback && session is { IsSpectator: false, Prediction: not PredictionLevel.Full };
+        var isInterim =
+            world.Definition.IsRollback && session is { IsSpectator: false, Prediction: not PredictionLevel.Full };
         if (!isInterim && connection.Datagrams is { } datagrams && world.Definition.Tables.Any(table => table.IsFast))
             viewer.Lane = new(datagrams);
         viewer.IsDelayed = session.IsSpectator && world.Game.SpectatorDelaySeconds > 0;
@@ -279,8 +280,13 @@ internal sealed class Admission(
             _transactor.Sessions.AddSeat(owner.Id, session.Id);
         Welcome(session);
         world.Motion?.Join(session, world.Zone?.Ghosts.Release(peer));
-        if (opening.Replaces != 0 || ((hello.IsThin || hasNewConsent || hasNewLevel) && world.Links.Policy != LinkPolicy.None))
+        if (
+            opening.Replaces != 0
+            || ((hello.IsThin || hasNewConsent || hasNewLevel) && world.Links.Policy != LinkPolicy.None)
+        )
+        {
             world.Motion?.Reintroduce(session);
+        }
         if (!session.IsSpectator)
             world.Shared?.Names?.Share(peer);
         if (session is { IsSpectator: false, Owner: null })

@@ -18,7 +18,7 @@ internal sealed class CdnFiles(IEnumerable<(string Path, byte[] Bytes)> files)
     /// <summary>A file's path on the CDN. It depends only on the content, so versions never collide.</summary>
     public static string PathOf(byte[] bytes) => PathOf(HashOf(bytes));
 
-    /// <summary>Null unless a secure page can load from the address, and a content security policy can name it.</summary>
+    /// <summary>Null unless a secure page can load the address, and a content security policy can name it.</summary>
     public static string? OriginOf(string address) =>
         Uri.TryCreate(address, UriKind.Absolute, out var uri)
         && uri is { Scheme: "https" } or { Scheme: "http", IsLoopback: true }

@@ -250,7 +250,13 @@ internal sealed class View(Viewer viewer, Feed feed)
 /// <param name="SinceFlush">The flush since which it has waited.</param>
 /// <param name="IsUrgent">Whether it goes into the next reliable delta whatever its priority.</param>
 /// <param name="IsDistant">Whether it may wait for <see cref="Publisher.DistantRowsMs"/>.</param>
-internal readonly record struct PendingRow(Member Member, RowVersion? Had, long SinceFlush, bool IsUrgent, bool IsDistant);
+internal readonly record struct PendingRow(
+    Member Member,
+    RowVersion? Had,
+    long SinceFlush,
+    bool IsUrgent,
+    bool IsDistant
+);
 
 /// <summary>A pending row that the message which is being written may take.</summary>
 internal readonly struct Candidate(View view, PendingRow row)

@@ -55,8 +55,8 @@ internal sealed record WorldSetup(bool IsRts, int Players)
     /// <summary>Lets the players play, and returns the mean of each second.</summary>
     public async Task<Traffic> MeasureAsync(BenchContext context, CancellationToken cancellation)
     {
-        var serve =
-            Recording is not null ? Node("world-colyseus.mjs", "server", Recording)
+        var serve = Recording is not null
+            ? Node("world-colyseus.mjs", "server", Recording)
             : [.. NetProgram.Command, "world", Json];
         var players =
             Recording is not null ? Node("world-colyseus.mjs", "players", $"{Players}")

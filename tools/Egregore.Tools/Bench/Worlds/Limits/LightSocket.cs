@@ -64,7 +64,10 @@ internal sealed class LightSocket : IDisposable
         message = default;
         while (IsOpen && _received.AsSpan(_start.._end) is [var first, var size, ..] frame)
         {
-            var head = size < 126 ? 2 : size == 126 ? 4 : 10;
+            var head =
+                size < 126 ? 2
+                : size == 126 ? 4
+                : 10;
             if (frame.Length < head)
                 return false;
             var length =

@@ -38,7 +38,9 @@ internal sealed class PlayerLimit(BenchContext context, bool isCrowd, bool isCol
         var ours = await new PlayerLimit(context, isCrowd, isColyseus: false, cancellation).RunAsync();
         var theirs = await new PlayerLimit(context, isCrowd, isColyseus: true, cancellation).RunAsync();
         var name = isCrowd ? "world.crowd_players" : "world.rpg_players";
-        var note = $"without load shedding; {string.Join("; ", ours.TakeLast(3))}. Colyseus: {string.Join("; ", theirs.TakeLast(3))}";
+        var note =
+            $"without load shedding; {string.Join("; ", ours.TakeLast(3))}. "
+            + $"Colyseus: {string.Join("; ", theirs.TakeLast(3))}";
         var peer = NodePeers.Named(context, "@colyseus/core");
         return LimitOf(theirs) == 0
             ? Measure.Alone(name, "players", LimitOf(ours), note)
@@ -72,7 +74,11 @@ internal sealed class PlayerLimit(BenchContext context, bool isCrowd, bool isCol
                 steps.Add(await MeasureAsync(crowd, players, server, probe));
                 context.Log($"{(isColyseus ? "Colyseus" : "Egregore")}, {steps[^1]}");
                 players = PlayersAfter(steps[^1]);
-            } while (!context.IsQuick && players <= PlayersMax && steps is not [.., { Problem: not null }, { Problem: not null }]);
+            } while (
+                !context.IsQuick
+                && players <= PlayersMax
+                && steps is not [.., { Problem: not null }, { Problem: not null }]
+            );
             return steps;
         }
         finally
@@ -83,8 +89,9 @@ internal sealed class PlayerLimit(BenchContext context, bool isCrowd, bool isCol
 
     private ChildProcess Start(int core, string role, string argument)
     {
-        string[] program = isColyseus
-            ? ["node", "--experimental-websocket", Path.Combine(context.PeersDirectory, "crowd-colyseus.mjs")]
+        string[] program =
+            isColyseus
+                ? ["node", "--experimental-websocket", Path.Combine(context.PeersDirectory, "crowd-colyseus.mjs")]
             : core == ClientsCore ? NetProgram.Command
             : ["env", Setup.EarlyTiering, PromptTiering, .. NetProgram.Command];
         return ChildProcess.Start("taskset", ["--cpu-list", $"{core}", .. program, role, argument]);
@@ -106,7 +113,9 @@ internal sealed class PlayerLimit(BenchContext context, bool isCrowd, bool isCol
             else
             {
                 var key = EcdsaP256.Create();
-                await server.WriteAsync(JsonSerializer.Serialize(new Spawn(key.Peer.High, key.Peer.Low, start.X, start.Y)));
+                await server.WriteAsync(
+                    JsonSerializer.Serialize(new Spawn(key.Peer.High, key.Peer.Low, start.X, start.Y))
+                );
                 joins.Add(AddAsync(JoinOrchardAsync(http, ground, index, key)));
             }
 
@@ -138,8 +147,16 @@ internal sealed class PlayerLimit(BenchContext context, bool isCrowd, bool isCol
 
     private async Task<LightPlayer> JoinColyseusAsync(HttpClient http, Position ground, int index, Position start)
     {
-        using var options = new StringContent(JsonSerializer.Serialize(new { x = start.X, y = start.Y }), null, "application/json");
-        using var reply = await http.PostAsync(new Uri("/matchmake/join/valley", UriKind.Relative), options, cancellation);
+        using var options = new StringContent(
+            JsonSerializer.Serialize(new { x = start.X, y = start.Y }),
+            null,
+            "application/json"
+        );
+        using var reply = await http.PostAsync(
+            new Uri("/matchmake/join/valley", UriKind.Relative),
+            options,
+            cancellation
+        );
         var seat = await reply.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<Reservation>(cancellation);
         var path = $"/{seat!.ProcessId}/{seat.RoomId}?sessionId={seat.SessionId}";
         return new ColyseusPlayer(new LightSocket(http.BaseAddress!.Port, path, index), ground, index, start);
