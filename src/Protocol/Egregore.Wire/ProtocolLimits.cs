@@ -78,6 +78,9 @@ public static class ProtocolLimits
     /// </summary>
     public const int SeenPlayersMax = 16;
 
+    /// <summary>The jitter margin that a client adds to the delay with which it draws a player.</summary>
+    public const int JitterMs = 10;
+
     /// <summary>
     /// The version in <see cref="Hello.Protocol"/>.
     /// </summary>

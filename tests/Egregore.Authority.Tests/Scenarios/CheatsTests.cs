@@ -26,7 +26,7 @@ public sealed class CheatsTests
     public void A_shot_that_is_an_input_hits_a_peeker_where_a_link_has_shown_it()
     {
         // The gain is 0 if either player never hits.
-        var row = Assert.Single(Run("--games corner --links on --cheaters zero-margin", seeds: 1).Rows);
+        var row = Assert.Single(Run("--games corner --links on --cheaters zero-margin", seeds: 8).Rows);
 
         Assert.InRange(row.Gain.Mean, 0.5, 1.5);
     }

@@ -27,6 +27,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     private const int BurstPings = 4;
     private const int BurstIntervalMs = 400;
     private const int DoubtIntervalMs = 1_000;
+    private const int ViewIntervalMs = 100;
 
     private int _burstLeft;
     private long _minRttMs;
@@ -268,7 +269,8 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     public bool PingIfDue(NeighbourView view)
     {
         var intervalMs =
-            _burstLeft > 0 ? BurstIntervalMs
+            view.HaveLinksChanged() ? ViewIntervalMs
+            : _burstLeft > 0 ? BurstIntervalMs
             : _isClockInDoubt ? DoubtIntervalMs
             : PingIntervalMs;
         if (!IsLive || context.NowMs - _pingAtMs < intervalMs)

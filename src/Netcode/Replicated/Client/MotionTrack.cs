@@ -89,6 +89,9 @@ public sealed class MotionTrack : LinkedSeat
         }
     }
 
+    /// <summary>The server time that the last frame showed, less its local time; null before the first.</summary>
+    internal double? DrawnOffsetMs => _drawn is null ? null : _offsetMs;
+
     /// <summary>The server time that the last frame showed, if that frame is not older than a time.</summary>
     internal double? DrawnMs(double sinceMs) =>
         _drawn is { } drawn && drawn.AtMs >= sinceMs ? drawn.AtMs + _offsetMs : null;

@@ -45,6 +45,9 @@ public sealed class Neighbour
     /// <summary>What this client gains from its direct inputs.</summary>
     public ExchangeState Exchange { get; internal set; }
 
+    /// <summary>How much sooner its link shows it, as the server was last told.</summary>
+    internal short ReportedSoonerMs { get; set; }
+
     /// <summary>How often its direct stream has contradicted the server, or run too fast.</summary>
     public long Contradictions { get; internal set; }
 

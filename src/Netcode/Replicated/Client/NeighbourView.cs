@@ -16,11 +16,13 @@ internal sealed class NeighbourView(
     // A game without lag compensation extrapolates other players over at most this long, in milliseconds.
     private const int ExtrapolatedMsMax = 150;
 
-    // The jitter margin that is added to the usual delay of a player's states, in milliseconds.
-    private const int JitterMs = 10;
-
     // Without lag compensation, a replicated world sends near players this often.
     private const int NearIntervalMs = 250;
+
+    // A player walks a small part of its width in this time.
+    private const int SoonerToleranceMs = 8;
+
+    private bool HasLagCompensation => context.Motion.RewindMs > 0 && !context.World.IsRollback;
 
     /// <inheritdoc cref="ClientCore.TryShow"/>
     public bool TryShow(Neighbour neighbour, double nowMs, out ShownPosition position, out ReadOnlySpan<byte> state)
@@ -49,8 +51,8 @@ internal sealed class NeighbourView(
         // The peer chooses when its inputs arrive, so that can only shorten the delay.
         if (usesLink && neighbour.Exchange == ExchangeState.Ahead)
             knownMs = Math.Min(knownMs, exchanges!.Find(neighbour.Peer)!.ArrivalMs + tickMs);
-        knownMs += JitterMs + server.PauseMs;
-        if (context.Budget.Level != PredictionLevel.Full && (context.Motion.RewindMs == 0 || context.World.IsRollback))
+        knownMs += ProtocolLimits.JitterMs + server.PauseMs;
+        if (context.Budget.Level != PredictionLevel.Full && !HasLagCompensation)
             return knownMs + (context.World.IsRollback ? 0 : NearIntervalMs);
         var leadMs = own.Lead.OffsetMs - server.OffsetMs;
         return Math.Max(
@@ -64,17 +66,37 @@ internal sealed class NeighbourView(
     /// <summary>For shots that are inputs: how much sooner than the server each link shows its player.</summary>
     public ImmutableArray<SeenPlayer> LinkedPlayers()
     {
-        if (context.Motion.RewindMs == 0 || context.World.IsRollback)
+        if (!HasLagCompensation)
             return [];
         List<SeenPlayer> linked = [];
         foreach (var neighbour in neighbours.All)
         {
-            var soonerMs = (short)(DrawDelayMs(neighbour, usesLink: false) - DrawDelayMs(neighbour));
+            var soonerMs = neighbour.ReportedSoonerMs = SoonerMs(neighbour);
             if (soonerMs > 0 && linked.Count < ProtocolLimits.SeenPlayersMax)
                 linked.Add(new SeenPlayer(neighbour.Handle, soonerMs));
         }
 
         return [.. linked];
+    }
+
+    /// <summary>Whether <see cref="LinkedPlayers"/> is stale. A rival could cause that, to make shots miss.</summary>
+    public bool HaveLinksChanged()
+    {
+        for (var i = 0; HasLagCompensation && i < neighbours.All.Count; i++)
+        {
+            if (Math.Abs(SoonerMs(neighbours.All[i]) - neighbours.All[i].ReportedSoonerMs) > SoonerToleranceMs)
+                return true;
+        }
+
+        return false;
+    }
+
+    private short SoonerMs(Neighbour neighbour)
+    {
+        if (neighbour is { Exchange: ExchangeState.None, ReportedSoonerMs: 0 })
+            return 0;
+        var drawnMs = (server.OffsetMs - neighbour.Track.DrawnOffsetMs) ?? DrawDelayMs(neighbour);
+        return (short)Math.Clamp(DrawDelayMs(neighbour, usesLink: false) - drawnMs, 0, context.Motion.RewindMs);
     }
 
     /// <summary>
@@ -83,7 +105,7 @@ internal sealed class NeighbourView(
     public ImmutableArray<SeenPlayer> DrawnPlayers(ReducerCall call, long nowMs)
     {
         const int FrameMsMax = 100;
-        if (context.Motion.RewindMs == 0 || context.World.IsRollback)
+        if (!HasLagCompensation)
             return [];
         var seen = new List<(double Distance, SeenPlayer Player)>();
         foreach (var neighbour in neighbours.All)

@@ -52,7 +52,8 @@ internal sealed class LagCompensation(IMotion motion, WorldAuthority world, Simu
         if (world.Sessions.Find(player) is not { DetachedMs: 0 } viewer || FindTarget(target) is not { } other)
             return null;
         // Players are drawn one snapshot behind the newest.
-        var agoMs = Math.Min(motion.RewindMs, ViewDelayMsOf(player)!.Value + (1_000.0 / world.SendRateHz));
+        var behindMs = (1_000.0 / world.SendRateHz) + ProtocolLimits.JitterMs;
+        var agoMs = Math.Min(motion.RewindMs, ViewDelayMsOf(player)!.Value + behindMs);
         foreach (var linked in (viewer.Owner ?? viewer).DrawnSooner)
             agoMs -= linked.Handle == other.Handle ? Math.Max(0, (int)linked.AgoMs) : 0;
         return other.History?.At(simulation.Tick - (agoMs * motion.TickRateHz / 1_000));
