@@ -17,6 +17,8 @@ const view = await loading.catch((error) => {
   write('#toast', 'The courses have failed to load. Reload the page.');
   throw error;
 });
+// The first frame compiles the shaders, which is enough work for one task.
+view.course(0);
 let titleFrame = requestAnimationFrame(drawTitle);
 const world = await entering;
 cancelAnimationFrame(titleFrame);
