@@ -191,6 +191,8 @@ public sealed class PhotoTests
         await SendAsync(player, new PhotoRequest { Photo = 4, Cancel = true });
         Assert.Contains("every 5 seconds", await RefusedAsync(player, Request(5)), StringComparison.Ordinal);
         server.Time.Advance(TimeSpan.FromSeconds(5));
+        // The world reads its clock once for a batch of messages, so the next one must not join that of the refusal.
+        await server.WaitAsync(_ => true);
         await SendAsync(player, Request(6));
         Assert.Equal(PhotoEnd.None, (await StateAsync(player, state => state.Photo == 6)).End);
 
