@@ -15,27 +15,17 @@ export class Module {
   readonly messages = new Listeners();
   /** Listeners of `onEvent`. */
   readonly events = new Listeners();
-  readonly #world: ModuleWorld;
+  readonly send: ModuleWorld['send'];
+  readonly request: ModuleWorld['request'];
+  readonly load: () => Promise<this>;
 
-  constructor(world: ModuleWorld) {
-    this.#world = world;
-  }
-
-  send(message: Uint8Array): boolean {
-    return this.#world.send(message);
+  constructor({ send, request, load }: ModuleWorld) {
+    [this.send, this.request] = [send, request];
+    this.load = () => load().then(() => this);
   }
 
   onMessage(listener: Listener): () => void {
     return this.messages.add(listener);
-  }
-
-  async load(): Promise<this> {
-    await this.#world.load();
-    return this;
-  }
-
-  request(request: Uint8Array): Uint8Array {
-    return this.#world.request(request);
   }
 
   onEvent(listener: Listener): () => void {

@@ -45,7 +45,6 @@ async function boot(game: GameDescription): Promise<Runtime> {
     imports: { cryptoPublicKey: playerKey, cryptoSign },
     read: (key) => readValue(ownKey(key)),
     write: (key, value) => writeValue(ownKey(key), value),
-    hidesAddress: () => !!dotnet.hidesAddress,
-    onProgress: (share) => dotnet.onProgress?.(share),
+    options: dotnet,
   });
 }

@@ -39,6 +39,7 @@ const ANNOUNCEMENT_MS = 15_000;
 
 /** In `sessionStorage`: the argument of `setPrediction`. */
 const PREDICTION = 'egregore.prediction';
+const LEVELS = ['auto', 'full', 'own', 'none'];
 
 let prediction = tabValue(PREDICTION);
 
@@ -265,8 +266,7 @@ export class World {
 
   /** Fixes {@link prediction} for this tab, or leaves it to the engine again. */
   setPrediction(level: World['prediction'] | 'auto'): void {
-    if (!['auto', 'full', 'own', 'none'].includes(level))
-      throw new EgregoreError('bad-arguments', `level is '${level}'; it must be auto, full, own or none.`);
+    if (!LEVELS.includes(level)) throw new EgregoreError('bad-arguments', `level must be one of ${LEVELS.join(', ')}.`);
     tabValue(PREDICTION, (prediction = level));
   }
 
@@ -280,9 +280,7 @@ export class World {
   async replaceRules(next: GameDescription): Promise<boolean> {
     if (!(await this.#cores.runtime?.loadRules(next))) return false;
     this.#cores.restart();
-    for (const { reject } of this.#calls.values())
-      reject(new EgregoreError('outcome-unknown', 'The rules have changed.'));
-    this.#calls.clear();
+    this.#abandonCalls('The rules have changed.');
     // The old rows stay until the new core has all of its own.
     for (const table of this.#live) for (const row of table) this.#reported.push(() => table.change(row, false));
     this.#isReplacing = true;
@@ -683,9 +681,7 @@ export class World {
     // The order matters, because a listener may join again immediately.
     this.#change = change;
     this.#options.onEnd?.(code);
-    // These calls may have run, whatever ended the world.
-    for (const { reject } of this.#calls.values()) reject(new EgregoreError('outcome-unknown', error.message));
-    this.#calls.clear();
+    this.#abandonCalls(error.message);
     if (this.#entering) {
       this.#entering.reject(error);
       if (code !== this.#options.progress.retriedCode) this.#options.progress.fail(error, end);
@@ -693,6 +689,12 @@ export class World {
     }
     showBanner(this.#listeners.status.size > 0 || code === 'left' ? '' : error.message);
     this.#tell('status', change);
+  }
+
+  /** These calls may have run. */
+  #abandonCalls(text: string): void {
+    for (const { reject } of this.#calls.values()) reject(new EgregoreError('outcome-unknown', text));
+    this.#calls.clear();
   }
 
   #notice(text: string): void {

@@ -51,7 +51,7 @@ export interface Booted {
 }
 
 /** Starts .NET with the functions that C# imports. Rejects with a sentence for the player. */
-export async function bootTab({ game, folder, loader, onProgress }: Page, imports: object): Promise<Booted> {
+export async function bootTab({ game, folder, loader, options }: Page, imports: object): Promise<Booted> {
   let exported: unknown;
   let runtime: DotnetRuntime;
   try {
@@ -65,7 +65,7 @@ export async function bootTab({ game, folder, loader, onProgress }: Page, import
         steps = resources.assembly.length + (resources.coreAssembly?.length ?? 0) + RUNTIME_STEPS;
       })
       .withConfig({ maxParallelDownloads: DOWNLOADS_MAX })
-      .withModuleConfig({ onDownloadResourceProgress: (files) => runtime || onProgress(files / steps) });
+      .withModuleConfig({ onDownloadResourceProgress: (files) => runtime || options.onProgress?.(files / steps) });
     runtime = await create(builder, folder);
     await afterFrame();
     runtime.setModuleImports('egregore', imports);

@@ -24,9 +24,8 @@ export interface Page extends PlayerStore {
   carry: Transmit;
   /** The functions for C# that use the player's key. */
   imports: object;
-  hidesAddress(): boolean;
-  /** Gets the share of .NET that has loaded, below 1. */
-  onProgress(share: number): void;
+  /** The page may change these while .NET loads. `onProgress` gets the share that has loaded, below 1. */
+  options: { hidesAddress?: boolean; onProgress?(share: number): void };
 }
 
 export interface Runtime {
@@ -81,7 +80,7 @@ export async function boot(page: Page): Promise<Runtime> {
     create(identity, host, own) {
       socket = own;
       if (core) core.isReplaced = true;
-      if (page.hidesAddress()) rtcHideAddress();
+      if (page.options.hidesAddress) rtcHideAddress();
       return (core = new RuntimeCore(booted, identity, host));
     },
   };

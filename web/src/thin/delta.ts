@@ -1,6 +1,6 @@
 // Decodes the deltas that docs/reference/server-protocol.md describes, as DeltaReader.cs does.
 import { SCALARS } from '../client/values';
-import { fromUtf8, viewOf } from '../edge/bytes';
+import { concat, fromUtf8, viewOf } from '../edge/bytes';
 
 /** What a section has before its rows. The table's number is above these bits. */
 export const [HAS_LAYOUT, HAS_CLOCK, HAS_CELLS] = [1, 2, 4];
@@ -117,11 +117,10 @@ export class Section {
     const smooth = this.#smoothCount;
     for (let left = reader.varint(), handle = 0; left > 0; left--) {
       let row = this.rows.get((handle += reader.signed()));
-      if (!row)
-        this.rows.set(
-          handle,
-          (row = { values: this.#lanes.map(() => 0), tail: NO_TAIL, staleLanes: 0, view: undefined, key: undefined }),
-        );
+      if (!row) {
+        row = { values: this.#lanes.map(() => 0), tail: NO_TAIL, staleLanes: 0, view: undefined, key: undefined };
+        this.rows.set(handle, row);
+      }
       readRow(reader, row);
       if (row.values.some((value, i) => value && i >= smooth && i < 2 * smooth)) this.#moving.add(row);
       else this.#moving.delete(row);
@@ -134,12 +133,7 @@ export class Section {
   build(row: Held): boolean {
     const { values, tail } = row;
     let isChanged = !row.view;
-    if (!row.view) {
-      const bytes = new Uint8Array(this.#template.length + tail.length);
-      bytes.set(this.#template);
-      bytes.set(tail, this.#template.length);
-      row.view = viewOf(bytes);
-    }
+    row.view ??= viewOf(concat([this.#template, tail]));
     for (let i = 0; i < row.staleLanes; i++) {
       const { type, offset, step } = this.#lanes[i]!;
       if (!type) continue;
