@@ -31,10 +31,10 @@ describe('smoothed fields', () => {
   it('take no rectangle for a quaternion', () => {
     const smoother = new Smoother(['box']);
     const table = new Table('id', smoother);
-    table.change({ id: 1, box: { x: 9, y: 0, w: 1, h: 1 } }, true);
-    table.change({ id: 1, box: { x: -9, y: 0, w: 1, h: 1 } }, true, 1000, 100);
+    table.change({ id: 1, box: { x: -4.5, y: 0.5, w: 0.5, h: 0.5 } }, true);
+    table.change({ id: 1, box: { x: 0.5, y: 0.5, w: 0.5, h: 0.5 } }, true, 1000, 100);
     smoother.draw(950);
-    expect(table.get(1)).toMatchObject({ box: { x: 0, w: 1 } });
+    expect(table.get(1)).toMatchObject({ box: { x: -2, w: 0.5 } });
   });
 
   it('leave a row at rest untouched while another moves', () => {

@@ -25,6 +25,7 @@ public sealed class OptionsTests
         {
             ["Url"] = "https://127.0.0.1:1",
             ["AllowedOrigins"] = "https://play.example",
+            ["Cdn"] = "https://cdn.example",
             ["FrameAncestors"] = "*",
             ["Proxies"] = "10.0.0.0/8",
             ["IceServers"] = "stun:stun.example",

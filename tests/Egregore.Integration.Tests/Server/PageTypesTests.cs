@@ -92,7 +92,7 @@ public sealed partial class PageTypesTests
             """
         );
 
-    /// <summary>The right page has no errors, and the wrong one has one in each of its lines 4 to 9.</summary>
+    /// <summary>The right page has no errors, and the wrong one has one in each of its lines from the 4th.</summary>
     private static async Task CheckAsync(Game game, string right, string wrong)
     {
         using var folder = new TestFolder();
@@ -113,8 +113,8 @@ public sealed partial class PageTypesTests
         );
         var errors = await CompileAsync(folder.Path);
         Assert.Equal(
-            [4, 5, 6, 7, 8, 9],
-            errors.Select(line => line.StartsWith("wrong.js(", StringComparison.Ordinal) ? line[9] - '0' : 0)
+            Enumerable.Range(4, wrong.Split('\n').Length - 3).Select(line => $"wrong.js({line}"),
+            errors.Select(error => error.Split(',')[0])
         );
 
         Task WriteAsync(string name, string text) => File.WriteAllTextAsync(Path.Combine(folder.Path, name), text);

@@ -226,7 +226,7 @@ public sealed partial class TypeTests
     [InlineData("type IMark = ({ readonly $type: 'Heal' } & Game.Heal) | ({ readonly $type: 'Spot' } & Game.Spot);")]
     [InlineData("readonly chests: Table<Game.Chest, readonly [shelf: string, slot: number]>;")]
     [InlineData("put(chest: Game.Chest): Promise<Game.PutResult>;")]
-    [InlineData("peek(shelf: string, slot: number): Game.Chest | null;")]
+    [InlineData("peek(shelf: string, slot: number): Game.Chest | null | undefined;")]
     [InlineData("readonly byPlayer: ReadonlyMap<string, ReadonlyMap<bigint, boolean>>;")]
     [InlineData("readonly grid: readonly (readonly bigint[])[];")]
     [InlineData("readonly tile: { readonly x: number; readonly y: number; };")]

@@ -89,7 +89,7 @@ internal sealed class PlayerLimit(BenchContext context, bool isCrowd, bool isCol
 
     private ChildProcess Start(int core, string role, string argument)
     {
-        string[] program =
+        var program =
             isColyseus
                 ? ["node", "--experimental-websocket", Path.Combine(context.PeersDirectory, "crowd-colyseus.mjs")]
             : core == ClientsCore ? NetProgram.Command
