@@ -11,20 +11,36 @@ export interface FixedValue {
   write(view: DataView, at: number, value: unknown, fieldName: string): void;
 }
 
-/** Each scalar's name in a `DataView`, its bytes, and its bounds if it is a whole number. */
-export const SCALARS = {
-  bool: ['Uint8', 1],
-  byte: ['Int8', 1, -128, 127],
-  ubyte: ['Uint8', 1, 0, 255],
-  short: ['Int16', 2, -32_768, 32_767],
-  ushort: ['Uint16', 2, 0, 65_535],
-  int: ['Int32', 4, -2_147_483_648, 2_147_483_647],
-  uint: ['Uint32', 4, 0, 4_294_967_295],
-  long: ['BigInt64', 8, -(2n ** 63n), 2n ** 63n - 1n],
-  ulong: ['BigUint64', 8, 0n, 2n ** 64n - 1n],
-  float: ['Float32', 4],
-  double: ['Float64', 8],
-} as const satisfies Record<Scalar, readonly [string, number, (number | bigint)?, (number | bigint)?]>;
+/** Each scalar's name in a `DataView`. */
+const SCALARS: Record<Scalar, string> = {
+  bool: 'Uint8',
+  byte: 'Int8',
+  ubyte: 'Uint8',
+  short: 'Int16',
+  ushort: 'Uint16',
+  int: 'Int32',
+  uint: 'Uint32',
+  long: 'BigInt64',
+  ulong: 'BigUint64',
+  float: 'Float32',
+  double: 'Float64',
+};
+
+/** How a scalar is stored, and its bounds. Those of a 64-bit integer are bigints, and those of a float are infinite. */
+export function storageOf(type: Scalar) {
+  const name = SCALARS[type];
+  const size = Number(name.replace(/\D+/, '')) / 8;
+  const count = 256n ** BigInt(size);
+  const min = name.includes('Uint') ? 0n : -count / 2n;
+  const bound = (value: bigint) => (name.includes('Float') ? Number(value) * Infinity : size < 8 ? Number(value) : value);
+  return {
+    get: DataView.prototype[`get${name}` as 'getInt32'],
+    set: DataView.prototype[`set${name}` as 'setInt32'],
+    size,
+    min: bound(min) as number,
+    max: bound(min + count - 1n) as number,
+  };
+}
 
 const PEER = /^[0-9a-f]{32}$/i;
 
@@ -38,17 +54,15 @@ export function fixedValue(type: FixedType): FixedValue {
 /** Returns the nearest value that the type can hold; 0 if the value is not a number. */
 export function clamped(type: FixedType, value: unknown): unknown {
   if (typeof type !== 'string' || type === 'peer' || type === 'length' || type === 'bool') return value;
-  const [, , min, max] = SCALARS[type] as readonly [string, number, (number | bigint)?, (number | bigint)?];
+  const { min, max } = storageOf(type);
   const number = Math.round(Number(value)) || 0;
-  if (min === undefined || max === undefined) return Number(value) || 0;
+  if (max === Infinity) return Number(value) || 0;
   if (number < min) return min;
   return number > max ? max : typeof min === 'bigint' ? BigInt(number) : number;
 }
 
 function scalar(type: Scalar): FixedValue {
-  const [name, size, min, max] = SCALARS[type] as readonly [string, number, (number | bigint)?, (number | bigint)?];
-  const get = DataView.prototype[`get${name}` as 'getInt32'];
-  const set = DataView.prototype[`set${name}` as 'setInt32'];
+  const { get, set, size, min, max } = storageOf(type);
   const isLong = typeof min === 'bigint';
 
   const written = (value: unknown, fieldName: string): number | bigint => {
@@ -56,7 +70,7 @@ function scalar(type: Scalar): FixedValue {
       if (typeof value === 'boolean') return value ? 1 : 0;
       throw mismatch(fieldName, 'true or false', value);
     }
-    if (min === undefined || max === undefined) {
+    if (max === Infinity) {
       if (typeof value !== 'number') throw mismatch(fieldName, 'a number', value);
       if (type === 'float' && Number.isFinite(value) && !Number.isFinite(Math.fround(value)))
         throw new TypeError(`${fieldName} is a 32-bit float, which cannot hold ${value}.`);

@@ -1,5 +1,5 @@
 // Decodes the deltas that docs/reference/server-protocol.md describes, as DeltaReader.cs does.
-import { SCALARS } from '../client/values';
+import { storageOf } from '../client/values';
 import { concat, fromUtf8, viewOf } from '../edge/bytes';
 
 /** What a section has before its rows. The table's number is above these bits. */
@@ -12,18 +12,8 @@ const NO_TAIL = new Uint8Array();
 /** By a lane's type: how it is stored, and its range. Type 0 is a velocity, which is not stored. */
 const TYPES = [
   undefined,
-  ...(['byte', 'ubyte', 'short', 'ushort', 'int', 'uint', 'float', 'double'] as const).map(laneType),
+  ...(['byte', 'ubyte', 'short', 'ushort', 'int', 'uint', 'float', 'double'] as const).map(storageOf),
 ];
-
-function laneType(type: keyof typeof SCALARS) {
-  const [name, , min = -Infinity, max = Infinity] = SCALARS[type] as readonly [string, number, number?, number?];
-  return {
-    get: DataView.prototype[`get${name}` as 'getInt32'],
-    set: DataView.prototype[`set${name}` as 'setInt32'],
-    min,
-    max,
-  };
-}
 
 /** Each method throws a `RangeError` at the end of the bytes. */
 export class Reader {
