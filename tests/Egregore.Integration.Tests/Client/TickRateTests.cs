@@ -62,7 +62,7 @@ public sealed class TickRateTests
 
     private class Walk(int rateHz) : Game
     {
-        public static ReducerCall Nothing => new("nothing", new Ping().ToArray());
+        public static ReducerCall Nothing => new("nothing", new Pong().ToArray());
 
         public override int PlayersMax => 2;
 
@@ -70,7 +70,7 @@ public sealed class TickRateTests
 
         protected override void Register(WorldBuilder world) => RegisterNothing(world);
 
-        protected static void RegisterNothing(WorldBuilder world) => world.Reducer<Ping>("nothing", (_, _) => { });
+        protected static void RegisterNothing(WorldBuilder world) => world.Reducer<Pong>("nothing", (_, _) => { });
     }
 
     private sealed class Line(int rateHz) : Motion<TopDownState, TopDownInput>
