@@ -61,6 +61,7 @@ export async function bootTab({ game, folder, loader, options }: Page, imports: 
     const builder = dotnet
       .withResourceLoader((_type, _name, url) => fromCdn(game, url))
       .withOnConfigLoaded(({ resources }) => {
+        forgetFailures(resources);
         addGame(resources, game.files, game.onDemand);
         steps = resources.assembly.length + (resources.coreAssembly?.length ?? 0) + RUNTIME_STEPS;
       })
@@ -84,6 +85,12 @@ export async function bootTab({ game, folder, loader, options }: Page, imports: 
     folder,
     load: (assembly) => runtime.INTERNAL.loadLazyAssembly(assembly),
   };
+}
+
+/** With the loader's `force-cache`, a proxy's error page would answer for a file even after a reload. */
+function forgetFailures(resources: Resources): void {
+  for (const file of Object.values(resources).flat() as { cache?: RequestCache }[])
+    if (file.cache === 'force-cache') file.cache = 'default';
 }
 
 /** A runtime that was published with the game lists its assemblies already, and `files` is empty. */
