@@ -27,7 +27,8 @@ public sealed class ServerClock(ClientCore core, int delayMs)
 
     /// <summary>The server time at which smoothed fields are drawn: <c>TimeMs - RTT / 2 - DelayMs</c>.</summary>
     /// <remarks>In a rollback room, it lies between the two newest simulated ticks.</remarks>
-    public double SmoothTimeMs => _nowMs + (core.Rollback?.DrawnOffsetMs(_nowMs) ?? _smoothOffsetMs);
+    public double SmoothTimeMs =>
+        _nowMs + (core.Rollback is { Replica.Tick: > 0 } rollback ? rollback.DrawnOffsetMs(_nowMs) : _smoothOffsetMs);
 
     /// <summary>Call it once per frame, with the host's clock.</summary>
     public void Advance(double nowMs)
