@@ -197,6 +197,8 @@ public sealed partial class PredictionLevelTests
         var world = NewWorld(() => new Parade { IsRollback = true });
         var ada = world.Join("Ada");
 
+        // The first second is a warm-up.
+        Assert.Empty(Play(seconds: 1, slowdown: 40));
         Assert.Empty(Play(seconds: 20, slowdown: 1));
         ada.Prediction.Charge(frames: 1, passedMs: 3_000, busyMs: 3_000);
         Assert.Empty(Play(seconds: 5, slowdown: 1));

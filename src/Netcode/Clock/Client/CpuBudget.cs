@@ -19,6 +19,10 @@ public sealed class CpuBudget
     // One stall, such as a garbage collection, is no overload.
     private const int StallMsMax = 300;
 
+    // Code is slow when it first runs, so this much debt is forgiven in the first seconds.
+    private const int WarmUpDebtMs = 1_000;
+    private const int WarmUpMs = 5_000;
+
     // A higher level is tried after this long with at most this fraction of the budget.
     private const int CalmMs = 5_000;
     private const double CalmFraction = 0.5;
@@ -35,6 +39,7 @@ public sealed class CpuBudget
     private PredictionLevel _affordable;
     private double _nowMs;
     private double _debtMs;
+    private double _forgivenMs;
     private (double PassedMs, double BusyMs, double BudgetMs) _window;
 
     /// <summary>A level to keep whatever it costs. Default null: the level follows the device.</summary>
@@ -64,7 +69,9 @@ public sealed class CpuBudget
             return;
         var budgetMs = Math.Min(ShareMax * passedMs, frames * BusyMsMax);
         var excessMs = (passedMs > frames * SmoothFrameMs ? busyMs : 0) - budgetMs;
-        _debtMs = Math.Clamp(_debtMs + Math.Min(excessMs, StallMsMax), 0, DebtMsMax);
+        var forgivenMs = _nowMs < WarmUpMs ? Math.Min(Math.Max(0, excessMs), WarmUpDebtMs - _forgivenMs) : 0;
+        _forgivenMs += forgivenMs;
+        _debtMs = Math.Clamp(_debtMs + Math.Min(excessMs - forgivenMs, StallMsMax), 0, DebtMsMax);
         _window = (_window.PassedMs + passedMs, _window.BusyMs + busyMs, _window.BudgetMs + budgetMs);
         if (_debtMs == DebtMsMax && _affordable != PredictionLevel.None)
             StepDown();
