@@ -14,6 +14,11 @@ public sealed partial class OverloadTests
         [Table(Durable = false, Range = 80)]
         public partial record Lamp([Key] int Id, [Cell] Position At, long LitMs);
 
+        [Table(Durable = false, Range = 80)]
+        public partial record Boat([Key] int Id, [Cell, Smooth] Position At, long MovedMs);
+
+        public int BoatCount { get; init; }
+
         public override int PlayersMax => 4;
 
         protected override IMotion Motion => new TopDown { Width = 8, Height = 8 };
@@ -23,6 +28,8 @@ public sealed partial class OverloadTests
         {
             Lamps.Put(new Lamp(0, Position.At(4, 4), ctx.WorldTimeMs));
             Lamps.Put(new Lamp(1, Position.At(70, 4), ctx.WorldTimeMs));
+            for (var id = 0; id < BoatCount; id++)
+                Boats.Put(new Boat(id, Position.At(60, ctx.WorldTimeMs % 1_000 / 100), ctx.WorldTimeMs));
         }
     }
 
@@ -69,24 +76,29 @@ public sealed partial class OverloadTests
         }
     }
 
-    [Fact]
-    public void An_overloaded_room_slows_only_distant_rows()
+    [Theory]
+    [InlineData(8, 50)]
+    [InlineData(40, 6)]
+    public void An_overloaded_room_slows_only_distant_rows_and_spares_a_few_that_move(int boats, int moves)
     {
-        var world = new TestWorld<Lighthouses>();
+        var world = new TestWorld(() => new Lighthouses { BoatCount = boats }, seed: 1);
         var ada = world.Join("Ada", room: "coast");
         world.Server!.Scheduler.LoadPercent = 100;
         world.Advance(seconds: 15);
         Assert.Equal(LoadStep.NoExtras, world.World("coast").Step);
 
         HashSet<Lighthouses.Lamp> seen = [];
+        HashSet<long> movedMs = [];
         for (var i = 0; i < 100; i++)
         {
             world.Advance(seconds: 0.05);
             seen.UnionWith(ada.Rows<Lighthouses.Lamp>());
+            movedMs.Add(ada.Rows<Lighthouses.Boat>()[0].MovedMs);
         }
 
         Assert.InRange(seen.Count(lamp => lamp.Id == 0), 49, 51);
         Assert.InRange(seen.Count(lamp => lamp.Id == 1), 5, 7);
+        Assert.InRange(movedMs.Count, moves - 1, moves + 1);
     }
 
     [Fact]

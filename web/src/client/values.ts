@@ -32,7 +32,8 @@ export function storageOf(type: Scalar) {
   const size = Number(name.replace(/\D+/, '')) / 8;
   const count = 256n ** BigInt(size);
   const min = name.includes('Uint') ? 0n : -count / 2n;
-  const bound = (value: bigint) => (name.includes('Float') ? Number(value) * Infinity : size < 8 ? Number(value) : value);
+  const bound = (value: bigint) =>
+    name.includes('Float') ? Number(value) * Infinity : size < 8 ? Number(value) : value;
   return {
     get: DataView.prototype[`get${name}` as 'getInt32'],
     set: DataView.prototype[`set${name}` as 'setInt32'],

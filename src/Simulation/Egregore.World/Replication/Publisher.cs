@@ -279,9 +279,10 @@ internal sealed class Publisher
         {
             if (!view.TakesDatagrams)
                 continue;
+            var holds = HoldsDistant(view);
             foreach (var (_, pending) in view.Pending)
             {
-                if (view.IsForDatagram(pending) && !IsHeld(pending))
+                if (view.IsForDatagram(pending) && !(holds && pending.IsDistant))
                     _ranked.Add(new Candidate(view, pending));
             }
         }
@@ -305,11 +306,12 @@ internal sealed class Publisher
         foreach (var view in viewer.DueViews)
         {
             var isWhole = viewer.IsReset || !view.Feed.Definition.IsRanked;
+            var holds = HoldsDistant(view);
             foreach (var (_, pending) in view.Pending)
             {
                 if (isWhole || pending.IsUrgent)
                     room -= Choose(new Candidate(view, pending));
-                else if (!view.IsForDatagram(pending) && !IsHeld(pending))
+                else if (!view.IsForDatagram(pending) && !(holds && pending.IsDistant))
                     _ranked.Add(new Candidate(view, pending));
             }
         }
@@ -332,7 +334,13 @@ internal sealed class Publisher
         (viewer.IsReset, viewer.IsAnswered, viewer.EventBytes) = (false, false, 0);
     }
 
-    private bool IsHeld(in PendingRow row) => _holdsDistant && row.IsDistant;
+    /// <summary>A smoothed row that waits is drawn in the wrong place, and a few of them save little time.</summary>
+    private bool HoldsDistant(View view)
+    {
+        const int UnheldRowsMax = 16;
+        var movingRows = view.MovingCount + view.Pending.Count;
+        return _holdsDistant && (view.Feed.Definition.SmoothFields.Count == 0 || movingRows > UnheldRowsMax);
+    }
 
     /// <summary>Chooses all ranked rows if they fit, and otherwise the most important ones.</summary>
     private void ChooseRanked(Viewer viewer, long room)
