@@ -173,7 +173,7 @@ internal sealed partial class ZoneHost
     }
 
     /// <summary>
-    /// Lists the players whom a neighbour mirrors, and those whose ghosts are due. In a crowd, a ghost that no player
+    /// Lists the players that a neighbour mirrors, and those whose ghosts are due. In a crowd, a ghost that no player
     /// of the neighbour can see is due once a second.
     /// </summary>
     /// <returns>A number that changes when one of them has moved.</returns>
