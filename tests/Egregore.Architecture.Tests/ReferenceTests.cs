@@ -70,6 +70,8 @@ public sealed class ReferenceTests
             from friend in XDocument.Load(Engine[project]).Descendants("InternalsVisibleTo")
             let name = friend.Attribute("Include")!.Value
             where Engine.ContainsKey(name) && LayerOf(name) == "modules"
+            // This one is a host of the server's core, like the server and the test world.
+            where FoldersOf(Engine[name])[1] != "Hosts"
             select $"{project} shows its internals to {name}"
         );
 
@@ -133,7 +135,7 @@ public sealed class ReferenceTests
 
     private static bool IsCore(string project) =>
         project is "Egregore.Wire" or "Egregore.World" or "Egregore.Authority" or "Egregore.Peer" or "Egregore.Testing"
-        || project is "Egregore" or "Egregore.Language" or "Egregore.Kernels" or "Egregore.Tasks"
+        || project is "Egregore" or "Egregore.Language" or "Egregore.Kernels" or "Egregore.Tasks" or "Egregore.Hosts"
         || InBrowsers.AsSpan(1).Contains(project);
 
     private static IEnumerable<string> Closure(string project) =>

@@ -6,5 +6,7 @@
     <type fullname="System.Security.Cryptography.HashAlgorithm*" />
     <type fullname="System.Security.Cryptography.IncrementalHash" />
     <type fullname="System.Security.Cryptography.RandomNumberGenerator" />
+    <!-- For the server's core, when a player hosts a room. -->
+    <type fullname="System.Security.Cryptography.CryptographicOperations" />
   </assembly>
 </linker>
