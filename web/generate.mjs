@@ -9,6 +9,7 @@ const SCHEMAS = {
   'src/client/shared_generated.ts': '../modules/SharedState/Egregore.SharedState/shared.fbs',
   'src/modules/content/content_generated.ts': '../modules/Content/Egregore.Content/content.fbs',
   'src/modules/content/sharing_generated.ts': '../modules/Content/Egregore.Content/sharing.fbs',
+  'src/modules/hosts/friends_generated.ts': 'src/modules/hosts/friends.fbs',
   'src/modules/photos/photos_generated.ts': '../modules/Photos/Egregore.Photos.Server/photos.fbs',
   'src/modules/voice/voice_generated.ts': '../modules/Voice/Egregore.Voice.Server/voice.fbs',
 };

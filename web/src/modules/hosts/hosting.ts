@@ -1,0 +1,187 @@
+import { CopySender } from './copy';
+import { FrameType } from './friends_generated';
+import { EPOCHS_MAX, SILENCE_MS, type Peer, type Peers } from './peers';
+import type { Commit, Files, Pipe, Server, ServerSetup } from './types';
+
+/** Guests who still follow the host this long after it has lost its successor have not gone with that one. */
+const SETTLE_MS = SILENCE_MS + 1_000;
+/** A guest that has stalled the room is not appointed again for this long. */
+const PASSED_OVER_MS = 30_000;
+
+/** What a room needs from its device. */
+export interface RoomDevice {
+  self: string;
+  /** A monotonic clock, in milliseconds since the Unix epoch. */
+  now(): number;
+  /** A random 32-bit number. */
+  random(): number;
+  startServer(setup: Omit<ServerSetup, 'room' | 'owner'>): Server;
+  /** Stores a commit on this device, in order. Number 0 replaces all files. */
+  store(commit: Commit, done: () => void): void;
+}
+
+/** A room's state, from which a device can begin to host. */
+export interface Inheritance {
+  files: Files;
+  epochs: number[];
+  clockOffsetMs: number;
+}
+
+/**
+ * One device's time as the host. It connects guests to the server, and decides when a commit is safe: when the
+ * successor has it, or, in an epoch without one, when this device has stored it. Each such change begins an epoch.
+ */
+export class Hosting implements Inheritance {
+  readonly server: Server;
+  readonly files: Files;
+  epochs: number[];
+  clockOffsetMs: number;
+  /** Whether it acknowledges calls without a successor. */
+  isSolo = false;
+  readonly #device: RoomDevice;
+  readonly #peers: Peers;
+  readonly #guests = new Map<string, { number: number; pipe: Pipe }>();
+  readonly #passedOverUntilMs = new Map<string, number>();
+  #copy: CopySender | null = null;
+  /** From when it may go on without a successor, if it still has guests. */
+  #soloFromMs: number;
+  /** Until then, the former host's guests are expected. */
+  readonly #settledMs: number;
+  #lastCommit = 0;
+  #storedHere = 0;
+  #acknowledged = 0;
+
+  constructor(device: RoomDevice, peers: Peers, from: Inheritance, onFailed: (error: Error) => void) {
+    [this.#device, this.#peers] = [device, peers];
+    [this.files, this.epochs, this.clockOffsetMs] = [new Map(from.files), from.epochs, from.clockOffsetMs];
+    this.#settledMs = this.#soloFromMs = peers.nowMs + SETTLE_MS;
+    this.#beginEpoch(device.random());
+    const image = this.#image();
+    device.store(image, () => {});
+    const onCommit = (commit: Commit) => this.#onCommit(commit);
+    this.server = device.startServer({ files: this.files, timeMs: image.timeMs, onCommit, onFailed });
+  }
+
+  /** Null while none has caught up. */
+  get successor(): string | null {
+    return this.#copy && this.#copy.stored !== null ? this.#copy.peer : null;
+  }
+
+  /** Whether nobody follows it any more, so that another device may be hosting the room. */
+  get isDeserted(): boolean {
+    return !this.isSolo && !this.#copy && !this.#followers().some(({ hearsHost }) => hearsHost);
+  }
+
+  get isNew(): boolean {
+    return this.#peers.nowMs < this.#settledMs;
+  }
+
+  /** Replaces a successor that is gone. */
+  update(): void {
+    const { nowMs } = this.#peers;
+    const hasResigned = this.#checkSuccessor();
+    if (this.#copy) return;
+    for (const [id, untilMs] of this.#passedOverUntilMs) if (nowMs > untilMs) this.#passedOverUntilMs.delete(id);
+    const settled = this.#followers().filter(({ isSettled }) => isSettled);
+    const next = settled.find(({ id, canHost }) => canHost && !this.#passedOverUntilMs.has(id));
+    if (next) this.#appoint(next.id);
+    else if (hasResigned || (settled.length > 0 && nowMs >= this.#soloFromMs)) this.goSolo();
+  }
+
+  goSolo(): void {
+    if (this.isSolo) return;
+    this.isSolo = true;
+    this.#beginEpoch(this.#device.random());
+    this.#acknowledge();
+  }
+
+  receive(peer: string, type: FrameType, number: number, payload: Uint8Array, isDatagram: boolean): void {
+    const guest = this.#guests.get(peer);
+    if (type === FrameType.Open) this.#connect(peer, number);
+    else if (type === FrameType.PieceAck) this.#onAck(peer, number);
+    else if (guest?.number !== number) return;
+    else if (type === FrameType.ToHost) guest.pipe.send(payload, isDatagram);
+    else if (type === FrameType.Close) this.disconnect(peer);
+  }
+
+  disconnect(peer: string): void {
+    this.#guests.get(peer)?.pipe.close();
+    this.#guests.delete(peer);
+  }
+
+  stop(): void {
+    [this.isSolo, this.#copy] = [false, null];
+    this.server.stop();
+    for (const [peer, { number }] of this.#guests) this.#peers.send(peer, FrameType.Closed, number);
+  }
+
+  #followers(): Peer[] {
+    return this.#peers.live.filter(({ host, version }) => version && host === this.#device.self);
+  }
+
+  /** Returns whether the successor has just given up its copy, so that it will not take over. */
+  #checkSuccessor(): boolean {
+    const [copy, { nowMs }] = [this.#copy, this.#peers];
+    if (!copy) return false;
+    const follower = this.#followers().find(({ id }) => id === copy.peer);
+    if (follower?.canHost && (this.successor || follower.isSettled)) {
+      if (!copy.isStalled) return false;
+      this.#passedOverUntilMs.set(copy.peer, nowMs + PASSED_OVER_MS);
+    }
+    const hasResigned = !!this.successor && this.#peers.findLive(copy.peer)?.canHost === false;
+    [this.#copy, this.#soloFromMs] = [null, nowMs + SETTLE_MS];
+    return hasResigned;
+  }
+
+  #appoint(peer: string): void {
+    this.isSolo = false;
+    this.#copy = new CopySender(this.#peers, peer, this.#device.random());
+    this.#copy.add(this.#image());
+  }
+
+  #onAck(peer: string, epoch: number): void {
+    if (this.#copy?.peer !== peer || this.#copy.epoch !== epoch) return;
+    this.#copy.onAck();
+    if (this.successor && this.epochs[0] !== epoch) this.#beginEpoch(epoch);
+    this.#acknowledge();
+  }
+
+  #beginEpoch(epoch: number): void {
+    this.epochs = [epoch, ...this.epochs].slice(0, EPOCHS_MAX);
+  }
+
+  #image(): Commit {
+    return { number: this.#lastCommit, timeMs: this.#device.now() + this.clockOffsetMs, writes: [...this.files] };
+  }
+
+  #onCommit(commit: Commit): void {
+    for (const [key, bytes] of commit.writes) {
+      if (bytes) this.files.set(key, bytes);
+      else this.files.delete(key);
+    }
+    [this.#lastCommit, this.clockOffsetMs] = [commit.number, commit.timeMs - this.#device.now()];
+    this.#copy?.add(commit);
+    this.#device.store(commit, () => {
+      this.#storedHere = commit.number;
+      this.#acknowledge();
+    });
+  }
+
+  #acknowledge(): void {
+    const safe = this.isSolo ? this.#storedHere : (this.#copy?.stored ?? 0);
+    if (safe > this.#acknowledged) this.server.stored((this.#acknowledged = safe));
+  }
+
+  /** A device has one connection. Its further players are seats. */
+  #connect(peer: string, number: number): void {
+    this.disconnect(peer);
+    const pipe = this.server.connect(peer, {
+      message: (bytes, isDatagram) => this.#peers.send(peer, FrameType.ToGuest, number, bytes, isDatagram),
+      closed: () => {
+        this.#guests.delete(peer);
+        this.#peers.send(peer, FrameType.Closed, number);
+      },
+    });
+    this.#guests.set(peer, { number, pipe });
+  }
+}

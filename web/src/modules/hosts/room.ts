@@ -1,0 +1,343 @@
+import { viewOf } from '../../edge/bytes';
+import { Copy } from './copy';
+import { FrameType } from './friends_generated';
+import { Hosting, type Inheritance, type RoomDevice } from './hosting';
+import { descends, HEAD_BYTES, isHosting, Peers, SILENCE_MS, type Peer } from './peers';
+import type { Files, HostState, Meeting, MeetingListener, Pipe, PipeListener } from './types';
+
+// These count from the moment at which a guest has lost the host.
+/** The successor stops waiting for all guests to lose the host too, and settles for a majority. */
+const MAJORITY_MS = 1_000;
+/** A guest stops waiting for the successor that it knows of, and follows the host that most others follow. */
+const ANY_HOST_MS = 3_000;
+/** A device that has the room's files asks its player whether to go on alone. */
+const ALONE_MS = 5_000;
+const LOST_MS = 60_000;
+
+const SEARCH_MS_MAX = 20_000;
+/** A guest that hears the host again still follows the successor for this long, which may have relied on its word. */
+const DOUBT_MS = 2_000;
+/** The links of a device that has slept may need this long to open again. */
+const WAKING_MS = 10_000;
+/** If no voter has a copy of the room after this long, the majority starts a new game. */
+const VOTE_MS_MAX = 15_000;
+
+export interface RoomSetup extends RoomDevice {
+  meeting: Pick<Meeting, 'send'>;
+  /** Whether this device creates the room. */
+  isNew: boolean;
+  /** What a new room starts from, or else what this device has kept from its time as the host. */
+  files?: Files;
+  onChange(state: HostState): void;
+  /** This device's server has failed. The room goes on if it has a successor. */
+  onFailed(error: Error): void;
+}
+
+/**
+ * One device's part in a room among friends: it follows a host, or is the host. It does no I/O. Devices send each other
+ * only their status, never an order, and each decides for itself. See docs/internals/hosts.md.
+ */
+export class FriendsRoom implements MeetingListener {
+  state: HostState = { phase: 'searching', host: null, successor: null, votes: [], votesNeeded: 1 };
+  readonly #setup: RoomSetup;
+  readonly #peers: Peers;
+  #hosting: Hosting | null = null;
+  #host: string | null = null;
+  #successor: string | null = null;
+  #epochs: number[] = [];
+  #copy: Copy | null = null;
+  /** The room as this device last hosted it. Only its player can decide to go on from there. */
+  #kept: Inheritance | null = null;
+  #connection: { number: number; listener: PipeListener } | null = null;
+  #connections = 0;
+  #against: string | null = null;
+  #isAvailable = true;
+  #hasFailed = false;
+  #hasLeft = false;
+  #tickedMs: number;
+  /** The last times at which it had a host, had none, and was not part of a majority against the host. */
+  #heardMs = 0;
+  #unheardMs = -Infinity;
+  #undecidedMs = 0;
+
+  constructor(setup: RoomSetup) {
+    [this.#setup, this.#peers, this.#tickedMs] = [setup, new Peers(setup.meeting), setup.now()];
+    if (setup.isNew) this.#beginHosting(unrelated(setup.files)).goSolo();
+    else if (setup.files?.size) this.#kept = unrelated(setup.files);
+    this.state = this.#announce();
+  }
+
+  /** Call it about ten times a second, also in a hidden tab. */
+  tick(): void {
+    if (this.#hasLeft) return;
+    const nowMs = this.#setup.now();
+    this.#peers.tick(nowMs - this.#tickedMs);
+    this.#tickedMs = nowMs;
+    this.#update();
+  }
+
+  /** Connects this device's player to the host. Null while there is none. */
+  connect(listener: PipeListener): Pipe | null {
+    const [host, number] = [this.#host!, ++this.#connections];
+    if (this.#hasLeft || !(this.#hosting || (this.#hearsHost && this.#peers.isLinked(host)))) return null;
+    this.#connection = { number, listener };
+    const isOpen = () => this.#connection?.number === number;
+    const pipe =
+      this.#hosting?.server.connect(this.#setup.self, {
+        message: (bytes, isDatagram) => isOpen() && listener.message(bytes, isDatagram),
+        closed: () => isOpen() && this.#dropConnection(),
+      }) ?? this.#dial(host, number);
+    return {
+      send: (bytes, isDatagram) => isOpen() && pipe.send(bytes, isDatagram),
+      close: () => {
+        if (!isOpen()) return;
+        this.#connection = null;
+        pipe.close();
+      },
+    };
+  }
+
+  /** Votes for another host, or takes that back. */
+  vote(isWanted: boolean): void {
+    if (!this.#hosting) this.#against = isWanted ? this.#host : null;
+    this.#update();
+  }
+
+  /** Goes on as a separate room. It does nothing outside the phase `alone`. */
+  continueAlone(): void {
+    if (this.state.phase !== 'alone' || this.#hasLeft) return;
+    (this.#hosting ?? this.#beginHosting(this.#currentCopy ?? this.#kept!)).goSolo();
+    this.#update();
+  }
+
+  /** An unavailable device is no successor, and as the host it hands over as soon as it has one. */
+  setAvailable(isAvailable: boolean): void {
+    this.#isAvailable = isAvailable;
+    if (!isAvailable) this.#copy = null;
+    this.#update();
+  }
+
+  /** Tells the others, so that they need not wait for its silence. */
+  leave(): void {
+    this.#endHosting();
+    this.#hasLeft = true;
+    this.#peers.announce({});
+  }
+
+  linked(peer: string): void {
+    this.#peers.linked(peer);
+  }
+
+  unlinked(peer: string): void {
+    this.#peers.unlinked(peer);
+    this.#hosting?.disconnect(peer);
+    if (peer === this.#host) this.#dropConnection();
+    this.#update();
+  }
+
+  message(peer: string, frame: Uint8Array, isDatagram: boolean): void {
+    if (frame.length < HEAD_BYTES || this.#hasLeft) return;
+    const [type, number, payload] = [frame[0]!, viewOf(frame).getUint32(1, true), frame.slice(HEAD_BYTES)];
+    if (type === FrameType.Heartbeat) this.#peers.onHeartbeat(peer, number);
+    else if (type === FrameType.Status) this.#peers.onStatus(peer, number, payload);
+    else if (this.#hosting) this.#hosting.receive(peer, type, number, payload, isDatagram);
+    else if (peer === this.#host) this.#receiveFromHost(type, number, payload, isDatagram);
+    // Guests must learn of a new epoch before they get an answer in it.
+    if (type === FrameType.Status || (this.#hosting && this.#hosting.epochs !== this.#epochs)) this.#update();
+  }
+
+  get #canHost(): boolean {
+    return this.#isAvailable && !this.#hasFailed;
+  }
+
+  get #hearsHost(): boolean {
+    const host = this.#peers.findLive(this.#host);
+    return !!this.#hosting || (!!host && isHosting(host));
+  }
+
+  get #isInDoubt(): boolean {
+    return this.#peers.nowMs - this.#unheardMs < DOUBT_MS;
+  }
+
+  /** A copy is out of date once the host has begun an epoch without it. */
+  get #currentCopy(): Copy | null {
+    return this.#copy?.state === 'complete' && descends(this.#copy.epochs, this.#epochs) ? this.#copy : null;
+  }
+
+  #dial(host: string, number: number): Pipe {
+    this.#peers.send(host, FrameType.Open, number);
+    return {
+      send: (bytes, isDatagram) => this.#peers.send(host, FrameType.ToHost, number, bytes, isDatagram),
+      close: () => this.#peers.send(host, FrameType.Close, number),
+    };
+  }
+
+  #receiveFromHost(type: FrameType, number: number, payload: Uint8Array, isDatagram: boolean): void {
+    if (type === FrameType.Piece || type === FrameType.LastPiece) {
+      if (!this.#canHost) return;
+      if (this.#copy?.epochs[0] !== number) this.#copy = new Copy([number, ...this.#epochs]);
+      if (this.#copy.add(payload, type === FrameType.LastPiece, this.#setup.now()))
+        this.#peers.send(this.#host!, FrameType.PieceAck, number);
+    } else if (this.#connection?.number !== number) return;
+    else if (type === FrameType.ToGuest) this.#connection.listener.message(payload, isDatagram);
+    else if (type === FrameType.Closed) this.#dropConnection();
+  }
+
+  #update(): void {
+    if (this.#hasLeft) return;
+    if (this.#hosting) this.#updateAsHost(this.#hosting);
+    else this.#updateAsGuest();
+    const state = this.#announce();
+    if (JSON.stringify(state) === JSON.stringify(this.state)) return;
+    if (state.phase === 'lost') this.leave();
+    this.#setup.onChange((this.state = state));
+  }
+
+  #updateAsHost(hosting: Hosting): void {
+    hosting.update();
+    const heir = hosting.isDeserted && this.#mostFollowed(({ epochs }) => descends(epochs, hosting.epochs));
+    if (heir) this.#follow(heir);
+    else if (!this.#canHost && hosting.successor) this.#endHosting();
+  }
+
+  #updateAsGuest(): void {
+    const { nowMs } = this.#peers;
+    const host = this.#peers.findLive(this.#host);
+    if (host && isHosting(host)) [this.#heardMs, this.#successor, this.#epochs] = [nowMs, host.successor, host.epochs];
+    else this.#unheardMs = nowMs;
+    const { isCarried } = this.#tally();
+    if (!isCarried) this.#undecidedMs = nowMs;
+
+    const next = this.#nextHost(isCarried);
+    if (next) this.#follow(next);
+    else if (isCarried) this.#takeOverIfElected();
+    else if (!this.#hearsHost) this.#takeOverIfAgreed();
+  }
+
+  #nextHost(isVoteCarried: boolean): Peer | undefined {
+    if (!this.#host) return this.#mostFollowed(() => true);
+    const elected = isVoteCarried && this.#mostFollowed((peer) => peer.against === this.#host && peer.host !== this.#host);
+    if (elected) return elected;
+    const continuesRoom = ({ epochs }: Peer) => descends(epochs, this.#epochs);
+    const successor = this.#peers.findLive(this.#successor);
+    if (this.#isInDoubt && successor && isHosting(successor) && continuesRoom(successor)) return successor;
+    return this.#peers.nowMs - this.#heardMs > ANY_HOST_MS ? this.#mostFollowed(continuesRoom) : undefined;
+  }
+
+  /** The host that most of these devices follow, if this one hears it too. */
+  #mostFollowed(counts: (peer: Peer) => boolean): Peer | undefined {
+    const followers = this.#peers.live.filter((peer) => peer.hearsHost && counts(peer));
+    const support = ({ host }: Peer) => followers.filter((peer) => peer.host === host).length;
+    const most = Math.max(...followers.map(support));
+    return followers.find((peer) => isHosting(peer) && support(peer) === most);
+  }
+
+  /** A successor that has lost the host asks the other guests, since its own network may be what has failed. */
+  #takeOverIfAgreed(): void {
+    const [copy, { nowMs, wokeMs }] = [this.#currentCopy, this.#peers];
+    if (!copy) return;
+    const guests = this.#peers.all.filter(
+      ({ id, host, heardMs }) => host === this.#host && id !== host && heardMs > this.#heardMs - 2 * SILENCE_MS,
+    );
+    const agreeing = guests.filter(
+      ({ id, hearsHost, epochs }) => this.#peers.findLive(id) && !hearsHost && descends(copy.epochs, epochs),
+    ).length;
+    const isMajority = 2 * (agreeing + 1) > guests.length + 1 && nowMs - this.#heardMs > MAJORITY_MS;
+    if (guests.length > 0) {
+      if (agreeing === guests.length || isMajority) this.#beginHosting(copy);
+    } else if (this.#heardMs - wokeMs > WAKING_MS || this.#peers.findLive(this.#host)) {
+      // A lone guest needs no witness, because the host acknowledges nothing without it.
+      this.#beginHosting(copy).goSolo();
+    }
+  }
+
+  /** The voter with a copy takes over. A hostile host may have given one to several, or to none. */
+  #takeOverIfElected(): void {
+    const [copy, { self }] = [this.#currentCopy, this.#setup];
+    const rivals = this.#peers.live.filter(({ id, against, canHost }) => against === this.#host && canHost && id < self);
+    if (copy && !rivals.some(({ hasCopy }) => hasCopy)) this.#beginHosting(copy);
+    else if (this.#canHost && rivals.length === 0 && this.#peers.nowMs - this.#undecidedMs > VOTE_MS_MAX)
+      this.#beginHosting(unrelated());
+  }
+
+  /** Keys are free, so one guest can pose as a majority. A vote therefore moves only those who have voted. */
+  #tally(): Pick<HostState, 'votes' | 'votesNeeded'> & { isCarried: boolean } {
+    const host = this.#host;
+    const own = { id: this.#setup.self, host, against: this.#against };
+    const guests = [own, ...this.#peers.live].filter(
+      (peer) => host && peer.id !== host && (peer.host === host || peer.against === host),
+    );
+    const votes = guests.filter(({ against }) => against === host).map(({ id }) => id);
+    const votesNeeded = Math.floor((guests.length + 1) / 2) + 1;
+    return { votes, votesNeeded, isCarried: votes.length >= votesNeeded && votes.includes(own.id) };
+  }
+
+  #follow({ id, successor, epochs }: Peer): void {
+    this.#endHosting();
+    this.#changeHost(id);
+    [this.#successor, this.#epochs] = [successor, epochs];
+  }
+
+  #beginHosting(from: Inheritance): Hosting {
+    this.#changeHost(this.#setup.self);
+    return (this.#hosting = new Hosting(this.#setup, this.#peers, from, (error) => {
+      this.#endHosting();
+      [this.#hasFailed, this.#kept] = [true, null];
+      if (!this.#successor) this.#heardMs = -Infinity;
+      this.#setup.onFailed(error);
+      this.#update();
+    }));
+  }
+
+  #endHosting(): void {
+    const hosting = this.#hosting;
+    if (!hosting) return;
+    [this.#successor, this.#epochs, this.#heardMs] = [hosting.successor, hosting.epochs, this.#peers.nowMs];
+    [this.#hosting, this.#kept] = [null, hosting];
+    hosting.stop();
+    this.#dropConnection();
+  }
+
+  #changeHost(host: string): void {
+    if (this.#connection) this.#peers.send(this.#host!, FrameType.Close, this.#connection.number);
+    if (this.#against !== this.#host) this.#against = null;
+    [this.#host, this.#copy, this.#kept] = [host, null, null];
+    [this.#heardMs, this.#unheardMs] = [this.#peers.nowMs, -Infinity];
+    this.#dropConnection();
+  }
+
+  #dropConnection(): void {
+    const connection = this.#connection;
+    this.#connection = null;
+    connection?.listener.closed();
+  }
+
+  /** Tells the other devices, and returns the state for the player. */
+  #announce(): HostState {
+    if (this.#hosting) [this.#successor, this.#epochs] = [this.#hosting.successor, this.#hosting.epochs];
+    const [host, successor, { isCarried, ...votes }] = [this.#host, this.#successor, this.#tally()];
+    this.#peers.announce({
+      host,
+      successor,
+      epochs: this.#epochs,
+      hearsHost: this.#hearsHost,
+      isSettled: !this.#isInDoubt && !isCarried,
+      canHost: this.#canHost,
+      hasCopy: !!this.#currentCopy,
+      against: this.#against,
+    });
+    return { phase: this.#phase(), host, successor, ...votes };
+  }
+
+  #phase(): HostState['phase'] {
+    if (this.#hosting) return this.#hosting.isDeserted && !this.#hosting.isNew ? 'alone' : 'live';
+    if (this.#hearsHost) return 'live';
+    const waitedMs = this.#peers.nowMs - this.#heardMs;
+    if ((this.#currentCopy ?? this.#kept) && waitedMs > ALONE_MS) return 'alone';
+    if (waitedMs > (this.#host ? LOST_MS : SEARCH_MS_MAX)) return 'lost';
+    return this.#host ? 'migrating' : 'searching';
+  }
+}
+
+/** The start of a room that continues no other. */
+const unrelated = (files: Files = new Map()): Inheritance => ({ files, epochs: [], clockOffsetMs: 0 });
