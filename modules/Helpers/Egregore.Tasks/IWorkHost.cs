@@ -11,6 +11,7 @@ namespace Egregore.Tasks;
 /// <see cref="IWorldHost.Services"/>. On a server it is thread-safe, and all worlds share it.
 /// </summary>
 [TestService(TestHelpers.TypeName)]
+[DeviceService("Egregore.Tasks.DeviceWork, Egregore.Tasks")]
 public interface IWorkHost
 {
     /// <summary>The size limit of a task's shared block and input together.</summary>

@@ -123,11 +123,6 @@ public sealed class TestHelpers : IWorkHost
 
     private const int TickUs = 2_000;
 
-    // All tests of a process share the compiled kernels.
-#pragma warning disable RS0030 // Its clock only stops a kernel that hangs.
-    private static readonly KernelSandbox Sandbox = new(null, TimeProvider.System);
-#pragma warning restore RS0030
-
     private readonly TimeProvider _time;
     private readonly Dictionary<KernelHash, Kernel> _kernels = [];
     private readonly Dictionary<KernelHash, IGameKernel> _gameKernels = [];
@@ -194,14 +189,10 @@ public sealed class TestHelpers : IWorkHost
 
     void IWorkHost.Cancel(TaskId task) => Coordinator.Cancel(task, NowUs);
 
-    internal KernelRun Run(KernelHash hash, ReadOnlyMemory<byte> shared, ReadOnlyMemory<byte> input)
-    {
-        if (_gameKernels.TryGetValue(hash, out var code))
-            return KernelRun.Of(code.Run(input));
-        var kernel = _kernels[hash];
-        Sandbox.Load(hash, kernel.Module.Span);
-        return Sandbox.Run(hash, shared.Span, input.Span, kernel.Manifest.FuelMax, kernel.Manifest.OutputBytesMax);
-    }
+    internal KernelRun Run(KernelHash hash, ReadOnlyMemory<byte> shared, ReadOnlyMemory<byte> input) =>
+        _gameKernels.TryGetValue(hash, out var code)
+            ? KernelRun.Of(code.Run(input))
+            : NativeKernels.Run(_kernels[hash], shared.Span, input.Span);
 
     // The virtual clock holds the timer until it has fired.
     internal void After(long delayUs, Action action) =>

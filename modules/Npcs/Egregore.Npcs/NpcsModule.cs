@@ -87,7 +87,7 @@ public sealed partial class NpcsModule : Module
 
     /// <summary>
     /// How often the positions of NPCs that have walked are stored, and so how much walking a crash can undo. 100 to
-    /// 3,600,000 milliseconds; default 10,000, as for players.
+    /// 3,600,000 milliseconds; default 10,000, as for players. In a room that a player hosts, it is at most 500.
     /// </summary>
     public int StoreEveryMs
     {

@@ -73,7 +73,17 @@ public sealed partial class PaymentsModule : Module
     public bool SellsPlayTime => Products.Any(product => product.PlayMinutes > 0);
 
     /// <inheritdoc/>
-    public override WorldModule? CreateWorld(IWorldHost world) => SellsPlayTime ? new PlayMeter(world) : null;
+    public override WorldModule? CreateWorld(IWorldHost world)
+    {
+        if (SellsPlayTime && world.IsHostedByPlayer)
+        {
+            throw new EgregoreEnvironmentException(
+                "This game sells play time, which needs a server. Join the game's server, or remove PlayMinutes from "
+                    + "its products."
+            );
+        }
+        return SellsPlayTime ? new PlayMeter(world) : null;
+    }
 
     /// <inheritdoc/>
     public override IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules)

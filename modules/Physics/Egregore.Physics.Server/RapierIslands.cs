@@ -11,10 +11,26 @@ internal static class RapierIslands
 {
     private const float BlockUnits = BodyState.BlockUnits;
 
-    public static KernelHash Hash { get; } = KernelModules.HashOf(PhysicsTask.KernelName);
+    public static KernelHash Hash => KernelModules.HashOf(PhysicsTask.KernelName);
 
     /// <exception cref="ArgumentException">The kernel would refuse the task.</exception>
     public static byte[] Write(IslandTask task)
+    {
+        var bytes = SceneOf(task, isForTask: true).ToTask(StepOf(task));
+        _ = new PhysicsTask(bytes);
+        return bytes;
+    }
+
+    /// <summary>Computes a task on this thread.</summary>
+    /// <exception cref="InvalidOperationException">The kernel has failed.</exception>
+    public static (BodyState[] Bodies, Impact[] Impacts) Step(IslandTask task) =>
+        Read(task, SceneOf(task, isForTask: false).Run(StepOf(task)))
+        ?? throw new InvalidOperationException("The physics kernel's result cannot be read.");
+
+    private static KernelStep StepOf(IslandTask task) =>
+        new(task.Steps, task.StepSeconds, task.Gravity, task.IsFlat, task.ImpactsMax);
+
+    private static Scene SceneOf(IslandTask task, bool isForTask)
     {
         var (scene, corner) = (new Scene(), task.Bounds);
         foreach (var solid in task.Solids)
@@ -37,10 +53,8 @@ internal static class RapierIslands
         }
 
         if (task.Level is { } level)
-            scene.Add(level, corner, task.IsFlat);
-        var bytes = scene.ToTask(new(task.Steps, task.StepSeconds, task.Gravity, task.IsFlat, task.ImpactsMax));
-        _ = new PhysicsTask(bytes);
-        return bytes;
+            scene.Add(level, corner, task.IsFlat, isForTask);
+        return scene;
     }
 
     /// <summary>The bodies in the task's order, and their impacts; null if the output does not fit the task.</summary>

@@ -58,6 +58,7 @@ public sealed class PhysicsModule : Module
 
 /// <summary>Implemented by the module's server part, which clients do not load.</summary>
 [TestService("Egregore.Physics.Server.PhysicsService, Egregore.Physics.Server")]
+[DeviceService("Egregore.Physics.Server.DevicePhysics, Egregore.Physics.Server")]
 public interface IPhysicsService
 {
     /// <summary>Creates a world's part of the module; null if it needs none.</summary>

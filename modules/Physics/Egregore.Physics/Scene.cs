@@ -18,6 +18,7 @@ public sealed class Scene
     private const int Version = 2;
     private const int BodyBytes = 88;
     private const int QueryBytes = 48;
+    private const int OutputHeaderBytes = 32;
     private const int CastCall = 0x51000002;
     private const int TouchCall = 0x51000003;
     private const int MoveCall = 0x51000004;
@@ -79,7 +80,8 @@ public sealed class Scene
         _joints.Add(new KernelJoint(joint, body, other, origin));
 
     /// <summary>Adds the parts of a level within some blocks, whose lowest corner is the scene's origin.</summary>
-    public void Add(Level level, in BlockBounds blocks, bool isFlat)
+    /// <remarks>A task carries only the near triangles, but <see cref="Run"/> caches whole meshes.</remarks>
+    public void Add(Level level, in BlockBounds blocks, bool isFlat, bool isForTask = true)
     {
         var box = new Aabb(blocks).Grown(isFlat ? 1 : 0);
         Found.Reset();
@@ -88,9 +90,8 @@ public sealed class Scene
         {
             var (at, back) = (new Vec(solid.Shape.At), solid.Shape.Rotation.Inverse());
             var reach = (box.Max - box.Min).Length / 2;
-            var mesh = solid.Mesh?.Within(
-                Aabb.Around(back.Rotate(((box.Min + box.Max) * 0.5) - at), default).Grown(reach)
-            );
+            var near = Aabb.Around(back.Rotate(((box.Min + box.Max) * 0.5) - at), default).Grown(reach);
+            var mesh = isForTask ? solid.Mesh?.Within(near) : solid.Mesh;
             if (mesh is not null || solid.Mesh is null)
                 Add(solid.Shape with { At = (at - new Aabb(blocks).Min).ToFloats() }, mesh);
         }
@@ -106,6 +107,16 @@ public sealed class Scene
             this[body].Mesh = distinct.IndexOf(mesh) + 1;
         WriteTask(step, meshes.WrittenSpan);
         return _input.WrittenSpan.ToArray();
+    }
+
+    /// <summary>Computes a task's output on this thread. It is valid until the kernel's next call.</summary>
+    /// <exception cref="InvalidOperationException">The kernel has failed.</exception>
+    public ReadOnlySpan<byte> Run(scoped in KernelStep step)
+    {
+        var rapier = Rapier.With(this, _meshes);
+        WriteTask(step, []);
+        var input = MemoryMarshal.AsMemory(_input.WrittenMemory).Span;
+        return rapier.Call(input, OutputHeaderBytes + (56 * Count) + (20 * step.ImpactsMax));
     }
 
     /// <summary>
@@ -130,11 +141,7 @@ public sealed class Scene
     /// <summary>Steps the bodies on this thread.</summary>
     internal ReadOnlySpan<BodyResult> Step(in KernelStep step, out ReadOnlySpan<Impact> impacts)
     {
-        const int HeaderBytes = 32;
-        var rapier = Rapier.With(this, _meshes);
-        WriteTask(step, []);
-        var input = MemoryMarshal.AsMemory(_input.WrittenMemory).Span;
-        var output = rapier.Call(input, HeaderBytes + (56 * Count) + (20 * step.ImpactsMax))[HeaderBytes..];
+        var output = Run(step)[OutputHeaderBytes..];
         impacts = MemoryMarshal.Cast<byte, Impact>(output[(56 * Count)..]);
         return MemoryMarshal.Cast<byte, BodyResult>(output[..(56 * Count)]);
     }

@@ -4,14 +4,18 @@ using Egregore.Server;
 namespace Egregore.Voice.Server;
 
 /// <summary>The server part of <see cref="VoiceModule"/>.</summary>
-public sealed class VoiceServer : ServerModule, IVoiceService
+public sealed class VoiceServer : ServerModule
 {
     /// <inheritdoc/>
     public override bool UsesMicrophone => true;
 
     /// <inheritdoc/>
-    public override void ConfigureServices(IServiceCollection services) => services.AddSingleton<IVoiceService>(this);
+    public override void ConfigureServices(IServiceCollection services) =>
+        services.AddSingleton<IVoiceService, VoiceService>();
+}
 
-    /// <inheritdoc/>
+/// <summary>A player's device creates it too, so it uses nothing of ASP.NET Core.</summary>
+internal sealed class VoiceService : IVoiceService
+{
     public WorldModule Open(VoiceModule voice, IWorldHost world) => new VoiceHost(voice, world);
 }

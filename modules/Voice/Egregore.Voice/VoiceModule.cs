@@ -36,6 +36,7 @@ public sealed class VoiceModule : Module
 }
 
 /// <summary>Implemented by the module's server part, which clients do not load.</summary>
+[DeviceService("Egregore.Voice.Server.VoiceService, Egregore.Voice.Server")]
 public interface IVoiceService
 {
     /// <summary>Creates a world's part of the module.</summary>

@@ -43,6 +43,9 @@ internal sealed record AuthorityServices(
     /// </summary>
     public bool IsLocal { get; set; } = true;
 
+    /// <summary>Whether the server runs on a player's device.</summary>
+    public bool IsHostedByPlayer { get; init; }
+
     public RelayMonitor Relays { get; } = new();
 
     public ActivityBuffer Activity { get; } = new();

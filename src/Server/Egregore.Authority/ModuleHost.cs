@@ -31,6 +31,8 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
 
     public bool IsOverloaded => world.Step >= LoadStep.NoExtras;
 
+    public bool IsHostedByPlayer => services.IsHostedByPlayer;
+
     public bool IsIdle
     {
         get

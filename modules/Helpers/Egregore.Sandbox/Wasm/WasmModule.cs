@@ -18,7 +18,8 @@ internal sealed class WasmModule
     /// <exception cref="KernelRefusedException">The module is invalid, or exceeds a limit.</exception>
     public WasmModule(ReadOnlySpan<byte> bytes)
     {
-        if (WasmtimeEngine.Validate(bytes) is { } problem)
+        // A browser meters only the game's own kernels, and validates the result when it compiles them.
+        if (!OperatingSystem.IsBrowser() && WasmtimeEngine.Validate(bytes) is { } problem)
             throw new KernelRefusedException($"the module is invalid: {problem}");
         Bytes = bytes.ToArray();
         // The first 8 bytes are the magic number and the version.

@@ -62,7 +62,7 @@ internal sealed class NpcWorld : WorldModule
         Mind = new Mind(db);
         _navigator = new Navigator(Motion, db);
         var service = host.Services.GetService(typeof(IHelperService)) as IHelperService;
-        if (module.Kinds.Any(kind => kind.HelpersFindPaths))
+        if (!host.IsHostedByPlayer && module.Kinds.Any(kind => kind.HelpersFindPaths))
         {
             _helpers = service?.OpenPaths(host)
                 ?? throw new InvalidOperationException(

@@ -11,6 +11,9 @@ namespace Egregore.Npcs;
 /// </summary>
 internal sealed class Population
 {
+    // A player's device usually stops without warning.
+    private const int HostedStoreMs = 500;
+
     private const int StoreChangeMs = 1_000;
     private const int StoredBytesAtOnceMax = 8_192;
 
@@ -64,7 +67,8 @@ internal sealed class Population
     /// <summary>Stores what reducers have changed at once, and the results of walking periodically.</summary>
     public void StoreStates(long nowMs)
     {
-        var isAll = _host.IsStopping || nowMs - _storedMs >= _module.StoreEveryMs;
+        var everyMs = _host.IsHostedByPlayer ? Math.Min(_module.StoreEveryMs, HostedStoreMs) : _module.StoreEveryMs;
+        var isAll = _host.IsStopping || nowMs - _storedMs >= everyMs;
         _storedMs = isAll ? nowMs : _storedMs;
         var due = _agents.Values.Where(agent =>
             isAll

@@ -29,6 +29,12 @@ public interface IWorldHost
     bool IsOverloaded { get; }
 
     /// <summary>
+    /// Whether the world runs on a player's device. It then has only the services that a
+    /// <see cref="DeviceServiceAttribute"/> names, and usually stops without warning.
+    /// </summary>
+    bool IsHostedByPlayer { get; }
+
+    /// <summary>
     /// Runs a reducer as the server, so <c>ctx.Sender</c> is no player. It runs at once, unless it has to wait for
     /// shared rows. A module's calls keep their order.
     /// </summary>

@@ -10,7 +10,7 @@ namespace Egregore.Server.Pages;
 internal sealed class BrowserAssembly
 {
     // The engine's assemblies that every browser has, and those that only run on the server.
-    private static readonly string[] NotSent =
+    public static readonly string[] NotSent =
     [
         typeof(Game).Assembly.GetName().Name!,
         "Egregore.Peer",
@@ -39,7 +39,7 @@ internal sealed class BrowserAssembly
         Bytes = bytes;
         _references = [.. assembly.GetReferencedAssemblies().Where(one => used?.Contains(one.Name!) ?? true)];
         IsEngine = isEngine;
-        if (isEngine ? AssemblyName is "Egregore.Physics" or "Egregore.Voxels" : used is not null)
+        if (AssemblyName is "Egregore.Physics" or "Egregore.Voxels" || (!isEngine && used is not null))
             _simulated = assembly;
     }
 
@@ -65,6 +65,10 @@ internal sealed class BrowserAssembly
                 IsEngine
             )
             : this;
+
+    /// <summary>A copy of <see cref="HostAssemblies"/>. Even a module may need further parts of .NET there.</summary>
+    public static BrowserAssembly ForHost(Assembly assembly, byte[] image, bool isGame) =>
+        new(assembly, image, isEngine: false, used: isGame ? [] : null);
 
     /// <summary>The parts of .NET that a game's assemblies need, and that the generic browser program lacks.</summary>
     public static List<BrowserAssembly> CollectFramework(List<BrowserAssembly> files) =>
@@ -120,7 +124,7 @@ internal sealed class BrowserAssembly
             )
             .ToDictionary();
 
-    private static bool IsOfEngine(AssemblyName name) => name.Name!.StartsWith("Egregore.", StringComparison.Ordinal);
+    public static bool IsOfEngine(AssemblyName name) => name.Name!.StartsWith("Egregore.", StringComparison.Ordinal);
 
     /// <summary>
     /// The unstripped assemblies that the server runs, including libraries that only server code uses.

@@ -56,7 +56,7 @@ internal sealed class ServerCodeStripper
         return Array.ConvertAll(modules, module => DropUnusedReferences(Write(module), folder));
     }
 
-    private static (byte[], HashSet<string>) DropUnusedReferences(byte[] image, string folder)
+    public static (byte[], HashSet<string>) DropUnusedReferences(byte[] image, string folder)
     {
         HashSet<string> used = [];
         // Writing has dropped the unused references to types, but not those to assemblies.
