@@ -27,6 +27,7 @@ need_debian() {
     command -v firefox-esr >/dev/null || missing+=(firefox-esr)
     command -v go >/dev/null || missing+=(golang-go)
     [ -d /usr/share/gocode/src/github.com/pion/webrtc ] || missing+=(golang-github-pion-webrtc.v3-dev)
+    [ -x /usr/sbin/mosquitto ] || missing+=(mosquitto) # The relay at which friends meet.
     # A screen and a keyboard for the desktop window.
     command -v Xvfb >/dev/null || missing+=(xvfb)
     command -v xdotool >/dev/null || missing+=(xdotool)

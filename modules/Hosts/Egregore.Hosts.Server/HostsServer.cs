@@ -8,4 +8,7 @@ public sealed class HostsServer : ServerModule
     /// <inheritdoc/>
     public override void ConfigureServices(IServiceCollection services) =>
         services.AddModuleOptions<HostsOptions>(HostsOptions.Section);
+
+    /// <inheritdoc/>
+    public override void Map(IEndpointRouteBuilder routes) => Introducer.Map(routes);
 }

@@ -14,6 +14,8 @@ export interface GameDescription {
   cdn?: { folder: string; files: { path: string; hash: string; bytes: number }[] };
   /** The names of the game's modules. */
   modules: string[];
+  /** Present if players can host rooms. `server` is false on a static site, and offline. */
+  hosts?: { server: boolean; relays: string[]; iceServers: RTCIceServer[]; kernels?: string[] };
   /** Identifies the game's build. The page reloads when it changes. */
   hash: string;
   /** The world's seed, as decimal text: it does not fit a number. */

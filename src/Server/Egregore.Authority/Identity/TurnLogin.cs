@@ -12,6 +12,12 @@ internal readonly record struct TurnLogin(string Username, string Password)
     /// </summary>
     public const int LifetimeSeconds = 3_600;
 
+    /// <summary>A temporary login if the server has a secret, and otherwise its fixed one.</summary>
+    public static TurnLogin Of(PeerId peer, AuthorityOptions options, long nowMs) =>
+        options.TurnSecret.Length == 0
+            ? new TurnLogin(options.TurnUsername, options.TurnPassword)
+            : Of(peer, options.TurnSecret, (nowMs / 1000) + LifetimeSeconds);
+
     /// <summary>
     /// A temporary login: the user name holds the expiry, and the password signs it with the shared secret
     /// (draft-uberti-behave-turn-rest-00, coturn's <c>use-auth-secret</c>).

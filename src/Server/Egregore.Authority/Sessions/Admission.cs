@@ -461,10 +461,7 @@ internal sealed class Admission(
         session.Send(Kind.Welcome, welcome.ToArray());
     }
 
-    private TurnLogin CreateTurnLogin(PeerId player) =>
-        options.TurnSecret.Length == 0
-            ? new TurnLogin(options.TurnUsername, options.TurnPassword)
-            : TurnLogin.Of(player, options.TurnSecret, (world.NowMs / 1000) + TurnLogin.LifetimeSeconds);
+    private TurnLogin CreateTurnLogin(PeerId player) => TurnLogin.Of(player, options, world.NowMs);
 
     private void ScheduleTurnRenewal(Session session)
     {

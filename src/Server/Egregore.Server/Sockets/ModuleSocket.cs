@@ -42,6 +42,9 @@ public sealed class ModuleSocket
 
     internal bool IsAuthenticated { get; private set; }
 
+    /// <summary>See <see cref="NeedsStun"/>; 0 for none.</summary>
+    internal ushort StunPort => _connection.StunPort;
+
     /// <summary>Queues a message. It is sent at <see cref="Flush"/>, or after the socket's own next messages.</summary>
     public void Send(Kind kind, ReadOnlySpan<byte> payload) => _connection.Send(kind, 0, payload);
 

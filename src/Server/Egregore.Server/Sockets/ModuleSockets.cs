@@ -20,6 +20,9 @@ public sealed record SocketBounds(
     int BytesPerSecond
 );
 
+/// <summary>Marks an endpoint whose clients link to each other, even in a game without a mesh.</summary>
+internal sealed record NeedsStun;
+
 /// <summary>For <see cref="ServerModule.Map"/>.</summary>
 public static class ModuleSockets
 {

@@ -128,6 +128,10 @@ internal sealed class SocketEndpoint(
                 services.IsLocal = false;
             udp.Attach(connection, host, context);
         }
+        else if (context.GetEndpoint()?.Metadata.GetMetadata<NeedsStun>() is not null)
+        {
+            udp.AnnounceStun(connection, context);
+        }
 
         host.OnOpened(connection);
         try

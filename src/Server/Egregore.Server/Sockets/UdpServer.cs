@@ -26,6 +26,7 @@ internal sealed partial class UdpServer : IDisposable
     private readonly Lock _lock = new();
     private readonly ServerOptions _options;
     private readonly ILogger _log;
+    private readonly bool _lacksStun;
     private readonly bool _announcesStun;
     private readonly bool _hasTicks;
     private readonly NameCache _names;
@@ -50,9 +51,8 @@ internal sealed partial class UdpServer : IDisposable
             definition.Motion is not (null or Still)
         );
         _failureLines = new AddressRate(perSecond: 0.1, burstSeconds: 30, time);
-        _announcesStun =
-            LinkHost.PolicyOf(game, definition, options) == LinkPolicy.Direct
-            && !options.IceServers.Any(url => url.StartsWith("stun", StringComparison.Ordinal));
+        _lacksStun = !options.IceServers.Any(url => url.StartsWith("stun", StringComparison.Ordinal));
+        _announcesStun = _lacksStun && LinkHost.PolicyOf(game, definition, options) == LinkPolicy.Direct;
         if (options is { Udp: true, UdpPort: { } port } && TryOpenNear(port) is { } problem)
         {
             throw new EgregoreEnvironmentException(
@@ -64,8 +64,7 @@ internal sealed partial class UdpServer : IDisposable
     /// <summary>Tells a player's new connection what it can use the port for.</summary>
     public void Attach(Connection connection, IConnectionHost host, HttpContext context)
     {
-        // Neither a NAT nor loss lies between a server and a player on its own machine.
-        var isRemote = context.Connection.RemoteIpAddress is { } address && !IsLoopback(address);
+        var isRemote = IsRemote(context);
         if (_options.Udp && isRemote && (_announcesStun || _hasTicks))
             OpenDefault(DefaultPortOf(context));
         if (_host is not { } udp || !(isRemote || _options.UdpPort is not null))
@@ -79,12 +78,25 @@ internal sealed partial class UdpServer : IDisposable
         _names.Resolve(name, connection.Address);
     }
 
+    /// <summary>Tells a connection of an endpoint that <see cref="NeedsStun"/> about the port.</summary>
+    public void AnnounceStun(Connection connection, HttpContext context)
+    {
+        if (!_options.Udp || !_lacksStun || !IsRemote(context))
+            return;
+        OpenDefault(DefaultPortOf(context));
+        connection.StunPort = (ushort)(_host?.Port ?? 0);
+    }
+
     public void Dispose()
     {
         lock (_lock)
             _hasTried = true;
         _host?.Dispose();
     }
+
+    /// <summary>Neither a NAT nor loss lies between a server and a player on its own machine.</summary>
+    private static bool IsRemote(HttpContext context) =>
+        context.Connection.RemoteIpAddress is { } address && !IsLoopback(address);
 
     private static bool IsLoopback(IPAddress address) =>
         IPAddress.IsLoopback(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);
