@@ -5,7 +5,11 @@
  */
 export async function keepOffline(root: string | URL): Promise<void> {
   try {
-    await navigator.serviceWorker.register(new URL('egregore-offline.js', root));
+    const script = new URL('egregore-offline.js', root).href;
+    const found = await navigator.serviceWorker.getRegistration(root);
+    const worker = found?.scope === String(root) && (found.installing ?? found.waiting ?? found.active);
+    // A game's own service worker stays.
+    if (!worker || worker.scriptURL === script) await navigator.serviceWorker.register(script);
   } catch (error) {
     console.info('This game will need a network to start.', error);
   }
