@@ -6,6 +6,7 @@ export type ErrorCode =
   | 'no-websocket'
   | 'load-failed'
   | 'no-runtime'
+  | 'no-server'
   | 'insecure-context'
   | 'origin-refused'
   | 'server-full'
@@ -54,8 +55,64 @@ export interface LoadOptions {
   server?: string | URL;
 }
 
+/** Where a room runs: on the game's server, on this device alone, or on the device of one of several friends. */
+export type HostKind = 'server' | 'device' | 'friends';
+
+/** For a game with the package `Egregore.Hosts`; see docs/guides/hosts.md. */
+export interface HostOptions {
+  /** By default, the friends of an invitation, or else the server if there is one, or else the device. */
+  host?: HostKind;
+  /** A friend's link or code. The default is the one in the page's address (`#join=CODE`). */
+  invitation?: string;
+  /**
+   * What the engine adds to the page: a button that opens the host's panel, and that panel whenever the player has to
+   * know or decide something (`all`, the default), only the latter (`dialogs`), or nothing.
+   */
+  hostUi?: 'all' | 'dialogs' | 'none';
+}
+
+export interface SaveOptions extends LoadOptions {
+  /** Whose slots: the server's, or this device's. The default is that of `join`. */
+  host?: HostKind;
+}
+
+/** The host of a room that runs on a player's device. */
+export interface Host {
+  readonly kind: 'device' | 'friends';
+  /**
+   * Among friends: `searching` until the host is found, `migrating` while its successor takes over, and `alone` if
+   * this device has the room but has lost the others. `lost` ends the world.
+   */
+  readonly phase: 'searching' | 'live' | 'migrating' | 'alone' | 'lost';
+  /** The ids of the hosting player, and of the player who would take over. */
+  readonly player: string | null;
+  readonly successor: string | null;
+  /** The players who want another host, and how many make a majority. */
+  readonly votes: readonly string[];
+  readonly votesNeeded: number;
+  /** A sentence for the player if the host seems to cheat, or if this device cannot store the game. */
+  readonly warning: string | null;
+  /** What lets friends in; null on the device. Anybody who has it can join. */
+  readonly invitation: { readonly link: string; readonly code: string } | null;
+  readonly isPaused: boolean;
+  /** Stops the room's clock, and `world.timeMs`. Throws `bad-arguments` among friends. */
+  pause(): void;
+  resume(): void;
+  /** Votes for another host, or withdraws that vote. */
+  vote(isWanted: boolean): void;
+  /** In the phase `alone`: continues as a separate room. */
+  continueAlone(): void;
+  /** Shows the engine's panel, which has the invitation with its QR code, and the vote. */
+  openPanel(): void;
+  /** Calls back after each change of these properties. Returns a function that unsubscribes. */
+  onChange(listener: () => void): () => void;
+}
+
+/** Where this game's rooms can run, the default first. If the game does not load, that is the server. */
+export function listHosts(options?: LoadOptions): Promise<HostKind[]>;
+
 /** The player's name and the room to join. Without a room, the player joins the server's main world. */
-export interface JoinOptions extends LoadOptions {
+export interface JoinOptions extends LoadOptions, HostOptions {
   /** How long `join` waits in total before it rejects with `timeout`, in milliseconds; 600,000 by default. */
   timeoutMs?: number;
   /** The display name, at most 32 characters; `Guest` by default. */
@@ -135,7 +192,7 @@ export function linkWithStrangers(isAgreed?: boolean): boolean;
  * A page reloads itself when its world runs a new version of the game. After that, this returns the options with which
  * to join the same world under the same name, so that the page can skip its title screen. Otherwise it returns null.
  */
-export function resumed(): Pick<JoinOptions, 'name' | 'room' | 'spectate' | 'hideAddress' | 'options'> | null;
+export function resumed(): Pick<JoinOptions, 'name' | 'host' | 'room' | 'spectate' | 'hideAddress' | 'options'> | null;
 
 /**
  * Finds a player by id, or resolves to null if the player is not on the server. `room` is a public room's name, empty
@@ -156,10 +213,10 @@ export function watchRooms(
 ): () => void;
 
 /** Fetches the player's used save slots, in order. It does not load the game. */
-export function listSaves(options?: LoadOptions): Promise<SavedRoom[]>;
+export function listSaves(options?: SaveOptions): Promise<SavedRoom[]>;
 
 /** Fetches a save slot as a sealed file, for `join({ load })`. The game must set `AllowsSaveFiles`. */
-export function downloadSave(slot: number, options?: LoadOptions): Promise<Blob>;
+export function downloadSave(slot: number, options?: SaveOptions): Promise<Blob>;
 
 /** Fetches a Tiled map and its images. `name` is its name in `TiledMaps`, such as `DarkCave` for dark-cave.tmx. */
 export function loadMap(name: string, options?: LoadOptions): Promise<TiledMap>;
@@ -376,6 +433,8 @@ export interface Members {
   readonly self: string;
   /** The room's name, with which others can join it; null in the main world. */
   readonly room: string | null;
+  /** Null if a server runs the room. */
+  readonly host: Host | null;
   /** All tables, including any whose name collides with another member. */
   readonly tables: Tables;
   /** All reducers, including any whose name collides with another member. */

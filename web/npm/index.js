@@ -21,6 +21,13 @@ export async function find(player) {
   return (await clientOf()).find(player);
 }
 
+export async function listHosts(options) {
+  return clientOf(options?.server).then(
+    (found) => found.listHosts(options),
+    () => ['server'],
+  );
+}
+
 export async function listRooms(options) {
   return (await clientOf(options?.server)).listRooms(options);
 }

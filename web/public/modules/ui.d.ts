@@ -7,6 +7,9 @@ export interface StartChoice {
   match?: boolean;
   create?: boolean;
   private?: boolean;
+  /** Only in a game with the package `Egregore.Hosts`. */
+  host?: 'device' | 'friends';
+  invitation?: string;
 }
 
 /** A public room, as `watchRooms` lists it. */

@@ -3,7 +3,7 @@ import { fromUtf8 } from '../edge/bytes';
 import { clockNow } from '../edge/clock';
 import { closeDeadConnections } from '../edge/http';
 import { Refused } from '../edge/session';
-import { Socket } from '../edge/socket';
+import { Socket, type Line } from '../edge/socket';
 import { Kind, RefusalCode } from '../wire/egregore_generated';
 import * as wire from '../wire/messages';
 import type { Core, Identity } from './core';
@@ -47,11 +47,13 @@ export interface Login {
   ticket(path: string, onFound: () => void): Promise<string>;
   /** The address of a path on that node. */
   address(path: string): string;
+  /** Opens something other than a WebSocket. */
+  dial?: () => Line;
 }
 
 /** Keeps a core connected: it logs in, reconnects with exponential backoff, and follows zone handoffs. */
 export class Connection {
-  readonly socket = new Socket();
+  readonly socket: Socket;
   /** `refused` is final. */
   state: 'down' | 'greeting' | 'live' | 'refused' = 'down';
   /** Why there is no session; null if there is one, or if the server did not answer. */
@@ -76,6 +78,7 @@ export class Connection {
 
   constructor(identity: Identity, login: Login, core: () => Core) {
     [this.#identity, this.#login, this.#core] = [identity, login, core];
+    this.socket = new Socket(login.dial);
     this.#path = identity.room === null ? '/ws' : `/ws/${identity.room}`;
   }
 

@@ -16,6 +16,8 @@ export interface Identity {
   isSpectator: boolean;
   /** A FlatBuffer for the game's `OnCreate`; empty for the defaults. */
   roomOptions: Uint8Array;
+  /** Whether a player's device runs the room. */
+  isHosted?: boolean;
 }
 
 /** What a core needs, and where its results go. Numbers for tables, events and modules index the game's description. */
@@ -33,6 +35,8 @@ export interface CoreHost {
   said(id: string, text: string): void;
   module(module: number, kind: 'messages' | 'events', body: Uint8Array): void;
   notice(text: string): void;
+  /** Tells the player that the hosting player seems to cheat. */
+  warn?(text: string): void;
   /** What the page has passed to `setPrediction`. */
   prediction?(): string | null;
   /** Ends the session for a reason that a retry cannot fix. */

@@ -1,4 +1,4 @@
-import type { Account, Helping, LoadOptions, SavedRoom, TiledMap } from '../../npm/api';
+import type { Account, Helping, HostKind, HostOptions, LoadOptions, SavedRoom, SaveOptions, TiledMap } from '../../npm/api';
 import { startError } from '../edge/away';
 import { sleep } from '../edge/clock';
 import { cryptoStart, playerKey } from '../edge/crypto';
@@ -17,6 +17,7 @@ import { accountSession, checkAccount, logIn } from './accounts';
 import { showBanner } from './banner';
 import { importBundle } from './bundles';
 import type { GameDescription } from './description';
+import { avoidsServer, hostsOf, hostsScript, requireServer } from './hosts';
 import { describe, logInEarly, pageLogin } from './login';
 import { runInPage } from './loop';
 import { matchSearch, type Party } from './matches';
@@ -40,7 +41,7 @@ export type { World } from './world';
 /**
  * The player and the room. The default room is the one in the page's address (`?room=NAME`), or else the main world.
  */
-export interface JoinOptions extends RoomRequest, LoadOptions {
+export interface JoinOptions extends RoomRequest, LoadOptions, HostOptions {
   name?: string;
   /** When to load .NET. By default, the game's rules decide. */
   runtime?: 'first' | 'later' | 'never';
@@ -82,6 +83,7 @@ interface Joined {
   world: Promise<World>;
   wanted: string;
   name?: string;
+  host?: HostKind;
   spectates: boolean;
   progress: Progress;
   /** Whether the last `leave` did nothing, because another call was about to resolve with the world. */
@@ -194,6 +196,7 @@ async function joinSerialized(options: JoinOptions, progress: Progress): Promise
   const fits = (earlier: Joined) =>
     (!wanted || wanted === earlier.wanted || wanted === world?.room) &&
     (options.name ?? earlier.name) === earlier.name &&
+    (options.host ?? earlier.host) === earlier.host &&
     (options.spectate ?? earlier.spectates) === earlier.spectates;
   // A call that is aborted at once sends nothing.
   await null;
@@ -223,7 +226,7 @@ async function joinSerialized(options: JoinOptions, progress: Progress): Promise
     if (error.code === 'room-not-found' || error.code === 'bad-room-name') invited = null;
     throw error;
   });
-  joined = { world: entered, wanted, name: options.name, spectates: options.spectate ?? false, progress };
+  joined = { ...options, world: entered, wanted, spectates: options.spectate ?? false, progress };
   return entered;
 }
 
@@ -231,8 +234,19 @@ async function joinSerialized(options: JoinOptions, progress: Progress): Promise
  * Finds a player by id, or resolves to null if the player is not on the server. `room` is a public room's name, empty
  * in the main world, and null in a private room or a match.
  */
-export function find(player: string): ReturnType<typeof sessionFindPlayer> {
-  return sessionFindPlayer(player).catch((error: unknown) => Promise.reject(startError(error)));
+export async function find(player: string): ReturnType<typeof sessionFindPlayer> {
+  try {
+    await loaded?.then(requireServer);
+    return await sessionFindPlayer(player);
+  } catch (error) {
+    throw startError(error);
+  }
+}
+
+/** Where this game's rooms can run, the default first. If the game does not load, `join` reports why. */
+export async function listHosts(options: LoadOptions = {}): Promise<HostKind[]> {
+  useServer(options);
+  return hostsOf(await (loaded ?? describe()).catch(() => ({})));
 }
 
 /** The public rooms that have players. It does not load the game. */
@@ -255,6 +269,7 @@ export async function account(options: LoadOptions = {}): Promise<Account> {
   try {
     useServer(options);
     const [game] = await Promise.all([describe(), prepare()]);
+    requireServer(game);
     const session = await accountSession(game, followPlayer);
     await session.load();
     return session.account;
@@ -267,6 +282,7 @@ export async function account(options: LoadOptions = {}): Promise<Account> {
 export async function helping(options: LoadOptions = {}): Promise<Helping> {
   try {
     useServer(options);
+    await loaded?.then(requireServer);
     await prepare();
     return await (helper ??= connectScript<Helping>('helpers'));
   } catch (error) {
@@ -284,17 +300,25 @@ function followPlayer(id: string): void {
 }
 
 /** The player's used save slots. It does not load the game. */
-export async function listSaves(options: LoadOptions = {}): Promise<SavedRoom[]> {
-  useServer(options);
-  await prepare();
-  return fetchSaves();
+export async function listSaves(options: SaveOptions = {}): Promise<SavedRoom[]> {
+  try {
+    useServer(options);
+    const [game] = await Promise.all([describe(), prepare()]);
+    return await ((await hostsScript(game, options))?.listSaves(game) ?? fetchSaves());
+  } catch (error) {
+    throw startError(error);
+  }
 }
 
 /** A save slot as a sealed file. */
-export async function downloadSave(slot: number, options: LoadOptions = {}): Promise<Blob> {
-  useServer(options);
-  await prepare();
-  return fetchSaveFile(slot);
+export async function downloadSave(slot: number, options: SaveOptions = {}): Promise<Blob> {
+  try {
+    useServer(options);
+    const [game] = await Promise.all([describe(), prepare()]);
+    return await ((await hostsScript(game, options))?.downloadSave(game, slot) ?? fetchSaveFile(slot));
+  } catch (error) {
+    throw startError(error);
+  }
 }
 
 /** One of the game's Tiled maps, ready to draw. */
@@ -345,44 +369,32 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   const { name = 'Guest', hideAddress = false, early = false, onStatus } = options;
   useServer(options);
   dotnet.hidesAddress ||= hideAddress;
-  if (!loaded) logInEarly(prepare());
+  if (!loaded && !avoidsServer(options)) logInEarly(prepare());
   const game = await startWithRetry(options, progress);
   progress.begin('Joining the world…');
   const roomOptions = writeRoomOptions(game, options.options);
   // A token may change the player, which is no reason to reload before this join.
   player = null;
-  if (options.token !== undefined || game.modules.includes('accounts'))
-    player = await retry(progress, () => logIn(accountSession(game, followPlayer), options.token, early));
-  progress.signal.throwIfAborted();
-  // Find the room last, because a seat in a match is reserved for only a few seconds.
-  const requested = { room: options.room, private: options.private, create: options.create };
-  // A page with a router removes the invitation from its address when the player goes elsewhere.
-  if (invited !== new URLSearchParams(location.search).get('room')) invited = null;
-  const wanted: RoomRequest =
-    options.load !== undefined
-      ? await savedRoom(options.load)
-      : !requested.room && invited
-        ? { room: invited }
-        : requested;
-  const search = options.match ? matchSearch(roomOptions, options.party, progress, options.seats) : null;
-  const room = await retry(progress, () => findRoom({ ...wanted, spectate: options.spectate }, search), !!onStatus);
+  const hosted = await (await hostsScript(game, options))?.open(game, options, progress);
+  const room = (hosted ?? (await serverRoom(game, options, roomOptions, progress)))?.room ?? null;
   if (!room && roomOptions.length > 0)
     throw new EgregoreError('bad-arguments', 'The main world takes no options: add create, private or room.');
   const self = await playerId(playerKey());
-  const identity = { game, self, name, room: room?.room ?? null, isSpectator: options.spectate ?? false, roomOptions };
+  const identity = { game, self, name, room, isSpectator: options.spectate ?? false, roomOptions, isHosted: !!hosted };
   const runtime = runtimeOf(game, options);
   // The script of `egregore dev`.
   const dev = (globalThis as { egregoreDev?: object }).egregoreDev;
   const prepareReload = () =>
-    setResumed({ name, room: room?.room, spectate: options.spectate, hideAddress, options: options.options });
+    setResumed({ name, host: world?.host?.kind, room: room ?? undefined, spectate: options.spectate, hideAddress, options: options.options });
   const entered = await enterWorld(identity, {
-    login: pageLogin(
+    hosted,
+    login: hosted?.login ?? pageLogin(
       game,
       () => !dev && !!world?.tellsLoss,
       prepareReload,
       (next) => dev && world?.replaceRules(next),
     ),
-    run: runInPage,
+    run: hosted?.run ?? runInPage,
     Leaderboard: leaderboards?.Leaderboard,
     runtime: runtime === 'first' ? dotnet.loaded : undefined,
     loadRuntime: () => sleep(FIRST_FRAMES_MS).then(() => loadRuntime(game)),
@@ -407,6 +419,25 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   offerOverlay(entered);
   if (runtime === 'later') entered.loadRuntime().catch((error) => entered.status === 'refused' || console.warn(error));
   return entered;
+}
+
+/** Logs in, and asks the server for the room. */
+async function serverRoom(game: GameDescription, options: JoinOptions, roomOptions: Uint8Array, progress: Progress): Promise<Named | null> {
+  if (options.token !== undefined || game.modules.includes('accounts'))
+    player = await retry(progress, () => logIn(accountSession(game, followPlayer), options.token, !!options.early));
+  progress.signal.throwIfAborted();
+  // Find the room last, because a seat in a match is reserved for only a few seconds.
+  const requested = { room: options.room, private: options.private, create: options.create };
+  // A page with a router removes the invitation from its address when the player goes elsewhere.
+  if (invited !== new URLSearchParams(location.search).get('room')) invited = null;
+  const wanted: RoomRequest =
+    options.load !== undefined
+      ? await savedRoom(options.load)
+      : !requested.room && invited
+        ? { room: invited }
+        : requested;
+  const search = options.match ? matchSearch(roomOptions, options.party, progress, options.seats) : null;
+  return retry(progress, () => findRoom({ ...wanted, spectate: options.spectate }, search), !!options.onStatus);
 }
 
 /** Resolves to null for the main world. */

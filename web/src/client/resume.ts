@@ -6,7 +6,7 @@ import { tabValue } from '../edge/store';
 /** In `sessionStorage`. `npm/index.js` reads it too. */
 const RESUMED = 'egregore.resumed';
 
-type Resumed = Pick<JoinOptions, 'name' | 'room' | 'spectate' | 'hideAddress' | 'options'>;
+type Resumed = Pick<JoinOptions, 'name' | 'host' | 'room' | 'spectate' | 'hideAddress' | 'options'>;
 
 /**
  * If this page has just reloaded itself for a new version: the options with which to join the same world again, under

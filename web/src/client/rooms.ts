@@ -3,6 +3,7 @@ import { fromBase64 } from '../edge/bytes';
 import { EgregoreError, messageOf } from '../edge/errors';
 import { request, type RoomInfo } from '../edge/session';
 import type { GameDescription } from './description';
+import { requireServer } from './hosts';
 import { RowFormat, type Row } from './rows';
 import { call } from './table';
 
@@ -39,12 +40,11 @@ export function roomSource(describe: () => Promise<GameDescription>): () => Prom
   let game: GameDescription | undefined;
   return async () => {
     try {
-      const [entries, { roomListing }] = await Promise.all([
-        request<RoomEntry[]>('/api/rooms', {}, ''),
-        game ?? describe().then((found) => (game = found)),
-      ]);
-      const format = roomListing && new RowFormat(roomListing);
-      return entries.map(({ listing, ...room }) =>
+      const entries = request<RoomEntry[]>('/api/rooms', {}, '');
+      entries.catch(() => {});
+      requireServer((game ??= await describe()));
+      const format = game.roomListing && new RowFormat(game.roomListing);
+      return (await entries).map(({ listing, ...room }) =>
         format && listing ? { ...room, listing: format.read(fromBase64(listing)) } : room,
       );
     } catch (error) {

@@ -1,5 +1,4 @@
 import type { SavedRoom } from '../../npm/api';
-import { startError } from '../edge/away';
 import { request, sessionTicket } from '../edge/session';
 
 /** Transferring a save file can take a long time. */
@@ -16,10 +15,6 @@ export const loadSave = (save: number | Blob) =>
     : requestSaves<{ room: string }>('/load', { method: 'POST', body: save });
 
 async function requestSaves<T>(path: string, init: Parameters<typeof request>[1] = {}): Promise<T> {
-  try {
     const headers = { 'egregore-ticket': await sessionTicket() };
-    return await request<T>(`/api/saves${path}`, { ...init, headers, timeoutMs: FILE_MS_MAX });
-  } catch (error) {
-    throw startError(error);
-  }
+    return request<T>(`/api/saves${path}`, { ...init, headers, timeoutMs: FILE_MS_MAX });
 }

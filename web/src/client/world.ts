@@ -1,4 +1,4 @@
-import type { LeaderboardOptions, NetworkMonitor, Said, Status, StatusChange, Trace } from '../../npm/api';
+import type { Host, LeaderboardOptions, NetworkMonitor, Said, Status, StatusChange, Trace } from '../../npm/api';
 import { awayText, endMessage, endText, readRefusal } from '../edge/away';
 import { fromBase64 } from '../edge/bytes';
 import { setTransmit } from '../edge/carry';
@@ -17,6 +17,7 @@ import type { Core, CoreHost, Frame, Identity, LinkMetrics } from './core';
 import { Cores } from './cores';
 import { camelCase, type GameDescription } from './description';
 import { GameEvent, type OnEvent } from './events';
+import type { HostedRoom } from './hosts';
 import type { Leaderboard } from './leaderboard';
 import type { Program } from './loop';
 import { Module } from './module';
@@ -70,6 +71,8 @@ export interface Figures extends LinkMetrics {
 
 export interface EnterOptions {
   login: Login;
+  /** Present if a player's device runs the room. */
+  hosted?: HostedRoom;
   /** Calls the program for each frame. Returns a function that stops. */
   run: (program: Program) => () => void;
   /** .NET, if it is to run the session from the start. */
@@ -119,6 +122,8 @@ export class World {
   /** The room's name, with which others can join it; null in the main world. */
   readonly room: string | null;
   readonly isSpectator: boolean;
+  /** Null if a server runs the room. */
+  readonly host: Host | null;
   /** All tables, including any whose name collides with another member. */
   readonly tables: Readonly<Record<string, Table>>;
   /** All reducers, including any whose name collides with another member. */
@@ -148,6 +153,7 @@ export class World {
   readonly #events: readonly GameEvent[];
   readonly #calls = new Map<number, { resolve: (value: Uint8Array) => void; reject: (reason: Error) => void }>();
   readonly #writeInput: (input: Record<string, unknown>) => Uint8Array;
+  readonly #now: () => number;
   readonly #stopLoop: () => void;
   readonly #listeners: Listeners = {
     change: new Set(),
@@ -174,10 +180,12 @@ export class World {
 
   constructor(identity: Identity, options: EnterOptions, entering: Entering) {
     const { game, self, name, room, isSpectator } = identity;
-    const { early, progress } = options;
+    const { early, progress, hosted } = options;
     progress.signal.throwIfAborted();
     [this.self, this.room, this.isSpectator, this.modules] = [self, room, isSpectator, game.modules];
     [this.#options, this.#entering] = [options, entering];
+    this.#now = hosted?.now ?? clockNow;
+    this.host = hosted?.attach(this, (...reason) => this.#end(...reason)) ?? null;
     this.#modules = game.modules.map(
       (module) =>
         new Module({
@@ -213,7 +221,7 @@ export class World {
     this.shared = this.#sharedState.map;
     this.#inSight = new Players(game.motion, self, name, isSpectator);
     const connection = (this.#connection = new Connection(identity, options.login, () => this.#cores.current));
-    this.#cores = new Cores(identity, this.#host(game), connection.socket, options.runtime);
+    this.#cores = new Cores(identity, this.#coreHost(game), connection.socket, options.runtime);
     this.#network = { world: this, game, connection, cores: this.#cores, smoothers: this.#smoothers, setTransmit };
     // `join` resolves before the next frame, so that the page can draw in it.
     connection.onAnnouncement = (text) =>
@@ -563,10 +571,11 @@ export class World {
     };
   }
 
-  #host({ smoothDelayMs }: GameDescription): CoreHost {
+  #coreHost({ smoothDelayMs }: GameDescription): CoreHost {
     const later = (tell: () => void) => this.#reported.push(() => tell);
     return {
-      now: clockNow,
+      now: this.#now,
+      warn: this.#options.hosted?.warn,
       prediction: () => prediction,
       send: (message) => this.#connection.socket.send(message),
       row: (table, row, isThere, atMs) => {
@@ -590,7 +599,7 @@ export class World {
     let frame: Frame;
     try {
       this.#connection.step(clockNow());
-      frame = this.#cores.step(clockNow(), this.#input());
+      frame = this.#cores.step(this.#now(), this.#input());
       this.#failedSteps = 0;
     } catch (error) {
       logError(error);
@@ -646,7 +655,7 @@ export class World {
     if (state === 'live') this.#become({ status: 'live', text: '' });
     else if (state === 'down' && !isMoving) {
       const seconds = Math.ceil(retryInMs / 1000);
-      const text = `${awayText(refusal)}. Trying again${seconds > 0 ? ` in ${seconds} s.` : '…'}`;
+      const text = this.#options.hosted?.explain() || `${awayText(refusal)}. Trying again${seconds > 0 ? ` in ${seconds} s.` : '…'}`;
       // The first attempt is still under way: nothing has failed yet.
       if (this.#change.text || this.status === 'live' || retryInMs > 0 || this.#wasOpen)
         this.#become({ status: 'connecting', text });

@@ -72,6 +72,11 @@ export async function cryptoUsePlayerKey(key: Uint8Array | null): Promise<void> 
   if (key) await writeValue(stored, key);
 }
 
+/** Plays as the device until the next login, since only the server knows accounts. */
+export function cryptoUseDeviceKey(): void {
+  certifiedKey = null;
+}
+
 /** The device's public key, with the server's certificate if the player's id is not its hash (`PlayerKeys` in C#). */
 export function playerKey(): Uint8Array {
   return certifiedKey ?? rawPublicKey;

@@ -88,6 +88,8 @@ export class RtcLinks {
   hidesAddress = false;
   /** Sees each message, while the network is monitored. The server's `peer` is null. */
   tap: ((direction: 'in' | 'out', message: Uint8Array, peer: string | null) => void) | undefined;
+  /** Replaces the connection to the server, in a room that a player hosts. */
+  toHost: (() => RTCPeerConnection | undefined) | undefined;
   readonly counters = { opened: 0, failed: 0, ignoredSignals: 0, motionDropped: 0, reliableRefused: 0 };
 
   /**
@@ -237,7 +239,7 @@ export class RtcLinks {
 
   private connect(link: Link): RTCPeerConnection {
     // The server has a public address, and already knows this machine's address.
-    const pc = (link.pc = link.peer === SERVER ? new RTCPeerConnection() : this.makeConnection());
+    const pc = (link.pc = link.peer === SERVER ? (this.toHost?.() ?? new RTCPeerConnection()) : this.makeConnection());
     const reliable = (link.reliable = pc.createDataChannel('reliable', { negotiated: true, id: 0, ordered: true }));
     const motion = (link.motion = pc.createDataChannel('motion', {
       negotiated: true,

@@ -15,32 +15,47 @@ export interface SocketListener {
   close(refused: Refused | null): void;
 }
 
+/** A WebSocket, or what takes its place in a room that a player hosts. */
+export interface Line extends Pick<WebSocket, 'url' | 'readyState' | 'bufferedAmount' | 'binaryType' | 'close'> {
+  onopen: ((event: never) => void) | null;
+  onmessage: ((event: MessageEvent<ArrayBuffer>) => void) | null;
+  onclose: ((event: CloseEvent) => void) | null;
+  send(message: Uint8Array<ArrayBuffer>): void;
+  /** Present if it carries datagrams itself. */
+  openDatagrams?(): RTCPeerConnection;
+}
+
 /** One WebSocket at a time. Addresses begin with `http` or `https`. */
 export class Socket {
   readonly counters = { messagesIn: 0, messagesOut: 0, bytesIn: 0, bytesOut: 0, refusedSends: 0 };
   /** Sees each message, while the network is monitored. */
   tap: ((direction: 'in' | 'out', message: Uint8Array) => void) | undefined;
-  #socket: WebSocket | null = null;
-  #spare: { address: string; socket: WebSocket } | null = null;
+  line: Line | null = null;
+  #spare: { address: string; socket: Line } | null = null;
+  readonly #dial: (address: string) => Line;
+
+  constructor(dial = (address: string): Line => new WebSocket(address.replace(/^http/, 'ws'))) {
+    this.#dial = dial;
+  }
 
   /** The host name under which the open socket has reached its server. */
   get host(): string {
-    return this.#socket ? new URL(this.#socket.url).hostname : '';
+    return this.line ? new URL(this.line.url).hostname : '';
   }
 
   /** Begins a handshake that {@link open} will probably need soon. */
   prepare(address: string): void {
-    const spare = (this.#spare = { address, socket: dial(address) });
-    setTimeout(() => spare.socket === this.#socket || spare.socket.close(), SPARE_MS);
+    const spare = (this.#spare = { address, socket: this.#dial(address) });
+    setTimeout(() => spare.socket === this.line || spare.socket.close(), SPARE_MS);
   }
 
   /** Throws if the browser refuses the address. */
   open(address: string, listener: SocketListener): void {
     const spare = this.#spare?.address === address && this.#spare.socket;
-    const socket = (this.#socket = spare && spare.readyState <= WebSocket.OPEN ? spare : dial(address));
+    const socket = (this.line = spare && spare.readyState <= WebSocket.OPEN ? spare : this.#dial(address));
     this.#spare = null;
     let isOpen = false;
-    const isCurrent = () => socket === this.#socket;
+    const isCurrent = () => socket === this.line;
     const begin = () => {
       isOpen = true;
       if (isCurrent()) listener.open();
@@ -67,7 +82,7 @@ export class Socket {
 
   /** Drops the message, and counts it, if the socket is not open or its send buffer is full. */
   send(message: Uint8Array): void {
-    const socket = this.#socket;
+    const socket = this.line;
     if (socket?.readyState !== WebSocket.OPEN || socket.bufferedAmount > SEND_BUFFER_BYTES_MAX) {
       this.counters.refusedSends++;
       return;
@@ -80,10 +95,8 @@ export class Socket {
 
   /** Closes the socket after the buffered messages are sent. The listener is not called again. */
   close(): void {
-    const socket = this.#socket;
-    this.#socket = null;
+    const socket = this.line;
+    this.line = null;
     if (socket) transmit('out', socket, () => socket.close(1000));
   }
 }
-
-const dial = (address: string) => new WebSocket(address.replace(/^http/, 'ws'));

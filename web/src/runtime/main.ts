@@ -6,7 +6,7 @@ import { setTransmit, type Transmit } from '../edge/carry';
 import { cryptoRandom, cryptoVerify } from '../edge/crypto';
 import { messageOf } from '../edge/errors';
 import { kernelCall, kernelLoad, kernelOpen, kernelRun, kernelsFetch } from '../edge/kernel';
-import { rtcClose, rtcConfigure, rtcDrain, rtcHideAddress, rtcOffer, rtcSend, rtcSignal } from '../edge/rtc';
+import { rtcClose, rtcConfigure, rtcDrain, rtcHideAddress, rtcLinks, rtcOffer, rtcSend, rtcSignal } from '../edge/rtc';
 import type { Socket } from '../edge/socket';
 import type { ThinCore } from '../thin/core';
 import { bootTab } from './boot';
@@ -41,6 +41,7 @@ export async function boot(page: Page): Promise<Runtime> {
   // The rehearsal comes before the first core. It has no socket, and opens no links.
   let socket: Socket | undefined;
   setTransmit(page.carry);
+  rtcLinks().toHost = () => socket?.line?.openDatagrams?.();
   const kernels = kernelsFetch(
     page.game.kernels ?? [],
     (path) => `${page.folder}..${path}`,

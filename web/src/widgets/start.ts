@@ -13,6 +13,8 @@ const NAME_LENGTH_MAX = 16;
 /** A constant, because the bundler would treat `new URL(…, import.meta.url)` as a file to bundle. */
 const SCRIPT = import.meta.url;
 
+const importBeside = <Script>(path: string) => importScript<Script>(new URL(path, SCRIPT).href);
+
 type Place = Omit<StartChoice, 'name'>;
 
 export async function startScreen<World>(
@@ -60,6 +62,7 @@ function showScreen({
 }: StartScreenOptions) {
   const meta = (name: string) => document.querySelector<HTMLMetaElement>(`meta[name=${name}]`)?.content ?? '';
   let choose = (_: Place) => {};
+  let adapt = () => {};
   const name = h('input', {
     id: 'name',
     value: rememberedName() === GUEST ? '' : rememberedName(),
@@ -111,20 +114,24 @@ function showScreen({
   };
   if (mainWorld) addRow('', mainWorld);
   const onError = (error: unknown) => void (listNote.textContent = messageOf(error));
-  const watching = importScript<typeof import('../client/main')>(new URL('../egregore.js', SCRIPT).href).then(
-    ({ load, watchRooms }) => {
+  const watching = importBeside<typeof import('../client/main')>('../egregore.js').then(
+    async ({ listHosts, load, watchRooms }) => {
       // The game loads while the player types. `join` reports a failure.
       load().catch(() => {});
-      return rooms ? watchRooms(showRooms, { onError }) : undefined;
-    },
-    onError,
-  );
+      const hosts = await listHosts();
+      if (hosts.includes('device')) {
+        const { offerHosts } = await importBeside<typeof import('../modules/hosts/start')>('hosts/start.js');
+        adapt = offerHosts(hosts, play, lobby, (place) => choose(place));
+      }
+      return rooms && hosts[0] === 'server' ? watchRooms(showRooms, { onError }) : undefined;
+    }).catch(onError);
 
   return {
     async ask(): Promise<StartChoice> {
       const isInvited = new URLSearchParams(location.search).has('room');
       lobby.hidden = !rooms || isInvited;
       play.textContent = isInvited ? 'Join the room' : rooms ? 'Quick match' : 'Play';
+      adapt();
       controls.disabled = false;
       // On a phone, the keyboard would cover the screen.
       if (matchMedia('(pointer: fine)').matches) (name.select(), name.focus());

@@ -3,6 +3,9 @@ const DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 /** 100 bits, because a relay can test guesses at its leisure. */
 const LENGTH = 20;
 
+/** A link has its secret in the fragment, which browsers send to no server. client/hosts.ts knows this prefix too. */
+export const FRAGMENT = '#join=';
+
 /** The secret of a meeting, such as `K7QM2-XWD9H-TB4NR-C0A5E`. */
 export function newSecret(): string {
   return grouped(Array.from(crypto.getRandomValues(new Uint8Array(LENGTH)), (byte) => DIGITS[byte % 32]).join(''));

@@ -66,7 +66,8 @@
     if (hasNewRules) failure = null;
     // A world that runs .NET replaces its rules when it connects again, which this event makes it do at once.
     if (hasNewRules) dispatchEvent(new Event('online'));
-    if (state.version !== VERSION || (hasNewRules && (!dev.world?.hasRuntime || dev.world.status === 'refused'))) {
+    const replacesRules = dev.world?.hasRuntime && !dev.world.host && dev.world.status !== 'refused';
+    if (state.version !== VERSION || (hasNewRules && !replacesRules)) {
       socket.onmessage = null;
       dev.prepareReload?.();
       location.reload();

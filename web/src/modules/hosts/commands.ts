@@ -1,0 +1,38 @@
+// The messages between the page (server.ts) and its worker. Each `postMessage` carries an array of them.
+import type { ErrorCode } from '../../../npm/api';
+import type { GameDescription } from '../../client/description';
+import type { Commit, ServerSetup } from './types';
+
+export type ServerCommand =
+  | { type: 'start'; setup: Omit<ServerSetup, 'onCommit' | 'onFailed'> }
+  | { type: 'connect'; pipe: number; player: string }
+  | { type: 'send'; pipe: number; bytes: Uint8Array; isDatagram: boolean }
+  | { type: 'close'; pipe: number }
+  | { type: 'stored'; number: number }
+  | { type: 'pause'; isPaused: boolean; pausedMs: number }
+  /** Asks for `drained`. */
+  | { type: 'drain'; player: string }
+  | { type: 'stop' };
+
+export type ServerReport =
+  | { type: 'started' }
+  | { type: 'message'; pipe: number; bytes: Uint8Array; isDatagram: boolean }
+  | { type: 'closed'; pipe: number }
+  | { type: 'commit'; commit: Commit }
+  | { type: 'drained'; player: string }
+  | { type: 'failed'; code: ErrorCode; text: string };
+
+/** `root` is the address of the folder with egregore.js, without a final slash. */
+export type Command =
+  { type: 'boot'; game: GameDescription; root: string } | { type: 'warm' } | (ServerCommand & { server: number });
+
+export type Report =
+  { type: 'booted' } | { type: 'warmed' } | { type: 'crashed'; text: string } | (ServerReport & { server: number });
+
+/** Returns a function that collects messages, and posts them together when the current code has run. */
+export function batching<Message>(post: (messages: Message[]) => void): (message: Message) => void {
+  const messages: Message[] = [];
+  return (message) => {
+    if (messages.push(message) === 1) queueMicrotask(() => post(messages.splice(0)));
+  };
+}

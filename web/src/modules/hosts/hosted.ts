@@ -1,0 +1,199 @@
+import type { EgregoreError, Host } from '../../../npm/api';
+import type { Login } from '../../client/connection';
+import type { HostedRoom } from '../../client/hosts';
+import { runInPage, type Program } from '../../client/loop';
+import type { JoinOptions, World } from '../../client/main';
+import { call } from '../../client/table';
+import { PausableClock } from './clock';
+import { PipeLine } from './line';
+import { page } from './page';
+import { Panel } from './panel';
+import { FRAGMENT, parseSecret } from './secret';
+import type { HostState } from './types';
+import type { Venue, VenueListener } from './venues';
+
+type End = Parameters<HostedRoom['attach']>[1];
+
+const WAITING = {
+  searching: 'Looking for the host…',
+  migrating: 'The host is gone. Another player is taking over…',
+  alone: 'Waiting for the other players…',
+};
+
+/** One world's stay in a room that a player hosts. It connects the client to a venue, and maintains `world.host`. */
+export class Hosted implements HostedRoom {
+  readonly #clock = new PausableClock();
+  readonly now = this.#clock.now;
+  readonly #ui: NonNullable<JoinOptions['hostUi']>;
+  readonly #secret: string | null;
+  readonly #listeners = new Set<() => void>();
+  readonly #ended = new AbortController();
+  readonly #host: Host;
+  #venue!: Venue;
+  #panel: Panel | undefined;
+  #line: PipeLine | undefined;
+  #end!: End;
+  #failure: Parameters<End> | undefined;
+  /** The host that the client was last connected to. */
+  #dialedHost: string | null = null;
+  #suspicion: string | null = null;
+  #storageProblem: string | null = null;
+  #onLive = () => {};
+  #closed: Promise<void> | undefined;
+
+  /** A room on the device has no secret. */
+  constructor(secret: string | null, ui: JoinOptions['hostUi'] = 'all') {
+    [this.#secret, this.#ui] = [secret, ui];
+    this.#host = {
+      kind: secret ? 'friends' : 'device',
+      phase: 'searching',
+      player: null,
+      successor: null,
+      votes: [],
+      votesNeeded: 1,
+      warning: null,
+      invitation: secret ? { link: linkTo(secret), code: secret } : null,
+      isPaused: false,
+      pause: () => this.#setPaused(true),
+      resume: () => this.#setPaused(false),
+      vote: (isWanted) => this.#venue.vote?.(isWanted),
+      continueAlone: () => this.#venue.continueAlone?.(),
+      openPanel: () => this.#panel?.open(),
+      onChange: (listener) => {
+        this.#listeners.add(listener);
+        return () => this.#listeners.delete(listener);
+      },
+    };
+  }
+
+  readonly login: Login = {
+    address: () => page.address('/'),
+    dial: () => (this.#line = new PipeLine((listener) => this.#venue.connect(listener))),
+    ticket: async () => {
+      if (this.#host.phase !== 'live') await new Promise<void>((resolve) => (this.#onLive = resolve));
+      await this.#venue.server?.started;
+      this.#dialedHost = this.#host.player;
+      return 'hosted';
+    },
+  };
+
+  get room(): string | null {
+    return this.#venue.room;
+  }
+
+  async open(openVenue: (listener: VenueListener) => Promise<Venue>): Promise<void> {
+    this.#venue = await openVenue({
+      onChange: (state) => this.#follow(state),
+      onStorageProblem: (text) => {
+        this.#storageProblem = text;
+        this.#change({});
+      },
+      onFailed: (error) => {
+        const { code = 'room-unavailable', message } = error as Partial<EgregoreError> & Error;
+        this.#failure ??= [code, 'The room has stopped', message];
+      },
+    });
+  }
+
+  attach(world: World, end: End): Host {
+    this.#end = end;
+    this.#panel = new Panel(this.#host, world, this.#ui);
+    if (this.#secret) this.#followAddress(this.#secret);
+    return this.#host;
+  }
+
+  readonly run = (program: Program): (() => void) => {
+    const stop = runInPage({
+      ...program,
+      step: () => {
+        if (this.#failure) return this.#end(...this.#failure);
+        // A new host owes nothing to the client's back-off from the old one.
+        if (this.#line?.readyState !== WebSocket.OPEN && this.#dialedHost !== this.#host.player) program.wake();
+        program.step();
+      },
+      leave: () => {
+        program.leave();
+        if (this.#secret) void this.#venue.close();
+      },
+      // The venue watches its own links.
+      wake() {},
+    });
+    return () => {
+      stop();
+      void this.close();
+    };
+  };
+
+  explain(): string {
+    const { phase, player } = this.#host;
+    if (phase !== 'live' && phase !== 'lost') return WAITING[phase];
+    return player === this.#dialedHost && !this.#line?.isLost ? '' : 'Connecting to the host…';
+  }
+
+  readonly warn = (text: string): void => {
+    if (this.#host.player === page.self || this.#suspicion) return;
+    this.#suspicion = text;
+    this.#change({});
+  };
+
+  /** Resolves when another room can open. */
+  close(): Promise<void> {
+    return (this.#closed ??= this.#close());
+  }
+
+  async #close(): Promise<void> {
+    this.#ended.abort();
+    this.#panel?.remove();
+    this.#panel = undefined;
+    this.#listeners.clear();
+    if (this.#secret && parseSecret(location.hash) === this.#secret) setFragment('');
+    this.#setPaused(false);
+    await this.#venue.close();
+  }
+
+  #follow({ host: player, ...state }: HostState): void {
+    if (player && player !== this.#dialedHost) this.#suspicion = null;
+    this.#change({ ...state, player });
+    if (state.phase === 'live') this.#onLive();
+    else if (state.phase === 'lost') {
+      const reason = this.#venue.explain!();
+      this.#failure ??= this.#dialedHost
+        ? ['room-closed', 'The room is closed', `The host is gone, and nobody has taken over. ${reason}`]
+        : ['room-not-found', 'The room was not found', reason];
+    } else if (state.phase === 'alone' && !this.#dialedHost) {
+      // A page with its own interface has no `world.host` yet, with which it could ask.
+      this.#panel?.open();
+    }
+  }
+
+  #setPaused(isPaused: boolean): void {
+    if (isPaused === this.#clock.isPaused) return;
+    if (this.#secret) throw page.error('bad-arguments', "Only a room with host: 'device' can pause.");
+    this.#clock.setPaused(isPaused);
+    this.#venue.server!.follow(this.#clock);
+    this.#change({ isPaused });
+  }
+
+  #change(changes: Partial<Host>): void {
+    Object.assign(this.#host, changes, { warning: this.#suspicion ?? this.#storageProblem });
+    // A listener may vote or leave, which must not happen within a call from the room or the client core.
+    queueMicrotask(() => this.#listeners.forEach((listener) => call(listener)));
+  }
+
+  /** The page's address is the invitation, so a reload returns to the room. */
+  #followAddress(secret: string): void {
+    const { signal } = this.#ended;
+    setFragment(FRAGMENT + secret);
+    // A browser does not reload for another invitation, nor for a page from its back/forward cache, which has left.
+    const isInvitedElsewhere = () => (parseSecret(location.hash) ?? secret) !== secret;
+    addEventListener('hashchange', () => isInvitedElsewhere() && location.reload(), { signal });
+    addEventListener('pageshow', ({ persisted }) => persisted && location.reload(), { signal });
+  }
+}
+
+/** The query stays behind, since it may name this player. */
+const linkTo = (secret: string) => location.href.split(/[?#]/)[0] + FRAGMENT + secret;
+
+export function setFragment(fragment: string): void {
+  history.replaceState(history.state, '', location.href.split('#')[0] + fragment);
+}

@@ -1,0 +1,41 @@
+// /modules/hosts/start.js: the start screen's further choices in a game that players can host.
+import type { HostKind } from '../../../npm/api';
+import type { StartChoice } from '../../../public/modules/ui';
+import { button, h } from '../../ui/dom';
+import { FRAGMENT } from './secret';
+
+/** Adds them to widgets/start.ts. Returns a function to call whenever that has reset its own controls. */
+export function offerHosts(
+  hosts: HostKind[],
+  play: HTMLButtonElement,
+  lobby: HTMLElement,
+  choose: (place: Omit<StartChoice, 'name'>) => void,
+): () => void {
+  const hasServer = hosts.includes('server');
+  const code = h('input', { placeholder: "A friend's code", ariaLabel: "A friend's code", spellcheck: false });
+  const join = () => (code.value.trim() ? choose({ invitation: code.value }) : code.focus());
+  code.autocomplete = 'off';
+  code.onkeydown = (event) => {
+    if (event.key !== 'Enter') return;
+    event.preventDefault();
+    join();
+  };
+  const practice = button('Practice', () => choose({ host: 'device' }), { value: 'device' });
+  const friends = button('Host for friends', () => choose({ host: 'friends' }), { value: 'friends' });
+  const choices = h('div', { className: 'rooms' }, hasServer && practice, friends, code, button('Join', join));
+  code.style.gridColumn = 'auto';
+  if (!hasServer) friends.style.gridColumn = '1 / -1';
+  if (hosts.includes('friends')) lobby.after(choices);
+
+  const adapt = () => {
+    const isInvited = location.hash.startsWith(FRAGMENT);
+    choices.hidden = isInvited || (hasServer && new URLSearchParams(location.search).has('room'));
+    if (hasServer && !isInvited) return;
+    // Without the lobby, the main button joins the default host.
+    lobby.hidden = true;
+    play.textContent = isInvited ? 'Join your friends' : 'Practice';
+  };
+  addEventListener('hashchange', adapt);
+  adapt();
+  return adapt;
+}
