@@ -1,3 +1,4 @@
+using Egregore.Authority.Loop;
 using Egregore.Authority.Matchmaking;
 using Egregore.Authority.Sessions;
 using Egregore.Testing;

@@ -7,19 +7,11 @@ namespace Egregore;
 public sealed class EffectContext
 {
     private readonly EffectEnvironment _environment;
-    private readonly Lazy<HttpClient> _http;
+    private readonly int _responseBytesMax;
+    private HttpClient? _http;
 
-    internal EffectContext(EffectEnvironment environment, int responseBytesMax)
-    {
-        _environment = environment;
-        _http = new(() =>
-            new HttpClient(new EffectHttpHandler(this, environment.CreateHandler()), disposeHandler: false)
-            {
-                Timeout = Timeout.InfiniteTimeSpan,
-                MaxResponseContentBufferSize = responseBytesMax,
-            }
-        );
-    }
+    internal EffectContext(EffectEnvironment environment, int responseBytesMax) =>
+        (_environment, _responseBytesMax) = (environment, responseBytesMax);
 
     /// <summary>
     /// A client for other services. It sends an <c>Idempotency-Key</c> header with each POST and PATCH, and stops when
@@ -29,8 +21,9 @@ public sealed class EffectContext
     /// A status of 400 or more throws an <see cref="HttpRequestException"/>. Unless the effect catches it, 408, 409,
     /// 425, 429 and 5xx lead to another attempt, and any other status fails the effect at once. A request to a private
     /// or local address also fails the effect, unless its host and port are those of a URL in <see cref="Config"/>.
+    /// In a room that a player hosts, any use of it fails the effect.
     /// </remarks>
-    public HttpClient Http => _http.Value;
+    public HttpClient Http => LazyInitializer.EnsureInitialized(ref _http, CreateHttp);
 
     /// <summary>The game's settings and secrets, from the configuration section <c>Egregore:Config</c>.</summary>
     public GameConfig Config => _environment.Config;
@@ -66,6 +59,13 @@ public sealed class EffectContext
     /// <param name="reason">The error for <c>OnFailure</c> and the log. It is cut to 500 characters.</param>
     [SuppressMessage("Performance", "CA1822", Justification = "An instance method reads better at the call site.")]
     public Exception Fail(string reason) => new EffectFailedException(reason);
+
+    private HttpClient CreateHttp() =>
+        new(new EffectHttpHandler(this, _environment.CreateHandler()), disposeHandler: false)
+        {
+            Timeout = Timeout.InfiniteTimeSpan,
+            MaxResponseContentBufferSize = _responseBytesMax,
+        };
 }
 
 /// <summary>
@@ -81,13 +81,19 @@ public sealed class GameConfig
 
     internal GameConfig(Func<string, string?> find) => _find = find;
 
+    /// <summary>The settings on a player's device, which has none.</summary>
+    internal static GameConfig None { get; } = new(_ => null);
+
     /// <summary>Returns a value. If it is missing or empty, the effect fails without further attempts.</summary>
     /// <param name="key">Such as <c>Webhook</c>, or <c>Shop:Key</c> in a nested section. Case does not matter.</param>
     public string this[string key] =>
         Find(key)
         ?? throw new EffectFailedException(
-            $"the setting {key} is missing: set Egregore:{SectionName}:{key} in appsettings.json, or the environment "
-                + $"variable Egregore__{SectionName}__{key.Replace(":", "__", StringComparison.Ordinal)}"
+            this == None
+                ? $"the setting {key} needs a server, and a player hosts this room"
+                : $"the setting {key} is missing: set Egregore:{SectionName}:{key} in appsettings.json, or the "
+                    + $"environment variable Egregore__{SectionName}__"
+                    + key.Replace(":", "__", StringComparison.Ordinal)
         );
 
     /// <summary>Returns a value, or null if it is missing or empty.</summary>

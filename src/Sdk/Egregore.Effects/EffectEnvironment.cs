@@ -10,4 +10,16 @@ internal sealed record EffectEnvironment(
     Func<HttpMessageHandler> CreateHandler,
     GameConfig Config,
     IServiceProvider Services
-);
+)
+{
+    /// <summary>
+    /// A player's device has no secrets, and sends no requests: a former host could aim them at the player's network.
+    /// </summary>
+    public static EffectEnvironment OfDevice(IServiceProvider services) =>
+        new(
+            attempt => attempt(),
+            () => throw new EffectFailedException("ctx.Http needs a server, and a player hosts this room"),
+            GameConfig.None,
+            services
+        );
+}

@@ -1,4 +1,5 @@
 using Egregore.Authority.Identity;
+using Egregore.Authority.Loop;
 using Egregore.Wire;
 
 namespace Egregore.Testing;

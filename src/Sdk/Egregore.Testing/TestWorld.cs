@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Egregore.Authority;
 using Egregore.Authority.Loop;
+using Egregore.Authority.Shared;
 using Egregore.Wire;
 using Egregore.World;
 using Microsoft.Extensions.Logging;

@@ -1,3 +1,5 @@
+using Egregore.Authority.Loop;
+
 namespace Egregore.Testing;
 
 /// <summary>One direction of a connection or of a direct link.</summary>

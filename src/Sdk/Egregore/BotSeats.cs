@@ -121,7 +121,7 @@ public static class BotSeats
         if (problem is not null)
             throw new InvalidOperationException($"The [Bot] method {problem}.");
         world.Table<KeptBot, PeerId>(TableName, static row => Presence.IdOf(row.Id));
-        if (OperatingSystem.IsBrowser())
+        if (Role.IsClient)
             return;
         (rule.OnJoin, rule.OnLeave) = (hooks.OnJoin, hooks.OnLeave);
         world.Lifecycle(StandInName, ctx => Put(ctx, ctx.Sender, GameSystem.NameOf(ctx.Sender), isStandIn: true));

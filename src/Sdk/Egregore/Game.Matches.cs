@@ -48,7 +48,7 @@ public abstract partial class Game
     private void DefineMatches(WorldBuilder world)
     {
         Matches.RegisterTables(world);
-        if (OperatingSystem.IsBrowser())
+        if (Role.IsClient)
             return;
         Matches.RegisterReducers(world, Hooks.OnNoShow);
         RatedMatches.Register(world, Hooks.OnMatchEnd);

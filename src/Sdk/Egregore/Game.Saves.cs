@@ -23,5 +23,8 @@ public abstract partial class Game
     /// </summary>
     public virtual bool AllowsSaveFiles => false;
 
+    /// <summary>The player whose device hosts this world, and has the only slots; null on a server.</summary>
+    internal PeerId? HostingPlayer { get; set; }
+
     internal bool HandlesOutage => _handlesOutage ??= Hooks.HandlesOutage;
 }

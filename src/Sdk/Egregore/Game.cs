@@ -170,13 +170,12 @@ public abstract partial class Game : GameSystem
         StoredPositions.Register(world, StoredPositionsMax);
         StoredNames.Register(world);
         Rooms.Register(world);
-        // The trimmer evaluates this condition, and removes the server-only code from a published browser client.
-        if (!OperatingSystem.IsBrowser())
+        if (!Role.IsClient)
             KeyedCalls.Register(world);
         Sanctions.Register(world, Hooks.OnSanction);
         DefineRoom(world);
         DefineMatches(world);
-        if (!OperatingSystem.IsBrowser())
+        if (!Role.IsClient)
         {
             Saves.Register(world, this, Hooks.OnLoad);
             Outages.Register(world, Hooks.OnOutage);
@@ -187,7 +186,7 @@ public abstract partial class Game : GameSystem
         {
             DefineRollback(world);
         }
-        else if (!OperatingSystem.IsBrowser() && Hooks.HandlesTick)
+        else if (!Role.IsClient && Hooks.HandlesTick)
         {
             if ((_motion ??= Motion) is Still)
                 throw new InvalidOperationException("OnTick needs a Motion. Without one, use [Reducer(EveryMs = 50)].");
@@ -197,7 +196,7 @@ public abstract partial class Game : GameSystem
         world.Zones(ZoneCells);
         world.SmoothDelayMs = SmoothDelayMs;
         world.HidesPositions = new(() => Visibility is not null);
-        if (!OperatingSystem.IsBrowser() && ((Delegate)TeamOf).Method.DeclaringType != typeof(Game))
+        if (!Role.IsClient && ((Delegate)TeamOf).Method.DeclaringType != typeof(Game))
             world.TeamOf = TeamOf;
         world.Budget = Budget.Validated();
         world.Modules = ActiveModules;
@@ -243,7 +242,7 @@ public abstract partial class Game : GameSystem
             throw new InvalidOperationException($"Netcode.Rollback {problem}.");
         world.IsRollback = true;
         world.Lifecycle(Simulation.TickName, Hooks.OnTick);
-        if (!OperatingSystem.IsBrowser())
+        if (!Role.IsClient)
             world.SystemTable(MatchJournal.TableName, static (MatchPart part) => part.Index);
     }
 

@@ -57,7 +57,7 @@ public static class Saves
     /// <param name="owner">The player who owns the slot. Default: the sender.</param>
     /// <exception cref="InvalidOperationException">The game has no slots, or there is no owner.</exception>
     public static bool DeleteSave(this ReducerContext ctx, int slot, PeerId? owner = null) =>
-        !ctx.IsPrediction && DeleteParts(ctx, OwnerOf(ctx, owner), slot, from: 0);
+        !ctx.IsPrediction && DeleteParts(ctx.Db, OwnerOf(ctx, owner), slot, from: 0);
 
     /// <summary>
     /// Lets a room that starts from a save change account-scoped and game-scoped rows. Call it in <c>OnLoad</c>.
@@ -131,7 +131,8 @@ public static class Saves
                 var bytes = new PartWriter();
                 foreach (var part in slot.OrderBy(part => part.Index))
                     bytes.Raw(part.Bytes.Span);
-                return SaveFile.TryRead(bytes.Written.Span, out var file) == VerifyError.None ? file : null;
+                var isIntact = SaveFile.TryRead(bytes.Written.Span, out var file) == VerifyError.None;
+                return isIntact && file!.Slot == slot.Key ? file : null;
             })
             .OfType<SaveFile>();
 
@@ -150,6 +151,9 @@ public static class Saves
 
     private static byte[]? Store(ReducerContext ctx, Game game, SaveFile file)
     {
+        var player = new PeerId(file.OwnerHigh, file.OwnerLow);
+        if (game.HostingPlayer is { } host && player != host)
+            throw ctx.Reject("Saves stay on the device that hosts the room, so only the hosting player can save.");
         if (file.Slot < 0 || file.Slot >= game.SaveSlots)
             throw ctx.Reject($"There is no save slot {file.Slot}; the slots are 0 to {game.SaveSlots - 1}.");
         if (file.Title.Length > TitleMax)
@@ -165,32 +169,37 @@ public static class Saves
         );
         if (bytes.Length > game.SaveBytesMax)
             throw ctx.Reject($"The room takes {bytes.Length} bytes; the game's SaveBytesMax is {game.SaveBytesMax}.");
-        var player = new PeerId(file.OwnerHigh, file.OwnerLow);
+        Put(ctx.Db, player, file.Slot, bytes);
+        return null;
+    }
+
+    /// <summary>Replaces what a slot holds by an encoded <see cref="SaveFile"/>.</summary>
+    internal static void Put(Database db, PeerId player, int slot, byte[] bytes)
+    {
         var index = 0;
         foreach (var part in bytes.Chunk(PartBytes))
         {
-            ctx.Db.Table<SavePart, string>()
+            db.Table<SavePart, string>()
                 .Put(
                     new SavePart
                     {
-                        Id = IdOf(player, file.Slot, index),
+                        Id = IdOf(player, slot, index),
                         High = player.High,
                         Low = player.Low,
-                        Slot = file.Slot,
+                        Slot = slot,
                         Index = index++,
                         Bytes = part,
                     }
                 );
         }
 
-        DeleteParts(ctx, player, file.Slot, from: index);
-        return null;
+        DeleteParts(db, player, slot, from: index);
     }
 
-    private static bool DeleteParts(ReducerContext ctx, PeerId player, int slot, int from)
+    private static bool DeleteParts(Database db, PeerId player, int slot, int from)
     {
         var index = from;
-        while (ctx.Db.Table<SavePart, string>().Delete(IdOf(player, slot, index)))
+        while (db.Table<SavePart, string>().Delete(IdOf(player, slot, index)))
             index++;
         return index > from;
     }

@@ -175,10 +175,10 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
     byte[] IServerKey.Sign(ReadOnlySpan<byte> bytes) => services.Trust.Sign(bytes);
 
     bool IServerKey.Verify(ReadOnlySpan<byte> playerKey, ReadOnlySpan<byte> signature, ReadOnlySpan<byte> bytes) =>
-        EcdsaP256.Verify(PlayerKeys.Point(playerKey), bytes, signature)
+        services.Trust.Verify(PlayerKeys.Point(playerKey), bytes, signature)
         && (
             playerKey.Length != PlayerKeys.CertifiedBytes
-            || EcdsaP256.Verify(
+            || services.Trust.Verify(
                 services.Trust.PublicKey.Span,
                 PlayerKeys.SigningBytes(playerKey),
                 PlayerKeys.Signature(playerKey)

@@ -8,15 +8,17 @@ namespace Egregore.Authority;
 /// <summary>The world parts of a game's modules. They are called in the order of the game's list.</summary>
 internal sealed class ModuleSet(WorldLog log)
 {
-    private static readonly JsonSerializerOptions ReportJson = new(JsonSerializerDefaults.Web)
-    {
-        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-        NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
-    };
-
     private readonly List<ModuleHost> _modules = [];
 
     public bool AreIdle => _modules.TrueForAll(static module => module.IsIdle);
+
+    // Not a field, so that the trimmer removes JSON from a browser's server.
+    private static JsonSerializerOptions ReportJson =>
+        field ??= new(JsonSerializerDefaults.Web)
+        {
+            DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+            NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
+        };
 
     public void Start(WorldAuthority world, AuthorityServices services)
     {

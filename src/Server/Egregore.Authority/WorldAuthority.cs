@@ -54,6 +54,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     private readonly RoomPace? _pace;
     private readonly CarriedRows? _carried;
     private readonly bool _opensOnDemand;
+    private readonly bool _isHostedByPlayer;
     private long _tick;
     private long _tickBefore;
     private int _lateTicks;
@@ -91,12 +92,14 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         var downSinceMs = Transactor.WorldTimeMs;
         (Shared, Waiting) = (shared, new WaitingCalls(_time));
         Transactor.Db.PseudonymOf = player => services.Trust.PseudonymOf(player, setup.Definition.Options.Room);
+        _isHostedByPlayer = services.IsHostedByPlayer;
+        Transactor.Journal.RecordsAllCalls = _isHostedByPlayer && Definition.IsRollback;
         Transactor.Journal.BeforeGroup = () =>
         {
             Modules.BeforeCommit(NowMs);
             Motion?.Ticks.Rollback?.Store();
         };
-        var zone = ZoneId.TryParse(Name, out var named) ? named : default;
+        var zone = setup.Room is null && ZoneId.TryParse(Name, out var named) ? named : default;
         Room = new RoomState(Game, Transactor, isZone: zone != default);
         Chat = new ChatHost(options, Sessions, Transactor, services.Sanctions, Game.Hooks.FiltersChat, _time);
         if (setup.Room is { } room)
@@ -155,19 +158,20 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Shared?.MayBlock = true;
         try
         {
-            if (setup.Room is null && Definition.ZoneCells > 0 && Motion is not null)
+            // The trimmer removes zones and statistics from a browser's server.
+            if (!OperatingSystem.IsBrowser() && setup.Room is null && Definition.ZoneCells > 0 && Motion is not null)
                 Zone = new ZoneHost(this, zone, options, services, setup.Log);
             Shedder = Zone?.Load.Shedder ?? new LoadShedder(options.ZoneLoad, land: null);
             Router = new MessageRouter(options, Definition, Sessions, _queue, services, Zone?.Ghosts, Links);
             Modules.Start(this, services);
-            if (setup.HostReports is { } hostReports)
+            if (!OperatingSystem.IsBrowser() && setup.HostReports is { } hostReports)
             {
                 Statistics = new WorldStatistics(this, options, services.Reputation, nowMs =>
                     Modules.Reports(hostReports, Sessions.Count, nowMs)
                 );
             }
 
-            StartRoom(downSinceMs, NowMs);
+            StartRoom(downSinceMs, setup.FormerHost, NowMs);
             Shared?.MayBlock = false;
             Refresh();
         }
@@ -326,6 +330,15 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Bots?.StorePositions();
     }
 
+    /// <summary>For a host whose clock is paused: runs the calls and sends the rows that wait for a tick.</summary>
+    public void ServeWithoutTick()
+    {
+        foreach (var session in Sessions.All)
+            Motion?.Ticks.DropCalls(session, runsThem: true);
+        Transactor.Replicator.Flush();
+        Sender.FlushAll(Sessions);
+    }
+
     void ILoopWork.Take(long nowMs)
     {
         if (!IsSlow)
@@ -379,6 +392,8 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
             Accounts.Refresh(nowMs);
             Departures.Sweep(nowMs);
             Admission.RenewTurnLogins(nowMs);
+            if (_isHostedByPlayer)
+                StoreMovement();
         }
 
         var storeTicks = StorePositionsSeconds * _options.TickRateHz;
@@ -491,18 +506,20 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
             WorldRecovery.Open(setup.Definition, setup.Store, new Output(this), options, recovery);
     }
 
-    private void StartRoom(long downSinceMs, long nowMs)
+    private void StartRoom(long downSinceMs, PeerId? formerHost, long nowMs)
     {
+        PeerId[] gone = formerHost is { } id ? [.. Enumerable.Range(0, Game.LocalPlayersMax).Select(id.LocalSeat)] : [];
         Status.Start(isRoom: Seats is not null, nowMs);
         if (SpectatorsMax > 0)
             Transactor.Replicator.CameraOf = peer => Sessions.Find(peer)?.Camera;
         Admission.RebuildRows(nowMs);
-        Motion?.Ticks.Rollback?.Recover((IMotion)Definition.Motion!, nowMs);
+        Motion?.Ticks.Rollback?.Recover((IMotion)Definition.Motion!, gone, nowMs);
         _carried?.Restore(this);
         Bots?.Update();
         Outages.End(Game, Transactor, downSinceMs, nowMs);
         // A restart has dropped everybody.
         Departures.ReportPresence(nowMs);
+        Bots?.StandInAfterRestart(gone);
         Seats?.Update(nowMs);
         Status.Publish(nowMs);
     }
@@ -515,6 +532,15 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Departures.ReportPresence(nowMs);
         Effects?.Settle(nowMs);
         Waiting.Retry();
+    }
+
+    /// <summary>A player's device often stops without warning, so it stores this four times a second.</summary>
+    private void StoreMovement()
+    {
+        if (Motion?.Ticks.Rollback is { } match)
+            match.Store();
+        else
+            StorePositions();
     }
 
     private void MeasureLoad(long nowMs)

@@ -36,6 +36,9 @@ internal sealed record WorldSetup(
     /// </summary>
     public long? ReachableSinceMs { get; init; }
 
+    /// <summary>The player whose device has hosted this world before, and for whom it does not wait.</summary>
+    public PeerId? FormerHost { get; init; }
+
     /// <summary>The console reports of the host's modules. Null: the world collects no statistics.</summary>
     public IReadOnlyList<HostReport>? HostReports { get; init; }
 }

@@ -333,7 +333,7 @@ public sealed class WorldBuilder
                 );
             }
             CheckControl(table);
-            if (table.HasTeamRule && TeamOf is null && !OperatingSystem.IsBrowser())
+            if (table.HasTeamRule && TeamOf is null && !Role.IsClient)
             {
                 throw new ArgumentException($"Teams see the table {table.Name}: override TeamOf in the game.");
             }

@@ -1,3 +1,4 @@
+using Egregore.Authority.Loop;
 using Egregore.Testing;
 
 namespace Egregore.Tools.Scenarios.Tests;

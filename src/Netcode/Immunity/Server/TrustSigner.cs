@@ -9,7 +9,7 @@ namespace Egregore.Authority.Sessions;
 /// Signs device certificates and trust snapshots with the server's key. All players share one snapshot, which is
 /// renewed on demand every ten minutes. Thread-safe.
 /// </summary>
-internal sealed class TrustSigner(EcdsaP256 key, ReputationService reputation) : IDisposable
+internal sealed class TrustSigner(ISigningKey key, ReputationService reputation) : IDisposable
 {
     private readonly Lock _lock = new();
     private readonly byte[] _pseudonymKey = HMACSHA256.HashData(key.ExportPrivateKey(), "pseudonyms"u8);
@@ -40,6 +40,10 @@ internal sealed class TrustSigner(EcdsaP256 key, ReputationService reputation) :
         lock (_lock)
             return key.Sign(bytes);
     }
+
+    /// <inheritdoc cref="ISigningKey.Verify"/>
+    public bool Verify(ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature) =>
+        key.Verify(publicKey, data, signature);
 
     /// <summary>A keyed hash of a player's id, which is the same after a restart and differs between rooms.</summary>
     public PeerId PseudonymOf(PeerId player, string room)

@@ -8,6 +8,9 @@ namespace Egregore.Immunity;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public delegate bool SignsFor(PeerId device, PeerId player);
 
+/// <inheritdoc cref="ISigningKey.Verify"/>
+internal delegate bool VerifySignature(ReadOnlySpan<byte> key, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature);
+
 /// <summary>
 /// A player signs the inputs that it sends to its peers. They prove an offence if the player sent the server different
 /// inputs for the same ticks. It does not matter who submits the proof.
@@ -39,13 +42,16 @@ public static class InputProof
             : null;
 
     /// <summary>The player who has signed inputs; null if the signature is wrong or does not count.</summary>
-    public static PeerId? SignerOf(SignedInputs inputs, SignsFor signsFor)
+    public static PeerId? SignerOf(SignedInputs inputs, SignsFor signsFor) =>
+        SignerOf(inputs, signsFor, EcdsaP256.Verify);
+
+    internal static PeerId? SignerOf(SignedInputs inputs, SignsFor signsFor, VerifySignature verify)
     {
         var key = inputs.PublicKey.Span;
         var player = PeerId.FromPublicKey(key);
         return
             signsFor(PlayerKeys.DeviceOf(key), player)
-            && EcdsaP256.Verify(PlayerKeys.Point(key), SigningBytes(inputs), inputs.Signature.Span)
+            && verify(PlayerKeys.Point(key), SigningBytes(inputs), inputs.Signature.Span)
             ? player
             : null;
     }

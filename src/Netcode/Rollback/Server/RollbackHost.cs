@@ -101,7 +101,8 @@ internal sealed class RollbackHost
     public void Store(bool isLast = false) => _journal.Store(isLast);
 
     /// <summary>Continues the stored match. Its players find their avatars when they return.</summary>
-    public void Recover(IMotion motion, long nowMs)
+    /// <remarks>It does not wait for those who are <paramref name="gone"/>.</remarks>
+    public void Recover(IMotion motion, PeerId[] gone, long nowMs)
     {
         foreach (var avatar in _journal.Recover(_world.Log.MatchLost)?.All ?? [])
         {
@@ -110,7 +111,7 @@ internal sealed class RollbackHost
             if (_world.Transactor.Sessions.Find(avatar.Id) is null)
                 continue;
             motion.Keep(_world.Transactor, avatar.Id, avatar.State, nowMs);
-            if (avatar is { IsPresent: true, RunsBot: false })
+            if (avatar is { IsPresent: true, RunsBot: false } && !gone.Contains(avatar.Id))
                 _awaited.Add(avatar.Id);
         }
 

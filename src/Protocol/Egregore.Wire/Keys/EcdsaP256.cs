@@ -14,7 +14,7 @@ namespace Egregore.Wire;
 /// </remarks>
 [UnsupportedOSPlatform("browser")]
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class EcdsaP256 : IDisposable
+public sealed class EcdsaP256 : ISigningKey
 {
     /// <summary>The length of a raw public key.</summary>
     public const int PublicKeyBytes = 65;
@@ -72,6 +72,9 @@ public sealed class EcdsaP256 : IDisposable
         using var keys = new KnownKeys();
         return keys.Verify(publicKey, data, signature);
     }
+
+    bool ISigningKey.Verify(ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature) =>
+        Verify(publicKey, data, signature);
 
     /// <summary>The key pair as PKCS#8, unencrypted. Every system gives the same bytes, to derive keys from.</summary>
     public byte[] ExportPrivateKey() =>

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Runtime.Versioning;
 
 namespace Egregore.Wire;
 
@@ -38,8 +37,7 @@ public static class PlayerKeys
     public static ReadOnlySpan<byte> Signature(ReadOnlySpan<byte> key) => key[SignatureAt..];
 
     /// <summary>The key with which a device signs for a player. It is the bare point where that is enough.</summary>
-    [UnsupportedOSPlatform("browser")]
-    public static byte[] Certify(EcdsaP256 server, ReadOnlySpan<byte> point, PeerId player)
+    public static byte[] Certify(ISigningKey server, ReadOnlySpan<byte> point, PeerId player)
     {
         if (PeerId.FromPublicKey(point) == player)
             return point.ToArray();

@@ -45,6 +45,9 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
     /// <summary>The remote address; for limits only, never shown.</summary>
     public string Address { get; } = address;
 
+    /// <summary>The client's device, if the host has verified it already. The hello then needs no ticket.</summary>
+    public PeerId? VerifiedDevice { get; init; }
+
     /// <summary>The UDP port on which its host answers STUN for this client; 0: none.</summary>
     public ushort StunPort { get; set; }
 

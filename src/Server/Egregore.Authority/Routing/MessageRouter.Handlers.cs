@@ -216,7 +216,7 @@ internal sealed partial class MessageRouter
         if (InputProof.Read(payload) is not { } signed)
             return false;
         // The sender cannot know that a device has left or was revoked, so that is no offence.
-        if (InputProof.SignerOf(signed, router.SignsFor) is null)
+        if (InputProof.SignerOf(signed, router.SignsFor, router._services.Trust.Verify) is null)
             ServerMeter.Refused(RefusalCode.Unauthenticated);
         else
             router.Queue(connection, session, header, payload, wakes: false, CommandType.Message);

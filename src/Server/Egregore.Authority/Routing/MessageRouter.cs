@@ -205,7 +205,10 @@ internal sealed partial class MessageRouter(
             return;
         }
 
-        _services.Tickets.Redeem(hello!.Ticket, (result, device) => OnRedeemed(connection, hello, result, device));
+        if (connection.VerifiedDevice is { } verified)
+            OnRedeemed(connection, hello!, IdentityResult.Ok, verified);
+        else
+            _services.Tickets.Redeem(hello!.Ticket, (result, device) => OnRedeemed(connection, hello, result, device));
     }
 
     private void OnRedeemed(Connection connection, Hello hello, IdentityResult result, PeerId device)

@@ -78,7 +78,11 @@ internal sealed class BotHost
         }
 
         if (_world.NowMs >= _returnUntilMs)
-            StandInAfterRestart();
+        {
+            _returnUntilMs = null;
+            StandInAfterRestart(_transactor.Sessions.All.Select(session => session.Peer));
+        }
+
         for (var i = 0; i < _seats.Count; i++)
         {
             if (!FollowRow(_seats.GetAt(i).Key))
@@ -98,10 +102,10 @@ internal sealed class BotHost
             Run(BotSeats.StandInName, session.Peer);
     }
 
-    private void StandInAfterRestart()
+    /// <summary>Takes over for those of these players who have a seat, and have not returned to it.</summary>
+    public void StandInAfterRestart(IEnumerable<PeerId> players)
     {
-        _returnUntilMs = null;
-        foreach (var player in _transactor.Sessions.All.Where(one => !one.HasEnded).Select(one => one.Peer))
+        foreach (var player in players.Where(player => _transactor.Sessions.Find(player) is { HasEnded: false }))
         {
             var isAway = _world.Sessions.FindBody(player) is null && !_world.Room.IsSpectator(player);
             if (!isAway || AddBody(player, name: "") is not { } body)

@@ -14,6 +14,9 @@ internal sealed class SaveImage
 
     private SaveImage(SaveFile file, Transactor transactor) => (_file, _transactor) = (file, transactor);
 
+    /// <summary>What precedes the <see cref="SaveFile"/> in a file that is not sealed.</summary>
+    public static ReadOnlySpan<byte> PlainLine => "egregore save 1\n"u8;
+
     /// <summary>A player's saves, in the order of their slots.</summary>
     /// <exception cref="JournalStoreException">The shared tables cannot be read.</exception>
     public static IEnumerable<SaveFile> SlotsOf(PeerId player, SharedData? shared) =>

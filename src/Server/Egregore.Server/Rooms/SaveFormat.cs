@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Egregore.Authority.Sessions;
 using Egregore.Server.Identity;
 using Egregore.Wire;
 
@@ -26,11 +27,9 @@ internal sealed class SaveFormat(ServerOptions options)
         return HKDF.DeriveKey(HashAlgorithmName.SHA256, key.ExportPrivateKey(), 32, info: SealedLine.ToArray());
     });
 
-    private static ReadOnlySpan<byte> PlainLine => "egregore save 1\n"u8;
-
     private static ReadOnlySpan<byte> SealedLine => "egregore sealed save 1\n"u8;
 
-    public static byte[] Plain(ReadOnlySpan<byte> save) => [.. PlainLine, .. save];
+    public static byte[] Plain(ReadOnlySpan<byte> save) => [.. SaveImage.PlainLine, .. save];
 
     public byte[] Seal(ReadOnlySpan<byte> save)
     {
@@ -51,8 +50,8 @@ internal sealed class SaveFormat(ServerOptions options)
         var save =
             file.StartsWith(SealedLine) && file.Length >= SealedLine.Length + NonceBytes + TagBytes
                 ? Unseal(file[SealedLine.Length..])
-            : !file.StartsWith(PlainLine) ? throw new InvalidDataException("This file is not a saved room.")
-            : acceptsPlain ? file[PlainLine.Length..].ToArray()
+            : !file.StartsWith(SaveImage.PlainLine) ? throw new InvalidDataException("This file is not a saved room.")
+            : acceptsPlain ? file[SaveImage.PlainLine.Length..].ToArray()
             : throw new InvalidDataException("This save is not sealed, so only the server's operator can load it.");
         return SaveFile.TryRead(save, out var read) == VerifyError.None
             ? read!

@@ -58,6 +58,9 @@ public sealed class JournalQueue
     /// <summary>Called before a group is closed. The transactions that it runs are stored with that group.</summary>
     internal Action? BeforeGroup { get; set; }
 
+    /// <summary>Whether a player's call has a record even if it changes no durable table.</summary>
+    internal bool RecordsAllCalls { get; set; }
+
     /// <summary>The group that a new transaction has to wait for; null if everything is durable.</summary>
     internal JournalGroup? NewestGroup => _open.IsEmpty ? _writing : _open;
 
@@ -190,6 +193,7 @@ public sealed class JournalQueue
         var context = _transactor.Context;
         var heldBytes = context.EventBytes;
         var needsRecord = call is not ({ Kind: RecordKind.Action, Reducer: not null } or { Kind: RecordKind.Border });
+        needsRecord |= RecordsAllCalls && call.Request != 0;
         foreach (var change in _db.Changes)
         {
             // A row that cannot be encoded has to fail its own transaction. In a flush, it would stop the world.

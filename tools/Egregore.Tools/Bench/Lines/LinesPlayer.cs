@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Egregore.Authority.Loop;
 using Egregore.Peer;
 using Egregore.Testing;
 using Egregore.Tools.Bench.Play;

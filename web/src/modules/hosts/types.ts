@@ -35,6 +35,12 @@ export interface ServerSetup {
   files: Files;
   /** Where the room's clock starts; by default, at the device's time. It never starts before the journal's end. */
   timeMs?: number;
+  /** Whether to discard the stored room of this name. Shared tables and saves stay. */
+  isNew?: boolean;
+  /** A save file, from which a new room starts. */
+  save?: Uint8Array;
+  /** The STUN and TURN servers for the game's own mesh. */
+  ice?: { urls: string[]; username?: string; password?: string };
   /** The calls in a commit are answered only after {@link Server.stored}. */
   onCommit(commit: Commit): void;
   /** The server did not start, or has stopped for good. */

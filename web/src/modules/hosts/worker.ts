@@ -105,7 +105,7 @@ class Runner {
     clearTimeout(this.#timer);
     if (!runners.has(this.#number)) return;
     const nowMs = this.#clock.now();
-    const dueMs = nowMs + this.#server.run(nowMs);
+    const dueMs = nowMs + this.#server.run(nowMs, this.#clock.isPaused);
     if (this.#clock.isPaused && dueMs > nowMs) return;
     this.#timer = setTimeout(() => this.#run(), Math.ceil(dueMs - this.#clock.now()));
   }

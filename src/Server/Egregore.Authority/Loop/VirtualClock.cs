@@ -1,15 +1,13 @@
-using Egregore.Authority.Loop;
-
-namespace Egregore.Testing;
+namespace Egregore.Authority.Loop;
 
 /// <summary>
-/// A clock that jumps from event to event. Events of the same time run in the order of their creation.
+/// A clock that its owner moves: a test from event to event, and a player's device by the time that has passed. Events
+/// of the same time run in the order of their creation.
 /// </summary>
-internal sealed class VirtualClock : TimeProvider
+/// <param name="startMs">Milliseconds since the Unix epoch. Default: the start of 2030.</param>
+internal sealed class VirtualClock(long startMs = 1_893_456_000_000) : TimeProvider
 {
-    private static readonly DateTimeOffset Start = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
-    private static readonly long StartMs = Start.ToUnixTimeMilliseconds();
-
+    private readonly DateTimeOffset _start = DateTimeOffset.FromUnixTimeMilliseconds(startMs);
     private readonly PriorityQueue<Action, (long AtUs, long Order)> _events = new();
     private long _order;
 
@@ -17,17 +15,23 @@ internal sealed class VirtualClock : TimeProvider
     public long NowUs { get; private set; }
 
     /// <summary>Milliseconds since the Unix epoch.</summary>
-    public long NowMs => StartMs + (NowUs / 1_000);
+    public long NowMs => startMs + (NowUs / 1_000);
+
+    /// <summary>When the next event is due; null if there is none.</summary>
+    public long? NextUs => _events.TryPeek(out _, out var due) ? due.AtUs : null;
 
     public override long TimestampFrequency => 1_000_000;
 
-    public override DateTimeOffset GetUtcNow() => Start.AddTicks(NowUs * TimeSpan.TicksPerMicrosecond);
+    public override DateTimeOffset GetUtcNow() => _start.AddTicks(NowUs * TimeSpan.TicksPerMicrosecond);
 
     public override long GetTimestamp() => NowUs;
 
     public void At(long atUs, Action action) => _events.Enqueue(action, (Math.Max(atUs, NowUs), _order++));
 
     public void After(double delayMs, Action action) => At(NowUs + (long)(delayMs * 1_000), action);
+
+    /// <summary>Moves on without running events. Those that it passes run late, as on a real clock.</summary>
+    public void SkipTo(long nowUs) => NowUs = Math.Max(NowUs, nowUs);
 
     /// <summary>Runs events up to a time, or until the condition holds.</summary>
     /// <returns>Whether the condition holds.</returns>
@@ -42,7 +46,7 @@ internal sealed class VirtualClock : TimeProvider
             }
 
             _events.Dequeue();
-            NowUs = due.AtUs;
+            NowUs = Math.Max(NowUs, due.AtUs);
             action();
         }
 
@@ -149,7 +153,7 @@ internal sealed class VirtualScheduler(VirtualClock clock, double delayMs) : ISc
         private void Run()
         {
             // An earlier wake-up has superseded this event.
-            if (_hasLeft || owner._isKilled || owner._clock.NowUs != _dueUs)
+            if (_hasLeft || owner._isKilled || owner._clock.NowUs < _dueUs)
                 return;
             _dueUs = long.MaxValue;
             owner.Iterate(iteration);

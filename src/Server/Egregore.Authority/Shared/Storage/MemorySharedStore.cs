@@ -1,9 +1,8 @@
-using Egregore.Authority.Shared;
 using Egregore.World.Journal;
 
-namespace Egregore.Testing;
+namespace Egregore.Authority.Shared;
 
-/// <summary>The shared tables of a virtual server, in memory.</summary>
+/// <summary>The shared tables in memory, for a virtual server and for a player's device.</summary>
 /// <param name="isFull">Whether writes fail now.</param>
 /// <param name="perform">Receives each write, and performs it unless the test injects a fault.</param>
 internal sealed class MemorySharedStore(Func<bool> isFull, Action<Action> perform) : ISharedStore
@@ -19,6 +18,9 @@ internal sealed class MemorySharedStore(Func<bool> isFull, Action<Action> perfor
 
     /// <summary>Whether reads fail, as while a database is down.</summary>
     public bool IsDown { get; set; }
+
+    /// <summary>Receives each entry that is written or deleted.</summary>
+    public Action<SharedEntry>? Changed { get; set; }
 
     public SharedReply Exchange(SharedRequest request)
     {
@@ -48,12 +50,13 @@ internal sealed class MemorySharedStore(Func<bool> isFull, Action<Action> perfor
 
         void Write()
         {
-            _entries.ExceptWith([.. deleted.SelectMany(Read)]);
-            foreach (var entry in added)
+            SharedEntry[] deletions = [.. deleted.SelectMany(Read).Select(entry => entry with { Value = null })];
+            foreach (var entry in deletions.Concat(added))
             {
                 _entries.Remove(entry);
                 if (entry.Value is not null)
                     _entries.Add(entry);
+                Changed?.Invoke(entry);
             }
 
             Position = record.End;

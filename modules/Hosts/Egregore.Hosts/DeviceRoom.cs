@@ -1,0 +1,192 @@
+using System.Runtime.ExceptionServices;
+using Egregore.Authority;
+using Egregore.Authority.Effects;
+using Egregore.Authority.Identity;
+using Egregore.Authority.Loop;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Shared;
+using Egregore.Authority.Zones;
+using Egregore.Effects;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Journal;
+using Egregore.World.Zones;
+
+namespace Egregore.Hosts;
+
+/// <summary>The world of a <see cref="DeviceServer"/>, with the services that a server process would supply.</summary>
+internal sealed class DeviceRoom : IZoneTransport
+{
+    public const int ConnectionsPerDeviceMax = 4;
+
+    private const int ConnectionsMax = 128;
+    private const int NameLengthMax = 64;
+
+    // After this many iterations of its loops, the program gets a turn.
+    private const int IterationsMax = 256;
+
+    private readonly PeerId _owner;
+    private readonly DeviceStorage _storage;
+    private readonly VirtualScheduler _scheduler;
+    private readonly DeviceSaves? _saves;
+    private Exception? _failure;
+
+    /// <exception cref="InvalidDataException">The save cannot be read.</exception>
+    /// <exception cref="EgregoreEnvironmentException">The game needs a server, or the name is invalid.</exception>
+    public DeviceRoom(DeviceSetup setup, DeviceFiles files)
+    {
+        var game = setup.NewGame();
+        game.HostingPlayer = _owner = setup.Owner;
+        var name = game.PlayersMax > 0 ? Checked(setup.Room) : "";
+        // The seats of one device count as sessions of one address.
+        var options = setup.Options with
+        {
+            World = name.Length > 0 ? name : setup.Options.World,
+            SessionsMax = name.Length > 0 ? game.PlayersMax : ConnectionsMax,
+            ConnectionsPerAddressMax = ProtocolLimits.SeatsMax,
+        };
+        var definition = GameBounds.Define(game, options, name);
+        DeviceServices.Check(game, definition);
+        _storage = new DeviceStorage(files, name, setup.IsNew || setup.Save is not null);
+        Clock = new VirtualClock(Math.Max(setup.TimeMs, _storage.LastTimeMs));
+        _scheduler = new VirtualScheduler(Clock, delayMs: 0);
+        var shared =
+            SharedData.IsUsedBy(definition) || SharedSchema.IsIn(_storage.Shared)
+                ? new SharedData(setup.NewGame(), _storage.Shared, options, Clock, _scheduler, setup.Log)
+                : null;
+        if (game.SaveSlots > 0)
+        {
+            _saves = new DeviceSaves(files, shared!, _owner, game.SaveSlots);
+            _storage.Shared.Changed += _saves.OnChanged;
+        }
+
+        var load = setup.Save is null ? null : OpenSave(setup).WriteTo(_storage.Journal, _owner, Clock.NowMs);
+        var world = new WorldSetup(game, definition, options, _storage.Journal, new(_scheduler, _scheduler), setup.Log)
+        {
+            Shared = shared is null ? null : (shared, name),
+            Room = name.Length > 0 ? new RoomSetup(IsMatch: false, IsPrivate: true, static _ => { }) : null,
+            FormerHost = _storage.LastHost == _owner ? null : _storage.LastHost,
+        };
+        World = new WorldAuthority(world, CreateServices(setup, options, definition));
+        World.Faulted += exception => _failure = exception;
+        World.Loop.Start();
+        IsOpen = load is null;
+        if (load is not null)
+            World.Execute(load, OnLoaded);
+    }
+
+    public VirtualClock Clock { get; }
+
+    public WorldAuthority World { get; }
+
+    /// <summary>Whether players can join, which they cannot before the game's <c>OnLoad</c>.</summary>
+    public bool IsOpen { get; private set; }
+
+    string IZoneTransport.Node => "";
+
+    public void OnStored(long commit) => _storage.Journal.OnStored(commit);
+
+    /// <summary>Runs the loops that are due, and returns their writes. It throws what has stopped the world.</summary>
+    public Commit? Run(bool isPaused)
+    {
+        if (_storage.Journal.TakeSnapshotRequest())
+            World.Transactor.Journal.RequestSnapshot();
+        if (isPaused)
+        {
+            World.Loop.Wake();
+            RunLoops();
+            World.ServeWithoutTick();
+            World.Loop.Wake();
+        }
+
+        RunLoops();
+        _saves?.CopyChanges();
+        return _storage.TakeCommit(World, _owner);
+    }
+
+    public void Stop()
+    {
+        _scheduler.Kill();
+        if (World.HasFaulted)
+            return;
+        World.Effects?.Stop();
+        World.Modules.Stop();
+    }
+
+    void IZoneTransport.Send(ZoneId zone, byte[] message, ZoneCallback done) => done(null, "zones need a server");
+
+    private static string Checked(string name) =>
+        name.Length <= NameLengthMax && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-')
+            ? name
+            : throw new EgregoreEnvironmentException(
+                $"A room's name has at most {NameLengthMax} letters (a to z), digits and hyphens."
+            );
+
+    private static SaveImage OpenSave(DeviceSetup setup)
+    {
+        var save = DeviceSaves.Read(setup.Save)
+            ?? throw new InvalidDataException("This file is damaged, or is not a room that was saved on a device.");
+        try
+        {
+            return SaveImage.Open(save, GameBounds.Define(setup.NewGame(), setup.Options));
+        }
+        catch (SchemaRefusedException exception)
+        {
+            throw new InvalidDataException("This version of the game cannot read that save.", exception);
+        }
+    }
+
+    private void RunLoops()
+    {
+        var iterations = 0;
+        Clock.Run(Clock.NowUs, () => iterations++ >= IterationsMax);
+        if (_failure is not null)
+            ExceptionDispatchInfo.Throw(_failure);
+    }
+
+    private void OnLoaded(RoomAnswer answer)
+    {
+        IsOpen = answer.Code == (int)RefusalCode.None;
+        if (answer.Code == (int)RefusalCode.Rejected)
+            _failure = new ReducerRejectedException(answer.Text);
+        else if (!IsOpen)
+            _failure = new InvalidDataException($"The save cannot be loaded: {answer.Text}.");
+    }
+
+    private AuthorityServices CreateServices(DeviceSetup setup, AuthorityOptions options, WorldDefinition definition)
+    {
+        var random = new KeyedRandom(setup.RandomSeed);
+        var reputation = new ReputationService(options);
+        var forModules = new DeviceServices(Clock);
+        return new AuthorityServices(
+            options,
+            Clock,
+            random,
+            new Tickets(Clock, random, new LoginKeys(Clock, random)),
+            reputation,
+            new TrustSigner(setup.OpenKey(_storage.LoadKey(random)), reputation),
+            new GameLayouts(definition),
+            new AddressSlots(ConnectionsMax, ConnectionsPerDeviceMax),
+            this,
+            new GameServices(setup.Log, EffectEnvironment.OfDevice(forModules)),
+            forModules
+        )
+        {
+            IsHostedByPlayer = true,
+        };
+    }
+
+    private sealed class KeyedRandom : RandomSource
+    {
+        private readonly ChaCha20 _stream = new();
+
+        public KeyedRandom(byte[] seed) => _stream.Reset(seed);
+
+        public override void Fill(Span<byte> bytes)
+        {
+            foreach (ref var one in bytes)
+                one = (byte)_stream.NextUInt64();
+        }
+    }
+}

@@ -1,0 +1,83 @@
+using Egregore.Authority;
+
+namespace Egregore.Hosts;
+
+/// <summary>
+/// The server's core on a player's device, with one room. It does no I/O: its program supplies the time, carries the
+/// messages and stores the commits. See docs/internals/hosts.md.
+/// </summary>
+/// <remarks>
+/// Not thread-safe. Only <see cref="Run"/> does any work, and calls listeners, which may use the other members.
+/// </remarks>
+internal sealed class DeviceServer(DeviceSetup setup)
+{
+    private const int WaitMsMax = 1_000;
+
+    private readonly DeviceFiles _files = new(setup.Files);
+    private readonly List<DevicePipe> _pipes = [];
+    private DeviceRoom? _room;
+    private double? _startedMs;
+    private long? _stored;
+    private bool _hasStopped;
+
+    /// <summary>Null until the first run.</summary>
+    public WorldAuthority? World => _room?.World;
+
+    /// <summary>Opens a connection for a player whose id the caller has verified.</summary>
+    public DevicePipe Connect(PeerId player, IPipeListener listener)
+    {
+        _pipes.Add(new DevicePipe(player, listener));
+        return _pipes[^1];
+    }
+
+    /// <summary>All commits up to this number are safe. One that has not been made yet cannot be.</summary>
+    public void Stored(long number) => _stored = Math.Max(_stored ?? 0, Math.Min(number, _files.NextCommit - 1));
+
+    /// <summary>Does all that is due, and returns the milliseconds until more is. The first call opens the room.</summary>
+    /// <param name="nowMs">Any monotonic clock. To pause the room, hold it still.</param>
+    /// <param name="isPaused">Whether it is held still. Calls then run at once, since their tick would not come.</param>
+    public int Run(double nowMs, bool isPaused = false)
+    {
+        try
+        {
+            return _hasStopped ? WaitMsMax : Step(nowMs - (_startedMs ??= nowMs), isPaused);
+        }
+        // Hostile files may break any invariant of the core, or ask for any amount of memory.
+        catch (Exception exception) when (!_hasStopped)
+        {
+            Stop();
+            setup.OnFailed(exception);
+            return WaitMsMax;
+        }
+    }
+
+    /// <summary>Stops as in a crash. No listener is called again.</summary>
+    public void Stop()
+    {
+        if (_hasStopped)
+            return;
+        _hasStopped = true;
+        _pipes.ForEach(pipe => pipe.Close());
+        _room?.Stop();
+    }
+
+    private int Step(double elapsedMs, bool isPaused)
+    {
+        var room = _room ??= new DeviceRoom(setup, _files);
+        room.Clock.SkipTo((long)(elapsedMs * 1_000));
+        room.OnStored(_stored ?? 0);
+        _stored = null;
+        for (var i = 0; room.IsOpen && i < _pipes.Count; i++)
+        {
+            if (!_pipes[i].Deliver(room.World.Router))
+                _pipes.RemoveAt(i--);
+        }
+
+        if (room.Run(isPaused) is { } commit && !_hasStopped)
+            setup.OnCommit(commit);
+        if (_stored is not null || (room.IsOpen && _pipes.Exists(static pipe => pipe.HasWork)))
+            return 0;
+        var waitUs = (room.Clock.NextUs ?? long.MaxValue) - room.Clock.NowUs;
+        return (int)Math.Clamp(Math.Ceiling(waitUs / 1_000.0), 0, WaitMsMax);
+    }
+}

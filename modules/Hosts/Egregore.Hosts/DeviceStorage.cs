@@ -1,0 +1,98 @@
+using System.Buffers.Binary;
+using Egregore.Authority;
+using Egregore.Authority.Shared;
+
+namespace Egregore.Hosts;
+
+/// <summary>
+/// Keeps one room and the shared tables in a device's files.
+/// <code>
+/// key              the server's private scalar
+/// heads/ROOM       i64 time of the last commit | its host 16 | u8 whether the game has closed the room
+/// rooms/ROOM/...   see DeviceJournal
+/// shared-position  i64
+/// shared/KEY       an entry of the shared tables, under its key in hexadecimal
+/// saves/...        see DeviceSaves
+/// </code>
+/// </summary>
+internal sealed class DeviceStorage
+{
+    /// <summary>Beyond this number of rooms, the least recently played one is deleted.</summary>
+    public const int RoomsMax = 32;
+
+    private const string KeyFile = "key";
+    private const string PositionFile = "shared-position";
+    private const string Heads = "heads/";
+    private const string Entries = "shared/";
+    private const int KeyBytes = 32;
+    private const int HeadBytes = sizeof(long) + PeerId.SizeBytes + 1;
+
+    private readonly DeviceFiles _files;
+    private readonly string _room;
+    private long _position;
+
+    /// <exception cref="FormatException">The key of a shared entry is damaged.</exception>
+    public DeviceStorage(DeviceFiles files, string room, bool isNew)
+    {
+        (_files, _room) = (files, room);
+        if (isNew || files[Heads + room] is [.., 1])
+            Delete(room);
+        var others = files.Under(Heads).FindAll(head => head.Name != room);
+        // One at each start, so that no number of hostile files makes this slow.
+        if (others.Count >= RoomsMax)
+            Delete(others.MinBy(head => NumberIn(head.Bytes))!.Name);
+        if (files[Heads + room] is { Length: HeadBytes } last)
+            (LastTimeMs, LastHost) = (NumberIn(last), PeerId.Read(last.AsSpan(sizeof(long))));
+
+        Journal = new DeviceJournal(files, FolderOf(room));
+        _position = NumberIn(files[PositionFile]);
+        var entries = files.Under(Entries).Select(one => new SharedEntry(Convert.FromHexString(one.Name), one.Bytes));
+        Shared.Rewrite(new LogRecord(0, _position, []), [], entries);
+        Shared.Changed = entry => files[Entries + Convert.ToHexString(entry.Key)] = entry.Value;
+    }
+
+    public DeviceJournal Journal { get; }
+
+    /// <summary>Its writes count as durable at once, since each call also waits for its journal's group.</summary>
+    public MemorySharedStore Shared { get; } = new(static () => false, static write => write());
+
+    public long LastTimeMs { get; }
+
+    public PeerId? LastHost { get; }
+
+    /// <summary>The key moves with a room, so that pseudonyms and signatures stay valid.</summary>
+    public byte[] LoadKey(RandomSource random)
+    {
+        if (_files[KeyFile] is not { Length: KeyBytes } key)
+            _files[KeyFile] = key = random.NextBytes(KeyBytes);
+        // It must be above 0 and below the order of the curve.
+        return [(byte)((key[0] & 0x3F) | 0x40), .. key.AsSpan(1)];
+    }
+
+    /// <summary>Null if nothing has changed. There is always a first commit, which names the new host.</summary>
+    public Commit? TakeCommit(WorldAuthority world, PeerId host)
+    {
+        if (Shared.Position != _position)
+            _files[PositionFile] = BitConverter.GetBytes(_position = Shared.Position);
+        if (!_files.HasChanges && _files.NextCommit > 1)
+            return null;
+        var head = new byte[HeadBytes];
+        BinaryPrimitives.WriteInt64LittleEndian(head, world.NowMs);
+        host.Write(head.AsSpan(sizeof(long)));
+        head[^1] = (byte)(world.Room.ClosedBecause is null ? 0 : 1);
+        _files[Heads + _room] = head;
+        return _files.TakeCommit(world.NowMs);
+    }
+
+    private static string FolderOf(string room) => $"rooms/{room}/";
+
+    private static long NumberIn(byte[]? file) =>
+        BinaryPrimitives.TryReadInt64LittleEndian(file, out var number) ? number : 0;
+
+    private void Delete(string room)
+    {
+        _files[Heads + room] = null;
+        _files.DeleteUnder(FolderOf(room));
+        _files.DeleteUnder(Entries + Convert.ToHexString(EntryKeys.Pending(room)));
+    }
+}
