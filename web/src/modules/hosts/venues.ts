@@ -104,17 +104,17 @@ export async function amongFriends(
     };
   }
 
-  const friends = await openFriends({ secret, isNew, self: page.self, startServer: startSaving, ...listener });
-  listener.onChange(friends.state);
+  const friends = await openFriends({ secret, isNew, startServer: startSaving, ...listener });
+  listener.onChange(friends.room.state);
   return {
     room,
     get server() {
       return server;
     },
-    connect: (pipe) => friends.connect(pipe),
+    connect: (pipe) => friends.room.connect(pipe),
     explain: () => friends.explain(),
-    vote: (isWanted) => friends.vote(isWanted),
-    continueAlone: () => friends.continueAlone(),
+    vote: (isWanted) => friends.room.vote(isWanted),
+    continueAlone: () => friends.room.continueAlone(),
     async close() {
       await friends.leave();
       await (await slots)?.close();

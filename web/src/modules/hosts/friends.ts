@@ -1,0 +1,106 @@
+// Runs a `FriendsRoom` in a page, with its links, its clock and its storage.
+import { fromUtf8, toUtf8 } from '../../edge/bytes';
+import { clockNow, clockTicker } from '../../edge/clock';
+import { messageOf } from '../../edge/errors';
+import { openDisk, openFolder, type Disk } from './disk';
+import { meet } from './meeting';
+import { page } from './page';
+import { FriendsRoom, type RoomSetup } from './room';
+import { preloadServer } from './server';
+import type { Commit, Files, ServerSetup } from './types';
+import type { VenueListener } from './venues';
+
+const TICK_MS = 100;
+/** The store with the last room that this device has hosted, and the file in it that has the room's secret. */
+const DISK = 'friends';
+const SECRET = 'secret';
+
+interface FriendsSetup extends Pick<RoomSetup, 'isNew' | 'startServer'>, VenueListener {
+  secret: string;
+}
+
+export interface Friends {
+  room: FriendsRoom;
+  /** Why the host is out of reach, as a sentence. */
+  explain(): string;
+  /** Tells the others at once, and resolves when the storage is free. */
+  leave(): Promise<void>;
+}
+
+export async function openFriends(setup: FriendsSetup): Promise<Friends> {
+  const { secret, isNew } = setup;
+  const files = isNew ? undefined : await keptFiles(secret);
+  const left = new AbortController();
+  let disk: Promise<Disk | void> | undefined;
+  let preloaded: Promise<void> | undefined;
+  let hasProgram = true;
+
+  const meeting = meet(secret, page, {
+    linked: (peer) => room.linked(peer),
+    unlinked: (peer) => room.unlinked(peer),
+    message: (peer, bytes, isDatagram) => room.message(peer, bytes, isDatagram),
+  });
+  const room: FriendsRoom = new FriendsRoom({
+    self: page.self,
+    meeting,
+    isNew,
+    files,
+    store,
+    now: clockNow,
+    random: () => crypto.getRandomValues(new Uint32Array(1))[0]!,
+    startServer: (server) => setup.startServer({ ...server, ice: iceOf(meeting.iceServers()) }),
+    onChange(state) {
+      if (state.successor === page.self) preloaded ??= preloadServer().catch(resign);
+      setup.onChange(state);
+    },
+    onFailed: (error) => (room.state.successor ? console.error(error) : setup.onFailed(error)),
+  });
+  const stopTicker = clockTicker(() => room.tick(), TICK_MS);
+  document.addEventListener('visibilitychange', updateAvailability, { signal: left.signal });
+
+  return {
+    room,
+    explain: () => meeting.explain(room.state.host ?? undefined),
+    async leave() {
+      if (left.signal.aborted) return;
+      left.abort();
+      stopTicker();
+      room.leave();
+      meeting.close();
+      await (await disk)?.close();
+    },
+  };
+
+  function store(commit: Commit, done: () => void): void {
+    if (commit.number === 0) commit = { ...commit, writes: [...commit.writes, [SECRET, toUtf8(secret)]] };
+    disk ??= openDisk(DISK, setup.onStorageProblem).catch((error: unknown) =>
+      console.warn(`This tab cannot store its room, so only a successor can continue it. ${messageOf(error)}`),
+    );
+    void disk.then((opened) => opened?.write(commit)).then(done);
+  }
+
+  function resign(error: unknown): void {
+    console.warn(error);
+    hasProgram = false;
+    updateAvailability();
+  }
+
+  /** A phone suspends a hidden page within seconds. */
+  function updateAvailability(): void {
+    room.setAvailable(hasProgram && !(document.hidden && matchMedia('(pointer: coarse)').matches));
+  }
+}
+
+/** The room's files, if it is the last one that this device has hosted. */
+async function keptFiles(secret: string): Promise<Files | undefined> {
+  const disk = await openFolder(DISK, '', console.warn);
+  const stored = disk.files.get(SECRET);
+  await disk.close();
+  disk.files.delete(SECRET);
+  return stored && fromUtf8(stored) === secret ? disk.files : undefined;
+}
+
+function iceOf(servers: RTCIceServer[]): ServerSetup['ice'] {
+  const { username, credential: password } = servers.find(({ username }) => username) ?? {};
+  return { urls: servers.flatMap(({ urls }) => urls), username, password };
+}
