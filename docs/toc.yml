@@ -45,6 +45,8 @@
       href: guides/controlled-rows.md
     - name: Slow devices
       href: guides/slow-devices.md
+    - name: Choose a host
+      href: guides/hosts.md
     - name: Use a Tiled map
       href: guides/tiled.md
     - name: Make a level in Blender
