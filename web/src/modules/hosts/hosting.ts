@@ -69,11 +69,8 @@ export class Hosting implements Inheritance {
 
   /** Whether nobody follows it any more, so that another device may be hosting the room. */
   get isDeserted(): boolean {
-    return !this.isSolo && !this.#copy && !this.#followers().some(({ hearsHost }) => hearsHost);
-  }
-
-  get isNew(): boolean {
-    return this.#peers.nowMs < this.#settledMs;
+    if (this.isSolo || this.#copy || this.#peers.nowMs < this.#settledMs) return false;
+    return !this.#followers().some(({ hearsHost }) => hearsHost);
   }
 
   /** Replaces a successor that is gone. */

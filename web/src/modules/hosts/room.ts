@@ -330,7 +330,7 @@ export class FriendsRoom implements MeetingListener {
   }
 
   #phase(): HostState['phase'] {
-    if (this.#hosting) return this.#hosting.isDeserted && !this.#hosting.isNew ? 'alone' : 'live';
+    if (this.#hosting) return this.#hosting.isDeserted ? 'alone' : 'live';
     if (this.#hearsHost) return 'live';
     const waitedMs = this.#peers.nowMs - this.#heardMs;
     if ((this.#currentCopy ?? this.#kept) && waitedMs > ALONE_MS) return 'alone';

@@ -1,0 +1,232 @@
+// Who follows whom. hosted-matches.ts plays whole matches with the real server and client.
+import { describe, expect, it, vi } from 'vitest';
+import { concat, fromUtf8, toUtf8 } from '../src/edge/bytes';
+import { Copy } from '../src/modules/hosts/copy';
+import { Changes, FrameType, Status } from '../src/modules/hosts/friends_generated';
+import { HEAD_BYTES } from '../src/modules/hosts/peers';
+import { isSettled, Network, roles, type Device, type StartServer } from './virtual-friends';
+
+/** Stores each message as a file of 40 kB, and answers when that is safe. */
+const startNotebook: StartServer = (device, { onCommit, onFailed }) => {
+  const answers: (() => void)[] = [];
+  return {
+    connect: (_, listener) => ({
+      send: (bytes) =>
+        device.after(0, () => {
+          if (fromUtf8(bytes) === 'crash') return onFailed(new Error('crash'));
+          const number = answers.push(() => listener.message(bytes, false));
+          onCommit({ number, timeMs: device.network.nowMs, writes: [[fromUtf8(bytes), new Uint8Array(40_000)]] });
+        }),
+      close() {},
+    }),
+    stored: (number) => answers[number - 1]!(),
+    stop() {},
+  };
+};
+
+/** Resolves to whether the host has answered in time. */
+async function write(device: Device, note: string, withinMs = 1_500): Promise<boolean> {
+  const message = vi.fn();
+  device.room.connect({ message, closed() {} })?.send(toUtf8(note), false);
+  await device.network.run(withinMs);
+  return message.mock.calls.length > 0;
+}
+
+/** Changes each status that the device sends from now on. */
+function lie(device: Device, change: (status: Status) => Partial<Status>): void {
+  device.tamper = (frame) => {
+    if (frame[0] !== FrameType.Status) return frame;
+    const status = Status.read(frame.slice(HEAD_BYTES));
+    return concat([frame.slice(0, HEAD_BYTES), Status.write({ ...status, ...change(status) })]);
+  };
+  device.room.vote(true);
+}
+
+const claim = (device: Device) =>
+  lie(device, ({ epochs }) => ({ host: device.id, hearsHost: true, epochs: [1, ...epochs] }));
+
+const hostsOf = (...devices: Device[]) => [...new Set(devices.map(({ state }) => state.host))];
+
+describe.each([1, 2, 3])('a room among friends, with seed %i', (seed) => {
+  async function open(players: number) {
+    const network = new Network(seed, startNotebook);
+    for (let i = 0; i < players; i++) network.add();
+    await network.runUntil(() => isSettled(network.devices));
+    expect(await write(network.devices[0]!, 'score', 3_000)).toBe(true);
+    return [network, ...roles(network.devices)] as const;
+  }
+
+  it.each([2, 3, 8])('goes on within three seconds when the host of %i devices crashes', async (players) => {
+    const [network, host, successor] = await open(players);
+    host.kill();
+    await network.run(3_000);
+
+    expect(hostsOf(...network.devices)).toEqual([successor.id]);
+    expect(await write(successor, 'goal')).toBe(true);
+    expect([...successor.disk.keys()]).toEqual(['score', 'goal']);
+  });
+
+  it('hands over at once when the host is hidden, or its server fails', async () => {
+    const [network, host, successor, guest] = await open(3);
+    host.room.setAvailable(false);
+    await network.run(1_500);
+    expect(hostsOf(...network.devices)).toEqual([successor.id]);
+
+    await write(successor, 'crash');
+    expect(hostsOf(...network.devices)).toEqual([guest.id]);
+    expect(await write(host, 'goal', 4_000)).toBe(true);
+  });
+
+  it('takes a frozen host back as a guest', async () => {
+    const [network, host, successor] = await open(3);
+    host.freeze(10_000);
+    await network.run(11_000);
+
+    expect(hostsOf(...network.devices)).toEqual([successor.id]);
+  });
+
+  it('answers nothing while the host is suddenly alone, until its player decides', async () => {
+    const [network, host, successor, guest] = await open(3);
+    network.split(host);
+    expect(await write(host, 'unsure', 10_000)).toBe(false);
+    expect(host.state.phase).toBe('alone');
+
+    host.room.continueAlone();
+    expect(await write(host, 'separate')).toBe(true);
+    network.split();
+    await network.run(10_000);
+    expect(hostsOf(host, successor, guest)).toEqual([host.id, successor.id]);
+  });
+
+  it('goes on without asking when the last guest says goodbye', async () => {
+    const [, host, guest] = await open(2);
+    guest.leave();
+
+    expect(await write(host, 'goal')).toBe(true);
+  });
+
+  it('offers a reloaded host its stored room if nobody else has it', async () => {
+    const [network, host] = await open(1);
+    host.leave();
+    const reloaded = network.add(host);
+    await network.runUntil(() => reloaded.state.phase === 'alone');
+    reloaded.room.continueAlone();
+    await write(reloaded, 'goal');
+
+    expect([...reloaded.disk.keys()]).toEqual(['score', 'goal']);
+  });
+
+  it('keeps a successor that is offline, or has slept, from taking over', async () => {
+    for (const players of [2, 3]) {
+      const [network, host, successor] = await open(players);
+      network.split(successor);
+      if (players === 2) successor.freeze(5_000);
+      await network.run(20_000);
+      expect(successor.state).toMatchObject({ phase: 'alone', host: host.id });
+
+      network.split();
+      await network.runUntil(() => isSettled(network.devices));
+      expect(hostsOf(...network.devices)).toEqual([host.id]);
+    }
+  });
+
+  it('ends when the host and its successor are both gone', async () => {
+    const [network, host, successor, guest] = await open(3);
+    host.kill();
+    successor.kill();
+    await network.run(65_000);
+
+    expect(guest.state.phase).toBe('lost');
+  });
+
+  it('lets three of four players vote the host out, but not two', async () => {
+    const [network, host, successor, third, fourth] = await open(4);
+    successor.room.vote(true);
+    third.room.vote(true);
+    await network.run(20_000);
+    expect(hostsOf(...network.devices)).toEqual([host.id]);
+    expect(fourth.state).toMatchObject({ votes: { length: 2 }, votesNeeded: 3 });
+
+    fourth.room.vote(true);
+    await network.run(2_000);
+    expect(hostsOf(...network.devices)).toEqual([successor.id]);
+    expect(fourth.state.votes).toEqual([]);
+    expect(successor.disk.has('score')).toBe(true);
+  });
+
+  it('votes out a host that withholds its journal', async () => {
+    const [network, host, ...guests] = await open(4);
+    host.tamper = (frame) => (frame[0] === FrameType.LastPiece ? null : frame);
+    await write(host, 'secret', 15_000);
+    for (const guest of guests) guest.room.vote(true);
+    await network.runUntil(() => isSettled(guests));
+
+    expect(await write(guests[0], 'new game')).toBe(true);
+  });
+
+  it('moves nobody for a successor that claims a higher epoch', async () => {
+    const [network, host, successor, ...guests] = await open(4);
+    claim(successor);
+    await network.run(30_000);
+
+    expect(hostsOf(host, ...guests)).toEqual([host.id]);
+    expect(await write(guests[0], 'goal')).toBe(true);
+  });
+
+  it('moves nobody for a guest who makes a majority of its own keys', async () => {
+    const [network, host, cheat, guest] = await open(3);
+    const keys = [cheat, network.add(), network.add(), network.add()];
+    await network.runUntil(() => isSettled(network.devices));
+    for (const key of keys) key.room.vote(true);
+    await network.run(30_000);
+
+    expect(hostsOf(...keys)).toEqual([cheat.id]);
+    expect(hostsOf(host, guest)).toEqual([host.id]);
+    expect(await write(guest, 'goal')).toBe(true);
+  });
+
+  it('follows the successor although a guest claims the room, or denies the crash', async () => {
+    for (const attack of [claim, (device: Device) => lie(device, () => ({ hearsHost: true }))]) {
+      const [network, host, successor, guest, cheat] = await open(4);
+      attack(cheat);
+      host.kill();
+      await network.run(10_000);
+
+      expect(hostsOf(successor, guest)).toEqual([successor.id]);
+    }
+  });
+
+  it('replaces a successor that holds back its acknowledgements', async () => {
+    const [, host, successor, guest] = await open(3);
+    successor.tamper = (frame) => (frame[0] === FrameType.PieceAck ? null : frame);
+
+    expect(await write(guest, 'goal', 5_000)).toBe(true);
+    expect(host.state.successor).toBe(guest.id);
+  });
+
+  it('survives damaged frames from a guest and from the host', async () => {
+    vi.spyOn(console, 'warn').mockImplementation(() => {});
+    const [network, host, successor, guest, cheat] = await open(4);
+    const status = concat([new Uint8Array(HEAD_BYTES), Status.write({ host: host.id, epochs: [1, 2], canHost: true })]);
+    for (let i = 0; i < 500; i++) {
+      const frame = status.map((byte) => (network.random() < 0.1 ? network.between(0, 255) : byte));
+      frame[0] = i % 2 ? FrameType.Status : network.between(0, 12);
+      for (const victim of [host, successor]) victim.room.message(cheat.id, frame.slice(0, i), false);
+      cheat.room.message(host.id, frame, false);
+    }
+
+    expect(await write(guest, 'goal', 10_000)).toBe(true);
+  });
+});
+
+it('bounds what a host can make its successor keep', () => {
+  vi.spyOn(console, 'warn').mockImplementation(() => {});
+  const file = (i: number) => Changes.write({ writes: [{ key: `${i}`, bytes: new Uint8Array(16_000) }] });
+  const [files, endless] = [new Copy([1]), new Copy([1])];
+  for (let i = 0; i < 5_000; i++) {
+    files.add(file(i), true, 0);
+    endless.add(new Uint8Array(), false, 0);
+  }
+
+  expect([files.state, files.files.size, endless.state]).toEqual(['broken', 0, 'broken']);
+});
