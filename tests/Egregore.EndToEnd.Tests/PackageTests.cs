@@ -16,6 +16,8 @@ public sealed class PackageTests
     internal static readonly string[] Libraries =
     [
         "Egregore",
+        "Egregore.Hosts",
+        "Egregore.Hosts.Native",
         "Egregore.Payments",
         "Egregore.Voice",
         .. "Server Client Testing Authority Accounts Helpers Physics Photos Content Language Npcs Voxels Cluster WebRtc"

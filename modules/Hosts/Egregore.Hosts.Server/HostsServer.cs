@@ -1,4 +1,6 @@
+using System.CommandLine;
 using Egregore.Server;
+using Egregore.Server.Pages;
 
 namespace Egregore.Hosts.Server;
 
@@ -6,8 +8,16 @@ namespace Egregore.Hosts.Server;
 public sealed class HostsServer : ServerModule
 {
     /// <inheritdoc/>
-    public override void ConfigureServices(IServiceCollection services) =>
+    public override IEnumerable<Command> Commands => [new HostAssembliesCommand(this)];
+
+    /// <inheritdoc/>
+    public override void ConfigureServices(IServiceCollection services)
+    {
         services.AddModuleOptions<HostsOptions>(HostsOptions.Section);
+        services.AddSingleton<Func<PageFiles, IHostFiles>>(s =>
+            pages => ActivatorUtilities.CreateInstance<HostFiles>(s, pages)
+        );
+    }
 
     /// <inheritdoc/>
     public override void Map(IEndpointRouteBuilder routes) => Introducer.Map(routes);

@@ -9,8 +9,9 @@ namespace Egregore.Cli;
 /// </summary>
 internal static class WorldSeed
 {
+    public const ulong Default = 1;
+
     private const string FileName = "world.seed";
-    private const ulong Default = 1;
 
     /// <summary>The stored seed. If there is none, stores and returns the requested one.</summary>
     /// <param name="folder">The data folder, which is created if it is missing.</param>

@@ -7,15 +7,23 @@ namespace Egregore.Cli.Commands;
 /// <summary><c>egregore static</c>: the game's pages as a folder for a portal, a static host or an app.</summary>
 internal sealed class StaticCommand : Command
 {
+    private readonly Argument<string?> _game = new("game")
+    {
+        Description = "Without --server, the game's library" + GameLibrary.DefaultHelp,
+        Arity = ArgumentArity.ZeroOrOne,
+    };
     private readonly Option<string> _server = new("--server")
     {
-        Description = "The public address of the game's server, such as https://play.example",
-        Required = true,
+        Description =
+            "The public address of the game's server, such as https://play.example [default: players host the game]",
+    };
+    private readonly Option<string[]> _relays = new("--relay")
+    {
+        Description = "Without --server, a relay at which friends meet; repeat for more [default: Hosts:Relays]",
     };
     private readonly Option<string> _pages = new("--pages")
     {
-        Description = "The folder of the game's index.html",
-        DefaultValueFactory = _ => "wwwroot",
+        Description = "The folder of the game's index.html [default: wwwroot]",
     };
     private readonly Option<string> _out = new("--out") { Description = OutputFolder.Help, Required = true };
 
@@ -27,7 +35,9 @@ internal sealed class StaticCommand : Command
             if (result.GetValueOrDefault<string>() is var text && ParseServer(text) is null)
                 result.AddError($"--server is '{text}'; it must be an address such as https://play.example.");
         });
+        Add(_game);
         Add(_server);
+        Add(_relays);
         Add(_pages);
         Add(_out);
         SetAction(Run);
@@ -41,14 +51,27 @@ internal sealed class StaticCommand : Command
 
     private int Run(ParseResult result)
     {
-        var (pages, folder) = (result.GetValue(_pages)!, result.GetValue(_out)!);
+        var server = result.GetValue(_server) is { } address ? ParseServer(address) : null;
+        var library = server is null ? GameLibrary.Find(result.GetValue(_game)) : null;
+        var usual = library is not null && GameLibrary.FindPages(library) is [_, ..] own ? own : "wwwroot";
+        var (pages, folder) = (result.GetValue(_pages) ?? usual, result.GetValue(_out)!);
         if (!File.Exists(Path.Combine(pages, StaticSite.Index)))
             throw new EgregoreEnvironmentException($"{pages} has no {StaticSite.Index}: set its folder with --pages");
-        var site = new StaticSite(pages, ParseServer(result.GetValue(_server)!)!);
-        OutputFolder.Fill(folder, () => site.WriteTo(folder));
+        var site = new StaticSite(pages, server);
+        OutputFolder.Fill(folder, () =>
+        {
+            if (library is null)
+                site.WriteTo(folder);
+            else
+                site.WriteWithGame(library, folder, result.GetValue(_relays) ?? []);
+        });
         foreach (var warning in site.Warnings)
             Console.Error.WriteLine($"warning: {warning}");
-        Console.WriteLine($"Wrote {folder}. Start the server with --origin and the origin that serves this folder.");
+        Console.WriteLine(
+            server is null
+                ? $"Wrote {folder}. Any web server can serve it, over HTTPS or on localhost."
+                : $"Wrote {folder}. Start the server with --origin and the origin that serves this folder."
+        );
         return ExitCodes.Success;
     }
 }

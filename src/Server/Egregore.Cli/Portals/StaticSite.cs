@@ -11,8 +11,8 @@ namespace Egregore.Cli.Portals;
 /// the game's server, so that they always fit its build. See docs/decisions/0098-static-folders.md.
 /// </summary>
 /// <param name="pages">The game's folder of pages.</param>
-/// <param name="server">The server's address, ending in a slash.</param>
-internal sealed partial class StaticSite(string pages, Uri server)
+/// <param name="server">The server's address, ending in a slash. Null: the folder has those scripts.</param>
+internal sealed partial class StaticSite(string pages, Uri? server)
 {
     public const string Index = "index.html";
 
@@ -26,6 +26,21 @@ internal sealed partial class StaticSite(string pages, Uri server)
 
     /// <summary>Warnings about what will probably fail on a portal.</summary>
     public List<string> Warnings { get; } = [];
+
+    /// <summary>Writes a folder in which a game runs without a server, and returns the warnings.</summary>
+    /// <inheritdoc cref="ServerlessFiles(string, string, string[])" path="/exception"/>
+    public static List<string> WriteServerless(string library, string folder, params string[] relays) =>
+        new StaticSite(GameLibrary.FindPages(library), server: null).WriteWithGame(library, folder, relays);
+
+    /// <inheritdoc cref="WriteServerless"/>
+    public List<string> WriteWithGame(string library, string folder, string[] relays)
+    {
+        using var files = new ServerlessFiles(library, pages, relays);
+        WriteTo(folder);
+        if (files.AddTo(folder) is { } warning)
+            Warnings.Add(warning);
+        return Warnings;
+    }
 
     public void WriteTo(string folder)
     {
@@ -47,6 +62,8 @@ internal sealed partial class StaticSite(string pages, Uri server)
             File.WriteAllText(Path.Combine(folder, AppManifest.FileName), manifest);
         }
 
+        if (server is null)
+            return;
         using var script = typeof(StaticSite).Assembly.GetManifestResourceStream(CheckScript)!;
         using var copy = File.Create(Path.Combine(folder, CheckScript));
         script.CopyTo(copy);
@@ -69,11 +86,9 @@ internal sealed partial class StaticSite(string pages, Uri server)
         html = Address().Replace(ImportMap().Replace(html, ""), address => Resolve(file, address.Value, root));
         if (FirstScript().Matches(html).FirstOrDefault(match => match.Groups["tag"].Success) is not { } first)
             return html;
-        var tags = $"""
-            <script type="importmap">{map.ToJsonString()}</script>
-            <script type="module" src="{root}{CheckScript}"></script>
-
-            """;
+        var tags = $"<script type=\"importmap\">{map.ToJsonString()}</script>\n";
+        if (server is not null)
+            tags += $"<script type=\"module\" src=\"{root}{CheckScript}\"></script>\n";
         return html.Insert(first.Index, tags);
     }
 
@@ -88,7 +103,7 @@ internal sealed partial class StaticSite(string pages, Uri server)
                 imports[name] = Resolve(file, (string?)address ?? "", root);
             foreach (var script in EngineScripts.Concat(_files.Where(IsEngineScript)))
             {
-                var address = _files.Contains(script) ? root + script : server.AbsoluteUri + script;
+                var address = server is null || _files.Contains(script) ? root + script : server.AbsoluteUri + script;
                 (imports[root + script], imports["/" + script]) = (address, address);
             }
 
@@ -109,7 +124,7 @@ internal sealed partial class StaticSite(string pages, Uri server)
         if (!Uri.TryCreate(new Uri(site, file), address, out var uri) || uri.Host != site.Host)
             return address;
         var (path, relativeUrl) = (Uri.UnescapeDataString(uri.AbsolutePath[1..]), uri.PathAndQuery[1..] + uri.Fragment);
-        if (path is not ("" or [.., '/'] or AppManifest.FileName) && !_files.Contains(path))
+        if (server is not null && path is not ("" or [.., '/'] or AppManifest.FileName) && !_files.Contains(path))
             return server.AbsoluteUri + relativeUrl;
         return address.StartsWith('/') ? root + relativeUrl : address;
     }

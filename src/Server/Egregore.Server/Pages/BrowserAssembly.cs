@@ -31,7 +31,7 @@ internal sealed class BrowserAssembly
     // The assembly that it was made of, if its code may run in each tick.
     private readonly Assembly? _simulated;
 
-    private BrowserAssembly(string path) => (Name, Bytes) = (Path.GetFileName(path), File.ReadAllBytes(path));
+    public BrowserAssembly(string path) => (Name, Bytes) = (Path.GetFileName(path), File.ReadAllBytes(path));
 
     private BrowserAssembly(Assembly assembly, byte[] bytes, bool isEngine, HashSet<string>? used = null)
     {

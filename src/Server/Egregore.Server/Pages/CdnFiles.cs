@@ -1,6 +1,4 @@
 using System.Security.Cryptography;
-using System.Text.Json;
-using System.Text.Json.Nodes;
 
 namespace Egregore.Server.Pages;
 
@@ -29,14 +27,9 @@ internal sealed class CdnFiles(IEnumerable<(string Path, byte[] Bytes)> files)
     /// <summary>The ordinary path behind a path on the CDN, or null.</summary>
     public string? Find(string path) => Array.Find(_entries, entry => PathOf(entry.Hash) == path)?.Path;
 
-    /// <summary>Adds the member <c>cdn</c> to a game's description.</summary>
-    public byte[] AddTo(byte[] description, string address)
-    {
-        var game = JsonNode.Parse(description)!;
-        var cdn = new { Folder = new Uri(address).AbsoluteUri.TrimEnd('/') + Folder, Files = _entries };
-        game["cdn"] = JsonSerializer.SerializeToNode(cdn, GameFiles.Json);
-        return JsonSerializer.SerializeToUtf8Bytes(game);
-    }
+    /// <summary>The member <c>cdn</c> of a game's description.</summary>
+    public object Describe(string address) =>
+        new { Folder = new Uri(address).AbsoluteUri.TrimEnd('/') + Folder, Files = _entries };
 
     private static string PathOf(string hash) => $"{Folder}/{hash}.wasm";
 

@@ -20,6 +20,8 @@ internal sealed class EmbeddedPages(Assembly assembly, string root = "wwwroot") 
         (uint)assembly.ManifestModule.ModuleVersionId.GetHashCode()
     );
 
+    public IEnumerable<string> Paths => _resources.Keys;
+
     public IFileInfo GetFileInfo(string subpath) =>
         _resources.TryGetValue(subpath, out var resource)
             ? new EmbeddedResourceFileInfo(assembly, resource, Path.GetFileName(subpath), _version)

@@ -113,6 +113,15 @@ internal sealed class GameFiles
     /// <summary>The description.</summary>
     public byte[] DescriptionJson => _description.Value;
 
+    /// <summary>The paths of the description, and of the maps, kernels and assemblies that pages load.</summary>
+    public IEnumerable<string> ListPaths() =>
+        [
+            Description,
+            .. Kernels,
+            .. Maps.Paths.Where(path => path.StartsWith(MapsPrefix, StringComparison.Ordinal)),
+            .. RuntimeFolder is null ? _served.Value.Select(file => AssembliesPrefix + file.Name) : [],
+        ];
+
     /// <summary>The assembly behind a request's path, or null.</summary>
     public BrowserAssembly? Find(string path) =>
         path.StartsWith(AssembliesPrefix, StringComparison.Ordinal)

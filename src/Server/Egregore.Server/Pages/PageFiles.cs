@@ -1,4 +1,6 @@
 using System.IO.Compression;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Egregore.Server.Security;
 using Microsoft.AspNetCore.StaticFiles;
@@ -40,7 +42,12 @@ internal sealed partial class PageFiles : IDisposable
     private readonly Lazy<CdnFiles> _cdn;
     private readonly Lazy<byte[]> _description;
 
-    public PageFiles(ServerOptions options, GameFiles game, ServerModules modules)
+    public PageFiles(
+        ServerOptions options,
+        GameFiles game,
+        ServerModules modules,
+        Func<PageFiles, IHostFiles>? createHosts = null
+    )
     {
         _modules = new CompositeFileProvider(modules.Select(module => module.Pages));
         _options = options;
@@ -49,10 +56,20 @@ internal sealed partial class PageFiles : IDisposable
         _pages = Provider(options.PagesFolder);
         _browser = Provider(game.RuntimeFolder ?? options.BrowserFolder);
         _cdn = new(() => new(options.Cdn.Length > 0 ? ReadCdnFiles() : []));
-        _description = new(() =>
-            options.Cdn.Length > 0 ? _cdn.Value.AddTo(game.DescriptionJson, options.Cdn) : game.DescriptionJson
-        );
+        _description = new(Describe);
+        Hosts = createHosts?.Invoke(this);
     }
+
+    /// <summary>Null unless the game lets players host its rooms.</summary>
+    public IHostFiles? Hosts { get; }
+
+    public IFileProvider? GamePages => _gamePages;
+
+    /// <summary>The files of the modules and of the engine.</summary>
+    public IFileProvider?[] EnginePages => [_modules, _pages];
+
+    /// <summary>.NET for the browser, which is served under <c>/_egregore/</c>.</summary>
+    public IFileProvider? Runtime => _browser;
 
     public async Task<bool> TryServeAsync(HttpContext context)
     {
@@ -98,7 +115,14 @@ internal sealed partial class PageFiles : IDisposable
             return true;
         }
 
-        if (_game.Find(path) is { } assembly)
+        if (Hosts?.FindScript(path) is { } script)
+        {
+            context.Response.Headers.CacheControl = "no-cache";
+            await TypedResults.Bytes(script, "text/javascript; charset=utf-8").ExecuteAsync(context);
+            return true;
+        }
+
+        if (FindAssembly(path) is { } assembly)
         {
             const string Type = "application/octet-stream";
             SecurityHeaders.ReduceTo(context.Response, Type);
@@ -131,18 +155,31 @@ internal sealed partial class PageFiles : IDisposable
             .Where(path => path.EndsWith(".wasm", StringComparison.Ordinal));
         foreach (var path in runtime.Union(_game.Kernels))
         {
-            var (provider, name) = Locate(path);
-            using var content =
-                provider?.GetFileInfo(name) is { Exists: true } plain ? plain.CreateReadStream()
-                : provider?.GetFileInfo(name + BrotliSuffix) is { Exists: true } packed
-                    ? new BrotliStream(packed.CreateReadStream(), CompressionMode.Decompress)
-                : null;
-            if (content is null)
-                continue;
-            using var bytes = new MemoryStream();
-            content.CopyTo(bytes);
-            yield return (path, bytes.ToArray());
+            if (ReadStored(path) is { } bytes)
+                yield return (path, bytes);
         }
+    }
+
+    /// <summary>The content of a stored or generated file, or null.</summary>
+    public byte[]? Read(string path) =>
+        path == GameFiles.Description
+            ? _description.Value
+            : Hosts?.FindScript(path) ?? FindAssembly(path)?.Bytes ?? ReadStored(path);
+
+    /// <summary>The uncompressed content of a stored file, or null.</summary>
+    public byte[]? ReadStored(string path)
+    {
+        var (provider, name) = Locate(path);
+        using var content =
+            provider?.GetFileInfo(name) is { Exists: true } plain ? plain.CreateReadStream()
+            : provider?.GetFileInfo(name + BrotliSuffix) is { Exists: true } packed
+                ? new BrotliStream(packed.CreateReadStream(), CompressionMode.Decompress)
+            : null;
+        if (content is null)
+            return null;
+        using var bytes = new MemoryStream();
+        content.CopyTo(bytes);
+        return bytes.ToArray();
     }
 
     public bool HasPanel(string module) =>
@@ -156,6 +193,20 @@ internal sealed partial class PageFiles : IDisposable
         _pages?.Dispose();
         _browser?.Dispose();
     }
+
+    private byte[] Describe()
+    {
+        if (_options.Cdn.Length == 0 && Hosts is null)
+            return _game.DescriptionJson;
+        var game = JsonNode.Parse(_game.DescriptionJson)!;
+        if (_options.Cdn.Length > 0)
+            game["cdn"] = JsonSerializer.SerializeToNode(_cdn.Value.Describe(_options.Cdn), GameFiles.Json);
+        if (Hosts is not null)
+            game["hosts"] = JsonSerializer.SerializeToNode(Hosts.Description, GameFiles.Json);
+        return JsonSerializer.SerializeToUtf8Bytes(game);
+    }
+
+    private BrowserAssembly? FindAssembly(string path) => _game.Find(path) ?? Hosts?.FindAssembly(path);
 
     private (IFileProvider? Provider, string Name) Locate(string path) =>
         path.StartsWith(GameFiles.MapsPrefix, StringComparison.Ordinal) ? (_game.Maps, path)
