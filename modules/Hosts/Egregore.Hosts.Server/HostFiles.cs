@@ -16,7 +16,6 @@ internal sealed class HostFiles : IHostFiles
 
     private readonly PageFiles _pages;
     private readonly GameFiles _game;
-    private readonly HostsOptions _options;
     private readonly string[] _kernels;
     private readonly Lazy<List<BrowserAssembly>> _assemblies;
     private readonly Lazy<byte[]?> _loader;
@@ -26,26 +25,26 @@ internal sealed class HostFiles : IHostFiles
     {
         _pages = pages;
         _game = files;
-        _options = options;
         _kernels = HostAssemblies.KernelsOf(world);
         _assemblies = new(() => IsPublished ? [] : WithFramework(HostProgram.Collect(game)));
         _loader = new(WriteLoader);
         _serviceWorker = new(WriteServiceWorker);
-    }
-
-    public object Description =>
-        new
+        Description = new
         {
             Server = true,
-            _options.Relays,
-            IceServers = _options.IceServers.Select(address => new
+            HasRooms = game.PlayersMax > 0,
+            options.Relays,
+            IceServers = options.IceServers.Select(address => new
             {
                 Urls = address,
-                Username = _options.TurnUsername,
-                Credential = _options.TurnPassword,
+                Username = options.TurnUsername,
+                Credential = options.TurnPassword,
             }),
             Kernels = _kernels,
         };
+    }
+
+    public object Description { get; }
 
     private bool IsPublished => _game.RuntimeFolder is not null;
 
