@@ -17,6 +17,7 @@ public sealed class PhotosModule(IPhotoSource source) : Module
 }
 
 /// <summary>Implemented by the module's server part, which clients do not load.</summary>
+[DeviceService("Egregore.Photos.Server.DevicePhotos, Egregore.Photos.Server")]
 public interface IPhotosService
 {
     /// <summary>Creates a world's part of the module.</summary>
