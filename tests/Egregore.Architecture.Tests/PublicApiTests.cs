@@ -35,6 +35,7 @@ public sealed class PublicApiTests
     [InlineData("Egregore.Photos")]
     [InlineData("Egregore.Voice")]
     [InlineData("Egregore.Cluster")]
+    [InlineData("Egregore.Hosts.Native")]
     [InlineData("Egregore.Client")]
     [InlineData("Egregore.Game")]
     [InlineData("Egregore.Effects")]

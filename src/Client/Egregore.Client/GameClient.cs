@@ -24,10 +24,11 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     private const int IdleCheckSeconds = 5;
     private const int IdleChecksMax = 4;
 
-    private readonly NativeHost _host;
-    private readonly HttpClient _http;
+    private readonly IGameHost _host;
+    private readonly HttpClient? _http;
     private readonly EcdsaP256 _key;
     private readonly RtcHost? _rtc;
+    private readonly DirectLinks? _links;
     private readonly TimeProvider _time;
     private readonly long _startMs;
     private readonly long _startStamp;
@@ -39,9 +40,9 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     private int _idleChecks;
 
     private GameClient(
-        Uri server,
+        IGameHost? local,
         Game game,
-        HttpClient http,
+        HttpClient? http,
         EcdsaP256 key,
         ReadOnlyMemory<byte> playerKey,
         ulong seed,
@@ -62,15 +63,11 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
             IsSpectator = options.Spectate,
             RoomOptions = game.EncodeOptions(options.RoomOptions),
         };
-        _rtc = options is { Direct: true, Spectate: false } ? OpenRtc(server) : null;
-        _host = new NativeHost(
-            room,
-            new ServerLogin(http),
-            key,
-            _rtc is null
-                ? null
-                : new DirectLinks(_rtc, RtcCertificate.Generate(), OnLinkProblem) { HidesAddress = options.HideAddress }
-        );
+        _rtc = local is null && options is { Direct: true, Spectate: false } ? OpenRtc(http!.BaseAddress!) : null;
+        _links = _rtc is null
+            ? null
+            : new DirectLinks(_rtc, RtcCertificate.Generate(), OnLinkProblem) { HidesAddress = options.HideAddress };
+        _host = local ?? new NativeHost(room, new ServerLogin(http!), key, _links);
         var randomSeed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
         _host.ClientCore = CreateCore(_host, playerKey, options.Name, joining, randomSeed);
         ClientCore.LinkWithStrangers = options.LinkWithStrangers;
@@ -78,7 +75,8 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         ClientCore.Modules.Failed += OnModuleFailed;
         ClientCore.Modules.Start(game);
         _store = options.ModulesFolder is { } folder ? new ModuleStore(folder) : null;
-        ClientCore.IceServersReceived += _host.UseIce;
+        if (_host is NativeHost remote)
+            ClientCore.IceServersReceived += remote.UseIce;
         ClientCore.Cache.Settled = Settled;
         ClientCore.Cache.PredictionFailed = OnPredictionFailed;
         ClientCore.RefusedByServer += refusal => NoticeReceived?.Invoke(refusal.Text);
@@ -104,7 +102,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     public bool IsLive => ClientCore.IsLive;
 
     /// <summary>The number of open direct links to other players.</summary>
-    public int DirectLinkCount => _host.Links?.OpenCount ?? 0;
+    public int DirectLinkCount => _links?.OpenCount ?? 0;
 
     /// <summary>
     /// Why a direct link, or UDP to the server, last failed to open; null if none has. The game then plays through the
@@ -137,6 +135,31 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         TimeProvider? time = null,
         CancellationToken cancellationToken = default
     ) => JoinAsync(server, game, options ?? new(), time, earlierKey: null, attempt: 1, cancellationToken);
+
+    /// <summary>Joins a room in this process. The client then owns the host and the key.</summary>
+    internal static async Task<GameClient> JoinAsync(
+        IGameHost local,
+        Game game,
+        EcdsaP256 key,
+        ulong seed,
+        string room,
+        GameClientOptions options,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        var client = new GameClient(local, game, http: null, key, key.PublicKey, seed, room, options, time);
+        try
+        {
+            await client.EnterAsync(onProgress: null, cancellationToken);
+            return client;
+        }
+        catch
+        {
+            await client.DisposeAsync();
+            throw;
+        }
+    }
 
     private static async Task<GameClient> JoinAsync(
         Uri server,
@@ -171,7 +194,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
             // The constructor may compile a kernel, which is no wait for the server.
             limit.CancelAfter(Timeout.Infinite);
             client = new GameClient(
-                server,
+                local: null,
                 game,
                 http,
                 key,
@@ -182,9 +205,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
                 time ?? TimeProvider.System
             );
             limit.CancelAfter(JoinTimeoutMs);
-            client._store?.Attach(client.ClientCore, (long)client.NowMs);
-            await client._host.ConnectAsync((long)client.NowMs, limit.Token);
-            await client.EnterAsync(limit);
+            await client.EnterAsync(() => limit.CancelAfter(JoinTimeoutMs), limit.Token);
             return client;
         }
         // A running match has rejected the player. The next search avoids such matches.
@@ -346,7 +367,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         await _host.DisposeAsync();
         _rtc?.Dispose();
         _key.Dispose();
-        _http.Dispose();
+        _http?.Dispose();
         foreach (var call in _calls.Values)
             call.TrySetCanceled();
         _calls.Clear();
@@ -395,8 +416,10 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         }
     }
 
-    private async Task EnterAsync(CancellationTokenSource limit)
+    private async Task EnterAsync(Action? onProgress, CancellationToken cancel)
     {
+        _store?.Attach(ClientCore, (long)NowMs);
+        await _host.ConnectAsync((long)NowMs, cancel);
         var receivedBytes = 0L;
         while (true)
         {
@@ -415,9 +438,9 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
                 return;
             // The timeout bounds the wait for the next rows, not the time that all of them take.
             if (ClientCore.Stats.PartBytesIn > receivedBytes)
-                limit.CancelAfter(JoinTimeoutMs);
+                onProgress?.Invoke();
             receivedBytes = ClientCore.Stats.PartBytesIn;
-            await Task.Delay(JoinPollMs, limit.Token);
+            await Task.Delay(JoinPollMs, cancel);
         }
     }
 

@@ -18,9 +18,7 @@ namespace Egregore.Client;
 /// <param name="login">This host's own login, which tracks the node that runs the world.</param>
 /// <param name="key">The player's key.</param>
 /// <param name="links">Direct links, or null.</param>
-public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, DirectLinks? links)
-    : IClientCoreHost,
-        IAsyncDisposable
+public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, DirectLinks? links) : IGameHost
 {
     private const int MessageBytesMax = ProtocolLimits.MessageBytesMax;
     private const int QueueMax = 4096;

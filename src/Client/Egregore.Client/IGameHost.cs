@@ -1,0 +1,20 @@
+using Egregore.Peer;
+
+namespace Egregore.Client;
+
+/// <summary>
+/// Connects a <see cref="GameClient"/> to a server, or to a room in its own process. <see cref="NativeHost"/> documents
+/// the members.
+/// </summary>
+internal interface IGameHost : IClientCoreHost, IAsyncDisposable
+{
+    ClientCore ClientCore { set; }
+
+    Task ConnectAsync(long nowMs, CancellationToken cancel);
+
+    void Pump(long nowMs);
+
+    void Flush();
+
+    Task LeaveAsync(long nowMs);
+}
