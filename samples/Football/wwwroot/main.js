@@ -1,5 +1,6 @@
-import { join, resumed } from './egregore.js';
+import { join } from './egregore.js';
 import { withTouch } from './input.js';
+import { askPlayer } from './lobby.js';
 import { localPlayers } from './modules/seats.js';
 import { linkSwitch } from './modules/ui.js';
 import { Pitch } from './pitch.js';
@@ -7,21 +8,20 @@ import { Replays } from './replays.js';
 
 const $ = (selector) => document.querySelector(selector);
 const TEAMS = ['Blue', 'Red'];
-const WAYS = { match: { match: true }, rated: { match: true, options: { rated: true } }, create: { private: true } };
 const query = new URLSearchParams(location.search);
-const [session, local] = ['sessionStorage', 'localStorage'].map(storage);
 const pitch = new Pitch($('canvas'));
 pitch.draw([], new Map());
 
 // The lobby asks, and the same switch then moves below the pitch.
 const consent = linkSwitch();
 $('[name=name]').after(consent);
-const { name, way } = await askPlayer();
+const { name, ...way } = await askPlayer();
 $('#pings').after(consent);
-announce('Finding a match…', Infinity);
+announce(way.host ? 'Starting the match…' : 'Finding a match…', Infinity);
 const world = await join({
   name,
-  ...(resumed() ?? (query.has('room') ? {} : WAYS[way])),
+  ...way,
+  hostUi: 'dialogs',
   // A link to a moment of a match joins as a spectator.
   spectate: query.has('at'),
 }).catch((error) => {
@@ -36,16 +36,26 @@ if (world.isSpectator) {
   for (const control of document.querySelectorAll('footer > :not(#pings)')) control.style.display = 'none';
   replays.open({ atMs: Number(query.get('at')) });
 } else {
-  history.replaceState(null, '', `?room=${world.room}`);
+  // Among friends, the engine has put the invitation into the address.
+  const address = { device: '?host=device', friends: location.pathname + location.hash }[world.host?.kind];
+  history.replaceState(null, '', address ?? `?room=${world.room}`);
   const [own, other] = ownSeat() % 2 ? ['red', 'blue'] : ['blue', 'red'];
   announce(`You are ${own}. Score in the ${other} goal!`, 4);
 }
 
 const usePower = (player) => player.usePower().catch((error) => announce(error.message, 2));
 $('#power').onclick = () => usePower(world);
-$('#invite').onclick = () => share(`?room=${world.room}`);
+const isPractice = world.host?.kind === 'device';
+$('#invite').textContent = isPractice ? 'Pause' : 'Invite';
+$('#invite').onclick = () => (world.host ? world.host.openPanel() : share(`?room=${world.room}`));
+$('#leave').hidden = !world.host;
+$('#leave').onclick = () => {
+  world.leave();
+  location.assign(location.pathname);
+};
+if (isPractice) consent.remove();
 // The script for voice chat loads only when a player asks for it.
-$('#voice').hidden = world.isSpectator;
+$('#voice').hidden = world.isSpectator || isPractice;
 $('#voice').onclick = async () => {
   const { voiceControl } = await import('./modules/voice.js');
   if ($('#voice').hidden) return;
@@ -123,15 +133,17 @@ function showPanels() {
 
   const ms = (time) => (time === null ? '…' : `${Math.round(time)} ms`);
   const { serverMs, viaServerMs } = world.figures();
+  const hub = world.host ? 'Host' : 'Server';
+  const via = `via ${hub.toLowerCase()}`;
   const lines = world.players
     .filter((player) => !locals.has(player.id) && !world.botPlays(player.id))
     .map(({ name, way, latencyMs }) =>
-      way === 'direct' ? `${name}: ${ms(latencyMs)} direct, ${ms(viaServerMs)} via server` : `${name}: via server`,
+      way === 'direct' ? `${name}: ${ms(latencyMs)} direct, ${ms(viaServerMs)} ${via}` : `${name}: ${via}`,
     );
   for (const { player, power } of world.powerUps)
     if (player !== world.self && power !== 'None') lines.push(`${world.nameOf(player)} has ${power}`);
   $('#pings').replaceChildren(
-    ...[`Server: ${ms(serverMs)}`, ...lines].map((textContent) =>
+    ...[`${hub}: ${ms(serverMs)}`, ...lines].map((textContent) =>
       Object.assign(document.createElement('li'), { textContent }),
     ),
   );
@@ -153,30 +165,6 @@ function showEnd(title, text) {
   $('#end p').textContent = text;
   $('#end').onclose = () => location.assign(location.pathname);
   $('#end').showModal();
-}
-
-/** Somebody who reloads the page goes straight back in. */
-async function askPlayer() {
-  const known = query.has('at')
-    ? 'Guest'
-    : (resumed()?.name ?? query.get('name') ?? (query.has('room') && session.playerName));
-  if (known) return { name: (session.playerName = known), way: 'match' };
-  const [lobby, field] = [$('#lobby'), $('[name=name]')];
-  field.value = local.playerName ?? '';
-  $('[value=create]').hidden = $('[value=rated]').hidden = query.has('room');
-  lobby.showModal();
-  await new Promise((resolve) => (lobby.onclose = resolve));
-  local.playerName = field.value.trim();
-  return { name: (session.playerName = field.value.trim() || 'Guest'), way: lobby.returnValue || 'match' };
-}
-
-/** A portal's sandboxed frame has no storage. */
-function storage(name) {
-  try {
-    return window[name];
-  } catch {
-    return {};
-  }
 }
 
 function announce(text, seconds) {

@@ -13,6 +13,7 @@ export class Replays {
     $('#play').onclick = () => (this.shown.isPlaying ? this.shown.pause() : this.shown.play());
     $('#seek').oninput = ({ target }) => this.shown.seek(this.shown.startMs + Number(target.value));
     $('#speed').onchange = ({ target }) => (this.shown.speed = Number(target.value));
+    $('#share').hidden = world.host !== null;
     $('#share').onclick = () => share(`?room=${world.room}&at=${Math.round(this.shown.timeMs)}`);
     world.onFrame(() => this.#update());
   }

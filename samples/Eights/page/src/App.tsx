@@ -3,16 +3,17 @@ import { WorldProvider, type Waiting } from 'egregore/react';
 import { useEffect, useState } from 'react';
 import { Goal } from './Goal';
 import { Lobby, NameField } from './Lobby';
+import { PRACTICE } from './places';
 import { Room } from './Room';
 
 /** The room that the player wants to be in; null is the lobby. */
-export type Destination = Pick<JoinOptions, 'room' | 'create' | 'options' | 'spectate'> | null;
+export type Destination = Pick<JoinOptions, 'host' | 'invitation' | 'room' | 'create' | 'options' | 'spectate'> | null;
 
 export function App() {
   const [name, setName] = useState(localStorage.getItem('name') ?? '');
   const [destination, setDestination] = useState(readAddress);
   // A newcomer who follows an invitation gets to choose a name first.
-  const [isNew, setIsNew] = useState(!name && destination !== null);
+  const [isNew, setIsNew] = useState(!name && Boolean(destination?.room ?? destination?.invitation));
   useEffect(() => {
     const follow = () => setDestination(readAddress());
     addEventListener('popstate', follow);
@@ -61,7 +62,7 @@ export function App() {
     </main>
   );
   return (
-    <WorldProvider name={name || 'Guest'} {...destination} fallback={fallback}>
+    <WorldProvider name={name || 'Guest'} {...destination} hostUi="dialogs" fallback={fallback}>
       <Room onLeave={() => go(null)} onSit={(room) => setDestination({ room })} />
     </WorldProvider>
   );
@@ -69,6 +70,8 @@ export function App() {
 
 function readAddress(): Destination {
   const query = new URLSearchParams(location.search);
+  if (location.hash.startsWith('#join=')) return { invitation: location.hash };
+  if (query.get('host') === 'device') return PRACTICE;
   const room = query.get('room');
   return room ? { room, spectate: query.has('watch') } : null;
 }

@@ -21,7 +21,7 @@ export function Gathering({ attempt, onSit }: { attempt: Attempt; onSit: () => v
         ))}
       </ul>
       <div className="buttons">
-        <Invite />
+        {world.host?.kind !== 'device' && <Invite />}
         {world.isSpectator ? (
           <button className="primary" disabled={seats.filter((seat) => seat.player).length === 6} onClick={onSit}>
             Take a seat
@@ -98,7 +98,7 @@ function Result() {
 }
 
 function Invite() {
-  const { room } = useWorld();
+  const { host, room } = useWorld();
   const [isCopied, setIsCopied] = useState(false);
   const invite = async () => {
     const url = new URL(`?room=${room}`, location.href).href;
@@ -110,7 +110,7 @@ function Invite() {
     }
   };
   return (
-    <button onClick={invite} onBlur={() => setIsCopied(false)}>
+    <button onClick={host?.openPanel ?? invite} onBlur={() => setIsCopied(false)}>
       {isCopied ? 'Link copied' : 'Invite friends'}
     </button>
   );

@@ -1,9 +1,10 @@
-import type { RoomOptions } from 'egregore';
+import { listHosts, type HostKind, type RoomOptions } from 'egregore';
 import { useAccount, useLeaderboard, useRooms, useWorld, WorldProvider } from 'egregore/react';
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import type { Destination } from './App';
 import { Dialog } from './Dialog';
 import { Goal } from './Goal';
+import { PRACTICE } from './places';
 import './lobby.css';
 
 interface NameProps {
@@ -13,6 +14,9 @@ interface NameProps {
 
 export function Lobby({ name, onRename, onGo }: NameProps & { onGo: (to: Destination) => void }) {
   const [isCreating, setIsCreating] = useState(false);
+  const [hosts, setHosts] = useState<HostKind[]>([]);
+  useEffect(() => void listHosts().then(setHosts), []);
+  const hasServer = hosts.includes('server');
   const create = (options: RoomOptions) => onGo({ create: true, options });
   return (
     <main className="lobby">
@@ -21,13 +25,15 @@ export function Lobby({ name, onRename, onGo }: NameProps & { onGo: (to: Destina
         <Goal />
         <div className="start">
           <NameField name={name} onRename={onRename} />
+{hasServer && <>
           <button className="primary" onClick={() => create({ bots: 2 })}>
             Play with bots
           </button>
-          <button onClick={() => setIsCreating(true)}>New table</button>
+          <button onClick={() => setIsCreating(true)}>New table</button></>}
         </div>
+{hosts.includes('device') && <WithoutServer hosts={hosts} onGo={onGo} />}
       </header>
-      <div className="panels">
+      {hasServer && <div className="panels">
         <section className="panel">
           <h2>Tables</h2>
           <Tables onGo={onGo} />
@@ -40,7 +46,7 @@ export function Lobby({ name, onRename, onGo }: NameProps & { onGo: (to: Destina
           </WorldProvider>
           <SignIn />
         </section>
-      </div>
+      </div>}
       {isCreating && <NewTable onCreate={create} onClose={() => setIsCreating(false)} />}
     </main>
   );
@@ -57,6 +63,27 @@ export function NameField({ name, onRename }: NameProps) {
       onBlur={({ currentTarget }) => onRename(currentTarget.value.trim())}
       onKeyDown={({ key, currentTarget }) => key === 'Enter' && onRename(currentTarget.value.trim())}
     />
+  );
+}
+
+function WithoutServer({ hosts, onGo }: { hosts: HostKind[]; onGo: (to: Destination) => void }) {
+  const hasServer = hosts.includes('server');
+  return (
+    <form className="start" action={(form) => onGo({ invitation: `${form.get('code')}` })}>
+      {hasServer && <small>Or without the server:</small>}
+      <button type="button" value="device" className={hasServer ? '' : 'primary'} onClick={() => onGo(PRACTICE)}>
+        Practice
+      </button>
+      {hosts.includes('friends') && (
+        <>
+          <button type="button" value="friends" onClick={() => onGo({ host: 'friends' })}>
+            Host for friends
+          </button>
+          <input name="code" aria-label="A friend's code" placeholder="A friend's code" autoComplete="off" required />
+          <button>Use code</button>
+        </>
+      )}
+    </form>
   );
 }
 

@@ -3,6 +3,7 @@ import { useEffect, useState } from 'react';
 import { Dialog } from './Dialog';
 import { Gathering } from './Gathering';
 import { Goal } from './Goal';
+import { addressOf } from './places';
 import { Round } from './Round';
 import './room.css';
 
@@ -23,8 +24,7 @@ export function Room({ onLeave, onSit }: { onLeave: () => void; onSit: (room: st
     return () => clearTimeout(timer);
   }, [problem]);
 
-  // The address is the invitation, and a reload returns to the table.
-  useEffect(() => history.replaceState(null, '', `?room=${world.room}${world.isSpectator ? '&watch' : ''}`), [world]);
+  useEffect(() => history.replaceState(null, '', addressOf(world)), [world]);
 
   return (
     <main className="room">
@@ -33,7 +33,9 @@ export function Room({ onLeave, onSit }: { onLeave: () => void; onSit: (room: st
         <span className="hint" title={spectators.join(', ')}>
           {spectators.length > 0 && `${spectators.length} watching`}
         </span>
-        <button onClick={() => setShowsRules(true)}>Rules</button>
+        <div className="buttons">
+{world.host && <button onClick={world.host.openPanel}>{world.host.invitation ? 'Friends' : 'Pause'}</button>}
+        <button onClick={() => setShowsRules(true)}>Rules</button></div>
       </nav>
       {round && !round.isOver ? (
         <Round round={round} attempt={attempt} />

@@ -10,11 +10,12 @@ export const start = (world: World) => world.start().catch((error) => toast(erro
 
 /** Friends gather and press Start. A match starts by itself, but not while this page still stutters. */
 export function runLobby(world: World) {
-  const isMatch = session.match === world.room;
+  const isMatch = session.match === world.room || world.host?.kind === 'device';
   const joinedMs = performance.now();
   let [smoothFrames, frameMs, startedMs] = [0, joinedMs, -Infinity];
   $<HTMLInputElement>('#link').value = location.href;
   $('#copy').onclick = $('#invite').onclick = invite;
+  if (world.host) $('#invite').onclick = world.host.openPanel;
   $('#start').onclick = () => start(world);
   world.onFrame(() => {
     $('#lobby').hidden = isMatch || !isInLobby(world);

@@ -1,4 +1,4 @@
-import { join, linkWithStrangers, load, resumed, type EgregoreError, type StatusChange, type World } from 'egregore';
+import { join, linkWithStrangers, listHosts, load, resumed, type EgregoreError, type JoinOptions, type StatusChange, type World } from 'egregore';
 import { $, local, session, toast, write } from './dom';
 
 /** Shows the title screen until the player is in a room. `ready` resolves when the courses have loaded. */
@@ -9,12 +9,13 @@ export async function enter(ready: Promise<unknown>): Promise<World> {
   consent.onchange = () => linkWithStrangers(consent.checked);
   const onProgress = (value: number) => Object.assign(bar, { value, hidden: value === 1 });
   // Somebody who reloads the page goes straight back in.
-  let name = resumed()?.name ?? query('name') ?? (query('room') && session.playerName);
+  let name = resumed()?.name ?? query('name') ?? (isInvited() || query('host') ? session.playerName : '');
   field.value = name || local.playerName || '';
-  for (let way = 'match'; ; name = '') {
-    write('#play', query('room') ? 'Join' : 'Play');
-    $('#friends').hidden = Boolean(query('room'));
+  // Enter would press the first button.
+  $('#code').addEventListener('keydown', ({ key }) => key === 'Enter' && $('[value=code]').focus());
+  for (let way = query('host') ?? 'match'; ; name = '') {
     if (!name) {
+      await offerWays();
       // .NET loads while the player types, but after the courses. `join` does not wait for it.
       ready.then(() => load({ onProgress })).catch(() => {});
       form.querySelector('fieldset')!.disabled = false;
@@ -25,12 +26,12 @@ export async function enter(ready: Promise<unknown>): Promise<World> {
       name = (local.playerName = field.value.trim()) || 'Guest';
     }
     form.querySelector('fieldset')!.disabled = true;
-    write('#problem', query('room') || way === 'private' ? 'Joining…' : 'Finding racers…');
+    write('#problem', isInvited() || way !== 'match' ? 'Joining…' : 'Finding racers…');
     try {
       const onStatus = ({ text }: StatusChange) => text && write('#problem', text);
-      const world = await join({ name, onStatus, ...(resumed() ?? (query('room') ? {} : { [way]: true })) });
+      const world = await join({ name, onStatus, hostUi: 'dialogs', ...(resumed() ?? optionsFor(way)) });
       session.playerName = name;
-      if (way === 'match' && !query('room')) session.match = world.room ?? '';
+      if (way === 'match' && !isInvited()) session.match = world.room ?? '';
       form.hidden = true;
       showMenu(world);
       return world;
@@ -45,9 +46,30 @@ export async function enter(ready: Promise<unknown>): Promise<World> {
 
 const query = (name: string) => new URLSearchParams(location.search).get(name);
 
+const isInvited = () => Boolean(query('room')) || location.hash.startsWith('#join=');
+
+/** Without a server, the main button starts a practice race. */
+async function offerWays() {
+  const hosts = isInvited() ? [] : await listHosts();
+  const isPracticeFirst = hosts[0] === 'device';
+  write('#play', isInvited() ? 'Join' : isPracticeFirst ? 'Practice' : 'Play');
+  $<HTMLButtonElement>('#play').value = isPracticeFirst ? 'device' : 'match';
+  $('#friends').hidden = $('#serverless [value=device]').hidden = !hosts.includes('server');
+  $('#serverless').hidden = !hosts.includes('friends');
+}
+
+/** `way` is the value of a button. `join` reads an invitation from the address by itself. */
+function optionsFor(way: string): JoinOptions {
+  if (isInvited()) return {};
+  if (way === 'code') return { invitation: $<HTMLInputElement>('#code').value };
+  return way === 'device' || way === 'friends' ? { host: way } : { [way]: true };
+}
+
 function showMenu(world: World) {
-  history.replaceState(null, '', `?room=${world.room}`);
-  $('#invite').hidden = $('#leave').hidden = false;
+  const { host, room } = world;
+  history.replaceState(null, '', host ? (host.invitation?.link ?? '?host=device') : `?room=${room}`);
+  $(host?.kind === 'device' ? '#pause' : '#invite').hidden = $('#leave').hidden = false;
+  $('#pause').onclick = () => host?.openPanel();
   let askedMs = -Infinity;
   $('#leave').onclick = () => {
     // A thumb can hit the button by accident.
