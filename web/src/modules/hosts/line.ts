@@ -2,7 +2,7 @@
 import type { Line } from '../../edge/socket';
 import type { Pipe, PipeListener } from './types';
 
-const [OPEN, CLOSED] = [1, 3];
+const [OPEN, CLOSED] = [1, 3] as const;
 
 /** Takes the place of a WebSocket. It has no address, so a host cannot send the client anywhere else. */
 export class PipeLine implements Line {
