@@ -1,6 +1,6 @@
 using Egregore;
 
-/// <summary>Records how often each call has run. The world's seed names the netcode.</summary>
+/// <summary>Records how often each call has run. With the seed 2, it uses rollback.</summary>
 public sealed partial class Tally : Game
 {
     [Table]
@@ -8,7 +8,7 @@ public sealed partial class Tally : Game
 
     public override int PlayersMax => 8;
 
-    protected override Netcode Netcode => Options.Seed == "rollback" ? Netcode.Rollback : Netcode.Replicated;
+    protected override Netcode Netcode => Options.Seed == 2 ? Netcode.Rollback : Netcode.Replicated;
 
     protected override IMotion Motion => new TopDown();
 

@@ -28,7 +28,7 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
         var folder = Path.Combine(_site.FullName, netcode);
         string[] arguments = [Built("tools", "Egregore.Tools"), "static", Built("tests", "Tally"), "--out", folder];
         var start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardError = true };
-        start.Environment["Egregore__Seed"] = netcode;
+        start.Environment["Egregore__Seed"] = netcode == "rollback" ? "2" : "1";
         using var export = Process.Start(start)!;
         var errors = await export.StandardError.ReadToEndAsync();
         await export.WaitForExitAsync();
