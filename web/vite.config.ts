@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { brotliCompressSync } from 'node:zlib';
+import { Features } from 'lightningcss';
 import { build, type Plugin, type Rolldown } from 'vite';
 import { defineConfig } from 'vitest/config';
 
@@ -31,6 +32,8 @@ async function bundle(entry: string, define = {}, outDir?: string): Promise<stri
     define,
     // Rolldown inlines the members of enums only if it compiles the TypeScript itself.
     oxc: false,
+    // No style uses `light-dark()`, for which this would add variables.
+    css: { lightningcss: { exclude: Features.LightDark } },
     build: {
       target: 'es2022',
       cssMinify: true,
@@ -62,6 +65,7 @@ const client: Plugin = {
       replay: await emit('replay.js', 'src/runtime/replay.ts'),
       network: await emit('network.js', 'src/network/main.ts'),
       leaderboard: await emit('leaderboard.js', 'src/client/leaderboard.ts'),
+      shared: await emit('shared.js', 'src/client/shared.ts'),
       maps: await emit('maps.js', 'src/maps/main.ts'),
     };
     this.emitFile({ type: 'asset', fileName: 'egregore.js', source: await bundle('src/client/main.ts', { BUNDLES }) });

@@ -251,3 +251,31 @@ it.each([
   await pass(5_000);
   expect([await outcome, handler.mock.calls.length]).toEqual([expected, expected === 'answers' ? 2 : 1]);
 });
+
+describe('what a game lacks', () => {
+  it('names the module for shared state', async () => {
+    const joined = join();
+    await pass(1_000);
+    expect(() => joined.world!.broadcast(1)).toThrow(/add new SharedStateModule\(\)/);
+    expect(() => joined.world!.shared.set('a', 1)).toThrow(/add new SharedStateModule\(\)/);
+  });
+
+  it('names the package for other hosts', async () => {
+    const joined = join({ host: 'device' });
+    await pass(1_000);
+    expect(joined.error?.message).toMatch(/add the package Egregore.Hosts/);
+    expect(await client.listHosts()).toEqual(['server']);
+  });
+
+  it('says what needs a server', async () => {
+    const hosts = { server: false, relays: [] };
+    intercept = ({ pathname }) => (pathname.endsWith('game.json') ? json({ ...game, hosts }) : json({}, { status: 404 }));
+    const joined = join({ host: 'server' });
+    await pass(1_000);
+    const failures = Promise.allSettled([client.listRooms(), client.account(), client.find('a'), client.helping()]);
+    await pass(1_000);
+    expect(joined.error).toMatchObject({ code: 'no-server' });
+    expect(await failures).toMatchObject(Array(4).fill({ reason: { code: 'no-server' } }));
+    expect(await client.listHosts()).toEqual(['device']);
+  });
+});

@@ -32,7 +32,7 @@ it('keeps the newest writes of a few keys until .NET runs', async () => {
   const loaded = Promise.resolve();
   const request = (bytes: Uint8Array) => (written.push(SharedMessage.read(bytes).entry?.value), Uint8Array.of(1));
   const module = { onEvent() {}, load: () => loaded, request } as unknown as Module;
-  const world = { modules: ['shared-state'], hasRuntime: false, module: () => module };
+  const world = { hasRuntime: false, module: () => module };
   const state = new SharedState(world, () => {});
   expect(state.broadcast(1)).toBe(false);
   for (let key = 0; key < 20; key++) expect(state.map.set(`${key}`, 1)).toBe(key < 16);
@@ -42,10 +42,4 @@ it('keeps the newest writes of a few keys until .NET runs', async () => {
   world.hasRuntime = true;
   await loaded;
   expect(written).toEqual(['2', ...Array(15).fill('1')]);
-});
-
-it('says which module a game lacks', () => {
-  const state = new SharedState({ modules: [], hasRuntime: true, module: () => ({}) as Module }, () => {});
-  expect(() => state.broadcast(1)).toThrow(/add new SharedStateModule\(\)/);
-  expect(() => state.map.set('a', 1)).toThrow(/add new SharedStateModule\(\)/);
 });

@@ -9,7 +9,6 @@ export interface StartChoice {
   private?: boolean;
   /** Only in a game with the package `Egregore.Hosts`. */
   host?: 'device' | 'friends';
-  invitation?: string;
 }
 
 /** A public room, as `watchRooms` lists it. */

@@ -5,6 +5,7 @@ interface Bundles {
   replay: typeof import('../runtime/replay');
   network: NetworkBundle;
   leaderboard: typeof import('./leaderboard');
+  shared: typeof import('./shared');
   maps: typeof import('../maps/main');
 }
 

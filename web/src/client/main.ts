@@ -125,7 +125,7 @@ let joined: Joined | null = null;
 let world: World | null = null;
 /** The player of the current join. It outlasts `signed-out`, since the server may notice a sign-in before the page. */
 let player: string | null = null;
-let leaderboards: typeof import('./leaderboard') | undefined;
+const parts: Pick<EnterOptions, 'Leaderboard' | 'SharedState'> = {};
 let helper: Promise<Helping> | null = null;
 /** The room that the page's address names, until the player has left it or it was refused. */
 let invited = new URLSearchParams(location.search).get('room');
@@ -265,17 +265,13 @@ export function watchRooms(
 }
 
 /** The player's account, in a game with the accounts module. It does not load .NET. Rejects as `join` does. */
-export async function account(options: LoadOptions = {}): Promise<Account> {
-  try {
-    useServer(options);
-    const [game] = await Promise.all([describe(), prepare()]);
+export function account(options: LoadOptions = {}): Promise<Account> {
+  return withGame(options, async (game) => {
     requireServer(game);
     const session = await accountSession(game, followPlayer);
     await session.load();
     return session.account;
-  } catch (error) {
-    throw startError(error);
-  }
+});
 }
 
 /** The player's help with the server's tasks, in a game that has helpers. It does not load .NET. */
@@ -300,31 +296,30 @@ function followPlayer(id: string): void {
 }
 
 /** The player's used save slots. It does not load the game. */
-export async function listSaves(options: SaveOptions = {}): Promise<SavedRoom[]> {
-  try {
-    useServer(options);
-    const [game] = await Promise.all([describe(), prepare()]);
-    return await ((await hostsScript(game, options))?.listSaves(game) ?? fetchSaves());
-  } catch (error) {
-    throw startError(error);
-  }
+export function listSaves(options: SaveOptions = {}): Promise<SavedRoom[]> {
+  return withGame(options, async (game) => (await hostsScript(game, options))?.listSaves(game) ?? fetchSaves());
 }
 
 /** A save slot as a sealed file. */
-export async function downloadSave(slot: number, options: SaveOptions = {}): Promise<Blob> {
-  try {
-    useServer(options);
-    const [game] = await Promise.all([describe(), prepare()]);
-    return await ((await hostsScript(game, options))?.downloadSave(game, slot) ?? fetchSaveFile(slot));
-  } catch (error) {
-    throw startError(error);
-  }
+export function downloadSave(slot: number, options: SaveOptions = {}): Promise<Blob> {
+  return withGame(options, async (game) => (await hostsScript(game, options))?.downloadSave(game, slot) ?? fetchSaveFile(slot));
 }
 
 /** One of the game's Tiled maps, ready to draw. */
 export async function loadMap(name: string, options: LoadOptions = {}): Promise<TiledMap> {
   useServer(options);
   return (await importBundle('maps')).loadMap(sessionAddress('/_egregore/maps/', ''), name);
+}
+
+/** Runs a request that needs the game's description and the player's key. Rejects as `join` does. */
+async function withGame<T>(options: LoadOptions, run: (game: GameDescription) => Promise<T>): Promise<T> {
+  try {
+    useServer(options);
+    const [game] = await Promise.all([describe(), prepare()]);
+    return await run(game);
+  } catch (error) {
+    throw startError(error);
+  }
 }
 
 function prepare(): Promise<unknown> {
@@ -350,9 +345,13 @@ function start(): Promise<GameDescription> {
   return loaded;
 }
 
-/** `World.leaderboard` is synchronous, so its code has to be there before the world is. */
-async function loadLeaderboards({ tables }: GameDescription): Promise<void> {
-  if (tables.some(({ name }) => name === 'leaderboard_views')) leaderboards = await importBundle('leaderboard');
+/** Leaderboards and the shared map are synchronous, so their code has to be there before the world is. */
+async function loadParts({ tables, modules }: GameDescription): Promise<void> {
+  const bundles = await Promise.all([
+    tables.some(({ name }) => name === 'leaderboard_views') && importBundle('leaderboard'),
+    modules.includes('shared-state') && importBundle('shared'),
+  ]);
+  Object.assign(parts, ...bundles);
 }
 
 /** Decides when .NET is loaded. */
@@ -395,7 +394,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
       (next) => dev && world?.replaceRules(next),
     ),
     run: hosted?.run ?? runInPage,
-    Leaderboard: leaderboards?.Leaderboard,
+    ...parts,
     runtime: runtime === 'first' ? dotnet.loaded : undefined,
     loadRuntime: () => sleep(FIRST_FRAMES_MS).then(() => loadRuntime(game)),
     early,
@@ -490,7 +489,7 @@ async function startWithRetry(options: JoinOptions, progress: Progress): Promise
     progress.begin('Loading the game…');
     try {
       const game = await start();
-      await Promise.all([runtimeOf(game, options) === 'first' && loadRuntime(game), loadLeaderboards(game)]);
+      await Promise.all([runtimeOf(game, options) === 'first' && loadRuntime(game), loadParts(game)]);
       return game;
     } catch (error) {
       if (startError(error).code === 'rate-limited') {

@@ -11,6 +11,7 @@ import type { Program } from './loop';
 import { playerId } from './players';
 import { Progress } from './progress';
 import { writeRoomOptions } from './rooms';
+import { SharedState } from './shared';
 import { enterWorld, type World } from './world';
 
 const TIMEOUT_MS = 30_000;
@@ -52,6 +53,7 @@ async function enter(server: string, options: ConnectOptions, progress: Progress
     {
       login,
       Leaderboard,
+      SharedState,
       run: (program) => run(program, options.frameMs ?? FRAME_MS),
       onStatus,
       progress,

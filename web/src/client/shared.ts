@@ -1,3 +1,4 @@
+// A bundle of its own, which only a game with `SharedStateModule` loads.
 import type { Given } from '../wire/table';
 import type { Module } from './module';
 import { SharedMessage } from './shared_generated';
@@ -8,7 +9,6 @@ const MODULE = 'shared-state';
 const EARLY_KEYS_MAX = 16;
 
 interface SharingWorld {
-  modules: readonly string[];
   hasRuntime: boolean;
   module(name: string): Module;
 }
@@ -18,15 +18,15 @@ export class SharedState {
   readonly map = new SharedMap((key, value) =>
     this.#request({ entry: { key, value: value ?? '', isRemoved: value === null } }),
   );
-  readonly #module: Module | undefined;
+  readonly #module: Module;
   readonly #world: SharingWorld;
   /** The newest write of each key, until .NET runs. */
   readonly #early = new Map<unknown, Given<SharedMessage>>();
 
   constructor(world: SharingWorld, onBroadcast: (id: string, value: unknown) => void) {
     this.#world = world;
-    this.#module = world.modules.includes(MODULE) ? world.module(MODULE) : undefined;
-    this.#module?.onEvent((bytes) => {
+    this.#module = world.module(MODULE);
+    this.#module.onEvent((bytes) => {
       const { entry, broadcast, sender } = SharedMessage.read(bytes);
       if (entry) return this.map.apply(entry.key, entry.isRemoved ? null : entry.value);
       const value = parsed(broadcast);
@@ -40,10 +40,6 @@ export class SharedState {
   }
 
   #request(message: Given<SharedMessage>): boolean {
-    if (!this.#module)
-      throw new TypeError(
-        "Broadcasts and the shared map need a module: add new SharedStateModule() to the game's Modules.",
-      );
     if (this.#world.hasRuntime) return this.#module.request(SharedMessage.write(message))[0] === 1;
     const key = message.entry?.key;
     if (!this.#early.has(key)) {

@@ -25,7 +25,7 @@ import type { NetworkSource } from './network';
 import { inputWriter, Players, type Player } from './players';
 import type { Progress } from './progress';
 import { RowFormat, type Row } from './rows';
-import { SharedState, type SharedMap } from './shared';
+import type { SharedMap, SharedState } from './shared';
 import { Smoother } from './smooth';
 import { call, logError, Table } from './table';
 
@@ -79,7 +79,9 @@ export interface EnterOptions {
   runtime?: Runtime;
   loadRuntime: () => Promise<Runtime>;
   /** Only a game with leaderboards needs this class. */
-  Leaderboard: typeof Leaderboard | undefined;
+  Leaderboard?: typeof Leaderboard;
+  /** Only a game with `SharedStateModule` needs this one. */
+  SharedState?: typeof SharedState;
   /** Whether `join` resolves before the server has answered. */
   early?: boolean;
   /** Whether the player hides its IP address from other players. */
@@ -134,12 +136,10 @@ export class World {
   readonly queries: Readonly<Record<string, Query>>;
   /** The `on…` functions of all events, including any whose name collides with another member. */
   readonly events: Readonly<Record<string, OnEvent>>;
-  /** A map that all players' pages share. Writes throw unless the game has `SharedStateModule`. */
-  readonly shared: SharedMap;
   /** The names of the game's modules. */
   readonly modules: readonly string[];
   readonly #modules: readonly Module[];
-  readonly #sharedState: SharedState;
+  readonly #sharedState: SharedState | undefined;
   readonly #cores: Cores;
   readonly #connection: Connection;
   /** The core's changes since the last frame. Each applies itself, and returns a function that notifies listeners. */
@@ -215,10 +215,9 @@ export class World {
     this.#writeInput = inputWriter(game.motion);
     const nothing = this.#writeInput({});
     this.#input = () => nothing;
-    this.#sharedState = new SharedState(this, (id, value) =>
+    if (game.modules.includes('shared-state')) this.#sharedState = new options.SharedState!(this, (id, value) =>
       this.#tell('broadcast', { id, name: this.nameOf(id), value }),
     );
-    this.shared = this.#sharedState.map;
     this.#inSight = new Players(game.motion, self, name, isSpectator);
     const connection = (this.#connection = new Connection(identity, options.login, () => this.#cores.current));
     this.#cores = new Cores(identity, this.#coreHost(game), connection.socket, options.runtime);
@@ -260,6 +259,16 @@ export class World {
     if (this.#core !== runtime)
       throw new EgregoreError('no-runtime', 'This needs .NET: await world.loadRuntime() first.');
     return runtime!.tab;
+  }
+
+  get #sharing(): SharedState {
+    if (this.#sharedState) return this.#sharedState;
+    throw new TypeError("This game has no shared state: add new SharedStateModule() to the game's Modules.");
+  }
+
+  /** A map that all players' pages share. Throws unless the game has `SharedStateModule`. */
+  get shared(): SharedMap {
+    return this.#sharing.map;
   }
 
   /** Whether .NET runs the session: with prediction, queries and the mesh. */
@@ -465,7 +474,7 @@ export class World {
    * ten a second, or if the server allows no mesh. Throws unless the game has `SharedStateModule`.
    */
   broadcast(value: unknown): boolean {
-    return this.#sharedState.broadcast(value);
+    return this.#sharing.broadcast(value);
   }
 
   /** Calls back with each value that another page broadcasts. */

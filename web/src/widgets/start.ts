@@ -54,13 +54,12 @@ function dropInvitation(): void {
 type Screen = ReturnType<typeof showScreen>;
 
 function showScreen({
-  text,
+  text = document.querySelector<HTMLMetaElement>('meta[name=description]')?.content ?? '',
   rooms = false,
   links = true,
   describe = ({ room }) => room,
   mainWorld,
 }: StartScreenOptions) {
-  const meta = (name: string) => document.querySelector<HTMLMetaElement>(`meta[name=${name}]`)?.content ?? '';
   let choose = (_: Place) => {};
   let adapt = () => {};
   const name = h('input', {
@@ -68,9 +67,9 @@ function showScreen({
     value: rememberedName() === GUEST ? '' : rememberedName(),
     placeholder: 'Your name',
     ariaLabel: 'Your name',
+    autocomplete: 'nickname' as AutoFill,
     maxLength: NAME_LENGTH_MAX,
   });
-  name.setAttribute('autocomplete', 'nickname');
   const play = h('button', { className: 'primary' });
   const list = h('ul', { ariaLabel: 'Rooms' });
   const listNote = h('p', {}, 'Loading the rooms…');
@@ -86,7 +85,7 @@ function showScreen({
   const controls = h('fieldset', {}, name, links && linkSwitch(), play, status, lobby);
   const icon = document.querySelector<HTMLLinkElement>('link[rel~=icon]')?.href ?? '';
   const logo = h('img', { alt: '', onerror: () => logo.remove(), src: icon });
-  const form = h('form', {}, logo, h('h1', {}, document.title), h('p', {}, text ?? meta('description')), controls);
+  const form = h('form', {}, logo, h('h1', {}, document.title), h('p', {}, text), controls);
   const screen = h('section', { id: 'start', className: 'egregore-start' }, form);
   form.onsubmit = (event) => (event.preventDefault(), choose(lobby.hidden ? {} : { match: true }));
   // The game must not see the typing.
@@ -123,7 +122,7 @@ function showScreen({
         const { offerHosts } = await importBeside<typeof import('../modules/hosts/start')>('hosts/start.js');
         adapt = offerHosts(hosts, play, lobby, (place) => choose(place));
       }
-      return rooms && hosts[0] === 'server' ? watchRooms(showRooms, { onError }) : undefined;
+      return rooms && hosts.includes('server') ? watchRooms(showRooms, { onError }) : undefined;
     }).catch(onError);
 
   return {

@@ -4,6 +4,7 @@ import type { HostedRoom } from '../../client/hosts';
 import { runInPage, type Program } from '../../client/loop';
 import type { JoinOptions, World } from '../../client/main';
 import { call } from '../../client/table';
+import { linkTo, setFragment } from './address';
 import { PausableClock } from './clock';
 import { PipeLine } from './line';
 import { page } from './page';
@@ -189,11 +190,4 @@ export class Hosted implements HostedRoom {
     addEventListener('hashchange', () => isInvitedElsewhere() && location.reload(), { signal });
     addEventListener('pageshow', ({ persisted }) => persisted && location.reload(), { signal });
   }
-}
-
-/** The query stays behind, since it may name this player. */
-const linkTo = (secret: string) => location.href.split(/[?#]/)[0] + FRAGMENT + secret;
-
-export function setFragment(fragment: string): void {
-  history.replaceState(history.state, '', location.href.split('#')[0] + fragment);
 }

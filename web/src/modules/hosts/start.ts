@@ -2,7 +2,8 @@
 import type { HostKind } from '../../../npm/api';
 import type { StartChoice } from '../../../public/modules/ui';
 import { button, h } from '../../ui/dom';
-import { FRAGMENT } from './secret';
+import { setFragment } from './address';
+import { FRAGMENT, parseSecret } from './secret';
 
 /** Adds them to widgets/start.ts. Returns a function to call whenever that has reset its own controls. */
 export function offerHosts(
@@ -13,7 +14,11 @@ export function offerHosts(
 ): () => void {
   const hasServer = hosts.includes('server');
   const code = h('input', { placeholder: "A friend's code", ariaLabel: "A friend's code", spellcheck: false });
-  const join = () => (code.value.trim() ? choose({ invitation: code.value }) : code.focus());
+  const join = () => {
+    // The screen repeats its choice after a reload, when the address may have another invitation.
+    setFragment(FRAGMENT + (parseSecret(code.value) ?? ''));
+    choose({ host: 'friends' });
+  };
   code.autocomplete = 'off';
   code.onkeydown = (event) => {
     if (event.key !== 'Enter') return;
@@ -22,7 +27,7 @@ export function offerHosts(
   };
   const practice = button('Practice', () => choose({ host: 'device' }), { value: 'device' });
   const friends = button('Host for friends', () => choose({ host: 'friends' }), { value: 'friends' });
-  const choices = h('div', { className: 'rooms' }, hasServer && practice, friends, code, button('Join', join));
+  const choices = h('div', { className: 'rooms' }, hasServer && practice, friends, code, button('Use code', join));
   code.style.gridColumn = 'auto';
   if (!hasServer) friends.style.gridColumn = '1 / -1';
   if (hosts.includes('friends')) lobby.after(choices);
