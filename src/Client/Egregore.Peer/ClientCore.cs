@@ -264,6 +264,7 @@ public sealed class ClientCore
             return;
         _second = nowMs / 1_000;
         _neighbours.ForgetSilent();
+        _rollback?.Check.OnSecond();
         Network?.Signalling.Sweep();
     }
 

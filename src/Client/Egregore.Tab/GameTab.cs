@@ -69,6 +69,7 @@ internal sealed class GameTab
         Core.Events.Settled += (number, isConfirmed) =>
             _records.Add(RecordType.Settled, new PredictionHead { Number = number, IsConfirmed = isConfirmed }, "");
         Core.Rollback?.Replica.Differed = difference => _records.AddText(RecordType.GameError, $"{difference}");
+        Core.Rollback?.Warned = warning => _records.Add(RecordType.Warning, (int)warning, 0);
         _clock = new ServerClock(Core, game.SmoothDelayMs);
         Core.ReplayReceived += file => file.CopyTo(_records.Add(RecordType.Replay, 0, file.Length));
         _rowFeed = new RowFeed(Core.Cache, tables, _records);

@@ -12,8 +12,8 @@ namespace Egregore;
 /// </remarks>
 internal sealed class InputLatch
 {
-    // Further taps would take effect too long after they were made.
-    private const int PendingMax = 16;
+    /// <summary>Further taps would take effect too long after they were made.</summary>
+    public const int PendingMax = 16;
 
     private readonly Lane[] _lanes;
     private readonly byte[] _newest;

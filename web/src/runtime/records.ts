@@ -16,6 +16,14 @@ const ROUTES = {
   [NeighbourPath.Server]: 'server',
 } as const satisfies Record<(typeof NeighbourPath)[keyof typeof NeighbourPath], Player['way']>;
 
+/** By `HostWarning` in C#. */
+const WARNINGS = [
+  'The host has played an input that you did not make.',
+  'The host plays your inputs late or not at all. A bad connection can cause this too.',
+  'The host’s game differs from what the rules give.',
+  'The host sends nothing that your device can check.',
+];
+
 /** Reads the records that a step of .NET returns. */
 export class FrameReader {
   onReplay: ((file: Uint8Array<ArrayBuffer>) => void) | undefined;
@@ -109,6 +117,8 @@ export class FrameReader {
         return host.module(source, 'messages', body.slice());
       case RecordType.ModuleEvent:
         return host.module(source, 'events', body.slice());
+      case RecordType.Warning:
+        return host.warn?.(WARNINGS[source]!);
       case RecordType.GameError:
         dev?.fail(text(0));
         return console.error(text(0));

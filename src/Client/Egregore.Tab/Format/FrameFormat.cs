@@ -67,6 +67,9 @@ internal enum RecordType : byte
 
     /// <summary>The table whose index is the record's source is no longer forwarded.</summary>
     ForwardingEnd,
+
+    /// <summary>The record's source is a <see cref="HostWarning"/>.</summary>
+    Warning,
 }
 
 [StructLayout(LayoutKind.Sequential, Pack = 1)]

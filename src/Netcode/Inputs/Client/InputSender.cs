@@ -62,6 +62,7 @@ internal sealed class InputSender(
     {
         _doneTick = _ackedTick = _socketTick = _final.Tick = tick;
         prediction.ActiveTick = prediction.ChangedTick = prediction.FinalTick = prediction.Tick;
+        prediction.Sent?.Restart(tick);
         _awaited = null;
     }
 
@@ -81,6 +82,7 @@ internal sealed class InputSender(
     {
         (_ackedTick, var timed) = (snapshotTick + header.InputTicks, snapshotTick + header.TimedTicks);
         _doneTick = Math.Max(_doneTick, _ackedTick);
+        prediction.Sent?.OnAcknowledged(_ackedTick, snapshotTick);
         if (_doneTick >= _awaited?.Tick)
             _awaited = null;
         if (
@@ -164,6 +166,7 @@ internal sealed class InputSender(
     private ReadOnlySpan<byte> Write(long first, long last)
     {
         _sentMs = context.NowMs;
+        prediction.Sent?.OnSent(first, Math.Min(last, _final.Tick));
         var inputs = prediction.WriteInputs(first, last, _final.Checksum, _payload);
         if (prediction.Number > 0)
             return prediction.WithHeader(Kind.Inputs, inputs);

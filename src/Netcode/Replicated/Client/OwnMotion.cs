@@ -55,6 +55,8 @@ public sealed class OwnMotion
         (_motion, _clock, _latch) = (context.Motion, context.Clock, new InputLatch(context.Motion));
         if (!context.Options.IsSpectator)
             Predictor.Seats.Add(prediction);
+        if (context.World.IsRollback)
+            prediction.Sent = new SentInputs(prediction, _motion);
         _quantizer = new InputQuantizer(_motion);
         _shown = new byte[_motion.StateSizeBytes];
     }

@@ -26,6 +26,9 @@ internal sealed class Prediction(PeerId id, IMotion motion)
     /// <summary>The inputs up to this tick are sent. It advances with each change and each heartbeat.</summary>
     public long FinalTick { get; set; }
 
+    /// <summary>What it has sent; null unless the game has rollback.</summary>
+    public SentInputs? Sent { get; set; }
+
     /// <summary>The payload of a <see cref="Kind.Seat"/> that carries one of its messages.</summary>
     public byte[] WithHeader(Kind kind, ReadOnlySpan<byte> payload) => [Number, Attempt, (byte)kind, .. payload];
 

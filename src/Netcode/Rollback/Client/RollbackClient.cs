@@ -53,7 +53,12 @@ public sealed class RollbackClient
         _isAhead = player => _exchanges?.Find(player) is { State: ExchangeState.Ahead };
         Replica = _context.Cache.BeginRollback();
         Replica.Stepped = OnStepped;
+        Check = new HostCheck(context, server, Replica, warning => Warned?.Invoke(warning));
+        (Replica.RanInput, Replica.Compared) = (Check.OnInput, Check.OnChecksum);
     }
+
+    /// <summary>Gets what looks like cheating by the host; each kind at most once in ten seconds.</summary>
+    public Action<HostWarning>? Warned { get; set; }
 
     /// <summary>The simulation.</summary>
     public Replica Replica { get; }
@@ -66,6 +71,8 @@ public sealed class RollbackClient
 
     /// <summary>How many ticks those rollbacks have repeated.</summary>
     public long RepeatedTicks { get; private set; }
+
+    internal HostCheck Check { get; }
 
     internal MotionTrack? OwnTrack => _prediction.Track;
 

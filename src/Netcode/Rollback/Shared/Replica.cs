@@ -34,6 +34,7 @@ public sealed class Replica : ISimulationHost
     private readonly MotionClock _clock;
     private readonly int _rateHz;
     private readonly Action<long> _runCalls;
+    private readonly Action<Avatar, long, byte[]> _reportInput;
     private readonly TickInfo[] _ticks = new TickInfo[InputHistory.TicksMax + 1];
     private readonly List<OwnCall> _calls = [];
     private (long Tick, uint Value) _expected;
@@ -53,6 +54,7 @@ public sealed class Replica : ISimulationHost
         _inputs = new InputHistory(db.Definition.Motion.InputSizeBytes);
         _events = new PredictedEvents((int)_clock.TickAt(EventShiftMs));
         _runCalls = RunCalls;
+        _reportInput = (avatar, tick, input) => RanInput?.Invoke(avatar.Id, tick, avatar.State, input, avatar.RunsBot);
     }
 
     /// <summary>The local seats, whose events it raises too.</summary>
@@ -75,6 +77,15 @@ public sealed class Replica : ISimulationHost
     /// Gets each player after each tick that runs, repeated ones too: its state, and if it teleported.
     /// </summary>
     public Action<PeerId, byte[], bool>? Stepped { get; set; }
+
+    /// <summary>
+    /// Gets each player in a tick that runs after its confirmation: the tick, the state before the step, the input, and
+    /// whether a bot has chosen it.
+    /// </summary>
+    public Action<PeerId, long, byte[], byte[], bool>? RanInput { get; set; }
+
+    /// <summary>Gets whether a checksum of the server has matched.</summary>
+    public Action<bool>? Compared { get; set; }
 
     /// <summary>Gets the name and the exception of simulated code that has failed.</summary>
     public Action<string, Exception>? Failed { get; set; }
@@ -282,8 +293,13 @@ public sealed class Replica : ISimulationHost
 
         if (_expected.Tick == 0 || _expected.Tick > Tick)
             return;
-        if (InfoOf(_expected.Tick).Checksum?.Invoke() != _expected.Value && State == ReplicaState.Synchronized)
-            State = ReplicaState.Desynchronized;
+        if (State == ReplicaState.Synchronized)
+        {
+            if (InfoOf(_expected.Tick).Checksum?.Invoke() != _expected.Value)
+                State = ReplicaState.Desynchronized;
+            Compared?.Invoke(State == ReplicaState.Synchronized);
+        }
+
         InfoOf(_expected.Tick).Checksum = null;
         _expected = default;
     }
@@ -387,6 +403,7 @@ public sealed class Replica : ISimulationHost
     {
         _inputs.Predict(tick);
         InfoOf(tick).HasOwnCalls = false;
+        _simulation.InputRead = tick <= ConfirmedTick ? _reportInput : null;
         if (tick <= ConfirmedTick && ReplacesStep(InfoOf(tick).Record))
             _simulation.Skip(tick, _runCalls);
         else

@@ -85,6 +85,9 @@ public sealed class Simulation
     /// <summary>Called with the input with which each avatar takes its step.</summary>
     internal Rollback.TickRecorder? Recorder { get; set; }
 
+    /// <summary>The same on a client, also for bots.</summary>
+    internal Action<Avatar, long, byte[]>? InputRead { get; set; }
+
     /// <summary>Null if each call has a seed instead.</summary>
     internal ICallRandom? Random
     {
@@ -183,8 +186,10 @@ public sealed class Simulation
         Checkpoint.Reached?.Invoke();
         for (var i = 0; i < Avatars.All.Count; i++)
         {
-            if (Avatars.All[i] is { IsPresent: true } avatar && TryReadInput(avatar, tick))
-                StepAvatar(avatar, tick, _input, findsCrossings: true);
+            if (Avatars.All[i] is not { IsPresent: true } avatar || !TryReadInput(avatar, tick))
+                continue;
+            InputRead?.Invoke(avatar, tick, _input);
+            StepAvatar(avatar, tick, _input, findsCrossings: true);
         }
 
         if (!isEmpty)
