@@ -53,8 +53,10 @@ public readonly struct EmittedEvent
     /// <summary>Null unless it goes to a single player.</summary>
     internal PeerId? Recipient => _audience.Radius == EventAudience.OnePlayer ? _audience.Player : null;
 
-    internal static EmittedEvent Read(ReadOnlySpan<byte> bytes) =>
-        new(bytes[Unsafe.SizeOf<EventAudience>()..].ToArray(), MemoryMarshal.Read<EventAudience>(bytes));
+    internal static EmittedEvent? Read(ReadOnlySpan<byte> bytes) =>
+        MemoryMarshal.TryRead(bytes, out EventAudience audience)
+            ? new(bytes[Unsafe.SizeOf<EventAudience>()..].ToArray(), audience)
+            : null;
 
     internal void Write(Journal.PartWriter to)
     {

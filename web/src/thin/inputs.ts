@@ -39,7 +39,8 @@ export class Inputs {
     // The page has slept, or its estimate of the server's clock was wrong.
     if (Math.abs(due - this.tick) > kept) [this.tick, this.#sentTick, this.recent] = [due - 1, due - 1, []];
     this.latch.sample(input);
-    while (this.tick < due) {
+    // It counts, because adding 1 does not change a huge tick from a hostile host.
+    for (let left = due - this.tick; left > 0; left--) {
       const isOverdue = due - ++this.tick > CATCH_UP_SECONDS * this.#rateHz;
       this.recent.push((isOverdue && this.recent.at(-1)) || this.latch.next());
     }

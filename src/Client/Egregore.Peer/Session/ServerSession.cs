@@ -1,4 +1,5 @@
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Peer;
 
@@ -168,11 +169,12 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
         SendRateHz = Math.Max(1, (int)welcome.TickRateHz);
         Seed = welcome.Seed;
         // The server may have been slow to answer, so an earlier estimate is better unless this is another clock.
-        var offsetMs = (long)welcome.Time - context.NowMs;
+        var timeMs = MotionClock.Bound((long)welcome.Time);
+        var offsetMs = timeMs - context.NowMs;
         if (!prediction.HasBegun || offsetMs > OffsetMs || offsetMs < OffsetMs - 1_000)
             OffsetMs = offsetMs + Math.Min((context.NowMs - _helloMs) / 2, OneWayMsMax / 2);
         if (!prediction.HasBegun)
-            prediction.Lead.Restart((long)welcome.Time - _helloMs, OffsetMs, context.NowMs);
+            prediction.Lead.Restart(timeMs - _helloMs, OffsetMs, context.NowMs);
         _minRttMs = long.MaxValue / 2;
         (_pingAtMs, _burstLeft) = (0, BurstPings);
         return isSameSession;
@@ -181,8 +183,8 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     /// <summary>Continues with the measurements of a thin client.</summary>
     public void TakeOver(Takeover session)
     {
-        (OffsetMs, _minRttMs, RttMs) = (session.OffsetMs, session.RttMs, session.RttMs);
-        prediction.Lead.Restart(session.OffsetMs + (session.RttMs / 2), session.OffsetMs, context.NowMs);
+        (OffsetMs, _minRttMs, RttMs) = (MotionClock.Bound(session.OffsetMs), session.RttMs, session.RttMs);
+        prediction.Lead.Restart(OffsetMs + (session.RttMs / 2), OffsetMs, context.NowMs);
     }
 
     /// <summary>Asks for the wanted level of prediction, until the server answers: a rate limit may drop it.</summary>
@@ -225,7 +227,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
         // A page that stalls while it starts inflates the first samples, and pings are rare.
         RttMs = RttMs < 0 || 2 * rtt < RttMs ? rtt : RttMs + ((rtt - RttMs) / 4);
         // The server's clock lies in an interval as wide as the round trip. A slow answer only confirms the estimate.
-        var offsetMax = (long)pong.Received - (long)pong.Sent;
+        var offsetMax = MotionClock.Bound((long)pong.Received) - (long)pong.Sent;
         prediction.Lead.AddSample(offsetMax);
         _isClockInDoubt |= _minRttMs > 2 * OneWayMsMax && rtt > 2 * OneWayMsMax;
         _minRttMs = Math.Min(rtt, _minRttMs + RttAgeingMs);

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
 
 namespace Egregore.World;
 
@@ -15,6 +16,13 @@ public readonly struct MotionClock(int rateHz)
 
     /// <summary>The time at which a tick becomes due, in milliseconds.</summary>
     public long TimeOf(long tick) => ((tick * 1_000) + rateHz - 1) / rateHz;
+
+    /// <summary>Limits an untrusted time or tick to a range in which no calculation overflows.</summary>
+    public static long Bound(long value) => Math.Clamp(value, -(1L << 46), 1L << 46);
+
+    /// <summary>The index of any tick in a ring buffer.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static int IndexOf(long tick, int length) => (int)((tick & long.MaxValue) % length);
 
     /// <summary>Restores a tick from its low 32 bits, as the one closest to a known tick.</summary>
     public static long Expand(uint low, long near) => near + (int)(low - (uint)near);

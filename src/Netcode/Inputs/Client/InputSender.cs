@@ -71,7 +71,7 @@ internal sealed class InputSender(
     public void OnTick(long sampledMs)
     {
         var tick = prediction.Tick;
-        _sampled[tick % _sampled.Length] = IsLive ? (tick, sampledMs) : default;
+        _sampled[MotionClock.IndexOf(tick, _sampled.Length)] = IsLive ? (tick, sampledMs) : default;
         // The server computes idle ticks the same way without their inputs.
         if (_doneTick >= Math.Max(prediction.ActiveTick, prediction.FinalTick))
             _doneTick = Math.Max(_doneTick, tick - 1);

@@ -114,7 +114,7 @@ public sealed class MotionTrack : LinkedSeat
         state.CopyTo(_base);
         state.CopyTo(Slot(tick));
         (_baseTick, _computedTick, _oldestTick) = (tick, tick, Math.Max(_oldestTick, tick - _ticks + 1));
-        _baseTicks[tick % _ticks] = tick;
+        _baseTicks[MotionClock.IndexOf(tick, _ticks)] = tick;
         if (isTeleport)
             _teleportTick = tick;
     }
@@ -176,9 +176,9 @@ public sealed class MotionTrack : LinkedSeat
         var (before, after) = ((long)tick, (long)tick + 1);
         if (!IsStepped && before >= _oldestTick && after <= _baseTick)
         {
-            while (after < _baseTick && _baseTicks[after % _ticks] != after)
+            while (after < _baseTick && _baseTicks[MotionClock.IndexOf(after, _ticks)] != after)
                 after++;
-            while (before > _oldestTick && _baseTicks[before % _ticks] != before)
+            while (before > _oldestTick && _baseTicks[MotionClock.IndexOf(before, _ticks)] != before)
                 before--;
         }
 
@@ -215,5 +215,5 @@ public sealed class MotionTrack : LinkedSeat
         return Slot(Math.Max(tick, _oldestTick));
     }
 
-    private Span<byte> Slot(long tick) => _states.AsSpan((int)(tick % _ticks) * _shown.Length, _shown.Length);
+    private Span<byte> Slot(long tick) => _states.AsSpan(MotionClock.IndexOf(tick, _ticks) * _shown.Length, _shown.Length);
 }

@@ -204,8 +204,9 @@ public sealed class OwnMotion
     internal bool OnWelcome(Welcome welcome)
     {
         _sentCamera = default;
+        var tick = MotionClock.Bound(welcome.StateTick);
         var hasChanged = Reconcile(
-            welcome.StateTick,
+            tick,
             welcome.State.Span,
             marks: null,
             uint.MaxValue,
@@ -213,7 +214,7 @@ public sealed class OwnMotion
         );
         // After an outage or a handoff, the server waits for the inputs up to its present, idle ones included.
         _catchUpUntilTick = _clock.TickAt((long)(_context.NowMs + Lead.OffsetMs));
-        _inputs.Restart(welcome.StateTick);
+        _inputs.Restart(tick);
         _inputs.Flush();
         return hasChanged;
     }
@@ -281,7 +282,7 @@ public sealed class OwnMotion
     /// <summary>Starts from the server's state after a tick, and replays inputs that have been sent already.</summary>
     internal void ResumeFrom(long tick, ReadOnlySpan<byte> state, ReadOnlySpan<byte> inputs)
     {
-        OnCorrection(tick, state);
+        OnCorrection(MotionClock.Bound(tick), state);
         for (; !inputs.IsEmpty; inputs = inputs[_motion.InputSizeBytes..])
         {
             inputs[.._motion.InputSizeBytes].CopyTo(InputAt(++_prediction.Tick));

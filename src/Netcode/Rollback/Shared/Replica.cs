@@ -126,9 +126,9 @@ public sealed class Replica : ISimulationHost
     public bool Load(ReadOnlySpan<byte> keyframe)
     {
         var reader = new PartReader(keyframe);
-        var tick = reader.Int64();
+        var tick = MotionClock.Bound(reader.Int64());
         var inputs = reader.Raw((uint)(reader.Byte() * _inputs.InputBytes));
-        if (reader.Failed)
+        if (reader.Failed || tick <= 0)
             return false;
         List<PublicState.Item>? own = null;
         var hasDiffered = State == ReplicaState.Desynchronized;
@@ -469,7 +469,8 @@ public sealed class Replica : ISimulationHost
         }
         else if (kind == TickEntry.Event)
         {
-            Emit(EmittedEvent.Read(body));
+            if (EmittedEvent.Read(body) is { } emitted)
+                Emit(emitted);
         }
         else
         {

@@ -52,7 +52,7 @@ public class PredictedSeat(PeerId id, IMotionRules motion, int inputTicks)
     }
 
     public Span<byte> InputAt(long tick) =>
-        _inputs.AsSpan((int)(tick % inputTicks) * motion.InputSizeBytes, motion.InputSizeBytes);
+        _inputs.AsSpan(MotionClock.IndexOf(tick, inputTicks) * motion.InputSizeBytes, motion.InputSizeBytes);
 }
 
 /// <summary>Another client's seat, whose inputs arrive over a direct link.</summary>
