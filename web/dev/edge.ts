@@ -1,5 +1,4 @@
-import { cryptoPublicKey, cryptoSign, cryptoStart, cryptoVerify } from '../src/edge/crypto';
-import { fromBase64 } from '../src/edge/bytes';
+import { cryptoPublicKey, cryptoStart, cryptoVerify, sign } from '../src/edge/crypto';
 import { readRecords } from '../src/edge/queue';
 import { RtcEvent, RtcLinks } from '../src/edge/rtc';
 import { readValue, writeValue } from '../src/edge/store';
@@ -10,7 +9,7 @@ const checks = {
   async identity() {
     await cryptoStart(location.search);
     const bytes = new TextEncoder().encode('challenge');
-    const signature = fromBase64(await cryptoSign(bytes));
+    const signature = await sign(bytes);
     const good = await cryptoVerify(cryptoPublicKey(), signature, bytes);
     signature[5]! ^= 1;
     return {
@@ -23,7 +22,7 @@ const checks = {
   },
 
   async store() {
-    const { storeLoad, storeSave, storeTake } = storeImports({ read: readValue, write: writeValue });
+    const { storeLoad, storeSave, storeTake } = storeImports(() => ({ read: readValue, write: writeValue }));
     const saved = await storeSave('a', Uint8Array.of(1, 2, 3));
     const length = await storeLoad('a');
     const bytes = [...storeTake('a')];

@@ -146,7 +146,7 @@ function enter(game: GameDescription, device: Device): Promise<World> {
   const progress = new Progress(Infinity, onStatus);
   progress.finish();
   return enterWorld(
-    { game, self: device.id, name: 'Guest', room: 'friends', isSpectator: false, roomOptions: new Uint8Array(), isHosted: true },
+    { game, self: device.id, name: 'Guest', room: 'friends', isSpectator: false, roomOptions: new Uint8Array() },
     {
       login: {
         address: () => 'about:blank',

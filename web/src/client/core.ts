@@ -1,5 +1,6 @@
 // A page has two client cores, and runs one at a time: thin/ needs no game rules, and runtime/ is .NET.
 // See docs/internals/browser.md.
+import type { PlayerStore } from '../runtime/store';
 import type { Envelope, Read } from '../wire/messages';
 import type { GameDescription } from './description';
 import type { Point, PlayerSample } from './players';
@@ -16,8 +17,16 @@ export interface Identity {
   isSpectator: boolean;
   /** A FlatBuffer for the game's `OnCreate`; empty for the defaults. */
   roomOptions: Uint8Array;
-  /** Whether a player's device runs the room. */
-  isHosted?: boolean;
+  /** Present if a player's device runs the room. */
+  alias?: Alias | undefined;
+}
+
+/** The player in rooms that players host: its key, its stored values, and the only ICE servers that it trusts. */
+export interface Alias extends PlayerStore {
+  self: string;
+  publicKey: Uint8Array;
+  sign(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array>;
+  iceServers(): RTCIceServer[];
 }
 
 /** What a core needs, and where its results go. Numbers for tables, events and modules index the game's description. */

@@ -2,6 +2,7 @@
 import type { Host, HostKind, SavedRoom } from '../../npm/api';
 import { EgregoreError, type ErrorCode } from '../edge/errors';
 import type { Login } from './connection';
+import type { Alias } from './core';
 import type { GameDescription } from './description';
 import type { Program } from './loop';
 import type { JoinOptions } from './main';
@@ -21,6 +22,7 @@ export interface HostedRoom {
   /** Null for the main world. */
   room: string | null;
   login: Login;
+  alias: Alias;
   /** The client's clock, which stands still during a pause. */
   now(): number;
   /** Call it once, before the world connects. */

@@ -378,8 +378,9 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   const room = (hosted ?? (await serverRoom(game, options, roomOptions, progress)))?.room ?? null;
   if (!room && roomOptions.length > 0)
     throw new EgregoreError('bad-arguments', 'The main world takes no options: add create, private or room.');
-  const self = await playerId(playerKey());
-  const identity = { game, self, name, room, isSpectator: options.spectate ?? false, roomOptions, isHosted: !!hosted };
+  const alias = hosted?.alias;
+  const self = alias?.self ?? (await playerId(playerKey()));
+  const identity = { game, self, name, room, isSpectator: options.spectate ?? false, roomOptions, alias };
   const runtime = runtimeOf(game, options);
   // The script of `egregore dev`.
   const dev = (globalThis as { egregoreDev?: object }).egregoreDev;
@@ -414,7 +415,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   if (options.name) rememberName(options.name);
   setResumed(null);
   Object.assign(dev ?? {}, { world, prepareReload });
-  player = entered.self;
+  if (!hosted) player = self;
   offerOverlay(entered);
   if (runtime === 'later') entered.loadRuntime().catch((error) => entered.status === 'refused' || console.warn(error));
   return entered;

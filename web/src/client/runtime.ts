@@ -1,7 +1,6 @@
 import { startError } from '../edge/away';
 import { transmit } from '../edge/carry';
-import { cryptoSign, ownKey, playerKey } from '../edge/crypto';
-import { readValue, writeValue } from '../edge/store';
+import { ownStore, playerKey, sign } from '../edge/crypto';
 import { sessionAddress } from '../edge/session';
 import type { Runtime } from '../runtime/main';
 import { importBundle } from './bundles';
@@ -42,9 +41,9 @@ async function boot(game: GameDescription): Promise<Runtime> {
     loader,
     // The simulation of a slow network may begin later.
     carry: (...message) => transmit(...message),
-    imports: { cryptoPublicKey: playerKey, cryptoSign },
-    read: (key) => readValue(ownKey(key)),
-    write: (key, value) => writeValue(ownKey(key), value),
+    playerKey,
+    sign,
+    ...ownStore,
     options: dotnet,
   });
 }

@@ -520,8 +520,8 @@ export class World {
   }
 
   /** What a module needs to open WebRTC connections of its own. */
-  get linkSettings(): { serverHost: string; hidesAddress: boolean } {
-    return { serverHost: this.#connection.socket.host, hidesAddress: !!this.#options.hidesAddress };
+  get linkSettings(): { serverHost: string; hidesAddress: boolean; iceServers?: RTCIceServer[] } {
+    return { serverHost: this.#connection.socket.host, hidesAddress: !!this.#options.hidesAddress, iceServers: this.#options.hosted?.alias.iceServers() };
   }
 
   /** The browser's WebRTC statistics for each direct link. */

@@ -72,11 +72,6 @@ export async function cryptoUsePlayerKey(key: Uint8Array | null): Promise<void> 
   if (key) await writeValue(stored, key);
 }
 
-/** Plays as the device until the next login, since only the server knows accounts. */
-export function cryptoUseDeviceKey(): void {
-  certifiedKey = null;
-}
-
 /** The device's public key, with the server's certificate if the player's id is not its hash (`PlayerKeys` in C#). */
 export function playerKey(): Uint8Array {
   return certifiedKey ?? rawPublicKey;
@@ -97,17 +92,18 @@ export function ownKey(key: string): string {
   return name === 'tab:1' ? key : `${key}@${name}`;
 }
 
+/** The stored values of this identity. */
+export const ownStore = {
+  read: (key: string) => readValue(ownKey(key)),
+  write: (key: string, value: unknown, method?: 'add') => writeValue(ownKey(key), value, method),
+};
+
 /** 65 bytes: the uncompressed point (SEC 1 section 2.3.3). */
 export function cryptoPublicKey(): Uint8Array {
   return rawPublicKey;
 }
 
-/** Resolves to the signature as base64 (64 bytes r||s, IEEE P1363, over SHA-256 of the bytes). */
-export async function cryptoSign(bytes: ByteView): Promise<string> {
-  return toBase64(await sign(bytes.slice()));
-}
-
-/** For TypeScript callers: the same, as bytes. */
+/** Resolves to the signature (64 bytes r||s, IEEE P1363, over SHA-256 of the bytes). */
 export async function sign(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
   if (!keys) throw new Error('cryptoStart must be called first');
   return signWith(keys, bytes);

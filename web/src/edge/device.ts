@@ -1,7 +1,7 @@
 import type { Account } from '../../npm/api';
 import { startError } from './away';
 import { toBase64Url } from './bytes';
-import { cryptoPublicKey, cryptoReplaceKey, cryptoUseDeviceKey, sign } from './crypto';
+import { cryptoPublicKey, cryptoReplaceKey, ownStore } from './crypto';
 import { EgregoreError, type ErrorCode } from './errors';
 import { post, sessionAddress, sessionTicket } from './session';
 
@@ -25,9 +25,7 @@ export const device = {
   address: (path: string): string => sessionAddress(path, ''),
   error: (code: ErrorCode, message: string): Error => new EgregoreError(code, message),
   replaceKey: cryptoReplaceKey,
-  ownKey: cryptoPublicKey,
-  leaveAccount: cryptoUseDeviceKey,
-  sign,
+  store: ownStore,
 };
 
 export type Device = typeof device;

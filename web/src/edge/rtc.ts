@@ -90,6 +90,8 @@ export class RtcLinks {
   tap: ((direction: 'in' | 'out', message: Uint8Array, peer: string | null) => void) | undefined;
   /** Replaces the connection to the server, in a room that a player hosts. */
   toHost: (() => RTCPeerConnection | undefined) | undefined;
+  /** Replaces the configured servers there. A host that could name its own would learn hidden addresses. */
+  ownIceServers: (() => RTCIceServer[]) | undefined;
   readonly counters = { opened: 0, failed: 0, ignoredSignals: 0, motionDropped: 0, reliableRefused: 0 };
 
   /**
@@ -281,6 +283,7 @@ export class RtcLinks {
   /** Leaves out ICE servers that the browser rejects, because one of them would make every link fail. */
   private makeConnection(): RTCPeerConnection {
     const iceTransportPolicy = this.hidesAddress ? 'relay' : 'all';
+    this.iceServers = this.ownIceServers?.() ?? this.iceServers;
     try {
       return new RTCPeerConnection({ iceServers: this.iceServers, iceTransportPolicy });
     } catch {

@@ -1,7 +1,7 @@
 // A bundle of its own, which /egregore.js loads with .NET. The two share no state, except through `Page`.
-import type { CoreHost, Identity } from '../client/core';
+import type { Alias, CoreHost, Identity } from '../client/core';
 import type { GameDescription } from '../client/description';
-import type { ByteView } from '../edge/bytes';
+import { toBase64, type ByteView } from '../edge/bytes';
 import { setTransmit, type Transmit } from '../edge/carry';
 import { cryptoRandom, cryptoVerify } from '../edge/crypto';
 import { messageOf } from '../edge/errors';
@@ -22,8 +22,9 @@ export interface Page extends PlayerStore {
   folder: string;
   loader: Promise<unknown>;
   carry: Transmit;
-  /** The functions for C# that use the player's key. */
-  imports: object;
+  /** The key that the server knows. */
+  playerKey(): Uint8Array;
+  sign: Alias['sign'];
   /** The page may change these while .NET loads. `onProgress` gets the share that has loaded, below 1. */
   options: { hidesAddress?: boolean; onProgress?(share: number): void };
 }
@@ -40,6 +41,7 @@ export async function boot(page: Page): Promise<Runtime> {
   let core: RuntimeCore;
   // The rehearsal comes before the first core. It has no socket, and opens no links.
   let socket: Socket | undefined;
+  let alias: Alias | undefined;
   setTransmit(page.carry);
   rtcLinks().toHost = () => socket?.line?.openDatagrams?.();
   const kernels = kernelsFetch(
@@ -50,8 +52,9 @@ export async function boot(page: Page): Promise<Runtime> {
     throw new Error(`A kernel of the game did not load (${messageOf(error)}).`);
   });
   const tab = bootTab(page, {
-    ...page.imports,
-    ...storeImports(page),
+    ...storeImports(() => alias ?? page),
+    cryptoPublicKey: () => alias?.publicKey ?? page.playerKey(),
+    cryptoSign: (bytes: ByteView) => (alias ?? page).sign(bytes.slice()).then(toBase64),
     cryptoRandom,
     cryptoVerify,
     kernelCall,
@@ -77,9 +80,13 @@ export async function boot(page: Page): Promise<Runtime> {
   const [booted] = await Promise.all([tab, kernels]);
   await rehearseStart(booted.tab, page.game);
   return {
-    rehearse: (thin, identity) => rehearseTakeOver(booted.tab, thin, identity),
+    rehearse(thin, identity) {
+      alias = identity.alias;
+      return rehearseTakeOver(booted.tab, thin, identity);
+    },
     create(identity, host, own) {
-      socket = own;
+      [socket, alias] = [own, identity.alias];
+      rtcLinks().ownIceServers = alias?.iceServers;
       if (core) core.isReplaced = true;
       if (page.options.hidesAddress) rtcHideAddress();
       return (core = new RuntimeCore(booted, identity, host));

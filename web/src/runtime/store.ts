@@ -10,12 +10,12 @@ export interface PlayerStore {
 }
 
 /** The functions that C# imports. It reads in two steps, because a promise cannot carry bytes. */
-export function storeImports({ read, write }: PlayerStore) {
+export function storeImports(store: () => PlayerStore) {
   const loaded = new Map<string, Uint8Array>();
   return {
     /** Resolves to the value's length; -1 if it is absent. */
     async storeLoad(key: string): Promise<number> {
-      const value = await read(key);
+      const value = await store().read(key);
       if (!(value instanceof Uint8Array)) return -1;
       loaded.set(key, value);
       return value.byteLength;
@@ -27,6 +27,6 @@ export function storeImports({ read, write }: PlayerStore) {
       return value;
     },
     /** Resolves to false when the value was too large or could only be kept in memory. */
-    storeSave: async (key: string, bytes: ByteView) => bytes.byteLength <= VALUE_BYTES_MAX && write(key, bytes.slice()),
+    storeSave: async (key: string, bytes: ByteView) => bytes.byteLength <= VALUE_BYTES_MAX && store().write(key, bytes.slice()),
   };
 }

@@ -23,6 +23,7 @@ export interface Friends {
   room: FriendsRoom;
   /** Why the host is out of reach, as a sentence. */
   explain(): string;
+  iceServers(): RTCIceServer[];
   /** Tells the others at once, and resolves when the storage is free. */
   leave(): Promise<void>;
 }
@@ -61,6 +62,7 @@ export async function openFriends(setup: FriendsSetup): Promise<Friends> {
   return {
     room,
     explain: () => meeting.explain(room.state.host ?? undefined),
+    iceServers: () => meeting.iceServers(),
     async leave() {
       if (left.signal.aborted) return;
       left.abort();

@@ -25,6 +25,7 @@ const WAITING = {
 export class Hosted implements HostedRoom {
   readonly #clock = new PausableClock();
   readonly now = this.#clock.now;
+  readonly alias = { ...page, iceServers: () => this.#venue.iceServers?.() ?? [] };
   readonly #ui: NonNullable<JoinOptions['hostUi']>;
   readonly #secret: string | null;
   readonly #listeners = new Set<() => void>();

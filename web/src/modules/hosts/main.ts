@@ -2,10 +2,10 @@
 import type { GameDescription } from '../../client/description';
 import type { HostsScript } from '../../client/hosts';
 import type { JoinOptions } from '../../client/main';
-import { playerId } from '../../client/players';
 import type { Progress } from '../../client/progress';
 import type { Device } from '../../edge/device';
 import { setFragment } from './address';
+import { loadAlias } from './alias';
 import { Hosted } from './hosted';
 import { page } from './page';
 import { listSaves, readSave } from './saves';
@@ -14,12 +14,12 @@ import { amongFriends, onDevice } from './venues';
 
 /** A page is in one room at a time, and the next one may need the same files. */
 let previous: Promise<Hosted | void> = Promise.resolve();
+let alias: ReturnType<typeof loadAlias> | undefined;
 
 export function connect(device: Device): HostsScript {
   const use = async (game: GameDescription) => {
-    const { address, error, sign } = device;
-    const publicKey = device.ownKey();
-    Object.assign(page, { address, error, sign, game, publicKey, self: await playerId(publicKey) });
+    const { address, error, store } = device;
+    Object.assign(page, { address, error, game }, await (alias ??= loadAlias(store)));
   };
   return {
     open(game, options, progress) {
@@ -27,7 +27,6 @@ export function connect(device: Device): HostsScript {
         await hosted?.close();
         await use(game);
         progress.signal.throwIfAborted();
-        device.leaveAccount();
         return open(options, progress);
       });
       previous = opening.catch(() => {});

@@ -1,11 +1,9 @@
+import type { Alias } from '../../client/core';
 import type { GameDescription } from '../../client/description';
 import type { Device } from '../../edge/device';
 
-export interface Page extends Pick<Device, 'address' | 'error' | 'sign'> {
+export interface Page extends Pick<Device, 'address' | 'error'>, Omit<Alias, 'iceServers'> {
   game: GameDescription;
-  /** The player's id, and the key of which it is the hash. */
-  self: string;
-  publicKey: Uint8Array;
   hidesAddress: boolean;
 }
 

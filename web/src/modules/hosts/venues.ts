@@ -24,6 +24,7 @@ export interface Venue {
   connect(listener: PipeListener): Pipe | null;
   /** Why the host is out of reach, as a sentence. */
   explain?(): string;
+  iceServers?(): RTCIceServer[];
   vote?(isWanted: boolean): void;
   continueAlone?(): void;
   close(): Promise<void>;
@@ -113,6 +114,7 @@ export async function amongFriends(
     },
     connect: (pipe) => friends.room.connect(pipe),
     explain: () => friends.explain(),
+    iceServers: () => friends.iceServers(),
     vote: (isWanted) => friends.room.vote(isWanted),
     continueAlone: () => friends.room.continueAlone(),
     async close() {

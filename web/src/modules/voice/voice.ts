@@ -204,12 +204,12 @@ export class Voice implements api.Voice {
 
   #newLink(call?: number): Link {
     const { urls, turnUsername: username, turnPassword: credential, stunPort, relayOnly } = this.#state!;
-    const { serverHost, hidesAddress } = this.#world.linkSettings;
+    const { serverHost, hidesAddress, iceServers } = this.#world.linkSettings;
     const all = stunPort && serverHost ? [...urls, `stun:${serverHost}:${stunPort}`] : urls;
-    const iceServers = all.map((url) => (url.startsWith('turn') ? { urls: url, username, credential } : { urls: url }));
+    const offered = all.map((url) => (url.startsWith('turn') ? { urls: url, username, credential } : { urls: url }));
     return new Link(
       this.#audio!,
-      { iceServers, iceTransportPolicy: relayOnly || hidesAddress ? 'relay' : 'all' },
+      { iceServers: iceServers ?? offered, iceTransportPolicy: relayOnly || hidesAddress ? 'relay' : 'all' },
       call,
     );
   }

@@ -1,0 +1,25 @@
+import type { Alias } from '../../client/core';
+import { playerId } from '../../client/players';
+import { createKeys, exportKey, signWith } from '../../edge/crypto';
+import type { Device } from '../../edge/device';
+
+const FOLDER = 'hosted/';
+
+/**
+ * Loads the player's second identity, or creates it. A host chooses much of what its guests sign and store. With the
+ * identity that the server knows, it could collect signatures that frame a guest there, or plant trusted content.
+ */
+export async function loadAlias(store: Device['store']): Promise<Omit<Alias, 'iceServers'>> {
+  const stored = (await store.read(`${FOLDER}keys`)) as CryptoKeyPair | undefined;
+  const keys = stored ?? (await createKeys());
+  // A key that could not be read this time is not overwritten.
+  if (!stored) await store.write(`${FOLDER}keys`, keys, 'add');
+  const publicKey = await exportKey(keys);
+  return {
+    self: await playerId(publicKey),
+    publicKey,
+    sign: (bytes) => signWith(keys, bytes),
+    read: (key) => store.read(FOLDER + key),
+    write: (key, value) => store.write(FOLDER + key, value),
+  };
+}
