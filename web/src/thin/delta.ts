@@ -7,6 +7,8 @@ export const [HAS_LAYOUT, HAS_CLOCK, HAS_CELLS] = [1, 2, 4];
 export const MORE_MASKS = 0x80;
 export const HAS_STEP = 0x10;
 
+/** As in DeltaReader.cs. */
+const TAIL_BYTES_MAX = 2 << 20;
 const NO_TAIL = new Uint8Array();
 
 /** By a lane's type: how it is stored, and its range. Type 0 is a velocity, which is not stored. */
@@ -164,7 +166,7 @@ export function readRecord(reader: Reader, row: Held): void {
 }
 
 function readTail(reader: Reader, before: Uint8Array): Uint8Array {
-  const tail = new Uint8Array(reader.varint());
+  const tail = new Uint8Array(Math.min(reader.varint(), TAIL_BYTES_MAX));
   tail.set(before.subarray(0, tail.length));
   for (let at = 0, gap; (gap = reader.varint());) {
     const run = reader.raw(reader.varint());

@@ -133,8 +133,9 @@ export class Hosted implements HostedRoom {
   }
 
   readonly warn = (text: string): void => {
-    if (this.#host.player === page.self || this.#suspicion) return;
-    this.#suspicion = text;
+    if (this.#host.player === page.self || this.#suspicion?.includes(text)) return;
+    // A harmless warning must not hide a later one.
+    this.#suspicion = `${text} ${this.#suspicion ?? ''}`.trim();
     this.#change({});
   };
 

@@ -1,0 +1,111 @@
+// A player who hosts can send anything. The thin client may reject a message by throwing, but it must go on running.
+import { readFileSync } from 'node:fs';
+import { afterEach, expect, it, vi } from 'vitest';
+import { Connection } from '../src/client/connection';
+import type { Core, CoreHost, Identity } from '../src/client/core';
+import type { GameDescription } from '../src/client/description';
+import { fromBase64, toUtf8, viewOf } from '../src/edge/bytes';
+import { cryptoVerify } from '../src/edge/crypto';
+import { RtcLinks } from '../src/edge/rtc';
+import { loadAlias } from '../src/modules/hosts/alias';
+import { PipeLine } from '../src/modules/hosts/line';
+import type { PipeListener } from '../src/modules/hosts/types';
+import { ThinCore } from '../src/thin/core';
+import { Reader, readRecord } from '../src/thin/delta';
+import { Inputs } from '../src/thin/inputs';
+import { Kind, RefusalCode } from '../src/wire/egregore_generated';
+import { envelope, Envelope, Handoff, Refusal } from '../src/wire/messages';
+import type { Conversation } from './replay';
+
+const { game, conversations } = JSON.parse(
+  readFileSync(new URL('golden/conversations.json', import.meta.url), 'utf8'),
+) as { game: GameDescription; conversations: Conversation[] };
+const input = new Uint8Array(game.motion.inputBytes);
+const EXTREMES = [0n, -1n, 2n ** 31n - 1n, 2n ** 59n, 2n ** 63n - 1n];
+
+afterEach(() => vi.unstubAllGlobals());
+
+it('goes on drawing frames after mutated messages', () => {
+  let seed = 1;
+  const random = (count: number) => (seed = (seed * 48271) % 0x7fffffff) % count;
+  for (let round = 0; round < 400; round++) {
+    let nowMs = 0;
+    const core = new ThinCore({ game } as Identity, new Proxy({} as CoreHost, { get: () => () => nowMs }));
+    for (const { what, atMs, bytes: text } of conversations[round % conversations.length]!.steps) {
+      if (what !== 'receive') continue;
+      const bytes = fromBase64(text);
+      if (random(4) === 0) bytes[random(bytes.length)] = random(256);
+      if (random(4) === 0) viewOf(bytes).setBigInt64(random(bytes.length - 7), EXTREMES[random(EXTREMES.length)]!, true);
+      nowMs = atMs;
+      try {
+        core.receive(Envelope.read(bytes), bytes);
+      } catch {
+        // The page logs it.
+      }
+      for (const { state } of core.step(nowMs, input).players)
+        expect(state.byteLength).toBeGreaterThanOrEqual(game.motion.stateBytes);
+    }
+  }
+}, 60_000);
+
+it('does not loop for ever on a tick that is too large to count', () => {
+  const inputs = new Inputs(game);
+  for (let ms = 0; ms < 2000; ms += 100) inputs.advance(2 ** 59 + ms, input);
+  expect(inputs.recent.length).toBeLessThanOrEqual(game.tickRateHz);
+});
+
+it('does not allocate gigabytes for one row', () => {
+  const row = { values: [], tail: new Uint8Array(), staleLanes: 0 };
+  readRecord(new Reader(Uint8Array.of(1, 0xff, 0xff, 0xff, 0xff, 0x07, 0)), row);
+  expect(row.tail.length).toBe(2 << 20);
+});
+
+it('stays with its host when that hands it off to another address', async () => {
+  const request = vi.fn();
+  vi.stubGlobal('fetch', request).stubGlobal('WebSocket', Object.assign(request, { OPEN: 1 }));
+  const pipes: PipeListener[] = [];
+  const dial = () => new PipeLine((listener) => (pipes.push(listener), { send() {}, close() {} }));
+  const core = { opened: () => connection.socket.send(input), closed() {} } as unknown as Core;
+  const login = { dial, address: (path: string) => path, ticket: async () => 'hosted' };
+  const connection: Connection = new Connection({ room: 'friends' } as Identity, login, () => core);
+  connection.step(1);
+  await vi.waitUntil(() => pipes[0]);
+
+  for (const isAhead of [true, false])
+    pipes[0]!.message(envelope(Kind.Handoff, Handoff.write({ node: 'https://evil.example', isAhead })), false);
+  pipes[0]!.message(envelope(Kind.Refusal, Refusal.write({ code: RefusalCode.Moved })), false);
+
+  await vi.waitUntil(() => pipes[1]);
+  expect(request).not.toHaveBeenCalled();
+});
+
+it('ignores the ICE servers that its host names', async () => {
+  const used: RTCConfiguration[] = [];
+  vi.stubGlobal('RTCPeerConnection', function (configuration: RTCConfiguration) {
+    used.push(configuration);
+    return { createDataChannel: () => ({ close() {} }), setLocalDescription: () => new Promise(() => {}), close() {} };
+  });
+  const links = new RtcLinks();
+  links.ownIceServers = () => [{ urls: 'turn:maker.example' }];
+  links.configure(['turn:evil.example'], 'user', 'password');
+  links.offer('1'.repeat(32), 1);
+
+  await vi.waitUntil(() => used[0]);
+  links.closeAll();
+  expect(used[0]!.iceServers).toEqual([{ urls: 'turn:maker.example' }]);
+});
+
+it('signs and stores under a lasting identity of its own', async () => {
+  const values = new Map<string, unknown>([['part/content', 'from the server']]);
+  const store = {
+    read: async (key: string) => values.get(key),
+    write: async (key: string, value: unknown) => !!values.set(key, value),
+  };
+  const alias = await loadAlias(store);
+  expect(await alias.read('part/content')).toBeUndefined();
+  await alias.write('part/content', 'from a host');
+
+  expect(values.get('part/content')).toBe('from the server');
+  const bytes = toUtf8('inputs');
+  expect(await cryptoVerify((await loadAlias(store)).publicKey, await alias.sign(bytes), bytes)).toBe(true);
+});
