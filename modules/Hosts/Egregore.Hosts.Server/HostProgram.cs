@@ -67,7 +67,6 @@ internal static class HostProgram
         }
 
         var switches = config["runtimeConfig"]!["runtimeOptions"]!["configProperties"]!;
-        switches["Egregore.IsHostProgram"] = true;
         switches["System.Text.Json.JsonSerializer.IsReflectionEnabledByDefault"] = true;
         return Encoding.UTF8.GetBytes(parts[0] + ConfigStart + config.ToJsonString() + ConfigEnd + parts[2]);
     }

@@ -17,6 +17,7 @@ internal sealed partial class StaticSite(string pages, Uri? server)
     public const string Index = "index.html";
 
     private const string CheckScript = "egregore-check.js";
+    private const string InstalledScript = "modules/hosts/installed.js";
     private const RegexOptions Html = RegexOptions.IgnoreCase | RegexOptions.Singleline;
 
     // A name that ends in a slash maps all that is below it.
@@ -86,9 +87,11 @@ internal sealed partial class StaticSite(string pages, Uri? server)
         html = Address().Replace(ImportMap().Replace(html, ""), address => Resolve(file, address.Value, root));
         if (FirstScript().Matches(html).FirstOrDefault(match => match.Groups["tag"].Success) is not { } first)
             return html;
-        var tags = $"<script type=\"importmap\">{map.ToJsonString()}</script>\n";
-        if (server is not null)
-            tags += $"<script type=\"module\" src=\"{root}{CheckScript}\"></script>\n";
+        var tags = $"""
+            <script type="importmap">{map.ToJsonString()}</script>
+            <script type="module" src="{root}{(server is null ? InstalledScript : CheckScript)}"></script>
+
+            """;
         return html.Insert(first.Index, tags);
     }
 
