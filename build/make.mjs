@@ -2,11 +2,11 @@
 import { tryFirstGame } from './first-game.mjs';
 import { newGame, pack, release } from './packages.mjs';
 import { serveTourAndArena } from './run.mjs';
+import { buildSite } from './site.mjs';
 import {
   buildArena,
   buildArenaTab,
   buildFor,
-  buildSite,
   buildTab,
   buildTour,
   buildWeb,

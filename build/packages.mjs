@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { findRepository } from './repository.mjs';
 import { buildTab, buildWeb, RELEASE } from './steps.mjs';
-import { dotnet, fail, inClone, npm, remove, say } from './system.mjs';
+import { dotnet, fail, inClone, isStale, npm, remove, say } from './system.mjs';
 import { writeTemplateNaming } from './templates.mjs';
 
 const FEED = inClone('artifacts/packages');
@@ -57,6 +57,25 @@ export function newGame(name = '', ...options) {
   remove(hive);
   dotnetNew('install', join(FEED, `Egregore.Templates.${VERSION}.nupkg`));
   dotnetNew(template, '-n', name, '-o', folder);
+  usePackages(folder);
+  say(`${name} is a game for two or more players. Play it: cd ${name}, then dotnet run -- dev`);
+}
+
+/** Publishes Football from the packages, as a maker would. Returns its folder that needs no server. */
+export function publishFootball() {
+  const [sample, folder] = [inClone('samples/Football'), inClone('artifacts/football')];
+  if (isStale(join(FEED, `Egregore.Hosts.${VERSION}.nupkg`), ['src', 'modules', 'libs', 'web']))
+    buildPackages(VERSION, { hasTool: true });
+  say('publishing Football');
+  remove(folder);
+  for (const name of readdirSync(sample).filter((name) => !/^(bin|obj|data|tests)$/.test(name)))
+    cpSync(join(sample, name), join(folder, name), { recursive: true });
+  usePackages(folder);
+  dotnet(['publish', '-o', 'published', '-p:EgregoreServer=none', '-p:EgregoreAot=false', ...RELEASE], { cwd: folder });
+  return join(folder, 'published/static');
+}
+
+function usePackages(folder) {
   writeFileSync(join(folder, 'nuget.config'), nugetConfig());
   // Stop the engine's own build settings from applying to the game.
   if (folder.startsWith(inClone())) {
@@ -64,7 +83,6 @@ export function newGame(name = '', ...options) {
       writeFileSync(join(folder, file), '<Project />\n');
     writeFileSync(join(folder, '.editorconfig'), 'root = true\n');
   }
-  say(`${name} is a game for two or more players. Play it: cd ${name}, then dotnet run -- dev`);
 }
 
 function buildPackages(version, { hasTool, isRelease = false }) {

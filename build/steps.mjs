@@ -52,7 +52,7 @@ export function buildFor(...args) {
 }
 
 /** Builds the command-line tool and the arena's rules. */
-function buildTools() {
+export function buildTools() {
   const hasNewCode = isStale(TOOLS_DLL, ['src', 'modules', 'libs', 'samples', 'tools'], /\.(cs|csproj|fbs)$/);
   if (!hasNewCode && existsSync(ARENA_DLL) && !isStale(TOOLS_DLL, [CLIENT, 'engines'])) return;
   dotnet(['build', 'tools/Egregore.Tools', ...RELEASE]);
@@ -66,19 +66,6 @@ export function buildTour() {
   say('building the tour');
   dotnet(['build', 'samples/Tour/host', ...RELEASE]);
   touch(TOUR_DLL);
-}
-
-/** The documentation site, in artifacts/docs. It is always built anew, and a dead link fails it. */
-export function buildSite() {
-  installNpm('build/site');
-  // The API reference is read from the assemblies.
-  buildWeb();
-  buildTools();
-  for (const folder of ['artifacts/api', 'artifacts/docs']) remove(inClone(folder));
-  dotnet(['tool', 'restore']);
-  dotnet(['docfx', '--warningsAsErrors', '--logLevel', 'warning']);
-  npm('build/site', 'run --silent finish');
-  say('To read the site: dotnet docfx serve artifacts/docs');
 }
 
 /** Runs the command line in the current folder. Its default game is the arena. */

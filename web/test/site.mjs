@@ -58,8 +58,9 @@ async function visit(device, options) {
   const page = await browser.newPage(options);
   page.setDefaultTimeout(120_000);
   const problems = [];
+  const isOwn = (url) => url.startsWith(home) || url.startsWith('blob:');
   page.on('pageerror', (error) => problems.push(error.message));
-  page.on('request', (request) => request.url().startsWith(home) || problems.push(`loads ${request.url()}`));
+  page.on('request', (request) => isOwn(request.url()) || problems.push(`loads ${request.url()}`));
   page.on('response', (response) => response.ok() || problems.push(`lacks ${response.url()}`));
   const folder = process.env.EGREGORE_PICTURES;
   const picture = (name) => folder && page.screenshot({ path: join(folder, `site-${device}-${name}.png`) });
@@ -81,6 +82,11 @@ async function visit(device, options) {
   await picture('search');
   await page.locator('pagefind-modal a[href*="action-games.html#"]').first().click();
   await page.waitForURL((url) => url.href.startsWith(`${home}docs/guides/action-games.html#`));
+
+  await page.goto(`${home}index.html`);
+  await page.getByText('Play it here').click();
+  await page.frameLocator('#football iframe').locator('#invite', { hasText: 'Pause' }).waitFor();
+  await picture('football');
   assert.deepEqual(problems, []);
   await page.close();
 }
