@@ -630,7 +630,7 @@ export class World {
     const told = this.#reported.splice(0).map((apply) => apply());
     const { came, went } = this.#inSight.show(players);
     for (const smoother of this.#smoothers) smoother?.draw(smoothTimeMs);
-    for (const tell of told) tell();
+    for (const tell of told) call(tell);
     this.#followConnection(isReady);
     for (const player of came) this.#tell('join', player);
     for (const player of went) this.#tell('leave', player);

@@ -63,8 +63,8 @@ export class ServerClock {
 
   onPong(payload: Uint8Array, nowMs: number): void {
     const { id, sent, received } = Pong.read(payload);
-    // It answers a probe of the network monitor.
-    if (id > this.#pings) return;
+    // It answers a probe of the network monitor, or no ping at all.
+    if (id > this.#pings || sent > nowMs) return;
     const [rttMs, most] = [nowMs - Number(sent), Number(received - sent)];
     // With each ping, the fastest earlier one counts as 2 ms slower.
     this.leastRttMs = this.rttMs === null ? rttMs : Math.min(rttMs, this.leastRttMs + 2);

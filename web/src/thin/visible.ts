@@ -71,7 +71,7 @@ export class VisiblePlayers {
 
   onOwnState(payload: Uint8Array): void {
     const [own, { motion }] = [OwnState.read(payload), this.#identity.game];
-    if (own.state.length <= motion.stateBytes + motion.inputBytes) return;
+    if (own.state.length < motion.stateBytes + motion.inputBytes) return;
     this.own = { ...this.own, ...own, tick: Number(own.tick) };
     this.#move(this.own, { x: own.velocityX, y: own.velocityY, z: own.velocityZ });
   }
