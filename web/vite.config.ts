@@ -65,6 +65,7 @@ const client: Plugin = {
       replay: await emit('replay.js', 'src/runtime/replay.ts'),
       network: await emit('network.js', 'src/network/main.ts'),
       leaderboard: await emit('leaderboard.js', 'src/client/leaderboard.ts'),
+      saves: await emit('saves.js', 'src/client/saves.ts'),
       shared: await emit('shared.js', 'src/client/shared.ts'),
       maps: await emit('maps.js', 'src/maps/main.ts'),
     };

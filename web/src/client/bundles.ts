@@ -5,6 +5,7 @@ interface Bundles {
   replay: typeof import('../runtime/replay');
   network: NetworkBundle;
   leaderboard: typeof import('./leaderboard');
+  saves: typeof import('./saves');
   shared: typeof import('./shared');
   maps: typeof import('../maps/main');
 }

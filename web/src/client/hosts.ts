@@ -14,7 +14,7 @@ export interface HostsScript {
   /** Starts or finds a room. It closes again if `progress` aborts. */
   open(game: GameDescription, options: JoinOptions, progress: Progress): Promise<HostedRoom>;
   listSaves(game: GameDescription): Promise<SavedRoom[]>;
-  downloadSave(game: GameDescription, slot: number): Promise<Blob>;
+  downloadSave(slot: number, game: GameDescription): Promise<Blob>;
 }
 
 /** What takes the place of the server for one world. */

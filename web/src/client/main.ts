@@ -4,11 +4,13 @@ import { sleep } from '../edge/clock';
 import { cryptoStart, playerKey } from '../edge/crypto';
 import { EgregoreError, isTransient, type ErrorCode } from '../edge/errors';
 import {
+  request,
   sessionAddress,
   sessionFindPlayer,
   sessionLeave,
   sessionRoom,
   sessionSeat,
+  sessionTicket,
   sessionUse,
   type RoomInfo,
   type RoomRequest,
@@ -27,7 +29,6 @@ import { Progress } from './progress';
 import { pollRooms, roomSource, writeRoomOptions, type ListedRoom } from './rooms';
 import { setResumed } from './resume';
 import { dotnet, loadRuntime } from './runtime';
-import { fetchSaveFile, fetchSaves, loadSave } from './saves';
 import { connectScript, lacksScript } from './scripts';
 import { SIGN_IN_REDIRECT, rememberName, restoreQuery, tabValue } from '../edge/store';
 import { enterWorld, type EnterOptions, type World } from './world';
@@ -109,9 +110,8 @@ const PRIVATE = 'private';
 /** In `sessionStorage`: the public room that this tab has created. */
 const CREATED = 'created';
 
-/** In `sessionStorage`: the room that this tab has started from a save, and that save. */
+/** In `sessionStorage`: the room that this tab has started from a save. */
 const LOADED = 'loaded';
-const LOADED_FROM = 'loaded-from';
 
 /** A constant, because the bundler would treat `new URL(…, import.meta.url)` as a file to bundle. */
 const SCRIPT = import.meta.url;
@@ -297,12 +297,12 @@ function followPlayer(id: string): void {
 
 /** The player's used save slots. It does not load the game. */
 export function listSaves(options: SaveOptions = {}): Promise<SavedRoom[]> {
-  return withGame(options, async (game) => (await hostsScript(game, options))?.listSaves(game) ?? fetchSaves());
+  return withGame(options, async (game) => (await (hostsScript(game, options) ?? serverSaves())).listSaves(game));
 }
 
 /** A save slot as a sealed file. */
 export function downloadSave(slot: number, options: SaveOptions = {}): Promise<Blob> {
-  return withGame(options, async (game) => (await hostsScript(game, options))?.downloadSave(game, slot) ?? fetchSaveFile(slot));
+  return withGame(options, async (game) => (await (hostsScript(game, options) ?? serverSaves())).downloadSave(slot, game));
 }
 
 /** One of the game's Tiled maps, ready to draw. */
@@ -432,7 +432,7 @@ async function serverRoom(game: GameDescription, options: JoinOptions, roomOptio
   if (invited !== new URLSearchParams(location.search).get('room')) invited = null;
   const wanted: RoomRequest =
     options.load !== undefined
-      ? await savedRoom(options.load)
+      ? await rejoin(LOADED, async (previous) => (await serverSaves()).load(options.load!, previous))
       : !requested.room && invited
         ? { room: invited }
         : requested;
@@ -525,14 +525,8 @@ function ownRoom(previous: string | null, wanted: RoomRequest): Promise<RoomInfo
   );
 }
 
-/** Starts a room from a save. A reloaded page returns to that room, or it would lose what happened there since. */
-function savedRoom(save: number | Blob): Promise<Named> {
-  const source = typeof save === 'number' ? `${save}` : `${(save as File).name} ${save.size}`;
-  return rejoin(LOADED, async (previous) => {
-    const isSame = previous && tabValue(LOADED_FROM) === source;
-    tabValue(LOADED_FROM, source);
-    return (isSame && (await seatIn(previous))) || loadSave(save);
-  });
+async function serverSaves() {
+  return (await importBundle('saves')).connect(request, sessionTicket, seatIn);
 }
 
 /** The match that this tab has played before if the player still has a seat there, or else another. */

@@ -33,7 +33,7 @@ export function connect(device: Device): HostsScript {
       return opening;
     },
     listSaves: (game) => use(game).then(listSaves),
-    downloadSave: (game, slot) => use(game).then(async () => new Blob([await readSave(slot)])),
+    downloadSave: (slot, game) => use(game).then(async () => new Blob([await readSave(slot)])),
   };
 }
 
