@@ -83,6 +83,7 @@ public sealed class PredictedPhysicsTests(BrowserFixture chromium, FirefoxFixtur
             new GameClientOptions { Name = "Cay" }
         );
         List<StateDifference> differences = [];
+        cay.Prediction.Fixed = Wire.PredictionLevel.Full;
         cay.ClientCore.Rollback!.Replica.Differed = differences.Add;
 
         var clock = System.Diagnostics.Stopwatch.StartNew();
@@ -123,6 +124,7 @@ public sealed class PredictedPhysicsTests(BrowserFixture chromium, FirefoxFixtur
             new Scramble(),
             new() { Name = "Cay" }
         );
+        cay.Prediction.Fixed = Wire.PredictionLevel.Full;
         var rollback = cay.ClientCore.Rollback!;
         List<StateDifference> differences = [];
         rollback.Replica.Differed = differences.Add;
