@@ -10,7 +10,7 @@ public sealed partial class Tally : Game
 
     protected override Netcode Netcode => Options.Seed == 2 ? Netcode.Rollback : Netcode.Replicated;
 
-    protected override IMotion Motion => new TopDown();
+    protected override IMotion Motion => new TopDown { TickRateHz = 10 };
 
     [Reducer]
     private void Count(ReducerContext ctx, int id) => Marks.Put(new(id, (Marks.Find(id)?.Runs ?? 0) + 1));

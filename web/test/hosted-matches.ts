@@ -10,8 +10,8 @@ import { bootProgram, type Program } from '../src/modules/hosts/program';
 import { isSettled, Network, roles, START_MS, type Device, type StartServer } from './virtual-friends';
 
 const FAILURES_PER_MATCH = 3;
-const FRAME_MS = 50;
-const CALL_MS = 230;
+const FRAME_MS = 100;
+const CALL_MS = 430;
 
 /** Throws for the first match that loses or doubles a call. */
 export async function playMatches(folder: string, firstSeed: number, matches: number) {
@@ -84,6 +84,7 @@ class Match {
     else device[kind](durationMs);
     await network.run(durationMs);
     network.split();
+    await network.runUntil(() => network.devices.every(({ isCaughtUp }) => isCaughtUp));
     if (network.devices.includes(device)) device.room.setAvailable(true);
     else this.#join(device);
   }
@@ -108,7 +109,6 @@ class Match {
     const [network, first] = [this.#network, this.calls.length];
     const plays = (device: Device) => this.calls.slice(first).some((call) => call.device === device && call.outcome);
     await network.runUntil(() => this.rooms.every(isSettled) && network.devices.every(plays));
-    await network.runUntil(() => network.devices.every(({ isCaughtUp }) => isCaughtUp) && this.rooms.every(isSettled));
   }
 
   #check(room: Device[]): void {

@@ -1,4 +1,4 @@
-import { toHex, viewOf } from '../../edge/bytes';
+import { viewOf } from '../../edge/bytes';
 import { FrameType, Status } from './friends_generated';
 import type { Meeting } from './types';
 
@@ -31,6 +31,7 @@ export class Peers {
   readonly #linked = new Set<string>();
   readonly #known = new Map<string, Peer>();
   #status = new Uint8Array();
+  #announced = '';
   #version = 0;
   #heartbeatMs = 0;
 
@@ -65,11 +66,11 @@ export class Peers {
 
   /** Sends this device's status to all others, if it has changed. */
   announce(status: Partial<Status>): void {
-    const bytes = Status.write(status);
-    if (toHex(bytes) === toHex(this.#status)) return;
-    this.#status = bytes;
+    const text = JSON.stringify(status);
+    if (text === this.#announced) return;
+    [this.#announced, this.#status] = [text, Status.write(status)];
     this.#version++;
-    for (const id of this.#linked) this.send(id, FrameType.Status, this.#version, bytes);
+    for (const id of this.#linked) this.send(id, FrameType.Status, this.#version, this.#status);
   }
 
   send(id: string, type: FrameType, number: number, payload?: Uint8Array, isDatagram = false): void {
@@ -96,8 +97,10 @@ export class Peers {
   onStatus(id: string, version: number, bytes: Uint8Array): void {
     if (bytes.length > STATUS_BYTES_MAX) return;
     try {
-      const status = Status.read(bytes);
-      this.#known.set(id, { ...status, epochs: status.epochs.slice(0, EPOCHS_MAX), id, version, heardMs: this.nowMs });
+      const [status, before] = [Status.read(bytes), this.#known.get(id)];
+      // After an outage, old statuses arrive first. Only a heartbeat shows which one is current.
+      const heardMs = before?.version && !this.findLive(id) ? before.heardMs : this.nowMs;
+      this.#known.set(id, { ...status, epochs: status.epochs.slice(0, EPOCHS_MAX), id, version, heardMs });
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
     }
