@@ -1,4 +1,7 @@
 using Egregore.Authority;
+using Egregore.World;
+using Egregore.World.Journal;
+using Microsoft.Extensions.Logging;
 
 namespace Egregore.Hosts;
 
@@ -9,7 +12,7 @@ namespace Egregore.Hosts;
 /// <remarks>
 /// Not thread-safe. Only <see cref="Run"/> does any work, and calls listeners, which may use the other members.
 /// </remarks>
-internal sealed class DeviceServer(DeviceSetup setup)
+internal sealed partial class DeviceServer(DeviceSetup setup)
 {
     private const int WaitMsMax = 1_000;
 
@@ -33,9 +36,9 @@ internal sealed class DeviceServer(DeviceSetup setup)
     /// <summary>All commits up to this number are safe. One that has not been made yet cannot be.</summary>
     public void Stored(long number) => _stored = Math.Max(_stored ?? 0, Math.Min(number, _files.NextCommit - 1));
 
-    /// <summary>Does all that is due, and returns the milliseconds until more is. The first call opens the room.</summary>
+    /// <summary>Opens the room if necessary, does all that is due, and returns the milliseconds to wait.</summary>
     /// <param name="nowMs">Any monotonic clock. To pause the room, hold it still.</param>
-    /// <param name="isPaused">Whether it is held still. Calls then run at once, since their tick would not come.</param>
+    /// <param name="isPaused">Whether it is held still. Calls then run at once, since no tick will come.</param>
     public int Run(double nowMs, bool isPaused = false)
     {
         try
@@ -61,9 +64,30 @@ internal sealed class DeviceServer(DeviceSetup setup)
         _room?.Stop();
     }
 
+    private DeviceRoom Open()
+    {
+        try
+        {
+            return new DeviceRoom(setup, _files);
+        }
+        // Their messages are for the maker, and name a server's files and commands.
+        catch (Exception cause) when (cause is JournalStoreException or SchemaRefusedException or FormatException)
+        {
+            LogUnreadable(setup.Log, cause.Message);
+            throw new EgregoreEnvironmentException(
+                "The stored room is damaged, or from another version of the game. Create a new room. If that fails "
+                    + "too, delete the game's data on this device.",
+                cause
+            );
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "the stored room cannot be opened: {Why}")]
+    private static partial void LogUnreadable(ILogger log, string why);
+
     private int Step(double elapsedMs, bool isPaused)
     {
-        var room = _room ??= new DeviceRoom(setup, _files);
+        var room = _room ??= Open();
         room.Clock.SkipTo((long)(elapsedMs * 1_000));
         room.OnStored(_stored ?? 0);
         _stored = null;
