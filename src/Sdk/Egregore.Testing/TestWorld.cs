@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Egregore.Authority;
 using Egregore.Authority.Loop;
+using Egregore.Authority.Routing;
 using Egregore.Authority.Shared;
 using Egregore.Wire;
 using Egregore.World;
@@ -115,6 +116,9 @@ public partial class TestWorld
 
     /// <summary>The network between two players, queried for each message. A null result blocks the message.</summary>
     internal Func<VirtualClient, VirtualClient, TestNetwork?> Path { get; set; }
+
+    /// <summary>Takes the players' connections in place of the server.</summary>
+    internal Func<VirtualClient, IConnectionHost>? Endpoint { get; init; }
 
     /// <summary>Intercepts each write to a journal, with the world's name. It may drop the write, or throw.</summary>
     internal Action<string, Action> Disk { get; set; } = (_, write) => write();

@@ -90,10 +90,8 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
             return;
         }
 
-        Connection = new VirtualConnection(server.World(_world).Router, this, address, test.Clock, test.Random)
-        {
-            Traffic = Traffic,
-        };
+        var endpoint = test.Endpoint?.Invoke(this) ?? server.World(_world).Router;
+        Connection = new VirtualConnection(endpoint, this, address, test.Clock, test.Random) { Traffic = Traffic };
         ClientCore.ServerOpened(_ticket ?? server.Services.Tickets.IssueFor(key.Peer), NowMs);
         _ticket = null;
         Flush();

@@ -96,7 +96,10 @@ class Runner {
 
   /** Runs in a separate task, so that messages that arrive together are read together. */
   #wake(): void {
-    if (!this.#isWaking) nextTask().then(() => this.#run()).catch(crash);
+    if (!this.#isWaking)
+      nextTask()
+        .then(() => this.#run())
+        .catch(crash);
     this.#isWaking = true;
   }
 
