@@ -97,7 +97,7 @@ class Match {
     for (const guest of guests) this.rooms[network.between(0, 1)]!.push(guest);
     this.history.push(`split into ${this.rooms.map(({ length }) => length).join(' and ')}`);
     network.split(...this.rooms[0]!);
-    await network.run(8_000);
+    await network.run(10_000);
     for (const device of [host, successor]) device.room.continueAlone();
     await this.#settle();
     network.split();
@@ -109,6 +109,7 @@ class Match {
     const [network, first] = [this.#network, this.calls.length];
     const plays = (device: Device) => this.calls.slice(first).some((call) => call.device === device && call.outcome);
     await network.runUntil(() => this.rooms.every(isSettled) && network.devices.every(plays));
+    await network.run(400);
   }
 
   #check(room: Device[]): void {

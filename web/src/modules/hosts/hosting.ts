@@ -1,12 +1,12 @@
 import { CopySender } from './copy';
 import { FrameType } from './friends_generated';
-import { EPOCHS_MAX, SILENCE_MS, type Peer, type Peers } from './peers';
+import { EPOCHS_MAX, isHosting, SILENCE_MS, type Peer, type Peers } from './peers';
 import type { Commit, Files, Pipe, Server, ServerSetup } from './types';
 
 /** Guests who still follow the host this long after it has lost its successor have not gone with that one. */
 const SETTLE_MS = SILENCE_MS + 1_000;
 /** A guest that has stalled the room is not appointed again for this long. */
-const PASSED_OVER_MS = 30_000;
+const PASSED_OVER_MS = 10_000;
 
 /** What a room needs from its device. */
 export interface RoomDevice {
@@ -43,6 +43,8 @@ export class Hosting implements Inheritance {
   readonly #guests = new Map<string, { number: number; pipe: Pipe }>();
   readonly #passedOverUntilMs = new Map<string, number>();
   #copy: CopySender | null = null;
+  /** If the successor has taken over, the guests need time to choose between the two. */
+  #appointFromMs = 0;
   /** From when it may go on without a successor, if it still has guests. */
   #soloFromMs: number;
   /** Until then, the former host's guests are expected. */
@@ -67,6 +69,10 @@ export class Hosting implements Inheritance {
     return this.#copy && this.#copy.stored !== null ? this.#copy.peer : null;
   }
 
+  get guests(): number {
+    return this.#followers().length;
+  }
+
   /** Whether nobody follows it any more, so that another device may be hosting the room. */
   get isDeserted(): boolean {
     if (this.isSolo || this.#copy || this.#peers.nowMs < this.#settledMs) return false;
@@ -77,7 +83,7 @@ export class Hosting implements Inheritance {
   update(): void {
     const { nowMs } = this.#peers;
     const hasResigned = this.#checkSuccessor();
-    if (this.#copy) return;
+    if (this.#copy || nowMs < this.#appointFromMs) return;
     for (const [id, untilMs] of this.#passedOverUntilMs) if (nowMs > untilMs) this.#passedOverUntilMs.delete(id);
     const settled = this.#followers().filter(({ isSettled }) => isSettled);
     const next = settled.find(({ id, canHost }) => canHost && !this.#passedOverUntilMs.has(id));
@@ -125,8 +131,10 @@ export class Hosting implements Inheritance {
       if (!copy.isStalled) return false;
       this.#passedOverUntilMs.set(copy.peer, nowMs + PASSED_OVER_MS);
     }
-    const hasResigned = !!this.successor && this.#peers.findLive(copy.peer)?.canHost === false;
+    const peer = this.#peers.findLive(copy.peer);
+    const hasResigned = !!this.successor && peer?.canHost === false;
     [this.#copy, this.#soloFromMs] = [null, nowMs + SETTLE_MS];
+    if (peer && isHosting(peer)) this.#appointFromMs = this.#soloFromMs;
     return hasResigned;
   }
 

@@ -7,11 +7,11 @@ import type { Files, HostState, Meeting, MeetingListener, Pipe, PipeListener } f
 
 // These count from the moment at which a guest has lost the host.
 /** The successor stops waiting for all guests to lose the host too, and settles for a majority. */
-const MAJORITY_MS = 1_000;
+const MAJORITY_MS = 4_000;
 /** A guest stops waiting for the successor that it knows of, and follows the host that most others follow. */
-const ANY_HOST_MS = 3_000;
+const ANY_HOST_MS = 6_000;
 /** A device that has the room's files asks its player whether to go on alone. */
-const ALONE_MS = 5_000;
+const ALONE_MS = 7_000;
 const LOST_MS = 60_000;
 
 const SEARCH_MS_MAX = 20_000;
@@ -44,6 +44,8 @@ export class FriendsRoom implements MeetingListener {
   #hosting: Hosting | null = null;
   #host: string | null = null;
   #successor: string | null = null;
+  /** The successor of the current epoch, even if the host has given up on it since. */
+  #heir: string | null = null;
   #epochs: number[] = [];
   #copy: Copy | null = null;
   /** The room as this device last hosted it. Only its player can decide to go on from there. */
@@ -203,7 +205,7 @@ export class FriendsRoom implements MeetingListener {
   #updateAsGuest(): void {
     const { nowMs } = this.#peers;
     const host = this.#peers.findLive(this.#host);
-    if (host && isHosting(host)) [this.#heardMs, this.#successor, this.#epochs] = [nowMs, host.successor, host.epochs];
+    if (host && isHosting(host)) this.#learn(host);
     else this.#unheardMs = nowMs;
     const { isCarried } = this.#tally();
     if (!isCarried) this.#undecidedMs = nowMs;
@@ -219,8 +221,8 @@ export class FriendsRoom implements MeetingListener {
     const elected = isVoteCarried && this.#mostFollowed((peer) => peer.against === this.#host && peer.host !== this.#host);
     if (elected) return elected;
     const continuesRoom = ({ epochs }: Peer) => descends(epochs, this.#epochs);
-    const successor = this.#peers.findLive(this.#successor);
-    if (this.#isInDoubt && successor && isHosting(successor) && continuesRoom(successor)) return successor;
+    const heir = this.#peers.findLive(this.#heir);
+    if (this.#isInDoubt && heir && isHosting(heir) && continuesRoom(heir)) return heir;
     return this.#peers.nowMs - this.#heardMs > ANY_HOST_MS ? this.#mostFollowed(continuesRoom) : undefined;
   }
 
@@ -243,9 +245,10 @@ export class FriendsRoom implements MeetingListener {
       ({ id, hearsHost, epochs }) => this.#peers.findLive(id) && !hearsHost && descends(copy.epochs, epochs),
     ).length;
     const isMajority = 2 * (agreeing + 1) > guests.length + 1 && nowMs - this.#heardMs > MAJORITY_MS;
+    const isLone = this.#peers.all.some(({ id, guests }) => id === this.#host && guests <= 1);
     if (guests.length > 0) {
       if (agreeing === guests.length || isMajority) this.#beginHosting(copy);
-    } else if (this.#heardMs - wokeMs > WAKING_MS || this.#peers.findLive(this.#host)) {
+    } else if (isLone && (this.#heardMs - wokeMs > WAKING_MS || this.#peers.findLive(this.#host))) {
       // A lone guest needs no witness, because the host acknowledges nothing without it.
       this.#beginHosting(copy).goSolo();
     }
@@ -272,10 +275,15 @@ export class FriendsRoom implements MeetingListener {
     return { votes, votesNeeded, isCarried: votes.length >= votesNeeded && votes.includes(own.id) };
   }
 
-  #follow({ id, successor, epochs }: Peer): void {
+  #follow(host: Peer): void {
     this.#endHosting();
-    this.#changeHost(id);
-    [this.#successor, this.#epochs] = [successor, epochs];
+    this.#changeHost(host.id);
+    this.#learn(host);
+  }
+
+  #learn({ successor, epochs }: Peer | Hosting): void {
+    if (epochs[0] !== this.#epochs[0]) this.#heir = successor;
+    [this.#successor, this.#epochs, this.#heardMs] = [successor, epochs, this.#peers.nowMs];
   }
 
   #beginHosting(from: Inheritance): Hosting {
@@ -292,7 +300,7 @@ export class FriendsRoom implements MeetingListener {
   #endHosting(): void {
     const hosting = this.#hosting;
     if (!hosting) return;
-    [this.#successor, this.#epochs, this.#heardMs] = [hosting.successor, hosting.epochs, this.#peers.nowMs];
+    this.#learn(hosting);
     [this.#hosting, this.#kept] = [null, hosting];
     hosting.stop();
     this.#dropConnection();
@@ -314,12 +322,13 @@ export class FriendsRoom implements MeetingListener {
 
   /** Tells the other devices, and returns the state for the player. */
   #announce(): HostState {
-    if (this.#hosting) [this.#successor, this.#epochs] = [this.#hosting.successor, this.#hosting.epochs];
+    if (this.#hosting) this.#learn(this.#hosting);
     const [host, successor, { isCarried, ...votes }] = [this.#host, this.#successor, this.#tally()];
     this.#peers.announce({
       host,
       successor,
-      epochs: this.#epochs,
+      guests: this.#hosting?.guests,
+      epochs: this.#currentCopy?.epochs ?? this.#epochs,
       hearsHost: this.#hearsHost,
       isSettled: !this.#isInDoubt && !isCarried,
       canHost: this.#canHost,
