@@ -33,6 +33,7 @@ internal sealed class HostFiles : IHostFiles
         {
             Server = true,
             HasRooms = game.PlayersMax > 0,
+            game.HidesAddresses,
             options.Relays,
             IceServers = options.IceServers.Select(address => new
             {

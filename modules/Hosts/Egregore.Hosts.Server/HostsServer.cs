@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Egregore.Server;
 using Egregore.Server.Pages;
+using Egregore.Server.Security;
 
 namespace Egregore.Hosts.Server;
 
@@ -14,6 +15,9 @@ public sealed class HostsServer : ServerModule
     public override void ConfigureServices(IServiceCollection services)
     {
         services.AddModuleOptions<HostsOptions>(HostsOptions.Section);
+        services.AddSingleton(s => new PageConnections(
+            s.GetRequiredService<HostsOptions>().Relays.Select(relay => new Uri(relay))
+        ));
         services.AddSingleton<Func<PageFiles, IHostFiles>>(s =>
             pages => ActivatorUtilities.CreateInstance<HostFiles>(s, pages)
         );

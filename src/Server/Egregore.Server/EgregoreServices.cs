@@ -88,7 +88,8 @@ public static class EgregoreServices
         services.TryAddSingleton(s => new SecurityHeaders(
             s.GetRequiredService<ServerOptions>(),
             s.GetRequiredService<ServerModules>(),
-            isAlone: s.GetService<INodes>() is null
+            isAlone: s.GetService<INodes>() is null,
+            s.GetService<PageConnections>()
         ));
         services.AddHttpForwarder();
         services.TryAddSingleton<NodeProxy>();

@@ -15,7 +15,14 @@ export interface GameDescription {
   /** The names of the game's modules. */
   modules: string[];
   /** Present if players can host rooms. `server` is false on a static site, and offline. */
-  hosts?: { server: boolean; hasRooms?: boolean; relays: string[]; iceServers: RTCIceServer[]; kernels?: string[] };
+  hosts?: {
+    server: boolean;
+    hasRooms?: boolean;
+    hidesAddresses?: boolean;
+    relays: string[];
+    iceServers: RTCIceServer[];
+    kernels?: string[];
+  };
   /** Identifies the game's build. The page reloads when it changes. */
   hash: string;
   /** The world's seed, as decimal text: it does not fit a number. */

@@ -5,6 +5,9 @@ using Microsoft.Net.Http.Headers;
 
 namespace Egregore.Server.Security;
 
+/// <summary>A module's service: the other servers to which the game's pages may connect.</summary>
+internal sealed record PageConnections(IEnumerable<Uri> Addresses);
+
 /// <summary>
 /// The security headers of every response. By default, pages may run WebAssembly and workers from blobs and talk to
 /// their own server; nothing is loaded from elsewhere and no site may frame them. <c>connect-src 'self'</c> covers the
@@ -42,7 +45,7 @@ internal sealed class SecurityHeaders
     private readonly string _resourcePolicy;
     private readonly HashSet<string> _protectedPages;
 
-    public SecurityHeaders(ServerOptions options, ServerModules modules, bool isAlone)
+    public SecurityHeaders(ServerOptions options, ServerModules modules, bool isAlone, PageConnections? connections)
     {
         _protectedPages = new(
             ["console", .. modules.SelectMany(module => module.ProtectedPages)],
@@ -58,6 +61,8 @@ internal sealed class SecurityHeaders
         // Never in script-src: a browser cannot check the hash of an imported script.
         if (CdnFiles.OriginOf(options.Cdn) is { } cdn)
             _gamePolicy = Widen(_gamePolicy, [$"connect-src {cdn}"]);
+        foreach (var address in connections?.Addresses ?? [])
+            _gamePolicy = Widen(_gamePolicy, [$"connect-src {address.Scheme}://{address.IdnHost}:{address.Port}"]);
         // To a page in a sandboxed frame, even its own style sheets and images are of another origin.
         _resourcePolicy = options.AllowedOrigins.Contains(OriginPolicy.Opaque) ? "cross-origin" : "same-origin";
     }

@@ -139,7 +139,7 @@ class RelayedMeeting implements BrowserMeeting {
   }
 
   get #hidesAddress(): boolean {
-    return this.#device.hidesAddress === true;
+    return !!(this.#device.hidesAddress || this.#device.game.hosts?.hidesAddresses);
   }
 
   get #openLinks(): number {
