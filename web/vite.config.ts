@@ -97,7 +97,12 @@ const MODULES: Record<string, Entries> = {
     'modules/content/panel': 'panel.ts',
   },
   helpers: { lend: 'lend.html', 'modules/helpers': 'play.ts', 'modules/helpers/panel': 'panel.ts' },
-  hosts: { 'modules/hosts': 'main.ts', 'modules/hosts/start': 'start.ts', 'modules/hosts/installed': 'installed.ts' },
+  hosts: {
+    'modules/hosts': 'main.ts',
+    'modules/hosts/anonymous': 'anonymous.ts',
+    'modules/hosts/start': 'start.ts',
+    'modules/hosts/installed': 'installed.ts',
+  },
   npcs: { 'modules/dialogs': 'dialogs.ts', 'modules/npcs/panel': 'panel.ts' },
   payments: { market: 'market.html', 'modules/wallet': 'wallet.ts', 'modules/payments/panel': 'panel.ts' },
   photos: { 'modules/photos': 'main.ts' },

@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using System.Text;
 using Egregore.Content;
 using Egregore.Content.Sharing;
+using Egregore.Tools.Bench.Hosts;
 using Egregore.Wire;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
@@ -76,6 +77,32 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await server.RestartAsync();
         await ada.UntilAsync("!document.querySelector('#library').textContent.includes('Shared in your group')");
         Assert.Empty(ada.Errors.Concat(bob.Errors).Concat(eve.Errors));
+    }
+
+    [Fact]
+    public async Task An_invitation_links_two_players_through_a_relay_when_the_server_is_gone()
+    {
+        await using var relay = await LocalRelay.StartAsync();
+        using var server = await ServerProcess.StartAsync(
+            new Dictionary<string, string> { ["Egregore__Hosts__Relays__0"] = relay.Url },
+            ServerProcess.Game("Tour")
+        );
+        await using var bob = await OpenAsync(server);
+        await bob.UntilAsync("caches.match('/studio')");
+        await bob.Page.GotoAsync("about:blank");
+        await using var ada = await OpenAsync(server);
+        await server.KillAsync();
+        await bob.Page.GotoAsync(server.Address + "/studio");
+
+        foreach (var player in (Player[])[ada, bob])
+            await player.Page.GetByText("Join a friend without the server").ClickAsync();
+        await ada.Page.GetByText("Invite a friend").ClickAsync();
+        await bob.Page.GetByLabel("Your friend's code").FillAsync(await ada.Page.InnerTextAsync("#invite code"));
+        await bob.Page.Keyboard.PressAsync("Enter");
+
+        foreach (var player in (Player[])[ada, bob])
+            await player.UntilAsync("/linked with 1 player/.test(document.querySelector('#meet').textContent)");
+        await ada.ScreenshotAsync("studio-invitation");
     }
 
     [Fact]

@@ -10,6 +10,7 @@ import { initBlocking } from './blocking';
 import { initContests } from './contests';
 import { element, showNotice } from './dom';
 import { initEditor } from './editor/editor';
+import { Invitations } from './invitations';
 import { initLibrary, showLibrary } from './library';
 import { initGenerator } from './make';
 import { initMeeting } from './meet';
@@ -30,6 +31,8 @@ declare global {
 const status = element('status');
 let connection = { status: '', text: '' };
 let cached: Promise<void> | undefined;
+// The long codes work without it.
+const invitations = Invitations.load().catch(() => null);
 
 void showBrand();
 void begin();
@@ -47,7 +50,7 @@ async function begin(): Promise<void> {
     await connect(world);
     if (connection.status) showStatus(connection);
     initAuthor(name);
-    initMeeting(world, element('meet'));
+    initMeeting(world, element('meet'), await invitations);
     if (!location.search.includes('identity=') && /^tab:(?!1$)/.test(tabValue('egregore.identity') ?? ''))
       showNotice('This tab is a different player from this browser’s first tab, with its own library and preferences.');
     world.onNotice(showNotice);
@@ -79,7 +82,7 @@ function showStatus({ status: now, text }: { status: string; text: string }): vo
   if (now === 'live') {
     setStatusText('Other players see what you share.', 'live');
     // A new version of the server reloads the page, so these files are current.
-    cached ??= cachePage().catch((error: Error) => {
+    cached ??= invitations.then(cachePage).catch((error: Error) => {
       // A more important notice may have reported the full disk already.
       if (element('notice').hidden) showNotice(`This page cannot be cached for offline use (${error.message}).`);
     });

@@ -1,6 +1,6 @@
 // What the devices of a meeting tell each other through a relay. See "Meetings" in docs/internals/hosts.md.
 import { concat, fromUtf8, toHex, toUtf8 } from '../../edge/bytes';
-import { cryptoVerify } from '../../edge/crypto';
+import { createKeys, cryptoVerify, exportKey, signWith } from '../../edge/crypto';
 
 /** As `Introducer.SignalBytesMax`. An offer takes about 1 kB. */
 export const SIGNAL_BYTES_MAX = 8192;
@@ -35,6 +35,11 @@ export interface Signal {
 }
 
 export const randomHex = (bytes: number) => toHex(crypto.getRandomValues(new Uint8Array(bytes)));
+
+export async function newIdentity(): Promise<Identity> {
+  const keys = await createKeys();
+  return { publicKey: await exportKey(keys), sign: (bytes) => signWith(keys, bytes) };
+}
 
 /** As `PeerId.FromPublicKey`. */
 export async function idOf(publicKey: Uint8Array): Promise<string> {
