@@ -129,6 +129,17 @@ public sealed class BenchCommandTests
 
     [Fact]
     [Trait("Suite", "Soak")]
+    public async Task The_area_hosts_times_a_migration_and_bills_the_introductions()
+    {
+        var match = await RunQuicklyAsync("hosts", "--part", "match");
+        var bill = (await RunQuicklyAsync("hosts", "--part", "bill"))["hosts.bill"];
+
+        Assert.All(match.Values, line => Assert.True(line.Value > 0, line.ToString()));
+        Assert.True(bill.Ratio > 1, bill.ToString());
+    }
+
+    [Fact]
+    [Trait("Suite", "Soak")]
     public async Task The_area_lines_plays_three_games()
     {
         var lines = await RunQuicklyAsync("lines");

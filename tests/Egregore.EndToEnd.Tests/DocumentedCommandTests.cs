@@ -38,6 +38,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
         ["bench cluster"] = new("--repeats 1 --quick"),
         ["bench"] = new("--repeats 1", Says: """(?m)^(\w+\.\w+ +\d|\{"name":.*"value":\d)"""),
         // Their first measures take minutes, so they only start.
+        ["bench hosts"] = new(Says: "each figure is the median"),
         ["bench lines"] = new(Says: "each figure is the median"),
         ["bench phone"] = new(Says: "each figure is the median"),
         ["bench play"] = new(Says: "each figure is the median"),

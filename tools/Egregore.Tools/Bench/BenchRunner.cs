@@ -41,6 +41,7 @@ public sealed class BenchRunner
             new ContentArea(),
             new EditArea(),
             new GamesArea(),
+            new Hosts.HostsArea(),
             new ImmunityArea(),
             new KernelsArea(),
             new LedgerArea(),
