@@ -13,7 +13,14 @@ internal static class HostAssemblies
     private const string PhysicsPath = "/modules/physics/physics.wasm";
     private const string PhysicsResource = "kernels/physics.wasm";
 
-    private static readonly string[] NotSent = [.. BrowserAssembly.NotSent, "Egregore.Helpers", "Wasmtime"];
+    private static readonly string[] NotSent =
+    [
+        .. BrowserAssembly.NotSent,
+        "Egregore.Helpers",
+        "Microsoft.AspNetCore.OpenApi",
+        "Microsoft.OpenApi",
+        "Wasmtime",
+    ];
 
     /// <summary>The paths of the kernels. A host also steps the bodies that clients only draw.</summary>
     public static string[] KernelsOf(WorldDefinition world) =>
