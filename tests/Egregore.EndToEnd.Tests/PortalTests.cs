@@ -110,7 +110,7 @@ public sealed class PortalTests(BrowserFixture browser) : IClassFixture<BrowserF
         return (Path.Combine(maker.Game, "bin/app"), Path.Combine(app, "android/app/src/main/assets/public"));
     }
 
-    private static async Task<WebApplication> ServeAsync(string folder, string path)
+    internal static async Task<WebApplication> ServeAsync(string folder, string path)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();

@@ -82,6 +82,7 @@ async function visit(device, options) {
   await picture('search');
   await page.locator('pagefind-modal a[href*="action-games.html#"]').first().click();
   await page.waitForURL((url) => url.href.startsWith(`${home}docs/guides/action-games.html#`));
+  await page.waitForFunction(() => window.docfx?.ready);
 
   await page.goto(`${home}index.html`);
   await page.getByText('Play it here').click();
