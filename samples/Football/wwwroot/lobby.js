@@ -31,6 +31,7 @@ async function showLobby(isInvited) {
   const offered = isInvited ? ['invited'] : await listHosts();
   for (const part of lobby.querySelectorAll('[data-for]'))
     if (!part.dataset.for.split(' ').every((need) => offered.includes(need))) part.remove();
+  if (offered[0] === 'device') $('#lobby .egregore-links').remove();
   const first = $('#lobby button');
   first.className = 'primary';
   name.value = local.playerName ?? '';

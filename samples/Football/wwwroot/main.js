@@ -53,7 +53,7 @@ $('#leave').onclick = () => {
   world.leave();
   location.assign(location.pathname);
 };
-if (isPractice) consent.remove();
+if (world.host) consent.style.visibility = 'hidden';
 // The script for voice chat loads only when a player asks for it.
 $('#voice').hidden = world.isSpectator || isPractice;
 $('#voice').onclick = async () => {

@@ -79,7 +79,7 @@ function WithoutServer({ hosts, onGo }: { hosts: HostKind[]; onGo: (to: Destinat
           <button type="button" value="friends" onClick={() => onGo({ host: 'friends' })}>
             Host for friends
           </button>
-          <input name="code" aria-label="A friend's code" placeholder="A friend's code" autoComplete="off" required />
+          <input name="code" aria-label="A friend's code" placeholder="Friend's code" autoComplete="off" required />
           <button>Use code</button>
         </>
       )}

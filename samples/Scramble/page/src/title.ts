@@ -55,6 +55,7 @@ async function offerWays() {
   write('#play', isInvited() ? 'Join' : isPracticeFirst ? 'Practice' : 'Play');
   $<HTMLButtonElement>('#play').value = isPracticeFirst ? 'device' : 'match';
   $('#friends').hidden = $('#serverless [value=device]').hidden = !hosts.includes('server');
+  $('#strangers').hidden = isPracticeFirst;
   $('#serverless').hidden = !hosts.includes('friends');
 }
 

@@ -27,19 +27,24 @@ export class Panel {
   readonly #dialog = h('dialog', { className: 'egregore-host', tabIndex: -1 });
   /** What the dialog has last opened itself for. */
   #announced: string | null = null;
+  /** The button's text when the dialog last closed. Old news must not cover the page's own buttons. */
+  #seen = '';
   #wasPaused = false;
 
   constructor(host: Host, world: Players, ui: HostOptions['hostUi']) {
     [this.#host, this.#world, this.#ui] = [host, world, ui];
     const dialog = this.#dialog;
     if (host.invitation) this.#invitation.append(...invite(host.invitation));
-    dialog.append(this.#title, this.#alert, this.#invitation, this.#roles, this.#vote, this.#continue, this.#close);
+    const buttons = h('footer', {}, this.#vote, this.#continue, this.#close);
+    dialog.append(this.#title, this.#alert, this.#invitation, this.#roles, buttons);
     // The game must not see these keys.
     dialog.onkeydown = (event) => event.stopPropagation();
     dialog.onclose = () => {
       if (!this.#wasPaused) host.resume();
       // The game's own keys would press it again.
       this.#button.blur();
+      this.#seen = this.#button.textContent;
+      this.#update();
     };
     // First, so that the page's own rules win.
     document.head.prepend(this.#style);
@@ -86,7 +91,9 @@ export class Panel {
     const news = isAlone ? 'Waiting for the others' : poll || (!isDevice && warning && 'Warning');
 
     write(this.#button, news || (isDevice ? 'Pause' : 'Invite'));
-    this.#button.hidden = this.#ui === 'none' || phase === 'searching' || (this.#ui === 'dialogs' && !news);
+    if (!news || isAlone) this.#seen = '';
+    const isNeeded = this.#ui === 'all' || (this.#ui === 'dialogs' && news && news !== this.#seen);
+    this.#button.hidden = !isNeeded || phase === 'searching';
     this.#button.classList.toggle('news', !!news);
     write(this.#title, (this.#dialog.ariaLabel = title));
     write(this.#alert, alert ?? '');
@@ -118,14 +125,14 @@ export class Panel {
 function invite({ link, code }: NonNullable<Host['invitation']>): HTMLElement[] {
   const image = h('canvas', { role: 'img', ariaLabel: 'The link as a QR code' });
   generate(link).toCanvas(image, { on: [0, 0, 0], off: [255, 255, 255] });
-  const field = h('input', { value: link, readOnly: true, ariaLabel: 'Link', onfocus: () => field.select() });
+  const field = h('input', { value: link, readOnly: true, ariaLabel: 'Link', onclick: () => field.select() });
   const copyLink = async () => {
     try {
       await navigator.clipboard.writeText(link);
       write(copy, 'Copied');
     } catch {
       // A portal's frame may have no access to the clipboard.
-      field.focus();
+      field.select();
       write(copy, document.execCommand('copy') ? 'Copied' : 'Selected');
     }
   };

@@ -13,7 +13,7 @@ export function offerHosts(
   choose: (place: Omit<StartChoice, 'name'>) => void,
 ): () => void {
   const hasServer = hosts.includes('server');
-  const code = h('input', { placeholder: "A friend's code", ariaLabel: "A friend's code", spellcheck: false });
+  const code = h('input', { placeholder: "Friend's code", ariaLabel: "A friend's code", spellcheck: false });
   const join = () => {
     // The screen repeats its choice after a reload, when the address may have another invitation.
     setFragment(FRAGMENT + (parseSecret(code.value) ?? ''));
@@ -29,7 +29,11 @@ export function offerHosts(
   const friends = button('Host for friends', () => choose({ host: 'friends' }), { value: 'friends' });
   const choices = h('div', { className: 'rooms' }, hasServer && practice, friends, code, button('Use code', join));
   code.style.gridColumn = 'auto';
-  if (!hasServer) friends.style.gridColumn = '1 / -1';
+  if (!hasServer) {
+    friends.style.gridColumn = '1 / -1';
+    // There are no strangers.
+    play.form!.querySelector('.egregore-links')?.remove();
+  }
   if (hosts.includes('friends')) lobby.after(choices);
 
   const adapt = () => {
