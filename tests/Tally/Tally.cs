@@ -1,4 +1,4 @@
-using Egregore;
+namespace Egregore.Hosts.Tests;
 
 /// <summary>Records how often each call has run. With the seed 2, it uses rollback.</summary>
 public sealed partial class Tally : Game
