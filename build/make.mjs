@@ -3,16 +3,7 @@ import { tryFirstGame } from './first-game.mjs';
 import { newGame, pack, release } from './packages.mjs';
 import { serveTourAndArena } from './run.mjs';
 import { buildSite } from './site.mjs';
-import {
-  buildArena,
-  buildArenaTab,
-  buildFor,
-  buildTab,
-  buildTour,
-  buildWeb,
-  installNpm,
-  runTools,
-} from './steps.mjs';
+import { buildArena, buildArenaTab, buildFor, buildTab, buildTour, buildWeb, installNpm, runTools } from './steps.mjs';
 import { fail } from './system.mjs';
 import { report, runXunit } from './tests.mjs';
 

@@ -557,7 +557,11 @@ export interface Members {
    * For a module that opens WebRTC connections of its own: the host name of the server, which may answer STUN (empty
    * without a connection), and whether the player has joined with `hideAddress`.
    */
-  readonly linkSettings: { readonly serverHost: string; readonly hidesAddress: boolean; readonly iceServers?: { urls: string | string[]; username?: string; credential?: string }[] };
+  readonly linkSettings: {
+    readonly serverHost: string;
+    readonly hidesAddress: boolean;
+    readonly iceServers?: { urls: string | string[]; username?: string; credential?: string }[];
+  };
   /** The browser's WebRTC statistics for each direct link. */
   links(): Promise<Link[]>;
   /** The milliseconds spent in .NET in the last step, including its work since the previous step. */

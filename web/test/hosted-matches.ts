@@ -62,7 +62,9 @@ class Match {
     }
     if (network.random() < 0.25) await this.#split();
     this.#isCalling = false;
-    await network.runUntil(() => this.calls.every(({ device, outcome }) => outcome || !network.devices.includes(device)));
+    await network.runUntil(() =>
+      this.calls.every(({ device, outcome }) => outcome || !network.devices.includes(device)),
+    );
     await network.run(1_500);
     for (const room of this.rooms) this.#check(room);
     for (const device of this.#everyDevice) device.room.leave();
@@ -119,10 +121,14 @@ class Match {
       for (const [id, call] of this.calls.entries()) {
         assert.equal(runs.get(id) ?? 1, 1, `Call ${id} ran twice.`);
         assert(['', 'acknowledged'].includes(call.outcome), `Call ${id} failed: ${call.outcome}`);
-        if (call.outcome && (call.isBeforeSplit || room.includes(call.device))) assert(runs.has(id), `Call ${id} is lost.`);
+        if (call.outcome && (call.isBeforeSplit || room.includes(call.device)))
+          assert(runs.has(id), `Call ${id} is lost.`);
       }
     }
-    assert.deepEqual(this.#everyDevice.flatMap(({ failures }) => failures), []);
+    assert.deepEqual(
+      this.#everyDevice.flatMap(({ failures }) => failures),
+      [],
+    );
   }
 
   #join(returning?: Device): void {

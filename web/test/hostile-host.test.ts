@@ -35,7 +35,8 @@ it('goes on drawing frames after mutated messages', () => {
       if (what !== 'receive') continue;
       const bytes = fromBase64(text);
       if (random(4) === 0) bytes[random(bytes.length)] = random(256);
-      if (random(4) === 0) viewOf(bytes).setBigInt64(random(bytes.length - 7), EXTREMES[random(EXTREMES.length)]!, true);
+      if (random(4) === 0)
+        viewOf(bytes).setBigInt64(random(bytes.length - 7), EXTREMES[random(EXTREMES.length)]!, true);
       nowMs = atMs;
       try {
         core.receive(Envelope.read(bytes), bytes);

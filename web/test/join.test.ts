@@ -269,7 +269,8 @@ describe('what a game lacks', () => {
 
   it('says what needs a server', async () => {
     const hosts = { server: false, relays: [] };
-    intercept = ({ pathname }) => (pathname.endsWith('game.json') ? json({ ...game, hosts }) : json({}, { status: 404 }));
+    intercept = ({ pathname }) =>
+      pathname.endsWith('game.json') ? json({ ...game, hosts }) : json({}, { status: 404 });
     const joined = join({ host: 'server' });
     await pass(1_000);
     const failures = Promise.allSettled([client.listRooms(), client.account(), client.find('a'), client.helping()]);

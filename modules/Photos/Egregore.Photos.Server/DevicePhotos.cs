@@ -18,7 +18,12 @@ internal sealed class DevicePhotos : IPhotosService, ISceneryService
         {
             if (PhotoRequest.TryRead(message, out var request) != VerifyError.None || request!.Cancel)
                 return;
-            var refusal = new PhotoState { Photo = request.Photo, End = PhotoEnd.Refused, Text = Problem };
+            var refusal = new PhotoState
+            {
+                Photo = request.Photo,
+                End = PhotoEnd.Refused,
+                Text = Problem,
+            };
             Photo.Send(world, player, refusal);
         }
     }

@@ -1,4 +1,13 @@
-import type { Account, Helping, HostKind, HostOptions, LoadOptions, SavedRoom, SaveOptions, TiledMap } from '../../npm/api';
+import type {
+  Account,
+  Helping,
+  HostKind,
+  HostOptions,
+  LoadOptions,
+  SavedRoom,
+  SaveOptions,
+  TiledMap,
+} from '../../npm/api';
 import { startError } from '../edge/away';
 import { sleep } from '../edge/clock';
 import { cryptoStart, playerKey } from '../edge/crypto';
@@ -271,7 +280,7 @@ export function account(options: LoadOptions = {}): Promise<Account> {
     const session = await accountSession(game, followPlayer);
     await session.load();
     return session.account;
-});
+  });
 }
 
 /** The player's help with the server's tasks, in a game that has helpers. It does not load .NET. */
@@ -302,7 +311,9 @@ export function listSaves(options: SaveOptions = {}): Promise<SavedRoom[]> {
 
 /** A save slot as a sealed file. */
 export function downloadSave(slot: number, options: SaveOptions = {}): Promise<Blob> {
-  return withGame(options, async (game) => (await (hostsScript(game, options) ?? serverSaves())).downloadSave(slot, game));
+  return withGame(options, async (game) =>
+    (await (hostsScript(game, options) ?? serverSaves())).downloadSave(slot, game),
+  );
 }
 
 /** One of the game's Tiled maps, ready to draw. */
@@ -385,15 +396,24 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   // The script of `egregore dev`.
   const dev = (globalThis as { egregoreDev?: object }).egregoreDev;
   const prepareReload = () =>
-    setResumed({ name, host: world?.host?.kind, room: room ?? undefined, spectate: options.spectate, hideAddress, options: options.options });
+    setResumed({
+      name,
+      host: world?.host?.kind,
+      room: room ?? undefined,
+      spectate: options.spectate,
+      hideAddress,
+      options: options.options,
+    });
   const entered = await enterWorld(identity, {
     hosted,
-    login: hosted?.login ?? pageLogin(
-      game,
-      () => !dev && !!world?.tellsLoss,
-      prepareReload,
-      (next) => dev && world?.replaceRules(next),
-    ),
+    login:
+      hosted?.login ??
+      pageLogin(
+        game,
+        () => !dev && !!world?.tellsLoss,
+        prepareReload,
+        (next) => dev && world?.replaceRules(next),
+      ),
     run: hosted?.run ?? runInPage,
     ...parts,
     runtime: runtime === 'first' ? dotnet.loaded : undefined,
@@ -422,7 +442,12 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
 }
 
 /** Logs in, and asks the server for the room. */
-async function serverRoom(game: GameDescription, options: JoinOptions, roomOptions: Uint8Array, progress: Progress): Promise<Named | null> {
+async function serverRoom(
+  game: GameDescription,
+  options: JoinOptions,
+  roomOptions: Uint8Array,
+  progress: Progress,
+): Promise<Named | null> {
   if (options.token !== undefined || game.modules.includes('accounts'))
     player = await retry(progress, () => logIn(accountSession(game, followPlayer), options.token, !!options.early));
   progress.signal.throwIfAborted();

@@ -215,9 +215,10 @@ export class World {
     this.#writeInput = inputWriter(game.motion);
     const nothing = this.#writeInput({});
     this.#input = () => nothing;
-    if (game.modules.includes('shared-state')) this.#sharedState = new options.SharedState!(this, (id, value) =>
-      this.#tell('broadcast', { id, name: this.nameOf(id), value }),
-    );
+    if (game.modules.includes('shared-state'))
+      this.#sharedState = new options.SharedState!(this, (id, value) =>
+        this.#tell('broadcast', { id, name: this.nameOf(id), value }),
+      );
     this.#inSight = new Players(game.motion, self, name, isSpectator);
     const connection = (this.#connection = new Connection(identity, options.login, () => this.#cores.current));
     this.#cores = new Cores(identity, this.#coreHost(game), connection.socket, options.runtime);
@@ -521,7 +522,11 @@ export class World {
 
   /** What a module needs to open WebRTC connections of its own. */
   get linkSettings(): { serverHost: string; hidesAddress: boolean; iceServers?: RTCIceServer[] } {
-    return { serverHost: this.#connection.socket.host, hidesAddress: !!this.#options.hidesAddress, iceServers: this.#options.hosted?.alias.iceServers() };
+    return {
+      serverHost: this.#connection.socket.host,
+      hidesAddress: !!this.#options.hidesAddress,
+      iceServers: this.#options.hosted?.alias.iceServers(),
+    };
   }
 
   /** The browser's WebRTC statistics for each direct link. */
@@ -664,7 +669,9 @@ export class World {
     if (state === 'live') this.#become({ status: 'live', text: '' });
     else if (state === 'down' && !isMoving) {
       const seconds = Math.ceil(retryInMs / 1000);
-      const text = this.#options.hosted?.explain() || `${awayText(refusal)}. Trying again${seconds > 0 ? ` in ${seconds} s.` : '…'}`;
+      const text =
+        this.#options.hosted?.explain() ||
+        `${awayText(refusal)}. Trying again${seconds > 0 ? ` in ${seconds} s.` : '…'}`;
       // The first attempt is still under way: nothing has failed yet.
       if (this.#change.text || this.status === 'live' || retryInMs > 0 || this.#wasOpen)
         this.#become({ status: 'connecting', text });

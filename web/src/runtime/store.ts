@@ -27,6 +27,7 @@ export function storeImports(store: () => PlayerStore) {
       return value;
     },
     /** Resolves to false when the value was too large or could only be kept in memory. */
-    storeSave: async (key: string, bytes: ByteView) => bytes.byteLength <= VALUE_BYTES_MAX && store().write(key, bytes.slice()),
+    storeSave: async (key: string, bytes: ByteView) =>
+      bytes.byteLength <= VALUE_BYTES_MAX && store().write(key, bytes.slice()),
   };
 }

@@ -113,8 +113,8 @@ function showScreen({
   };
   if (mainWorld) addRow('', mainWorld);
   const onError = (error: unknown) => void (listNote.textContent = messageOf(error));
-  const watching = importBeside<typeof import('../client/main')>('../egregore.js').then(
-    async ({ listHosts, load, watchRooms }) => {
+  const watching = importBeside<typeof import('../client/main')>('../egregore.js')
+    .then(async ({ listHosts, load, watchRooms }) => {
       // The game loads while the player types. `join` reports a failure.
       load().catch(() => {});
       const hosts = await listHosts();
@@ -123,7 +123,8 @@ function showScreen({
         adapt = offerHosts(hosts, play, lobby, (place) => choose(place));
       }
       return rooms && hosts.includes('server') ? watchRooms(showRooms, { onError }) : undefined;
-    }).catch(onError);
+    })
+    .catch(onError);
 
   return {
     async ask(): Promise<StartChoice> {

@@ -25,28 +25,33 @@ export function Lobby({ name, onRename, onGo }: NameProps & { onGo: (to: Destina
         <Goal />
         <div className="start">
           <NameField name={name} onRename={onRename} />
-{hasServer && <>
-          <button className="primary" onClick={() => create({ bots: 2 })}>
-            Play with bots
-          </button>
-          <button onClick={() => setIsCreating(true)}>New table</button></>}
+          {hasServer && (
+            <>
+              <button className="primary" onClick={() => create({ bots: 2 })}>
+                Play with bots
+              </button>
+              <button onClick={() => setIsCreating(true)}>New table</button>
+            </>
+          )}
         </div>
-{hosts.includes('device') && <WithoutServer hosts={hosts} onGo={onGo} />}
+        {hosts.includes('device') && <WithoutServer hosts={hosts} onGo={onGo} />}
       </header>
-      {hasServer && <div className="panels">
-        <section className="panel">
-          <h2>Tables</h2>
-          <Tables onGo={onGo} />
-        </section>
-        <section className="panel">
-          <h2>Most wins</h2>
-          {/* Without a room, the provider joins the main world. */}
-          <WorldProvider name={name || 'Guest'} fallback={({ text }) => <p className="hint">{text || 'Loading…'}</p>}>
-            <Leaders />
-          </WorldProvider>
-          <SignIn />
-        </section>
-      </div>}
+      {hasServer && (
+        <div className="panels">
+          <section className="panel">
+            <h2>Tables</h2>
+            <Tables onGo={onGo} />
+          </section>
+          <section className="panel">
+            <h2>Most wins</h2>
+            {/* Without a room, the provider joins the main world. */}
+            <WorldProvider name={name || 'Guest'} fallback={({ text }) => <p className="hint">{text || 'Loading…'}</p>}>
+              <Leaders />
+            </WorldProvider>
+            <SignIn />
+          </section>
+        </div>
+      )}
       {isCreating && <NewTable onCreate={create} onClose={() => setIsCreating(false)} />}
     </main>
   );

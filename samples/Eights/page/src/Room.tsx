@@ -34,8 +34,9 @@ export function Room({ onLeave, onSit }: { onLeave: () => void; onSit: (room: st
           {spectators.length > 0 && `${spectators.length} watching`}
         </span>
         <div className="buttons">
-{world.host && <button onClick={world.host.openPanel}>{world.host.invitation ? 'Friends' : 'Pause'}</button>}
-        <button onClick={() => setShowsRules(true)}>Rules</button></div>
+          {world.host && <button onClick={world.host.openPanel}>{world.host.invitation ? 'Friends' : 'Pause'}</button>}
+          <button onClick={() => setShowsRules(true)}>Rules</button>
+        </div>
       </nav>
       {round && !round.isOver ? (
         <Round round={round} attempt={attempt} />

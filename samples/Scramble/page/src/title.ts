@@ -1,4 +1,14 @@
-import { join, linkWithStrangers, listHosts, load, resumed, type EgregoreError, type JoinOptions, type StatusChange, type World } from 'egregore';
+import {
+  join,
+  linkWithStrangers,
+  listHosts,
+  load,
+  resumed,
+  type EgregoreError,
+  type JoinOptions,
+  type StatusChange,
+  type World,
+} from 'egregore';
 import { $, local, session, toast, write } from './dom';
 
 /** Shows the title screen until the player is in a room. `ready` resolves when the courses have loaded. */

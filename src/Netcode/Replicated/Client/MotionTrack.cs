@@ -215,5 +215,6 @@ public sealed class MotionTrack : LinkedSeat
         return Slot(Math.Max(tick, _oldestTick));
     }
 
-    private Span<byte> Slot(long tick) => _states.AsSpan(MotionClock.IndexOf(tick, _ticks) * _shown.Length, _shown.Length);
+    private Span<byte> Slot(long tick) =>
+        _states.AsSpan(MotionClock.IndexOf(tick, _ticks) * _shown.Length, _shown.Length);
 }

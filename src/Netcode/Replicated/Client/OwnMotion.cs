@@ -205,13 +205,7 @@ public sealed class OwnMotion
     {
         _sentCamera = default;
         var tick = MotionClock.Bound(welcome.StateTick);
-        var hasChanged = Reconcile(
-            tick,
-            welcome.State.Span,
-            marks: null,
-            uint.MaxValue,
-            welcome.Rows.Span
-        );
+        var hasChanged = Reconcile(tick, welcome.State.Span, marks: null, uint.MaxValue, welcome.Rows.Span);
         // After an outage or a handoff, the server waits for the inputs up to its present, idle ones included.
         _catchUpUntilTick = _clock.TickAt((long)(_context.NowMs + Lead.OffsetMs));
         _inputs.Restart(tick);

@@ -11,7 +11,8 @@ export class PausableClock {
     return this.#pausedAtMs !== null;
   }
 
-  readonly now = (): number => (this.#lastMs = Math.max(this.#lastMs, (this.#pausedAtMs ?? clockNow()) - this.pausedMs));
+  readonly now = (): number =>
+    (this.#lastMs = Math.max(this.#lastMs, (this.#pausedAtMs ?? clockNow()) - this.pausedMs));
 
   setPaused(isPaused: boolean): void {
     const nowMs = clockNow();

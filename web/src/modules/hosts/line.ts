@@ -27,7 +27,8 @@ export class PipeLine implements Line {
   send(message: Uint8Array, isDatagram = false): void {
     if (this.readyState !== OPEN) return;
     this.#pipe ??= this.#connect({
-      message: (bytes, isDatagram) => (isDatagram ? this.#datagrams : this)?.onmessage?.({ data: bytes.slice().buffer }),
+      message: (bytes, isDatagram) =>
+        (isDatagram ? this.#datagrams : this)?.onmessage?.({ data: bytes.slice().buffer }),
       closed: () => this.#onClosed(),
     });
     if (this.#pipe) this.#pipe.send(message, isDatagram);

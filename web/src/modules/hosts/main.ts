@@ -65,5 +65,6 @@ function check({ host = 'device', match, token }: JoinOptions): void {
   if (host !== 'device' && host !== 'friends')
     throw page.error('bad-arguments', `host is '${host}'; it must be server, device or friends.`);
   if (match) throw page.error('no-server', 'Matchmaking needs a server. Join without match to play without one.');
-  if (token !== undefined) throw page.error('no-server', 'Accounts need a server. Join without token to play without one.');
+  if (token !== undefined)
+    throw page.error('no-server', 'Accounts need a server. Join without token to play without one.');
 }

@@ -218,7 +218,8 @@ export class FriendsRoom implements MeetingListener {
 
   #nextHost(isVoteCarried: boolean): Peer | undefined {
     if (!this.#host) return this.#mostFollowed(() => true);
-    const elected = isVoteCarried && this.#mostFollowed((peer) => peer.against === this.#host && peer.host !== this.#host);
+    const elected =
+      isVoteCarried && this.#mostFollowed((peer) => peer.against === this.#host && peer.host !== this.#host);
     if (elected) return elected;
     const continuesRoom = ({ epochs }: Peer) => descends(epochs, this.#epochs);
     const heir = this.#peers.findLive(this.#heir);
@@ -257,7 +258,9 @@ export class FriendsRoom implements MeetingListener {
   /** The voter with a copy takes over. A hostile host may have given one to several, or to none. */
   #takeOverIfElected(): void {
     const [copy, { self }] = [this.#currentCopy, this.#setup];
-    const rivals = this.#peers.live.filter(({ id, against, canHost }) => against === this.#host && canHost && id < self);
+    const rivals = this.#peers.live.filter(
+      ({ id, against, canHost }) => against === this.#host && canHost && id < self,
+    );
     if (copy && !rivals.some(({ hasCopy }) => hasCopy)) this.#beginHosting(copy);
     else if (this.#canHost && rivals.length === 0 && this.#peers.nowMs - this.#undecidedMs > VOTE_MS_MAX)
       this.#beginHosting(unrelated());

@@ -14,7 +14,11 @@ export interface VoiceWorld {
   readonly isSpectator: boolean;
   readonly me: VoicePoint;
   readonly players: readonly (VoicePoint & { readonly id: string })[];
-  readonly linkSettings: { readonly serverHost: string; readonly hidesAddress: boolean; readonly iceServers?: { urls: string | string[]; username?: string; credential?: string }[] };
+  readonly linkSettings: {
+    readonly serverHost: string;
+    readonly hidesAddress: boolean;
+    readonly iceServers?: { urls: string | string[]; username?: string; credential?: string }[];
+  };
   nameOf(id: string): string;
   module(name: string): { send(message: Uint8Array): boolean; onMessage(to: (message: Uint8Array) => void): unknown };
 }
