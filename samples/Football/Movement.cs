@@ -97,7 +97,7 @@ public sealed partial class Movement : GameSystem
         foreach (var disc in discs)
         {
             if (isKickOff)
-                Discs.Put(AtHome(disc.Id, disc.Player));
+                Discs.Put(AtHome(disc.Id, disc.Player) with { Power = disc.Power, PowerTicks = disc.PowerTicks });
             else if (disc != Discs.Find(disc.Id))
                 Discs.Put(Collisions.Confine(disc));
         }

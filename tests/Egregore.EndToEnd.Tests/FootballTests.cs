@@ -191,7 +191,6 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
         await ada.UntilAsync("world.discs.get(0)?.at.y > 5");
         var knob = (await ada.Page.Locator("#stick i").BoundingBoxAsync())!;
         Assert.Equal((180, 400), (Math.Round(knob.X + (knob.Width / 2)), Math.Round(knob.Y + (knob.Height / 2))));
-        // A kick-off ends the power, perhaps between two polls.
         await ada.Page.EvaluateAsync(
             """
             addEventListener('click', ({ target }) => (window.tapped = target.id));
