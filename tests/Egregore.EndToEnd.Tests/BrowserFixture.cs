@@ -28,7 +28,14 @@ public sealed class BrowserFixture : IAsyncLifetime
         }
         """;
 
-    private static readonly string[] Flags =
+    internal static readonly string[] WithoutThrottling =
+    [
+        "--disable-background-timer-throttling",
+        "--disable-backgrounding-occluded-windows",
+        "--disable-renderer-backgrounding",
+    ];
+
+    internal static readonly string[] Flags =
     [
         "--no-sandbox",
         // Browsers always treat localhost as a secure context. Under this name, it looks like another machine.
@@ -52,9 +59,7 @@ public sealed class BrowserFixture : IAsyncLifetime
             + "AvoidUnnecessaryBeforeUnloadCheckSync,DestroyProfileOnBrowserClose,HttpsUpgrades,LensOverlay,"
             + "HttpsFirstBalancedModeAutoEnable,MediaRouter,PaintHolding,ThirdPartyStoragePartitioning,AimEnabled,"
             + "AvoidCorsURLLoaderRestartOnRedirect,OptimizationHints,NetworkTimeServiceQuerying,PreconnectToSearch",
-        "--disable-background-timer-throttling",
-        "--disable-backgrounding-occluded-windows",
-        "--disable-renderer-backgrounding",
+        .. WithoutThrottling,
     ];
 
     private static readonly Lazy<Task<IPlaywright>> Driver = new(Playwright.CreateAsync);
