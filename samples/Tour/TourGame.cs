@@ -23,6 +23,10 @@ public sealed partial class TourGame : Game
     [Table]
     public partial record Harvest([Key] PeerId Bee, int Visits);
 
+    /// <summary>A player's points in the scene in which the host is unplugged.</summary>
+    [Table]
+    public partial record Tally([Key] PeerId Player, int Points);
+
     /// <inheritdoc/>
     public override IReadOnlyList<Module> Modules => [new NpcsModule(new Bee()), new ContentModule()];
 
@@ -72,6 +76,10 @@ public sealed partial class TourGame : Game
         Flowers.Put(flower with { At = Anywhere(ctx) });
         Harvests.Put(new Harvest(ctx.Sender, Harvests.Find(ctx.Sender)!.Visits + 1));
     }
+
+    [Reducer]
+    private void AddPoint(ReducerContext ctx) =>
+        Tallies.Put(new Tally(ctx.Sender, (Tallies.Find(ctx.Sender)?.Points ?? 0) + 1));
 
     /// <summary>The sum of an item's stats, which the content module's rules limit.</summary>
     [Query]

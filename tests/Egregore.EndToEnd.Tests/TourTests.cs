@@ -164,6 +164,25 @@ public sealed class TourTests(BrowserFixture browser, TourProcess tour)
     }
 
     [Fact]
+    public async Task The_room_outlives_two_hosts_and_the_first_returns_as_a_guest()
+    {
+        const string AllPlay =
+            "tour.friends.every(({ world, answeredBy }) => !world || tour.friends.find(({ id }) => id === answeredBy)?.world)";
+        await using var visitor = await OpenAsync("hosts");
+        await visitor.Page.ClickAsync("#unplug");
+        await Expect(visitor.Page.Locator("#pause")).ToContainTextAsync(" s");
+        await visitor.Page.ClickAsync("#return");
+        await visitor.UntilAsync($"tour.friends[0].world && {AllPlay}");
+        await KeepPicturesAsync(visitor, "6-hosts");
+
+        await visitor.Page.ClickAsync("#unplug");
+        await visitor.UntilAsync($"tour.friends[0].world && {AllPlay}");
+        await GrowsAsync(visitor, "tour.points.confirmed");
+        Assert.Equal(0, await visitor.EvaluateAsync<int>("tour.points.wrong"));
+        Assert.Empty(visitor.Errors);
+    }
+
+    [Fact]
     public async Task A_stranger_can_read_the_guides_but_press_no_button()
     {
         Assert.True(tour.Link.IsLoopback);
@@ -180,7 +199,7 @@ public sealed class TourTests(BrowserFixture browser, TourProcess tour)
 
         await using var stranger = await browser.VisitAsync(tour.Address);
         var page = stranger.Page;
-        foreach (var scene in (string[])["latency", "cheater", "physics", "npcs", "content"])
+        foreach (var scene in (string[])["latency", "cheater", "physics", "npcs", "content", "hosts"])
         {
             await page.GotoAsync($"{tour.Address}/?scene={scene}");
             await Expect(page.Locator("#problem")).ToContainTextAsync("Only the person who started");

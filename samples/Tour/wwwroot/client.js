@@ -5,4 +5,7 @@ import { join, load } from './egregore.js';
 /** The client accepts only arrays that its own frame has made. */
 const decodeBase64 = (text) => Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
 
+// An unplugged machine says no goodbye.
+addEventListener('pagehide', (event) => window.isUnplugged && event.stopImmediatePropagation());
+
 window.client = { join, load, decodeBase64, ...content };

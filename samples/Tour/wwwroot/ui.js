@@ -45,12 +45,12 @@ export function setBar(id, share, text) {
 }
 
 /** Loads another copy of the engine's client in an invisible frame, with a key of its own. */
-export async function openClient(name) {
+export async function openClient(name, { identity = crypto.randomUUID(), runtime } = {}) {
   $(`iframe[name=${name}]`)?.remove();
   const frame = Object.assign(document.createElement('iframe'), { name, inert: true });
-  frame.src = `client.html?identity=${crypto.randomUUID()}`;
+  frame.src = `client.html?identity=${identity}`;
   document.body.append(frame);
   await until(() => frame.contentWindow.client);
-  await frame.contentWindow.client.load();
+  await frame.contentWindow.client.load({ runtime });
   return frame.contentWindow.client;
 }
