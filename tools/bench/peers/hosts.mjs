@@ -74,7 +74,8 @@ async function match(playMs) {
 
   for (const page of guests) await page.evaluate(watchMigration);
   const killedMs = Date.now();
-  for (const { id } of processInfo) process.kill(id, 'SIGKILL');
+  // The browser leads the group of all its processes.
+  process.kill(-processInfo.find(({ type }) => type === 'browser').id, 'SIGKILL');
   const resumedMs = [];
   for (const page of guests) resumedMs.push(await (await page.waitForFunction(() => window.resumedMs)).jsonValue());
   for (const page of guests) await page.close();
