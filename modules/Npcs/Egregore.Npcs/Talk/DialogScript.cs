@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
@@ -136,6 +137,8 @@ internal sealed class DialogScript
     }
 
     /// <summary>Adds the marked methods of classes. They replace existing methods of the same name.</summary>
+    /// <remarks>A hosting browser's program is trimmed, and only scripts call the built-in methods.</remarks>
+    [DynamicDependency(DynamicallyAccessedMemberTypes.AllMethods, typeof(DialogRun))]
     private static Dictionary<string, MethodInfo> MethodsOf(Type[] classes, Dictionary<string, MethodInfo> methods)
     {
         const BindingFlags All =
