@@ -24,12 +24,12 @@ public static class KernelModule
     {
         CheckSize(module);
         var metered = Wasm.Meter.Instrument(module, new() { CallDepthMax = CallDepthMax, CanonicalizeNaN = true });
-        Check(metered, options ?? new SandboxOptions());
+        Check(metered, options);
         return metered;
     }
 
     /// <exception cref="KernelRefusedException">The module is invalid, violates the ABI or exceeds a limit.</exception>
-    internal static void Check(ReadOnlySpan<byte> metered, SandboxOptions options)
+    internal static void Check(ReadOnlySpan<byte> metered, SandboxOptions? options)
     {
         CheckSize(metered);
         var module = new WasmModule(metered);
@@ -42,8 +42,10 @@ public static class KernelModule
         CheckFunction(module, "run", "(i32 i32) -> (i64)");
         CheckCounter(module, Wasm.Meter.FuelName, WasmType.I64);
         CheckCounter(module, Wasm.Meter.DepthName, WasmType.I32);
-        if (pages > options.MemoryPagesMax)
-            throw Refused($"starts with {pages} pages of 64 KiB; the limit is {options.MemoryPagesMax}");
+        // New options would load Wasmtime for their cache, and a browser lacks it.
+        var pagesMax = options?.MemoryPagesMax ?? SandboxOptions.MemoryPagesDefault;
+        if (pages > pagesMax)
+            throw Refused($"starts with {pages} pages of 64 KiB; the limit is {pagesMax}");
         if (module.Tables.Count > TablesMax || module.Tables.Exists(table => table.Minimum > TableEntriesMax))
             throw Refused($"exceeds the limit of {TablesMax} tables of {TableEntriesMax} entries");
     }

@@ -5,9 +5,11 @@ namespace Egregore.Sandbox;
 /// <summary>The limits of untrusted kernels in the WebAssembly sandbox.</summary>
 public sealed record SandboxOptions
 {
+    internal const int MemoryPagesDefault = 1_024;
+
     /// <summary>The memory limit of one run, in pages of 64 KiB.</summary>
     [Range(1, 65_536)]
-    public int MemoryPagesMax { get; init; } = 1_024;
+    public int MemoryPagesMax { get; init; } = MemoryPagesDefault;
 
     /// <summary>
     /// The timeout of one run, as <c>HH:MM:SS</c>. Fuel is the limit that all machines agree on; the timeout only frees

@@ -93,9 +93,14 @@ internal sealed class Rapier
         return Type.GetType(InstanceType)!.GetMethod("Call")!.CreateDelegate<ResidentKernel>(instance);
     }
 
-    private static IDisposable OpenNative() =>
-        Type.GetType(ResidentsType)?.GetMethod("Open")!.CreateDelegate<Func<string, IDisposable>>()(Name)
-        ?? throw Missing();
+    private static IDisposable OpenNative()
+    {
+        // This lets the trimmer drop the sandbox from a hosting browser's program.
+        if (OperatingSystem.IsBrowser())
+            throw Missing();
+        return Type.GetType(ResidentsType)?.GetMethod("Open")!.CreateDelegate<Func<string, IDisposable>>()(Name)
+            ?? throw Missing();
+    }
 
     private static NotSupportedException Missing() =>
         new(

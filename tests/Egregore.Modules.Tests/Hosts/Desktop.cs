@@ -4,7 +4,7 @@ using Egregore.Wire;
 
 namespace Egregore.Hosts.Tests;
 
-/// <summary>A native game with a local room. Its clock moves only with its frames, once the player has joined.</summary>
+/// <summary>A native game with a local room. After the join, its clock moves only with its frames.</summary>
 internal sealed class Desktop : TimeProvider, IDisposable
 {
     private const int FramesPerSecond = 50;

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Egregore.Sandbox.Wasm;
 
 /// <summary>
@@ -19,7 +21,7 @@ internal sealed class WasmModule
     public WasmModule(ReadOnlySpan<byte> bytes)
     {
         // A browser meters only the game's own kernels, and validates the result when it compiles them.
-        if (!OperatingSystem.IsBrowser() && WasmtimeEngine.Validate(bytes) is { } problem)
+        if (!OperatingSystem.IsBrowser() && Validate(bytes) is { } problem)
             throw new KernelRefusedException($"the module is invalid: {problem}");
         Bytes = bytes.ToArray();
         // The first 8 bytes are the magic number and the version.
@@ -58,6 +60,10 @@ internal sealed class WasmModule
 
     /// <summary>The index in <see cref="Types"/> of one of the <see cref="Bodies"/>.</summary>
     public int TypeOfBody(int body) => Functions[Functions.Count - Bodies.Count + body];
+
+    // Inlining it could load Wasmtime, which a browser lacks.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static string? Validate(ReadOnlySpan<byte> bytes) => WasmtimeEngine.Validate(bytes);
 
     private static void Add<T>(List<T> list, T item, int countMax, string description)
     {

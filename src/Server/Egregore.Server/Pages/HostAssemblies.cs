@@ -19,7 +19,7 @@ internal static class HostAssemblies
         "Egregore.Helpers",
         "Microsoft.AspNetCore.OpenApi",
         "Microsoft.OpenApi",
-        "Wasmtime",
+        "Wasmtime.Dotnet",
     ];
 
     /// <summary>The paths of the kernels. A host also steps the bodies that clients only draw.</summary>
