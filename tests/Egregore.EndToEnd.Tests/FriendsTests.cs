@@ -219,7 +219,9 @@ public sealed class FriendsTests(BrowserFixture chromium, FirefoxFixture firefox
     /// <summary>Joins from an empty page, which costs the test's machine little.</summary>
     private async Task<Friend> EnterWithoutDotnetAsync(string site, string options)
     {
-        var friend = new Friend(await chromium.VisitAsync(site.Replace("index.html", "empty.html", StringComparison.Ordinal)));
+        var friend = new Friend(
+            await chromium.VisitAsync(site.Replace("index.html", "empty.html", StringComparison.Ordinal))
+        );
         await friend.ReadAsync($"(await import('./egregore.js')).join({{ runtime: 'never', {options} }})");
         await friend.EnterAsync("body");
         return friend;

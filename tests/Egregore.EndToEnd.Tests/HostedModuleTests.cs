@@ -48,9 +48,9 @@ public sealed class HostedModuleTests(BrowserFixture browser) : IClassFixture<Br
     public async Task The_modules_run_without_a_server_in_development_in_a_native_program_and_from_a_zip()
     {
         using var maker = new Maker();
-        await maker.NewGameAsync(
-            [.. new[] { "Hosts", "Physics", "Npcs", "Voice", "Content" }.Select(name => $"Egregore.{name}")]
-        );
+        await maker.NewGameAsync([
+            .. new[] { "Hosts", "Physics", "Npcs", "Voice", "Content" }.Select(name => $"Egregore.{name}"),
+        ]);
         foreach (var (from, to) in Sources)
             File.Copy(Path.Combine(ServerProcess.Root(), from), Path.Combine(maker.Game, to), overwrite: true);
 

@@ -32,7 +32,9 @@ internal sealed class PlainChromium : IBrowserPage
             $"--user-data-dir={_profile}",
             "about:blank",
         ];
-        _process = Process.Start(new ProcessStartInfo(BrowserFixture.Chromium, arguments) { RedirectStandardError = true })!;
+        _process = Process.Start(
+            new ProcessStartInfo(BrowserFixture.Chromium, arguments) { RedirectStandardError = true }
+        )!;
     }
 
     public static async Task<PlainChromium> OpenAsync(string url)
@@ -86,7 +88,13 @@ internal sealed class PlainChromium : IBrowserPage
 
     private async Task<JsonNode> SendAsync(string method, object parameters)
     {
-        var command = new { id = ++_commands, method, @params = parameters, sessionId = _session ?? "" };
+        var command = new
+        {
+            id = ++_commands,
+            method,
+            @params = parameters,
+            sessionId = _session ?? "",
+        };
         await _socket.SendAsync(JsonSerializer.SerializeToUtf8Bytes(command), WebSocketMessageType.Text, true, default);
         while (true)
         {

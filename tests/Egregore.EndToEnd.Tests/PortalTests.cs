@@ -117,7 +117,12 @@ public sealed class PortalTests(BrowserFixture browser) : IClassFixture<BrowserF
         var host = builder.Build();
         host.Urls.Add("http://127.0.0.1:0");
         host.UseStaticFiles(
-            new StaticFileOptions { FileProvider = new PhysicalFileProvider(folder), RequestPath = path, ServeUnknownFileTypes = true }
+            new StaticFileOptions
+            {
+                FileProvider = new PhysicalFileProvider(folder),
+                RequestPath = path,
+                ServeUnknownFileTypes = true,
+            }
         );
         host.MapGet("/store", () => Results.Content("<!doctype html><body>", "text/html"));
         await host.StartAsync();

@@ -34,16 +34,14 @@ public sealed partial class HostCheckTests
         ada.Move(new Pad(100, 0, Keys.Jump | Keys.Duck, 0));
         world.Advance(seconds: 2);
 
-        Alter(world, ada.Id, pad =>
-            attack switch
+        Alter(world, ada.Id, pad => attack switch
             {
                 "mirror" => pad with { X = (sbyte)-pad.X },
                 "press" => pad with { Keys = pad.Keys | Keys.Fire },
                 "repeat" => earlier,
                 "drop" => default,
                 _ => pad with { Keys = Keys.Duck },
-            }
-        );
+            });
         world.Advance(seconds: expected == HostWarning.AlteredInput ? 0.5 : 4);
 
         Assert.Equal([("Ada", expected)], _warnings);
@@ -56,7 +54,9 @@ public sealed partial class HostCheckTests
     {
         var (world, ada) = Start();
         var ticks = 0;
-        Alter(world, isFurtherSeat ? ada.AddSeat("Cay").Id : ada.Id, pad => ++ticks == 30 ? pad with { Tool = 1 } : pad);
+        Alter(world, isFurtherSeat ? ada.AddSeat("Cay").Id : ada.Id, pad =>
+            ++ticks == 30 ? pad with { Tool = 1 } : pad
+        );
         world.Advance(seconds: 2);
 
         Assert.Equal([("Ada", HostWarning.AlteredInput)], _warnings);
@@ -120,7 +120,12 @@ public sealed partial class HostCheckTests
                     player.IsOffline = true;
                     break;
                 case 2:
-                    player.Network = new() { LatencyMs = 60, JitterMs = 150, Loss = 0.1 };
+                    player.Network = new()
+                    {
+                        LatencyMs = 60,
+                        JitterMs = 150,
+                        Loss = 0.1,
+                    };
                     break;
                 case 3:
                     player.Client.ClockAheadMs += random.Next(700);

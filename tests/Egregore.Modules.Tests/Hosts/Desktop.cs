@@ -23,7 +23,13 @@ internal sealed class Desktop : TimeProvider, IDisposable
     public static async Task<Desktop> StartAsync(Func<Game> game, string? folder = null, RoomChoice? room = null)
     {
         var desktop = new Desktop { _isStored = folder is not null };
-        var options = new LocalRoomOptions { Folder = folder, Room = room, Name = "Ada", Log = desktop.Log.Add };
+        var options = new LocalRoomOptions
+        {
+            Folder = folder,
+            Room = room,
+            Name = "Ada",
+            Log = desktop.Log.Add,
+        };
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(5));
         desktop.Room = await LocalRoom.StartAsync(game, options, desktop, limit.Token);
         return desktop;

@@ -30,7 +30,11 @@ public sealed partial class HostedModuleTests
     {
         var level = new Level([Course.Floor, RigidBody.Of(Bowl, Position.At(100, 0))], Bowl);
         using var ada = await Desktop.StartAsync(() =>
-            new Course { Code = netcode, Moves = new Character { Level = level } }
+            new Course
+            {
+                Code = netcode,
+                Moves = new Character { Level = level },
+            }
         );
 
         ada.Call(Course.Calls.Put(1, RigidBody.Sphere(Position.At(107, 4, 12), 0.5)));
