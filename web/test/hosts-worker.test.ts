@@ -1,0 +1,30 @@
+// The page's end of the hosting worker, with a worker that reads only when it is told to.
+import { expect, it, vi } from 'vitest';
+import type { Command } from '../src/modules/hosts/commands';
+import { page } from '../src/modules/hosts/page';
+import { QUEUED_BYTES_MAX, startServer } from '../src/modules/hosts/server';
+
+vi.mock('../src/modules/hosts/worker?worker&url', () => ({ default: 'worker.js' }));
+
+it('bounds what one guest queues for the worker, however often it connects', async () => {
+  const queued: Command[] = [];
+  vi.stubGlobal('location', new URL('https://play.example/'));
+  vi.stubGlobal('origin', location.origin);
+  vi.stubGlobal('Worker', class { postMessage = (commands: Command[]) => queued.push(...commands); });
+  page.address = (path) => path;
+  const server = startServer({ room: '', owner: 'ada', files: new Map(), onCommit() {}, onFailed() {} });
+  const isAccepted = async (player: string) => {
+    const closed = vi.fn();
+    server.connect(player, { message() {}, closed }).send(new Uint8Array(60_000), false);
+    await null;
+    return closed.mock.calls.length === 0;
+  };
+
+  for (let attempt = 0; attempt < 1_000; attempt++) await isAccepted('eve');
+  expect(queued.filter(({ type }) => type === 'send').length * 60_000).toBeLessThan(QUEUED_BYTES_MAX);
+  expect(queued.length).toBeLessThan(500);
+  expect([await isAccepted('eve'), await isAccepted('bob')]).toEqual([false, true]);
+
+  for (const command of queued) if (command.type === 'drain') server.receive({ ...command, type: 'drained' });
+  expect(await isAccepted('eve')).toBe(true);
+});
