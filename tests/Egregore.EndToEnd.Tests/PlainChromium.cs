@@ -7,7 +7,7 @@ using Egregore.WebRtc.Tests.Interop;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>
-/// A Chromium with one page, which can really be hidden and throttled. Playwright keeps all its pages in the foreground.
+/// A Chromium with one page, which can really be hidden and throttled. Playwright keeps its pages in front.
 /// </summary>
 internal sealed class PlainChromium : IBrowserPage
 {

@@ -167,7 +167,8 @@ public sealed class TourTests(BrowserFixture browser, TourProcess tour)
     public async Task The_room_outlives_two_hosts_and_the_first_returns_as_a_guest()
     {
         const string AllPlay =
-            "tour.friends.every(({ world, answeredBy }) => !world || tour.friends.find(({ id }) => id === answeredBy)?.world)";
+            "tour.friends.every(({ world, answeredBy }) => !world "
+            + "|| tour.friends.find(({ id }) => id === answeredBy)?.world)";
         await using var visitor = await OpenAsync("hosts");
         await visitor.Page.ClickAsync("#unplug");
         await Expect(visitor.Page.Locator("#pause")).ToContainTextAsync(" s");
