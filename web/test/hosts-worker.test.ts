@@ -10,7 +10,12 @@ it('bounds what one guest queues for the worker, however often it connects', asy
   const queued: Command[] = [];
   vi.stubGlobal('location', new URL('https://play.example/'));
   vi.stubGlobal('origin', location.origin);
-  vi.stubGlobal('Worker', class { postMessage = (commands: Command[]) => queued.push(...commands); });
+  vi.stubGlobal(
+    'Worker',
+    class {
+      postMessage = (commands: Command[]) => queued.push(...commands);
+    },
+  );
   page.address = (path) => path;
   const server = startServer({ room: '', owner: 'ada', files: new Map(), onCommit() {}, onFailed() {} });
   const isAccepted = async (player: string) => {
