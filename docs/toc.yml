@@ -191,6 +191,8 @@
       href: guides/web.md
     - name: .NET in the browser
       href: internals/browser.md
+    - name: Rooms that players host
+      href: internals/hosts.md
     - name: WebRTC
       href: internals/webrtc.md
     - name: WebAssembly
