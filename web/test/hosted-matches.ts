@@ -22,7 +22,7 @@ export async function playMatches(folder: string, firstSeed: number, matches: nu
   const totals = { calls: 0, migrations: 0, splits: 0 };
   for (let seed = firstSeed; seed < firstSeed + matches; seed++) {
     const match = new Match(game, program, seed);
-    await match.play().catch((cause: unknown) => {
+    await match.play(seed % 4 === 0).catch((cause: unknown) => {
       throw new Error(`Seed ${seed} fails after: ${match.history.join(', ')}.`, { cause });
     });
     totals.calls += match.calls.filter(({ outcome }) => outcome === 'acknowledged').length;
@@ -52,7 +52,7 @@ class Match {
     performance.now = () => this.#network.nowMs - START_MS;
   }
 
-  async play(): Promise<void> {
+  async play(endsInSplit: boolean): Promise<void> {
     const network = this.#network;
     for (let players = network.between(2, 5); players > 0; players--) this.#join();
     await this.#settle();
@@ -60,7 +60,7 @@ class Match {
       await this.#fail();
       await this.#settle();
     }
-    if (network.random() < 0.25) await this.#split();
+    if (endsInSplit) await this.#split();
     this.#isCalling = false;
     await network.runUntil(() =>
       this.calls.every(({ device, outcome }) => outcome || !network.devices.includes(device)),
