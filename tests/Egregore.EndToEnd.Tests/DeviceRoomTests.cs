@@ -100,6 +100,15 @@ public sealed class DeviceRoomTests(BrowserFixture browser) : IClassFixture<Brow
         await ada.UntilAsync("location.search === '?host=device'");
         await RunAsync(ada.Page, "window.world = await api.join(), await world.addSeat({ name: 'Bob' })");
         await RunAsync(ada.Page, "world.onKick(async (_, confirmed) => (await confirmed) && (window.hasKick = true))");
+        // The two players are the strikers. The bots only defend, so they leave a resting ball alone.
+        await ada.Page.EvaluateAsync(
+            """
+            void world.move(() => {
+              const toward = (axis) => 127 * Math.sign(world.discs.get(8).at[axis] - world.discs.get(0).at[axis]);
+              return { move: { x: toward('x'), y: toward('y') }, kick: true };
+            })
+            """
+        );
         await ada.UntilAsync("window.hasKick && world.figures().datagrams && world.members.size === 2");
         await ada.ScreenshotAsync("football-practice");
         Assert.Equal("true", await RunAsync(ada.Page, "await world.replay().then((one) => one.endMs > one.startMs)"));
