@@ -44,10 +44,7 @@ internal static partial class Exports
         double timeMs,
         byte[] randomSeed,
         bool isNew,
-        byte[]? save,
-        string[] iceServers,
-        string turnUsername,
-        string turnPassword
+        byte[]? save
     )
     {
         var setup = new DeviceSetup(
@@ -62,13 +59,7 @@ internal static partial class Exports
             OnFailed
         )
         {
-            Options = new AuthorityOptions
-            {
-                Seed = s_seed,
-                IceServers = iceServers,
-                TurnUsername = turnUsername,
-                TurnPassword = turnPassword,
-            },
+            Options = new AuthorityOptions { Seed = s_seed },
             IsNew = isNew,
             Save = save,
             Log = new ScriptLog(),

@@ -7,7 +7,7 @@ import { meet } from './meeting';
 import { page } from './page';
 import { FriendsRoom, type RoomSetup } from './room';
 import { preloadServer } from './server';
-import type { Commit, Files, ServerSetup } from './types';
+import type { Commit, Files } from './types';
 import type { VenueListener } from './venues';
 
 const TICK_MS = 100;
@@ -49,7 +49,7 @@ export async function openFriends(setup: FriendsSetup): Promise<Friends> {
     store,
     now: clockNow,
     random: () => crypto.getRandomValues(new Uint32Array(1))[0]!,
-    startServer: (server) => setup.startServer({ ...server, ice: iceOf(meeting.iceServers()) }),
+    startServer: setup.startServer,
     onChange(state) {
       if (state.successor === page.self) preloaded ??= preloadServer().catch(resign);
       setup.onChange(state);
@@ -100,9 +100,4 @@ async function keptFiles(secret: string): Promise<Files | undefined> {
   await disk.close();
   disk.files.delete(SECRET);
   return stored && fromUtf8(stored) === secret ? disk.files : undefined;
-}
-
-function iceOf(servers: RTCIceServer[]): ServerSetup['ice'] {
-  const { username, credential: password } = servers.find(({ username }) => username) ?? {};
-  return { urls: servers.flatMap(({ urls }) => urls), username, password };
 }

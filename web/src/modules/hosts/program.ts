@@ -52,9 +52,6 @@ interface Exports {
     randomSeed: Uint8Array,
     isNew: boolean,
     save: Uint8Array | null,
-    iceServers: string[],
-    turnUsername: string,
-    turnPassword: string,
   ): void;
   Connect(server: number, pipe: number, player: string): void;
   Send(pipe: number, bytes: Uint8Array, isDatagram: boolean): void;
@@ -148,9 +145,6 @@ class ProgramServer implements RunningServer {
       setup.randomSeed ?? crypto.getRandomValues(new Uint8Array(RANDOM_SEED_BYTES)),
       setup.isNew ?? false,
       setup.save ?? null,
-      setup.ice?.urls ?? [],
-      setup.ice?.username ?? '',
-      setup.ice?.password ?? '',
     );
   }
 

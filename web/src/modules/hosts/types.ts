@@ -39,8 +39,6 @@ export interface ServerSetup {
   isNew?: boolean;
   /** A save file, from which a new room starts. */
   save?: Uint8Array;
-  /** The STUN and TURN servers for the game's own mesh. */
-  ice?: { urls: string[]; username?: string; password?: string };
   /** The calls in a commit are answered only after {@link Server.stored}. */
   onCommit(commit: Commit): void;
   /** The server did not start, or has stopped for good. */
