@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using Egregore.Client;
 using Egregore.Peer;
 using Egregore.Wire;
-using Microsoft.Extensions.Logging;
 
 namespace Egregore.Hosts;
 
@@ -58,7 +57,7 @@ internal sealed class LocalHost : IGameHost, IPipeListener
             Options = new() { Seed = options.Seed },
             IsNew = options.Room is { Name: null },
             Save = save,
-            Log = new LineLog(options.Log),
+            Log = new TextLog((level, text) => options.Log($"{level}: {text}")),
         };
         _server = new DeviceServer(setup);
     }
@@ -187,21 +186,5 @@ internal sealed class LocalHost : IGameHost, IPipeListener
             throw new IOException(problem);
         if (ClientCore.ServerRefusal is { } refusal)
             throw new ReducerRejectedException(refusal.Text);
-    }
-
-    private sealed class LineLog(Action<string> write) : ILogger
-    {
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter
-        ) => write($"{logLevel}: {formatter(state, exception)} {exception}".TrimEnd());
     }
 }

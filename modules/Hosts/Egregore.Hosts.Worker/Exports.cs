@@ -3,6 +3,7 @@ using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
 using Egregore.Authority;
 using Egregore.World;
+using Microsoft.Extensions.Logging;
 
 [assembly: SupportedOSPlatform("browser")]
 
@@ -62,7 +63,7 @@ internal static partial class Exports
             Options = new AuthorityOptions { Seed = s_seed },
             IsNew = isNew,
             Save = save,
-            Log = new ScriptLog(),
+            Log = new TextLog(OnLog),
         };
         Servers[server] = new DeviceServer(setup);
         Files.Clear();
@@ -111,6 +112,17 @@ internal static partial class Exports
         foreach (var (key, bytes) in commit.Writes)
             Imports.Write(key, bytes);
         Imports.Commit(commit.Number, commit.TimeMs);
+    }
+
+    private static void OnLog(LogLevel level, string text)
+    {
+        var method = level switch
+        {
+            >= LogLevel.Error => "error",
+            LogLevel.Warning => "warn",
+            _ => "info",
+        };
+        Imports.Log(method, text);
     }
 
     private static void OnFailed(Exception exception)

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices.JavaScript;
 using Egregore.Wire;
-using Microsoft.Extensions.Logging;
 
 namespace Egregore.Hosts.Worker;
 
@@ -53,27 +52,4 @@ internal sealed class ScriptKey(byte[] scalar) : ISigningKey
         Imports.Verify(publicKey.ToArray(), data.ToArray(), signature.ToArray());
 
     public void Dispose() { }
-}
-
-internal sealed class ScriptLog : ILogger
-{
-    public IDisposable? BeginScope<TState>(TState state)
-        where TState : notnull => null;
-
-    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information;
-
-    public void Log<TState>(
-        LogLevel logLevel,
-        EventId eventId,
-        TState state,
-        Exception? exception,
-        Func<TState, Exception?, string> formatter
-    )
-    {
-        var level =
-            logLevel >= LogLevel.Error ? "error"
-            : logLevel == LogLevel.Warning ? "warn"
-            : "info";
-        Imports.Log(level, $"{formatter(state, exception)}\n{exception}".TrimEnd());
-    }
 }
