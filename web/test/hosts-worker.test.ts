@@ -6,16 +6,18 @@ import { QUEUED_BYTES_MAX, startServer } from '../src/modules/hosts/server';
 
 vi.mock('../src/modules/hosts/worker?worker&url', () => ({ default: 'worker.js' }));
 
-it('bounds what one guest queues for the worker, however often it connects', async () => {
-  const queued: Command[] = [];
+function stubWorker(worker: Partial<Worker>): void {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   vi.stubGlobal('location', new URL('https://play.example/'));
   vi.stubGlobal('origin', location.origin);
-  vi.stubGlobal(
-    'Worker',
-    class {
-      postMessage = (commands: Command[]) => queued.push(...commands);
-    },
-  );
+  vi.stubGlobal('Worker', function () {
+    return { ...worker };
+  });
+}
+
+it('bounds what one guest queues for the worker, however often it connects', async () => {
+  const queued: Command[] = [];
+  stubWorker({ postMessage: (commands: Command[]) => queued.push(...commands) });
   page.address = (path) => path;
   const server = startServer({ room: '', owner: 'ada', files: new Map(), onCommit() {}, onFailed() {} });
   const isAccepted = async (player: string) => {
@@ -32,4 +34,20 @@ it('bounds what one guest queues for the worker, however often it connects', asy
 
   for (const command of queued) if (command.type === 'drain') server.receive({ ...command, type: 'drained' });
   expect(await isAccepted('eve')).toBe(true);
+});
+
+it('gives up on a download that stalls, and tries again with a new worker', async () => {
+  vi.resetModules();
+  const { page } = await import('../src/modules/hosts/page');
+  const { BOOT_MS_MAX, preloadServer } = await import('../src/modules/hosts/server');
+  const terminate = vi.fn();
+  stubWorker({ postMessage() {}, terminate });
+  Object.assign(page, { address: String, error: (_: string, text: string) => new Error(text) });
+
+  for (const attempt of [1, 2]) {
+    const loading = preloadServer();
+    vi.advanceTimersByTime(BOOT_MS_MAX);
+    await expect(loading).rejects.toThrow('took too long');
+    expect(terminate).toHaveBeenCalledTimes(attempt);
+  }
 });

@@ -16,7 +16,7 @@ it('sends every request and loads every script through edge/http.ts, which has t
     .filter((file) => file.endsWith('.ts') && /\bfetch\(|@vite-ignore/.test(readFileSync(`src/${file}`, 'utf8')))
     .map((file) => file.replaceAll('\\', '/'));
   // While .NET loads, client/runtime.ts watches the server. The service worker passes on the page's requests.
-  // The hosting worker loads .NET too, within the deadline of `join`.
+  // The hosting worker loads .NET too, and modules/hosts/server.ts ends it at a deadline.
   expect(bare.sort()).toEqual([
     'client/bundles.ts',
     'client/runtime.ts',

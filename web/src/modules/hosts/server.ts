@@ -11,6 +11,8 @@ export const QUEUED_BYTES_MAX = 4 * 1024 * 1024;
 const COMMAND_BYTES = 1024;
 /** The worker confirms a player's commands in portions of this size. */
 const PORTION_BYTES = 256 * 1024;
+/** A stalled download fails after this long. A successor then resigns, so that the host appoints another. */
+export const BOOT_MS_MAX = 180_000;
 
 let current: ServerWorker | null = null;
 let lastNumber = 0;
@@ -52,6 +54,8 @@ class ServerWorker {
     this.#worker.onmessage = ({ data }: MessageEvent<Report[]>) => data.forEach((report) => this.#receive(report));
     this.#worker.onerror = ({ message }) => this.#crash(message || 'its worker did not load');
     this.post({ type: 'boot', game: page.game, root: page.address('') });
+    const deadline = setTimeout(() => this.#crash('its download took too long'), BOOT_MS_MAX);
+    void Promise.allSettled([this.booted.promise]).then(() => clearTimeout(deadline));
   }
 
   warm(): Promise<void> {
