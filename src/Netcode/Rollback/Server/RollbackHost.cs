@@ -101,7 +101,7 @@ internal sealed class RollbackHost
     public void Store(bool isLast = false) => _journal.Store(isLast);
 
     /// <summary>Continues the stored match. Its players find their avatars when they return.</summary>
-    /// <remarks>It does not wait for those who are <paramref name="gone"/>.</remarks>
+    /// <remarks>It does not wait for the players who are <paramref name="gone"/>.</remarks>
     public void Recover(IMotion motion, PeerId[] gone, long nowMs)
     {
         foreach (var avatar in _journal.Recover(_world.Log.MatchLost)?.All ?? [])

@@ -266,7 +266,7 @@ export class FriendsRoom implements MeetingListener {
       this.#beginHosting(unrelated());
   }
 
-  /** Keys are free, so one guest can pose as a majority. A vote therefore moves only those who have voted. */
+  /** Keys are free, so one guest can pose as a majority. A vote therefore moves only the voters. */
   #tally(): Pick<HostState, 'votes' | 'votesNeeded'> & { isCarried: boolean } {
     const host = this.#host;
     const own = { id: this.#setup.self, host, against: this.#against };
