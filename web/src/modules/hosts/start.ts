@@ -38,6 +38,8 @@ export function offerHosts(
 
   const adapt = () => {
     const isInvited = location.hash.startsWith(FRAGMENT);
+    // If the join fails, the address loses the invitation. The player can then try this code again.
+    if (isInvited) code.value = parseSecret(location.hash) ?? '';
     choices.hidden = isInvited || (hasServer && new URLSearchParams(location.search).has('room'));
     if (hasServer && !isInvited) return;
     // Without the lobby, the main button joins the default host.
