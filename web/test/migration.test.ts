@@ -3,6 +3,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { concat, fromUtf8, toUtf8 } from '../src/edge/bytes';
 import { Copy } from '../src/modules/hosts/copy';
 import { Changes, FrameType, Status } from '../src/modules/hosts/friends_generated';
+import { SOLO_FILE } from '../src/modules/hosts/hosting';
 import { HEAD_BYTES } from '../src/modules/hosts/peers';
 import { isSettled, Network, roles, type Device, type StartServer } from './virtual-friends';
 
@@ -45,6 +46,8 @@ function lie(device: Device, change: (status: Status) => Partial<Status>): void 
 const claim = (device: Device) =>
   lie(device, ({ epochs }) => ({ host: device.id, hearsHost: true, epochs: [1, ...epochs] }));
 
+const notesOn = (device: Device) => [...device.disk.keys()].filter((key) => key !== SOLO_FILE);
+
 const hostsOf = (...devices: Device[]) => [...new Set(devices.map(({ state }) => state.host))];
 
 describe.each([1, 2, 3])('a room among friends, with seed %i', (seed) => {
@@ -63,7 +66,26 @@ describe.each([1, 2, 3])('a room among friends, with seed %i', (seed) => {
 
     expect(hostsOf(...network.devices)).toEqual([successor.id]);
     expect(await write(successor, 'goal')).toBe(true);
-    expect([...successor.disk.keys()]).toEqual(['score', 'goal']);
+    expect(notesOn(successor)).toEqual(['score', 'goal']);
+  });
+
+  it('continues unasked after a reload only if the host had no successor', async () => {
+    const network = new Network(seed, startNotebook);
+    const first = network.add();
+    await write(first, 'score');
+    first.kill();
+    const [reloaded, friend] = [network.add(first), network.add()];
+    await network.runUntil(() => isSettled(network.devices));
+    expect([friend.state.host, notesOn(reloaded)]).toEqual([first.id, ['score']]);
+
+    reloaded.kill();
+    friend.kill();
+    const last = network.add(reloaded);
+    await network.run(15_000);
+    expect(last.state.phase).toBe('alone');
+    last.room.continueAlone();
+    expect(await write(last, 'goal')).toBe(true);
+    expect(notesOn(last)).toEqual(['score', 'goal']);
   });
 
   it('hands over at once when the host is hidden, or its server fails', async () => {
@@ -103,17 +125,6 @@ describe.each([1, 2, 3])('a room among friends, with seed %i', (seed) => {
     guest.leave();
 
     expect(await write(host, 'goal')).toBe(true);
-  });
-
-  it('offers a reloaded host its stored room if nobody else has it', async () => {
-    const [network, host] = await open(1);
-    host.leave();
-    const reloaded = network.add(host);
-    await network.runUntil(() => reloaded.state.phase === 'alone');
-    reloaded.room.continueAlone();
-    await write(reloaded, 'goal');
-
-    expect([...reloaded.disk.keys()]).toEqual(['score', 'goal']);
   });
 
   it('keeps a successor that is offline, or has slept, from taking over', async () => {

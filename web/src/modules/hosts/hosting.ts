@@ -8,6 +8,9 @@ const SETTLE_MS = SILENCE_MS + 1_000;
 /** A guest that has stalled the room is not appointed again for this long. */
 const PASSED_OVER_MS = 10_000;
 
+/** A host stores this file while it has no successor. It is not part of the room. */
+export const SOLO_FILE = 'solo';
+
 /** What a room needs from its device. */
 export interface RoomDevice {
   self: string;
@@ -16,7 +19,7 @@ export interface RoomDevice {
   /** A random 32-bit number. */
   random(): number;
   startServer(setup: Omit<ServerSetup, 'room' | 'owner'>): Server;
-  /** Stores a commit on this device, in order. Number 0 replaces all files. */
+  /** Stores a commit on this device, in order. Number 0 replaces all files, and -1 is not the server's. */
   store(commit: Commit, done: () => void): void;
 }
 
@@ -56,6 +59,7 @@ export class Hosting implements Inheritance {
   constructor(device: RoomDevice, peers: Peers, from: Inheritance, onFailed: (error: Error) => void) {
     [this.#device, this.#peers] = [device, peers];
     [this.files, this.epochs, this.clockOffsetMs] = [new Map(from.files), from.epochs, from.clockOffsetMs];
+    this.files.delete(SOLO_FILE);
     this.#settledMs = this.#soloFromMs = peers.nowMs + SETTLE_MS;
     this.#beginEpoch(device.random());
     const image = this.#image();
@@ -93,7 +97,7 @@ export class Hosting implements Inheritance {
 
   goSolo(): void {
     if (this.isSolo) return;
-    this.isSolo = true;
+    this.#setSolo(true);
     this.#beginEpoch(this.#device.random());
     this.#acknowledge();
   }
@@ -138,8 +142,14 @@ export class Hosting implements Inheritance {
     return hasResigned;
   }
 
+  #setSolo(isSolo: boolean): void {
+    this.isSolo = isSolo;
+    const writes: Commit['writes'] = [[SOLO_FILE, isSolo ? new Uint8Array() : null]];
+    this.#device.store({ number: -1, timeMs: 0, writes }, () => {});
+  }
+
   #appoint(peer: string): void {
-    this.isSolo = false;
+    this.#setSolo(false);
     this.#copy = new CopySender(this.#peers, peer, this.#device.random());
     this.#copy.add(this.#image());
   }

@@ -1,7 +1,7 @@
 import { viewOf } from '../../edge/bytes';
 import { Copy } from './copy';
 import { FrameType } from './friends_generated';
-import { Hosting, type Inheritance, type RoomDevice } from './hosting';
+import { Hosting, SOLO_FILE, type Inheritance, type RoomDevice } from './hosting';
 import { descends, HEAD_BYTES, isHosting, Peers, SILENCE_MS, type Peer } from './peers';
 import type { Files, HostState, Meeting, MeetingListener, Pipe, PipeListener } from './types';
 
@@ -48,7 +48,7 @@ export class FriendsRoom implements MeetingListener {
   #heir: string | null = null;
   #epochs: number[] = [];
   #copy: Copy | null = null;
-  /** The room as this device last hosted it. Only its player can decide to go on from there. */
+  /** The room as this device last hosted it. If it had a successor, only its player can decide to go on. */
   #kept: Inheritance | null = null;
   #connection: { number: number; listener: PipeListener } | null = null;
   #connections = 0;
@@ -213,6 +213,7 @@ export class FriendsRoom implements MeetingListener {
     const next = this.#nextHost(isCarried);
     if (next) this.#follow(next);
     else if (isCarried) this.#takeOverIfElected();
+    else if (this.#kept?.files.has(SOLO_FILE) && nowMs > ALONE_MS) this.#beginHosting(this.#kept).goSolo();
     else if (!this.#hearsHost) this.#takeOverIfAgreed();
   }
 
