@@ -206,6 +206,20 @@ public sealed class FriendsTests(BrowserFixture chromium, FirefoxFixture firefox
         Assert.Equal("0", await bob.ReadAsync("board.top.length"));
     }
 
+    [Fact]
+    public async Task A_lone_host_resumes_its_room_and_is_told_when_the_relay_is_gone()
+    {
+        await using var ada = await EnterWithoutDotnetAsync(await ServeFilesAsync("Eights"), "host: 'friends'");
+        var options = $"{{ runtime: 'never', invitation: '{await ada.ReadAsync(Link)}' }}";
+
+        await ada.ReadAsync($"(world.leave(), window.world = await (await import('./egregore.js')).join({options}))");
+        Assert.Equal($"{ada.Id} null", await ada.ReadAsync("`${world.host.player} ${world.host.warning}`"));
+
+        await _relay!.DisposeAsync();
+        _relay = null;
+        await ada.UntilAsync("world.host.warning?.includes('introduces friends')");
+    }
+
     /// <summary>Starts a plain file server and a relay, and returns the page's address.</summary>
     private async Task<string> ServeFilesAsync(string game)
     {

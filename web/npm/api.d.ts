@@ -90,7 +90,7 @@ export interface Host {
   /** The players who want another host, and how many make a majority. */
   readonly votes: readonly string[];
   readonly votesNeeded: number;
-  /** A sentence for the player if the host seems to cheat, or if this device cannot store the game. */
+  /** A sentence for the player if the host seems to cheat, or this device cannot store the game or reach a relay. */
   readonly warning: string | null;
   /** What lets friends in; null on the device. Anybody who has it can join. */
   readonly invitation: { readonly link: string; readonly code: string } | null;

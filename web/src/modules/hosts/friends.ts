@@ -11,6 +11,8 @@ import type { Commit, Files } from './types';
 import type { VenueListener } from './venues';
 
 const TICK_MS = 100;
+/** A host that waits for friends is warned after this long without a relay. */
+const NO_RELAY_MS = 10_000;
 /** The store with the last room that this device has hosted, and the file in it that has the room's secret. */
 const DISK = 'friends';
 const SECRET = 'secret';
@@ -35,6 +37,7 @@ export async function openFriends(setup: FriendsSetup): Promise<Friends> {
   let disk: Promise<Disk | void> | undefined;
   let preloaded: Promise<void> | undefined;
   let hasProgram = true;
+  let unreachableMs = 0;
 
   const meeting = meet(secret, page, {
     linked: (peer) => room.linked(peer),
@@ -56,7 +59,7 @@ export async function openFriends(setup: FriendsSetup): Promise<Friends> {
     },
     onFailed: (error) => (room.state.successor ? console.error(error) : setup.onFailed(error)),
   });
-  const stopTicker = clockTicker(() => room.tick(), TICK_MS);
+  const stopTicker = clockTicker(tick, TICK_MS);
   document.addEventListener('visibilitychange', updateAvailability, { signal: left.signal });
 
   return {
@@ -72,6 +75,15 @@ export async function openFriends(setup: FriendsSetup): Promise<Friends> {
       await (await disk)?.close();
     },
   };
+
+  function tick(): void {
+    room.tick();
+    const wasWarned = unreachableMs > NO_RELAY_MS;
+    const isWaiting = room.state.host === page.self && !room.state.successor;
+    unreachableMs = isWaiting && !meeting.hasRelay ? unreachableMs + TICK_MS : 0;
+    const isWarned = unreachableMs > NO_RELAY_MS;
+    if (isWarned !== wasWarned) setup.onRelayProblem(isWarned ? meeting.explain() : null);
+  }
 
   function store(commit: Commit, done: () => void): void {
     if (commit.number === 0) commit = { ...commit, writes: [...commit.writes, [SECRET, toUtf8(secret)]] };

@@ -40,6 +40,7 @@ export class Hosted implements HostedRoom {
   #dialedHost: string | null = null;
   #suspicion: string | null = null;
   #storageProblem: string | null = null;
+  #relayProblem: string | null = null;
   #onLive = () => {};
   #closed: Promise<void> | undefined;
 
@@ -88,6 +89,10 @@ export class Hosted implements HostedRoom {
       onChange: (state) => this.#follow(state),
       onStorageProblem: (text) => {
         this.#storageProblem = text;
+        this.#change({});
+      },
+      onRelayProblem: (text) => {
+        this.#relayProblem = text;
         this.#change({});
       },
       onFailed: (error) => {
@@ -178,7 +183,7 @@ export class Hosted implements HostedRoom {
   }
 
   #change(changes: Partial<Host>): void {
-    Object.assign(this.#host, changes, { warning: this.#suspicion ?? this.#storageProblem });
+    Object.assign(this.#host, changes, { warning: this.#suspicion ?? this.#storageProblem ?? this.#relayProblem });
     // A listener may vote or leave, which must not happen within a call from the room or the client core.
     queueMicrotask(() => this.#listeners.forEach((listener) => call(listener)));
   }

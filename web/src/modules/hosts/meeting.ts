@@ -68,6 +68,8 @@ interface Peer {
 export interface BrowserMeeting extends Meeting {
   /** Those of the maker and of the game's server, with a current TURN login. */
   iceServers(): RTCIceServer[];
+  /** Whether newcomers can reach this device. */
+  readonly hasRelay: boolean;
 }
 
 /** Never throws: `explain` tells what is wrong. The secret comes from secret.ts. */
@@ -113,7 +115,7 @@ class RelayedMeeting implements BrowserMeeting {
     const { hosts } = this.#device.game;
     if (typeof RTCPeerConnection === 'undefined') return REASONS.noWebRtc;
     if (!hosts?.server && !hosts?.relays.length) return REASONS.noRelay;
-    if (!this.#hasRelay) {
+    if (!this.hasRelay) {
       const names = hosts.server ? "the game's server" : hosts.relays.map((url) => new URL(url).host).join(' or ');
       const problem = this.#relays[0]?.problem || 'no answer';
       return `This device cannot reach ${names}, which introduces friends (${problem}). Check your connection.`;
@@ -130,7 +132,7 @@ class RelayedMeeting implements BrowserMeeting {
     this.#peers.clear();
   }
 
-  get #hasRelay(): boolean {
+  get hasRelay(): boolean {
     return this.#relays.some((relay) => relay.isOpen);
   }
 
@@ -173,12 +175,12 @@ class RelayedMeeting implements BrowserMeeting {
     // Brokers learn nothing about a game whose server has never failed.
     for (const relay of this.#server && !this.#server.problem ? [this.#server] : this.#relays) relay.tick(nowMs);
     // A relay may lose a hello.
-    if (this.#hasRelay && this.#peers.size === 0 && nowMs >= this.#helloDueMs) this.#greetEverybody();
+    if (this.hasRelay && this.#peers.size === 0 && nowMs >= this.#helloDueMs) this.#greetEverybody();
     for (const peer of this.#peers.values()) {
       if (peer.link?.state === 'open' || nowMs < peer.dueMs) continue;
       if (peer.link) this.#unlink(peer);
       else if (peer.unanswered >= UNANSWERED_MAX) this.#peers.delete(peer.id);
-      else if (this.#hasRelay) {
+      else if (this.hasRelay) {
         if (peer.unanswered++ > 0) peer.problem = '';
         peer.dueMs = nowMs + helloDelayMs(peer.hellos++);
         void this.#signal(peer, 'hello');
