@@ -70,6 +70,7 @@ const client: Plugin = {
       maps: await emit('maps.js', 'src/maps/main.ts'),
     };
     this.emitFile({ type: 'asset', fileName: 'egregore.js', source: await bundle('src/client/main.ts', { BUNDLES }) });
+    this.emitFile({ type: 'asset', fileName: 'egregore-client.js', source: await bundle('src/runtime/client.ts') });
     this.emitFile({ type: 'asset', fileName: 'modules/ui.js', source: await bundle('src/widgets/main.ts') });
     this.emitFile({ type: 'asset', fileName: 'modules/seats.js', source: await bundle('src/widgets/seats.ts') });
     await bundle('src/client/node.ts', {}, path('dist-node'));

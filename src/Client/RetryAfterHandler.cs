@@ -8,7 +8,11 @@ namespace Egregore;
 /// </summary>
 /// <param name="onWait">Gets each delay before it begins.</param>
 internal sealed class RetryAfterHandler(Action<TimeSpan>? onWait = null)
-    : DelegatingHandler(new SocketsHttpHandler { PooledConnectionIdleTimeout = IdleMax })
+    : DelegatingHandler(
+        OperatingSystem.IsBrowser()
+            ? new HttpClientHandler()
+            : new SocketsHttpHandler { PooledConnectionIdleTimeout = IdleMax }
+    )
 {
     /// <summary>
     /// A client takes longer than this to notice that the network has died, so it never reconnects over a dead pooled

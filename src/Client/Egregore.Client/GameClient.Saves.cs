@@ -38,11 +38,11 @@ public sealed partial class GameClient
     private static async Task<T> RequestAsync<T>(
         Uri server,
         GameClientOptions player,
-        Func<ServerLogin, Wire.EcdsaP256, Task<T>> request,
+        Func<ServerLogin, PlayerKey, Task<T>> request,
         CancellationToken cancel
     )
     {
-        using var key = PlayerKey.Load(player.KeyFile);
+        using var key = await PlayerKey.LoadAsync(player.KeyFile, cancel);
         return await RequestAsync(
             server,
             async login =>

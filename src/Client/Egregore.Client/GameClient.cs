@@ -7,8 +7,8 @@ using Egregore.Wire;
 namespace Egregore.Client;
 
 /// <summary>
-/// A native client, for a bot or a desktop game. Like a browser client, it has a key, a cache of the rows,
-/// client-side prediction of its own movement, and direct links to peers.
+/// The client for C#: in a desktop game, in a bot, or in a browser's WebAssembly. It has a key, a cache of the rows,
+/// client-side prediction, and direct links to peers.
 /// </summary>
 /// <remarks>
 /// Use it from one thread, and call <see cref="Update"/> once per frame. The other members show the state as of the
@@ -26,9 +26,8 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
 
     private readonly IGameHost _host;
     private readonly HttpClient? _http;
-    private readonly EcdsaP256 _key;
-    private readonly RtcHost? _rtc;
-    private readonly DirectLinks? _links;
+    private readonly PlayerKey _key;
+    private readonly IDisposable? _rtc;
     private readonly TimeProvider _time;
     private readonly long _startMs;
     private readonly long _startStamp;
@@ -43,7 +42,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         IGameHost? local,
         Game game,
         HttpClient? http,
-        EcdsaP256 key,
+        PlayerKey key,
         ReadOnlyMemory<byte> playerKey,
         ulong seed,
         string room,
@@ -54,8 +53,6 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     {
         (_http, _key, _time) = (http, key, time);
         (_startMs, _startStamp) = (time.GetUtcNow().ToUnixTimeMilliseconds(), time.GetTimestamp());
-        foreach (var load in Definition.ClientKernels.Values)
-            load();
         var joining = new ClientCoreOptions
         {
             Cache = options.Cache,
@@ -63,20 +60,29 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
             IsSpectator = options.Spectate,
             RoomOptions = game.EncodeOptions(options.RoomOptions),
         };
-        _rtc = local is null && options is { Direct: true, Spectate: false } ? OpenRtc(http!.BaseAddress!) : null;
-        _links = _rtc is null
-            ? null
-            : new DirectLinks(_rtc, RtcCertificate.Generate(), OnLinkProblem) { HidesAddress = options.HideAddress };
-        _host = local ?? new NativeHost(room, new ServerLogin(http!), key, _links);
+        var isDirect = local is null && options is { Direct: true, Spectate: false };
+        if (OperatingSystem.IsBrowser())
+        {
+            _host = new BrowserHost(room, new ServerLogin(http!), key, isDirect, options.HideAddress);
+        }
+        else
+        {
+            foreach (var load in Definition.ClientKernels.Values)
+                load();
+            var rtc = isDirect ? OpenRtc(http!.BaseAddress!) : null;
+            var links = rtc is null ? null : new DirectLinks(rtc, RtcCertificate.Generate(), OnLinkProblem);
+            links?.HidesAddress = options.HideAddress;
+            (_rtc, _host) = (rtc, local ?? new NativeHost(room, new ServerLogin(http!), key.Native, links));
+            _store = options.ModulesFolder is { } folder ? new ModuleStore(folder) : null;
+        }
+
         var randomSeed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
         _host.ClientCore = CreateCore(_host, playerKey, options.Name, joining, randomSeed);
         ClientCore.LinkWithStrangers = options.LinkWithStrangers;
         ClientCore.Cache.Db.Meter.Clock = time;
         ClientCore.Modules.Failed += OnModuleFailed;
         ClientCore.Modules.Start(game);
-        _store = options.ModulesFolder is { } folder ? new ModuleStore(folder) : null;
-        if (_host is NativeHost remote)
-            ClientCore.IceServersReceived += remote.UseIce;
+        ClientCore.IceServersReceived += _host.UseIce;
         ClientCore.Cache.Settled = Settled;
         ClientCore.Cache.PredictionFailed = OnPredictionFailed;
         ClientCore.RefusedByServer += refusal => NoticeReceived?.Invoke(refusal.Text);
@@ -102,11 +108,11 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     public bool IsLive => ClientCore.IsLive;
 
     /// <summary>The number of open direct links to other players.</summary>
-    public int DirectLinkCount => _links?.OpenCount ?? 0;
+    public int DirectLinkCount => _host.DirectLinkCount;
 
     /// <summary>
     /// Why a direct link, or UDP to the server, last failed to open; null if none has. The game then plays through the
-    /// WebSocket. The first problem is also written to standard error.
+    /// WebSocket. The first problem is also written to standard error. A browser has it only in its console.
     /// </summary>
     public string? LinkProblem { get; private set; }
 
@@ -148,7 +154,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         CancellationToken cancellationToken
     )
     {
-        var client = new GameClient(local, game, http: null, key, key.PublicKey, seed, room, options, time);
+        var client = new GameClient(local, game, http: null, new(key), key.PublicKey, seed, room, options, time);
         try
         {
             await client.EnterAsync(onProgress: null, cancellationToken);
@@ -166,7 +172,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         Game game,
         GameClientOptions options,
         TimeProvider? time,
-        byte[]? earlierKey,
+        PlayerKey? earlierKey,
         int attempt,
         CancellationToken cancellationToken
     )
@@ -174,7 +180,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         var hasAccounts = game.AccountRules is not null;
         if (options.Token is not null && !hasAccounts)
             throw new ArgumentException("A token needs new AccountsModule() in the game's Modules.", nameof(options));
-        var key = earlierKey is null ? PlayerKey.Load(options.KeyFile) : EcdsaP256.FromPrivateKey(earlierKey);
+        var key = earlierKey ?? await PlayerKey.LoadAsync(options.KeyFile, cancellationToken);
         var http = ServerLogin.CreateHttpClient(server);
         GameClient? client = null;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -191,7 +197,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
                 () => login.ChooseRoomAsync(key, game, options, limit.Token),
                 limit.Token
             );
-            // The constructor may compile a kernel, which is no wait for the server.
+            // Compiling or downloading a kernel may take longer.
             limit.CancelAfter(Timeout.Infinite);
             client = new GameClient(
                 local: null,
@@ -204,6 +210,8 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
                 options,
                 time ?? TimeProvider.System
             );
+            if (OperatingSystem.IsBrowser())
+                await ((BrowserHost)client._host).LoadAsync(http.BaseAddress!, () => (long)client.NowMs, limit.Token);
             limit.CancelAfter(JoinTimeoutMs);
             await client.EnterAsync(() => limit.CancelAfter(JoinTimeoutMs), limit.Token);
             return client;
@@ -215,7 +223,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
                 && attempt < ProtocolLimits.MatchAttemptsMax
             )
         {
-            earlierKey = key.ExportPrivateKey();
+            earlierKey = key.Copy();
             await client.DisposeAsync();
             return await JoinAsync(server, game, options, time, earlierKey, attempt + 1, cancellationToken);
         }
@@ -374,9 +382,16 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     }
 
     /// <summary>
-    /// A blocking <see cref="DisposeAsync"/>, for programs whose window must stay on the main thread.
+    /// A blocking <see cref="DisposeAsync"/>, for programs whose window must stay on the main thread. A browser cannot
+    /// block, so there it returns while the client is still leaving.
     /// </summary>
-    public void Dispose() => Task.Run(() => DisposeAsync().AsTask()).GetAwaiter().GetResult();
+    public void Dispose()
+    {
+        if (OperatingSystem.IsBrowser())
+            _ = DisposeAsync().AsTask();
+        else
+            Task.Run(() => DisposeAsync().AsTask()).GetAwaiter().GetResult();
+    }
 
     protected override void Flush() => _host.Flush();
 

@@ -2,7 +2,7 @@ using Egregore.World.Client;
 
 namespace Egregore.Client;
 
-/// <summary>The settings with which a native client joins a world.</summary>
+/// <summary>The settings with which a <see cref="GameClient"/> joins a world.</summary>
 public sealed record GameClientOptions
 {
     /// <summary>The display name, truncated to 32 characters. Default empty: the server assigns one.</summary>
@@ -21,7 +21,7 @@ public sealed record GameClientOptions
 
     /// <summary>
     /// The file that stores the player's key, and so its identity, between runs. Created if it is missing. Default
-    /// null: a new player each time.
+    /// null: a new player each time. A browser ignores it, and stores a key for each tab.
     /// </summary>
     public string? KeyFile { get; init; }
 
@@ -33,13 +33,13 @@ public sealed record GameClientOptions
 
     /// <summary>
     /// A folder for the saved state of client modules, such as the content library. Created if it is missing. Default
-    /// null: nothing is stored.
+    /// null: nothing is stored. A browser ignores it, and uses its own storage.
     /// </summary>
     public string? ModulesFolder { get; init; }
 
     /// <summary>
     /// Whether to use WebRTC: direct links to nearby players, and datagrams to the server. Without it,
-    /// everything takes the WebSocket. Default true.
+    /// everything takes the WebSocket. Default true. In a browser, the newest such client of a page has the links.
     /// </summary>
     public bool Direct { get; init; } = true;
 

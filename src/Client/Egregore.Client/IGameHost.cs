@@ -1,4 +1,5 @@
 using Egregore.Peer;
+using Egregore.Wire;
 
 namespace Egregore.Client;
 
@@ -9,6 +10,10 @@ namespace Egregore.Client;
 internal interface IGameHost : IClientCoreHost, IAsyncDisposable
 {
     ClientCore ClientCore { set; }
+
+    int DirectLinkCount => 0;
+
+    void UseIce(IceServers servers) { }
 
     Task ConnectAsync(long nowMs, CancellationToken cancel);
 

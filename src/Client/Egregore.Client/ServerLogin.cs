@@ -30,7 +30,11 @@ public sealed class ServerLogin(HttpClient http)
     private Uri[] _nodes = [Folder(http.BaseAddress!)];
 
     /// <summary>The host name of the current node, or its IP address in URL form.</summary>
-    internal string Host => _node.HostNameType == UriHostNameType.Dns ? _node.IdnHost : _node.Host;
+    private string Host => _node.HostNameType == UriHostNameType.Dns ? _node.IdnHost : _node.Host;
+
+    /// <summary>The announced ICE servers, with the current node if it answers STUN.</summary>
+    internal string[] UrlsOf(IceServers servers) =>
+        servers.StunPort == 0 ? [.. servers.Urls] : [$"stun:{Host}:{servers.StunPort}", .. servers.Urls];
 
     /// <summary>
     /// Creates an HTTP client for a server. A request times out after 20 s, and waits up to 10 s for a rate limit.
@@ -117,7 +121,10 @@ public sealed class ServerLogin(HttpClient http)
     }
 
     /// <exception cref="HttpRequestException">The server is unreachable or refuses; the message says why.</exception>
-    public async Task<string> TicketAsync(EcdsaP256 key, CancellationToken cancel)
+    public Task<string> TicketAsync(EcdsaP256 key, CancellationToken cancel) => LogInAsync(new PlayerKey(key), cancel);
+
+    /// <inheritdoc cref="TicketAsync"/>
+    internal async Task<string> LogInAsync(PlayerKey key, CancellationToken cancel)
     {
         var publicKey = Base64Url.EncodeToString(key.PublicKey.Span);
         var challenge = await PostAsync(
@@ -131,7 +138,7 @@ public sealed class ServerLogin(HttpClient http)
         var host = _node.IdnHost;
         var prefix = System.Text.Encoding.UTF8.GetBytes($"egregore login 2\n{host}\n");
         var signature = Base64Url.EncodeToString(
-            key.Sign([.. prefix, .. Base64Url.DecodeFromChars(challenge.Challenge)])
+            await key.SignAsync([.. prefix, .. Base64Url.DecodeFromChars(challenge.Challenge)])
         );
         var ticket = await PostAsync(
             "api/session/ticket",
@@ -146,11 +153,11 @@ public sealed class ServerLogin(HttpClient http)
     /// <summary>In a game with accounts: signs this device in with the token, and asks for its player.</summary>
     /// <returns>The key for its signatures; see <see cref="PlayerKeys"/>.</returns>
     /// <exception cref="HttpRequestException">See <see cref="TicketAsync"/>.</exception>
-    internal async Task<byte[]> PlayerKeyAsync(EcdsaP256 key, string? token, CancellationToken cancel)
+    internal async Task<byte[]> PlayerKeyAsync(PlayerKey key, string? token, CancellationToken cancel)
     {
         var reply = await PostAsync(
             "api/account/login",
-            new AccountRequest(await TicketAsync(key, cancel), Base64Url.EncodeToString(key.PublicKey.Span), token),
+            new AccountRequest(await LogInAsync(key, cancel), Base64Url.EncodeToString(key.PublicKey.Span), token),
             LoginJson.Default.AccountRequest,
             LoginJson.Default.AccountReply,
             cancel
@@ -172,7 +179,7 @@ public sealed class ServerLogin(HttpClient http)
         PostRoomAsync(new RoomRequest(name, Private: false, Create: false, Spectate: false), cancel);
 
     /// <summary>Returns the name of the room that the options select; empty for the main world.</summary>
-    internal Task<string> ChooseRoomAsync(EcdsaP256 key, Game game, GameClientOptions options, CancellationToken cancel)
+    internal Task<string> ChooseRoomAsync(PlayerKey key, Game game, GameClientOptions options, CancellationToken cancel)
     {
         if (options.Room is not { } room)
             return Task.FromResult("");
@@ -193,7 +200,7 @@ public sealed class ServerLogin(HttpClient http)
     /// Searches until there is a match, and returns its room. It tolerates an outage of up to half a minute.
     /// </summary>
     /// <exception cref="HttpRequestException">The search has failed or timed out; the message says why.</exception>
-    private async Task<string> MatchAsync(EcdsaP256 key, byte[] options, RoomChoice match, CancellationToken cancel)
+    private async Task<string> MatchAsync(PlayerKey key, byte[] options, RoomChoice match, CancellationToken cancel)
     {
         var search = Guid.NewGuid().ToString("N");
         for (var failures = 0; ; )
@@ -203,7 +210,7 @@ public sealed class ServerLogin(HttpClient http)
                 // The queue is on the node of the main world.
                 await FindAsync("/ws", cancel);
                 var request = new SearchRequest(
-                    await TicketAsync(key, cancel),
+                    await LogInAsync(key, cancel),
                     search,
                     options,
                     match.Party,
@@ -237,7 +244,7 @@ public sealed class ServerLogin(HttpClient http)
                     or HttpRequestException { StatusCode: null or >= HttpStatusCode.BadGateway };
     }
 
-    internal async Task<IReadOnlyList<SavedRoom>> SavesAsync(EcdsaP256 key, CancellationToken cancel)
+    internal async Task<IReadOnlyList<SavedRoom>> SavesAsync(PlayerKey key, CancellationToken cancel)
     {
         using var reply = await SendAsPlayerAsync(key, "api/saves", body: null, cancel);
         var slots = await ReadAsync(reply, LoginJson.Default.SlotReplyArray, cancel);
@@ -253,7 +260,7 @@ public sealed class ServerLogin(HttpClient http)
         ];
     }
 
-    internal async Task<byte[]> SaveFileAsync(EcdsaP256 key, int slot, CancellationToken cancel)
+    internal async Task<byte[]> SaveFileAsync(PlayerKey key, int slot, CancellationToken cancel)
     {
         using var reply = await SendAsPlayerAsync(key, $"api/saves/{slot}", body: null, cancel);
         return reply.IsSuccessStatusCode
@@ -262,7 +269,7 @@ public sealed class ServerLogin(HttpClient http)
     }
 
     /// <summary>Starts a private room from a slot, or else from a file, and returns its code.</summary>
-    private async Task<string> LoadAsync(EcdsaP256 key, int? slot, ReadOnlyMemory<byte> file, CancellationToken cancel)
+    private async Task<string> LoadAsync(PlayerKey key, int? slot, ReadOnlyMemory<byte> file, CancellationToken cancel)
     {
         using var body = new ReadOnlyMemoryContent(slot is null ? file : default);
         using var reply = await SendAsPlayerAsync(
@@ -275,7 +282,7 @@ public sealed class ServerLogin(HttpClient http)
     }
 
     private async Task<HttpResponseMessage> SendAsPlayerAsync(
-        EcdsaP256 key,
+        PlayerKey key,
         string path,
         HttpContent? body,
         CancellationToken cancel
@@ -286,7 +293,7 @@ public sealed class ServerLogin(HttpClient http)
             new Uri(_node, path)
         );
         request.Content = body;
-        request.Headers.Add("Egregore-Ticket", await TicketAsync(key, cancel));
+        request.Headers.Add("Egregore-Ticket", await LogInAsync(key, cancel));
         return await http.SendAsync(request, cancel);
     }
 

@@ -1,42 +1,18 @@
-using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
+using Egregore.Browser;
 using Egregore.Tab.Format;
-using Egregore.Tab.Interop;
 
 namespace Egregore.Tab;
 
 /// <summary>
-/// The records of one frame, packed as <see cref="RecordReader"/> reads them: those for the page (see
-/// <see cref="RecordType"/>), or messages for direct links. The buffer grows with the changed rows, which the cache
-/// bounds.
+/// The records of one frame, for the page. The buffer grows with the changed rows, which the cache bounds.
 /// </summary>
-internal sealed class FrameRecords
+internal sealed class FrameRecords : RecordWriter
 {
-    private byte[] _bytes = new byte[16 * 1024];
-    private int _length;
-
-    /// <summary>The records since the last <see cref="Clear"/>.</summary>
-    public Span<byte> Packed => _bytes.AsSpan(0, _length);
-
     /// <summary>Appends a record, and returns its zeroed body, which is valid until the next call.</summary>
     public Span<byte> Add(RecordType type, int source, int bodyBytes) => AddRaw((byte)type, source, bodyBytes);
-
-    /// <summary>Appends a record of any type, and returns its zeroed body.</summary>
-    public Span<byte> AddRaw(byte type, int source, int bodyBytes)
-    {
-        var length = RecordReader.HeadBytes + bodyBytes;
-        if (_bytes.Length - _length < length)
-            Array.Resize(ref _bytes, Math.Max(_bytes.Length * 2, _length + length));
-        var record = _bytes.AsSpan(_length, length);
-        record.Clear();
-        BinaryPrimitives.WriteUInt16LittleEndian(record, (ushort)source);
-        record[2] = type;
-        BinaryPrimitives.WriteInt32LittleEndian(record[4..], bodyBytes);
-        _length += length;
-        return record[RecordReader.HeadBytes..];
-    }
 
     /// <summary>Appends a record whose body is a struct and a text.</summary>
     public void Add<THead>(RecordType type, THead head, string text)
@@ -68,6 +44,4 @@ internal sealed class FrameRecords
         Clear();
         return taken;
     }
-
-    public void Clear() => _length = 0;
 }

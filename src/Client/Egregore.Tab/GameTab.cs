@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
+using Egregore.Browser;
 using Egregore.Peer;
 using Egregore.Tab.Format;
-using Egregore.Tab.Interop;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Rollback;
@@ -64,7 +64,7 @@ internal sealed class GameTab
         Core.Modules.Emitted += (module, body) => AddModuleRecord(RecordType.ModuleEvent, module, body);
         Core.Modules.Failed += (module, exception) =>
             _records.AddText(RecordType.GameError, $"The module {module} failed: {exception}");
-        Core.Modules.Saved += (module, state) => _ = Store.SaveAsync(KeyOf(module), state.ToArray());
+        Core.Modules.Saved += BrowserEdge.SaveModule;
         Core.Events.Received += OnEvent;
         Core.Events.Settled += (number, isConfirmed) =>
             _records.Add(RecordType.Settled, new PredictionHead { Number = number, IsConfirmed = isConfirmed }, "");
@@ -163,16 +163,8 @@ internal sealed class GameTab
         _game.AreModulesDeferred = false;
         Core.Modules.Start(_game);
         foreach (var module in Core.Modules.Names)
-            _ = RestoreAsync(module);
+            _ = Host.RestoreModuleAsync(module, () => NowMs);
     }
-
-    private async Task RestoreAsync(string module)
-    {
-        if (await Store.LoadAsync(KeyOf(module)) > 0)
-            Core.Modules.Restore(module, Store.Take(KeyOf(module)), NowMs);
-    }
-
-    private static string KeyOf(string module) => "part/" + module;
 
     private void Pump(double nowMs, int queues)
     {

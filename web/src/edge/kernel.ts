@@ -33,14 +33,15 @@ export function kernelRun(kernel: number, input: Uint8Array, fuel: number, outpu
   return run(() => instantiate(modules[kernel]!), input, fuel, outputMax)?.slice() ?? null;
 }
 
-/** Downloads and compiles the kernels of the game's simulation. */
+/** Downloads and compiles the kernels of the game's simulation, each once. */
 export async function kernelsFetch(
   paths: string[],
   addressOf: (path: string) => string,
-  fromCdn: (address: string) => Promise<Response> | undefined,
+  fromCdn?: (address: string) => Promise<Response> | undefined,
 ): Promise<void> {
   for (const path of paths) {
-    const response = fromCdn(addressOf(path)) ?? send(addressOf(path), { timeoutMs: DOWNLOAD_MS_MAX });
+    if (resident.some((kernel) => kernel.path === path)) continue;
+    const response = fromCdn?.(addressOf(path)) ?? send(addressOf(path), { timeoutMs: DOWNLOAD_MS_MAX });
     resident.push({ path, module: await precompile(response) });
   }
 }

@@ -1,23 +1,25 @@
 using System.Runtime.InteropServices.JavaScript;
+using System.Runtime.Versioning;
 
-namespace Egregore.Tab.Interop;
+namespace Egregore.Browser;
 
 /// <summary>web/src/edge/crypto.ts: the tab's key pair, in WebCrypto.</summary>
+[SupportedOSPlatform("browser")]
 internal static partial class Crypto
 {
     /// <summary>
     /// The public key as an uncompressed point. On an account's additional device, it includes a certificate.
     /// </summary>
-    [JSImport("cryptoPublicKey", Program.ImportModule)]
+    [JSImport("cryptoPublicKey", BrowserEdge.ImportModule)]
     public static partial byte[] PublicKey();
 
     /// <summary>The signature in base64, 64 bytes r||s.</summary>
-    [JSImport("cryptoSign", Program.ImportModule)]
+    [JSImport("cryptoSign", BrowserEdge.ImportModule)]
     public static partial Task<string> SignAsync(byte[] bytes);
 
-    [JSImport("cryptoVerify", Program.ImportModule)]
+    [JSImport("cryptoVerify", BrowserEdge.ImportModule)]
     public static partial Task<bool> VerifyAsync(byte[] publicKey, byte[] signature, byte[] bytes);
 
-    [JSImport("cryptoRandom", Program.ImportModule)]
+    [JSImport("cryptoRandom", BrowserEdge.ImportModule)]
     public static partial byte[] Random(int count);
 }

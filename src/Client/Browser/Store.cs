@@ -1,19 +1,21 @@
 using System.Runtime.InteropServices.JavaScript;
+using System.Runtime.Versioning;
 
-namespace Egregore.Tab.Interop;
+namespace Egregore.Browser;
 
 /// <summary>web/src/runtime/store.ts: what the browser stores for this tab's player.</summary>
+[SupportedOSPlatform("browser")]
 internal static partial class Store
 {
     /// <summary>Loads a value for <see cref="Take"/>, and returns its length; -1 if there is none.</summary>
-    [JSImport("storeLoad", Program.ImportModule)]
+    [JSImport("storeLoad", BrowserEdge.ImportModule)]
     public static partial Task<int> LoadAsync(string key);
 
     /// <summary>Returns the loaded value, once.</summary>
-    [JSImport("storeTake", Program.ImportModule)]
+    [JSImport("storeTake", BrowserEdge.ImportModule)]
     public static partial byte[] Take(string key);
 
     /// <summary>Stores a value. Returns false if it lasts only as long as this page.</summary>
-    [JSImport("storeSave", Program.ImportModule)]
+    [JSImport("storeSave", BrowserEdge.ImportModule)]
     public static partial Task<bool> SaveAsync(string key, byte[] bytes);
 }

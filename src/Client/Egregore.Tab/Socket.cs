@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices.JavaScript;
+using Egregore.Browser;
 
-namespace Egregore.Tab.Interop;
+namespace Egregore.Tab;
 
 /// <summary>web/src/runtime/core.ts: the page's connection to the server.</summary>
 internal static partial class Socket
@@ -12,10 +13,10 @@ internal static partial class Socket
     public const byte Closed = 2;
 
     /// <summary>Drops the message if the socket is not open or its send buffer is full.</summary>
-    [JSImport("socketSend", Program.ImportModule)]
+    [JSImport("socketSend", BrowserEdge.ImportModule)]
     public static partial void Send([JSMarshalAs<JSType.MemoryView>] Span<byte> message);
 
     /// <summary>See <see cref="RecordReader"/>.</summary>
-    [JSImport("socketDrain", Program.ImportModule)]
+    [JSImport("socketDrain", BrowserEdge.ImportModule)]
     public static partial int Drain([JSMarshalAs<JSType.MemoryView>] Span<byte> destination);
 }

@@ -1,0 +1,29 @@
+// /egregore-client.js: what C#'s GameClient imports in an application that starts .NET itself, such as Blazor.
+import { toBase64, type ByteView } from '../edge/bytes';
+import { cryptoStart, ownStore, sign } from '../edge/crypto';
+import { kernelsFetch } from '../edge/kernel';
+import { rtcConfigure as configure } from '../edge/rtc';
+import { storeOnDegraded } from '../edge/store';
+import { storeImports } from './store';
+
+export { cryptoPublicKey, cryptoVerify } from '../edge/crypto';
+export { kernelCall, kernelLoad, kernelOpen, kernelRun } from '../edge/kernel';
+export { rtcClose, rtcDrain, rtcOffer, rtcSend, rtcSignal } from '../edge/rtc';
+export const { storeLoad, storeTake, storeSave } = storeImports(() => ownStore);
+
+let identity: Promise<string> | undefined;
+
+/** All clients of a page are the same player. */
+export async function loadKey(): Promise<void> {
+  storeOnDegraded(console.warn);
+  await (identity ??= cryptoStart(location.search));
+}
+
+/** `server` ends with a slash, and each path begins with one. */
+export const loadKernels = (server: string, paths: string[]) => kernelsFetch(paths, (path) => server + path.slice(1));
+
+export const cryptoSign = (bytes: ByteView) => sign(bytes.slice()).then(toBase64);
+
+/** C# owns the WebSocket here, and has added its host to `urls`. */
+export const rtcConfigure = (urls: string, user: string, password: string, _stunPort: number, relayOnly: boolean) =>
+  configure(urls, user, password, relayOnly);
