@@ -83,6 +83,7 @@ public static class EgregoreCli
             new BrowserCommand(),
             new CheckCommand(),
             new TrimRuntimeCommand(),
+            new StripClientCommand(),
             new ExportCommand(),
             new DoctorCommand(),
         ];

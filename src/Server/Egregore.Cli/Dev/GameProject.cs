@@ -25,7 +25,9 @@ internal enum SourceKind
 /// </summary>
 internal sealed partial class GameProject : IAsyncDisposable
 {
-    private const string Extension = ".egregore-dev";
+    /// <summary>Added to the name of a built library of rules, it names the file with its build settings.</summary>
+    public const string Extension = ".egregore-dev";
+
     private const int ErrorsMax = 10;
 
     /// <summary>If this process is killed, its compiler server exits after so long without work.</summary>
@@ -80,6 +82,9 @@ internal sealed partial class GameProject : IAsyncDisposable
     /// <summary>Whether code that browsers cannot run is refused.</summary>
     public bool IsChecked => !_settings["check"].Contains("false");
 
+    /// <summary>Such a page contains the rules, so each edit needs MSBuild.</summary>
+    private bool HasCSharpPage => _settings.Contains("page");
+
     /// <summary>Finds the project, and builds it unless <c>dotnet run</c> has just done so.</summary>
     /// <exception cref="EgregoreEnvironmentException">There is no game's project, or it does not build.</exception>
     public static async Task<GameProject> OpenAsync(string path, CancellationToken cancel)
@@ -109,7 +114,7 @@ internal sealed partial class GameProject : IAsyncDisposable
     }
 
     public SourceKind KindOf(string path) =>
-        _assets.Contains(path) ? SourceKind.Other
+        _assets.Contains(path) || HasCSharpPage ? SourceKind.Other
         : _inputs.Contains(path) ? (File.Exists(path) ? SourceKind.Compiled : SourceKind.Other)
         : Path.GetExtension(path) is ".tmx" or ".tmj" or ".tsx" or ".tsj" or ".tx" or ".tj" or ".glb" or ".gltf"
             ? SourceKind.Other

@@ -80,17 +80,22 @@ internal sealed class BrowserAssembly
         return [.. Collect(game, follows, assembly => Of(assembly)._references).Select(Of)];
 
         BrowserAssembly Of(Assembly assembly) =>
-            Games.GetValue(game, StripRules).GetValueOrDefault(assembly) ?? Libraries.GetValue(assembly, OfLibrary);
+            Games.GetValue(game, static one => StripRules(one)).GetValueOrDefault(assembly)
+            ?? Libraries.GetValue(assembly, OfLibrary);
     }
 
+    /// <summary>The game's assembly and its libraries of rules, with what a C# client's own assemblies use.</summary>
+    public static List<BrowserAssembly> CollectForClient(Assembly game, string[] clients) =>
+        [.. StripRules(game, clients).Values];
+
     /// <summary>Strips the game together with each library that uses the engine, directly or through another.</summary>
-    private static Dictionary<Assembly, BrowserAssembly> StripRules(Assembly game)
+    private static Dictionary<Assembly, BrowserAssembly> StripRules(Assembly game, params string[] clients)
     {
         var libraries = CollectOriginals(game).FindAll(one => !IsOfEngine(one.GetName()));
         List<Assembly> rules = [game];
         while (libraries.Except(rules).FirstOrDefault(HasRules) is { } next)
             rules.Add(next);
-        return Strip(rules, isGame: true);
+        return Strip(rules, isGame: true, clients);
 
         bool HasRules(Assembly library) =>
             UsesEngine(library)
@@ -116,9 +121,13 @@ internal sealed class BrowserAssembly
             ? Strip([library], isGame: false)[library]
             : new(library, File.ReadAllBytes(library.Location), IsOfEngine(library.GetName()));
 
-    private static Dictionary<Assembly, BrowserAssembly> Strip(List<Assembly> assemblies, bool isGame) =>
+    private static Dictionary<Assembly, BrowserAssembly> Strip(
+        List<Assembly> assemblies,
+        bool isGame,
+        params string[] clients
+    ) =>
         ServerCodeStripper
-            .Strip([.. assemblies.Select(one => one.Location)], isGame)
+            .Strip([.. assemblies.Select(one => one.Location)], isGame, clients)
             .Zip(assemblies, (copy, assembly) =>
                 (assembly, new BrowserAssembly(assembly, copy.Image, !isGame, copy.References))
             )

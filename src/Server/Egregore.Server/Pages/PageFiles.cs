@@ -17,6 +17,7 @@ namespace Egregore.Server.Pages;
 internal sealed partial class PageFiles : IDisposable
 {
     private const string BrowserPrefix = "/_egregore/";
+    private const string BlazorPrefix = "/_framework/";
     private const string BrotliSuffix = ".br";
 
     private static readonly FileExtensionContentTypeProvider ContentTypes = new(
@@ -308,7 +309,9 @@ internal sealed partial class PageFiles : IDisposable
     ];
 
     private bool IsHashed(IFileProvider provider, string name) =>
-        provider == _browser ? BrowserHash().IsMatch(name) : provider != _gamePages && PageHash().IsMatch(name);
+        provider == _browser || name.StartsWith(BlazorPrefix, StringComparison.Ordinal)
+            ? BrowserHash().IsMatch(name)
+            : provider != _gamePages && PageHash().IsMatch(name);
 
     /// <summary><c>NAME.01234abxyz.EXT</c>: the .NET SDK's names.</summary>
     [GeneratedRegex(@"\.[0-9a-z]{10}\.[a-z]+$")]

@@ -46,13 +46,21 @@ internal sealed class ServerCodeStripper
     /// A game's assembly followed by its libraries of rules, which count as one program. Or else one engine module.
     /// </param>
     /// <param name="isGame">False for an engine module, whose public members other assemblies may use.</param>
+    /// <param name="clients">The paths of a C# client's own assemblies. What they use stays too.</param>
     /// <returns>Each copy, without symbols, and the names of the assemblies that it still uses.</returns>
-    public static (byte[] Image, HashSet<string> References)[] Strip(string[] paths, bool isGame)
+    public static (byte[] Image, HashSet<string> References)[] Strip(
+        string[] paths,
+        bool isGame,
+        params string[] clients
+    )
     {
         var folder = Path.GetDirectoryName(paths[0])!;
         using var resolver = new Resolver(folder);
         var modules = Array.ConvertAll(paths, path => resolver.Read(File.ReadAllBytes(path)));
-        new ServerCodeStripper(modules, isGame).Sweep();
+        var used = clients
+            .Select(path => resolver.Read(File.ReadAllBytes(path)))
+            .SelectMany(client => client.GetMemberReferences().Concat(client.GetTypeReferences()));
+        new ServerCodeStripper(modules, isGame).Sweep(used);
         return Array.ConvertAll(modules, module => DropUnusedReferences(Write(module), folder));
     }
 
@@ -87,7 +95,7 @@ internal sealed class ServerCodeStripper
         return output.ToArray();
     }
 
-    private void Sweep()
+    private void Sweep(IEnumerable<MemberReference> usedByClients)
     {
         MethodDefinition[] server = [.. _secret, .. _rules];
         var candidates = Reach([.. server, .. server.Select(method => method.Body), .. _types.Where(IsServerOnly)]);
@@ -97,6 +105,7 @@ internal sealed class ServerCodeStripper
             .ToLookup(member => (TypeDefinition?)member.DeclaringType);
         var live = Reach([
             .. _others[null],
+            .. usedByClients,
             .. members.Where(IsUsedFromOutside),
             .. _modules.SelectMany(Attributes),
             .. _modules.SelectMany(module => Attributes(module.Assembly)),
