@@ -1,7 +1,7 @@
 using System.Numerics;
 
 /// <summary>The measurements of the pitch, in units. The centre spot is at 0, 0.</summary>
-internal static class Pitch
+public static class Pitch
 {
     public const float HalfWidth = 20;
     public const float HalfHeight = 11;

@@ -20,6 +20,8 @@ public sealed partial class Scoring : GameSystem
 
     private static Score Current => Scores.Find(0) ?? new Score(Id: 0, PauseTicks: 1);
 
+    public static bool IsOver(Score score) => Math.Max(score.Blue, score.Red) == GoalsToWin;
+
     protected override void OnTick(ReducerContext ctx)
     {
         if (RatedPlay.IsHalted)
@@ -59,6 +61,4 @@ public sealed partial class Scoring : GameSystem
         ctx.Emit(new Goal(team));
         ctx.OnServer(Calls.AfterGoal(team, hasWon));
     }
-
-    private static bool IsOver(Score score) => Math.Max(score.Blue, score.Red) == GoalsToWin;
 }

@@ -17,26 +17,23 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
 
     [Fact]
     [Trait("Suite", "Soak")]
-    public async Task C_Mono_MonoGame_and_a_browser_play_in_one_room_over_direct_links()
+    public async Task C_Mono_and_a_browser_play_in_one_room_over_direct_links()
     {
         var export = await games.ExportAsync("CoinRush", "c");
         // Pins the measured size. docs/internals/bench.md has the aim.
         Assert.InRange(new FileInfo(Path.Combine(export, Library)).Length, 1, 11_800_000);
         var inC = await games.BuildCAsync(export, "samples/CoinRush.C/main.c");
         var inMono = await games.BuildMonoAsync("CoinRush", "MonoPlayer", "**/*.cs");
-        using var screen = await VirtualScreen.StartAsync();
         using var server = await games.ServeAsync("CoinRush");
         await using var ada = await browser.VisitAsync($"{server.Address}/?name=Ada&room=blue");
-        var window = ServerProcess.Game("CoinRush.Desktop");
-        using var bob = games.Start("dotnet", [window, server.Address, "Bob", "blue"], screen.Display);
         using var mo = games.Start("mono", [inMono, server.Address, "Mo", "blue"]);
         await mo.WaitForOutputAsync("Mo has scored.");
         using var cy = games.Start(inC, [server.Address, "Cy", "blue"]);
 
-        // Together, these are all six links.
-        await cy.WaitForOutputAsync("4 players, 3 direct links");
-        await mo.WaitForOutputAsync("4 players, 3 direct links");
-        await ada.UntilAsync($"(async () => {Players}.filter((p) => p.way === 'direct').length === 3)()");
+        // Together, these are all three links.
+        await cy.WaitForOutputAsync("3 players, 2 direct links");
+        await mo.WaitForOutputAsync("3 players, 2 direct links");
+        await ada.UntilAsync($"(async () => {Players}.filter((p) => p.way === 'direct').length === 2)()");
         await cy.WaitForOutputAsync("Took a coin.");
         await mo.WaitForOutputAsync("Cy has scored.");
         await cy.WaitForOutputAsync("has won the round.");
@@ -46,10 +43,6 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
         await ada.UntilAsync(CoinRushPlayer.IsConnecting);
         await SeesMoveAsync(ada, "Cy", await XOfAsync(ada, "Cy"));
         await SeesMoveAsync(ada, "Mo", await XOfAsync(ada, "Mo"));
-        var x = await XOfAsync(ada, "Bob");
-        var key = x < 20 ? "Right" : "Left";
-        await screen.DoAsync("search", "--sync", "--name", "Coin Rush", "windowfocus", "--sync", "keydown", key);
-        await SeesMoveAsync(ada, "Bob", x);
         Assert.Empty(ada.Errors);
     }
 

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Diagnostics;
+using System.Drawing;
 
 namespace Egregore.EndToEnd.Tests;
 
@@ -36,8 +37,8 @@ internal sealed class VirtualScreen : IDisposable
         Assert.Equal(0, process.ExitCode);
     }
 
-    /// <summary>How many pixels have each colour, as <c>0xRRGGBB</c>.</summary>
-    public Dictionary<int, int> CountColours()
+    /// <summary>Whether a pixel in an area has a colour, given as <c>0xRRGGBB</c>.</summary>
+    public bool Shows(int colour, Rectangle area)
     {
         // The X window dump that Xvfb keeps: 25 numbers, a name, a table of colours, then lines of pixels.
         using var file = new FileStream(
@@ -49,19 +50,18 @@ internal sealed class VirtualScreen : IDisposable
         var bytes = new byte[file.Length];
         file.ReadExactly(bytes);
         int Head(int index) => BinaryPrimitives.ReadInt32BigEndian(bytes.AsSpan(4 * index));
-        var (headBytes, width, height, lineBytes, colours) = (Head(0), Head(4), Head(5), Head(12), Head(19));
-        var counts = new Dictionary<int, int>();
-        for (var y = 0; y < height; y++)
+        var (headBytes, lineBytes, colours) = (Head(0), Head(12), Head(19));
+        for (var y = area.Top; y < area.Bottom; y++)
         {
             var line = bytes.AsSpan(headBytes + (12 * colours) + (y * lineBytes));
-            for (var x = 0; x < width; x++)
+            for (var x = area.Left; x < area.Right; x++)
             {
-                var colour = BinaryPrimitives.ReadInt32LittleEndian(line[(4 * x)..]) & 0xffffff;
-                counts[colour] = counts.GetValueOrDefault(colour) + 1;
+                if ((BinaryPrimitives.ReadInt32LittleEndian(line[(4 * x)..]) & 0xffffff) == colour)
+                    return true;
             }
         }
 
-        return counts;
+        return false;
     }
 
     public void Dispose()
