@@ -1,6 +1,7 @@
 // node build/make.mjs STEP [ARGUMENTS]: what the scripts in the root folder run, on Linux, macOS and Windows.
 import { tryFirstGame } from './first-game.mjs';
-import { newGame, pack, release } from './packages.mjs';
+import { newGame, pack } from './packages.mjs';
+import { release, upload } from './release.mjs';
 import { serveTourAndArena } from './run.mjs';
 import { buildSite } from './site.mjs';
 import { buildArena, buildArenaTab, buildFor, buildTab, buildTour, buildWeb, installNpm, runTools } from './steps.mjs';
@@ -21,6 +22,7 @@ const STEPS = {
   },
   pack,
   release,
+  upload,
   site: buildSite,
   xunit: runXunit,
   report,

@@ -4,10 +4,10 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { findRepository } from './repository.mjs';
 import { buildTab, buildWeb, RELEASE } from './steps.mjs';
-import { dotnet, fail, inClone, isStale, npm, remove, say } from './system.mjs';
+import { dotnet, fail, inClone, isStale, npm, read, remove, say } from './system.mjs';
 import { writeTemplateNaming } from './templates.mjs';
 
-const FEED = inClone('artifacts/packages');
+export const FEED = inClone('artifacts/packages');
 const VERSION = '0.1.0';
 /** These put the commit into each assembly, which rebuilds all of them. So only a pack with a version uses them. */
 const SOURCE_LINK = ['-p:EnableSourceControlManagerQueries=true', '-p:ContinuousIntegrationBuild=true'];
@@ -22,23 +22,17 @@ const TEMPLATES = new Map([
 
 /** `--no-tool` leaves out Egregore.Cli, which takes longest because it has Wasmtime for six platforms. */
 export function pack(...args) {
-  const [version = VERSION, ...others] = args.filter((arg) => arg !== '--no-tool');
-  if (others.length > 0 || !/^\d+\.\d+\.\d+(-[\w.-]+)?$/.test(version))
-    fail('usage: pack [--no-tool] [VERSION], with a version such as 1.2.0 or 1.2.0-beta.1');
+  const versions = args.filter((arg) => arg !== '--no-tool');
+  const version = parseVersion(versions, 'pack [--no-tool] [VERSION]');
   buildPackages(version, { hasTool: !args.includes('--no-tool'), isRelease: args.includes(version) });
   for (const name of readdirSync(FEED)) if (/\.(nupkg|tgz)$/.test(name)) console.log(`artifacts/packages/${name}`);
 }
 
-/** Uploads what `pack` has made. npm reads its registry and its token from its own configuration. */
-export function release() {
-  const { NUGET_SOURCE, NUGET_API_KEY } = process.env;
-  if (!NUGET_SOURCE || !NUGET_API_KEY) fail('set NUGET_SOURCE and NUGET_API_KEY to the feed and its key');
-  const tarball = existsSync(FEED) && readdirSync(FEED).find((name) => name.endsWith('.tgz'));
-  if (!tarball) fail('artifacts/packages has no packages: run ./pack first');
-  const feed = ['--source', NUGET_SOURCE, '--api-key', NUGET_API_KEY];
-  dotnet(['nuget', 'push', '*.nupkg', ...feed, '--skip-duplicate'], { cwd: FEED });
-  const isPrerelease = /\d+\.\d+\.\d+-/.test(tarball);
-  npm('artifacts/packages', `publish ./${tarball} --tag ${isPrerelease ? 'next' : 'latest'} --loglevel=error`);
+/** The only argument, or else the clone's own version. */
+export function parseVersion([version = VERSION, ...others], usage) {
+  if (others.length > 0 || !/^\d+\.\d+\.\d+(-[\w.-]+)?$/.test(version))
+    fail(`usage: ${usage}, with a version such as 1.2.0 or 1.2.0-beta.1`);
+  return version;
 }
 
 /** Creates a game in the current folder. */
@@ -62,14 +56,16 @@ export function newGame(name = '', ...options) {
 }
 
 /** Publishes Football from the packages, as a maker would. Returns its folder that needs no server. */
-export function publishFootball() {
+export function publishFootball(version = VERSION) {
   const [sample, folder] = [inClone('samples/Football'), inClone('artifacts/football')];
-  if (isStale(join(FEED, `Egregore.Hosts.${VERSION}.nupkg`), ['src', 'modules', 'libs', 'web']))
-    buildPackages(VERSION, { hasTool: true });
+  if (isStale(join(FEED, `Egregore.Hosts.${version}.nupkg`), ['src', 'modules', 'libs', 'web']))
+    buildPackages(version, { hasTool: true });
   say('publishing Football');
   remove(folder);
   for (const name of readdirSync(sample).filter((name) => !/^(bin|obj|data|tests)$/.test(name)))
     cpSync(join(sample, name), join(folder, name), { recursive: true });
+  const project = join(folder, 'Football.csproj');
+  writeFileSync(project, read(project).replaceAll(VERSION, version));
   usePackages(folder);
   dotnet(['publish', '-o', 'published', '-p:EgregoreServer=none', '-p:EgregoreAot=false', ...RELEASE], { cwd: folder });
   return join(folder, 'published/static');
@@ -85,7 +81,7 @@ function usePackages(folder) {
   }
 }
 
-function buildPackages(version, { hasTool, isRelease = false }) {
+export function buildPackages(version, { hasTool, isRelease = false }) {
   buildWeb();
   buildTab();
   remove(FEED);

@@ -5,7 +5,7 @@ import { buildTools, buildWeb, installNpm } from './steps.mjs';
 import { dotnet, inClone, npm, remove, say } from './system.mjs';
 
 /** The documentation site, in artifacts/docs. It is always built anew, and a dead link fails it. */
-export function buildSite() {
+export function buildSite(version) {
   installNpm('build/site');
   // The API reference is read from the assemblies.
   buildWeb();
@@ -14,6 +14,6 @@ export function buildSite() {
   dotnet(['tool', 'restore']);
   dotnet(['docfx', '--warningsAsErrors', '--logLevel', 'warning']);
   npm('build/site', 'run --silent finish');
-  cpSync(publishFootball(), inClone('artifacts/docs/football'), { recursive: true });
+  cpSync(publishFootball(version), inClone('artifacts/docs/football'), { recursive: true });
   say('To read the site: dotnet docfx serve artifacts/docs');
 }

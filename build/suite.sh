@@ -58,10 +58,9 @@ install_all() {
 compile() { env "${short_lived[@]}" dotnet build "$@" -c Release --no-restore -nologo -v quiet; }
 
 # Building the pages of Eights and Scramble checks them, and the npm package, against the types of the rules.
-build_packages() {
+build_pages() {
   compile samples/Eights --no-dependencies -p:EgregoreBuildPage=true &&
-    compile samples/Scramble --no-dependencies -p:EgregoreBuildPage=true &&
-    ./pack >/dev/null
+    compile samples/Scramble --no-dependencies -p:EgregoreBuildPage=true
 }
 
 # Prints the slowest classes, the failures and the counts, and exits.

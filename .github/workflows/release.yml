@@ -1,4 +1,4 @@
-# A tag such as v0.2.0 tests, packs and publishes that version. A manual run does all of it except publishing.
+# A tag such as v0.2.0 tests, builds and publishes that version. A manual run does all of it except publishing.
 # CONTRIBUTING.md lists the settings that it needs.
 name: Release
 
@@ -15,7 +15,7 @@ jobs:
     uses: ./.github/workflows/test.yml
 
   # One set of packages serves all systems: it has the native libraries of each.
-  pack:
+  build:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
@@ -24,15 +24,15 @@ jobs:
         with: { dotnet-version: 10.0.x }
       - uses: actions/setup-node@v4
         with: { node-version: 20 }
-      - run: ./pack "${TAG#v}"
+      - run: ./release "${TAG#v}"
         env:
-          TAG: ${{ github.ref_type == 'tag' && github.ref_name || 'v0.0.0-trial' }}
+          TAG: ${{ github.ref_type == 'tag' && github.ref_name || 'v0.1.0-trial' }}
       - uses: actions/upload-artifact@v4
-        with: { name: packages, path: artifacts/packages, if-no-files-found: error }
+        with: { name: release, path: artifacts/release, if-no-files-found: error }
 
   publish:
     if: github.event_name == 'push'
-    needs: [test, pack]
+    needs: [test, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     environment: release
@@ -45,8 +45,8 @@ jobs:
           node-version: 20
           registry-url: ${{ vars.NPM_REGISTRY }}
       - uses: actions/download-artifact@v4
-        with: { name: packages, path: artifacts/packages }
-      - run: node build/make.mjs release
+        with: { name: release, path: artifacts/release }
+      - run: node build/make.mjs upload
         env:
           NUGET_SOURCE: ${{ vars.NUGET_SOURCE }}
           NUGET_API_KEY: ${{ secrets.NUGET_API_KEY }}

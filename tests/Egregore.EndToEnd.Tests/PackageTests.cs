@@ -76,7 +76,7 @@ public sealed class PackageTests
     [Fact]
     public void Each_package_has_the_metadata_that_a_gallery_shows()
     {
-        var origin = EvaluateRepositoryScript("findRepository().url");
+        var origin = Evaluate("repository", "findRepository().url");
         foreach (var package in Libraries.Append("Egregore.Templates"))
         {
             using var archive = ZipFile.OpenRead(PathOf(package));
@@ -137,7 +137,17 @@ public sealed class PackageTests
     [InlineData("/home/ada/egregore.git", "")]
     [InlineData("file:///home/ada/egregore.git", "")]
     public void A_package_names_its_origin_without_credentials_and_never_a_folder(string remote, string address) =>
-        Assert.Equal(address, EvaluateRepositoryScript($"webAddress('{remote}')"));
+        Assert.Equal(address, Evaluate("repository", $"webAddress('{remote}')"));
+
+    [Theory]
+    [InlineData("1.1.0", "# Egregore 1.1.0|New [a](base/a.md) [b](https://b.example)|- c d|- e||")]
+    [InlineData("1.0.0-beta.1", "# Egregore 1.0.0-beta.1|Old|")]
+    [InlineData("1.2.0", "undefined")]
+    public void The_release_notes_are_one_section_of_the_changelog(string version, string notes)
+    {
+        const string Log = @"# Log\n## 1.1.0\nNew [a](a.md)\n[b](https://b.example)\n- c\n  d\n- e\n\n## 1.0.0\nOld\n";
+        Assert.Equal(notes, Evaluate("release", $@"notesOf('{Log}', '{version}', 'base')?.replaceAll('\n', '|')"));
+    }
 
     [Fact]
     public void Each_game_template_has_notes_for_assistants_and_the_pages_that_they_name_are_packed()
@@ -179,9 +189,9 @@ public sealed class PackageTests
         );
     }
 
-    private static string? EvaluateRepositoryScript(string call)
+    private static string? Evaluate(string file, string call)
     {
-        var script = $"import('./build/repository.mjs').then((module) => console.log(module.{call}))";
+        var script = $"import('./build/{file}.mjs').then((module) => console.log(module.{call}))";
         using var node = Process.Start(
             new ProcessStartInfo("node", ["-e", script])
             {
