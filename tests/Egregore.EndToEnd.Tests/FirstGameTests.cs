@@ -1,10 +1,11 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using Xunit.Abstractions;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Follows docs/start/first-game.md step by step, as a developer who has only the packages.</summary>
+/// <summary>Follows the README and docs/start/first-game.md, as a developer who has only the packages.</summary>
 [Trait("Suite", "Full")]
 public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHelper output)
     : IClassFixture<BrowserFixture>
@@ -12,22 +13,12 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
     private const long FirstVisitBytesMax = 1_650_000;
 
     [Fact]
+    public Task The_commands_of_the_readme_start_a_game_with_only_the_SDK() => FollowReadmeAsync();
+
+    [Fact]
     [Trait("Suite", "Soak")]
-    public async Task Two_players_are_in_a_new_game_within_two_minutes()
-    {
-        using var maker = new Maker();
-        maker.Variables["NUGET_PACKAGES"] = Path.Combine(maker.Folder, "empty-cache");
-        var started = Stopwatch.StartNew();
-
-        await maker.NewGameAsync("Egregore.Content");
-        using var server = maker.Start("run", "--", "--url", maker.Address);
-        await server.WaitForOutputAsync("Open it in two windows");
-        await using var ada = await browser.PlayAsync(maker.Address, "Ada");
-        await using var bob = await browser.PlayAsync(maker.Address, "Bob");
-        await CoinRushPlayer.MovesAsync(ada, bob, "Ada");
-
-        Assert.InRange(started.Elapsed.TotalSeconds, 0, 120);
-    }
+    public async Task Two_players_are_in_a_new_game_within_two_minutes() =>
+        Assert.InRange((await FollowReadmeAsync()).TotalSeconds, 0, 120);
 
     [Fact]
     public async Task The_first_game_works_as_its_page_says()
@@ -147,6 +138,34 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
                 await player.UntilAsync("/^Ada: [1-9]/m.test(document.querySelector('#scores')?.innerText)");
             }
         }
+    }
+
+    /// <summary>Starts with no templates and no cached packages. Returns the time until two players play.</summary>
+    private async Task<TimeSpan> FollowReadmeAsync()
+    {
+        var readme = await File.ReadAllTextAsync(Path.Combine(ServerProcess.Root(), "README.md"));
+        var commands = Regex.Match(readme, "(?s)\n## Start\n.*?```sh\n(.+?)\n```").Groups[1].Value;
+        using var maker = new Maker();
+        var programs = Directory.CreateDirectory(Path.Combine(maker.Folder, "programs")).FullName;
+        var dotnet = Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory());
+        File.CreateSymbolicLink(Path.Combine(programs, "dotnet"), dotnet);
+        // MSBuild starts every tool through the shell.
+        File.CreateSymbolicLink(Path.Combine(programs, "sh"), "/bin/sh");
+        var started = Stopwatch.StartNew();
+
+        using var terminal = new MakerCommand(
+            maker.Folder,
+            Directory.CreateDirectory(Path.Combine(maker.Folder, "empty")).FullName,
+            ["-ec", $"{commands} --url {maker.Address}"],
+            "sh",
+            new() { ["PATH"] = programs, ["NUGET_PACKAGES"] = Path.Combine(maker.Folder, "empty-cache") }
+        );
+        await terminal.WaitForOutputAsync("Open it in two windows");
+        await using var ada = await browser.PlayAsync(maker.Address, "Ada");
+        await using var bob = await browser.PlayAsync(maker.Address, "Bob");
+        await CoinRushPlayer.MovesAsync(ada, bob, "Ada");
+        output.WriteLine(terminal.Output);
+        return started.Elapsed;
     }
 
     /// <summary>Matches a snippet that the reader adds to a file.</summary>
