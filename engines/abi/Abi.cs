@@ -17,6 +17,8 @@ namespace Egregore.Interop
         Notice,
         Module,
         ModuleFailure,
+        ModuleEvent,
+        Cancelled,
     }
 
     /// <summary>A list, or the bytes of a string.</summary>
@@ -71,7 +73,9 @@ namespace Egregore.Interop
         public nint ModulesFolder;
         public nint Party;
         public nint LoadSlot;
+        public CList LoadFile;
         public int PartySize;
+        public int Seats;
         public byte CreatePublic;
         public byte CreatePrivate;
         public byte Match;
@@ -101,6 +105,22 @@ namespace Egregore.Interop
         public MessageKind Kind;
         public int Index;
         public Status Status;
+    }
+
+    internal struct CSeat
+    {
+        public CPeer Id;
+        public CList Refusal;
+        public int Number;
+        public byte IsJoined;
+    }
+
+    internal struct CSave
+    {
+        public long Id;
+        public long SavedAtMs;
+        public CList Title;
+        public int Slot;
     }
 
     internal struct CFrame

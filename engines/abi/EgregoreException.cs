@@ -8,7 +8,7 @@ namespace Egregore
         /// <summary>The function has succeeded.</summary>
         Ok = 0,
 
-        /// <summary>The client has not joined yet.</summary>
+        /// <summary>The client or the seat has not joined yet.</summary>
         Joining = 1,
 
         /// <summary>The client has left, or a leaderboard is closed.</summary>
@@ -23,7 +23,7 @@ namespace Egregore
         /// <summary>The bindings and the library are from different exports.</summary>
         Version = -4,
 
-        /// <summary>Joining or listing rooms has failed.</summary>
+        /// <summary>A join or a fetch has failed.</summary>
         Connect = -5,
 
         /// <summary>The server has ended the session.</summary>

@@ -13,6 +13,18 @@ internal static class Exports
     private static Status ListRooms(nint server, nint rooms) =>
         Guard((server, rooms), static a => Lobby.ListRooms(Server(a.server), out At<CList>(a.rooms, "rooms")));
 
+    [UnmanagedCallersOnly(EntryPoint = "egregore_list_saves")]
+    private static Status ListSaves(nint player, nint saves) =>
+        Guard((player, saves), static a =>
+            Lobby.ListSaves(At<COptions>(a.player, "player"), out At<CList>(a.saves, "saves"))
+        );
+
+    [UnmanagedCallersOnly(EntryPoint = "egregore_download_save")]
+    private static Status DownloadSave(nint player, int slot, nint file) =>
+        Guard((player, slot, file), static a =>
+            Lobby.DownloadSave(At<COptions>(a.player, "player"), a.slot, out At<CList>(a.file, "file"))
+        );
+
     [UnmanagedCallersOnly(EntryPoint = "egregore_default_room_options")]
     private static Status DefaultRoomOptions(nint options, nuint size) =>
         Guard((options, size), static a => Lobby.DefaultRoomOptions(a.options, a.size));
@@ -32,20 +44,36 @@ internal static class Exports
     }
 
     [UnmanagedCallersOnly(EntryPoint = "egregore_leave")]
-    private static Status Leave(ulong client) => Guard(client, client, static (session, client) =>
+    private static Status Leave(ulong client) => Guard(client, client, static (_, client) => Sessions.Leave(client));
+
+    [UnmanagedCallersOnly(EntryPoint = "egregore_add_seat")]
+    private static Status AddSeat(ulong client, nint name, int number, nint seat) =>
+        IfJoined(client, (name, number, seat), static (session, a) =>
         {
-            Sessions.Remove(client);
-            session.Leave();
-            return Status.Ok;
+            ref var handle = ref At<ulong>(a.seat, "seat");
+            handle = Sessions.Add(() => (session, session.AddSeat(OptionalText(a.name) ?? "", a.number)));
+        });
+
+    [UnmanagedCallersOnly(EntryPoint = "egregore_read_seat")]
+    private static Status ReadSeat(ulong handle, nint state) => IfJoined(handle, (handle, state), static (session, a) =>
+        {
+            var seat = Sessions.SeatOf(a.handle) ?? throw new ArgumentException("This is a client, not a seat.");
+            At<CSeat>(a.state, "state") = new()
+            {
+                Id = Marshalling.Write(seat.Id),
+                Refusal = session.Arena.Text(seat.Refusal),
+                Number = seat.Number,
+                IsJoined = Marshalling.Write(seat.IsJoined),
+            };
         });
 
     [UnmanagedCallersOnly(EntryPoint = "egregore_move")]
     private static Status Move(ulong client, nint input, nuint size) =>
-        IfJoined(client, (input, size), static (session, a) =>
+        IfJoined(client, (client, input, size), static (session, a) =>
         {
             Span<byte> bytes = stackalloc byte[GameBindings.InputBytes];
             GameBindings.Pack(At<CInput>(a.input, a.size, "input"), bytes);
-            session.Sender.Move((ReadOnlySpan<byte>)bytes);
+            session.Move(Sessions.SeatOf(a.client), bytes);
         });
 
     [UnmanagedCallersOnly(EntryPoint = "egregore_rows")]
@@ -72,9 +100,9 @@ internal static class Exports
 
     [UnmanagedCallersOnly(EntryPoint = "egregore_call")]
     private static Status Call(ulong client, int reducer, nint arguments, nuint size, nint call) =>
-        IfJoined(client, (reducer, arguments, size, call), static (session, a) =>
+        IfJoined(client, (client, reducer, arguments, size, call), static (session, a) =>
         {
-            var id = session.Call(a.reducer, a.arguments, a.size);
+            var id = session.Call(Sessions.SeatOf(a.client), a.reducer, a.arguments, a.size);
             if (a.call != 0)
                 At<ulong>(a.call, "call") = id;
         });
@@ -100,6 +128,19 @@ internal static class Exports
             At<CList>(a.name, "name") = session.Arena.Text(session.Client.NameOf(id));
         });
 
+    [UnmanagedCallersOnly(EntryPoint = "egregore_report")]
+    private static Status ReportPlayer(ulong client, nint player, nint reason) =>
+        IfJoined(client, (player, reason), static (session, a) =>
+        {
+            if (!session.Sender.Report(Marshalling.Read(At<CPeer>(a.player, "player")), Text(a.reason, "reason")))
+            {
+                throw new EgregoreException(
+                    Status.Limit,
+                    "A report needs a connection, another player who is near, and a reason of 1 to 200 bytes."
+                );
+            }
+        });
+
     [UnmanagedCallersOnly(EntryPoint = "egregore_look_at")]
     private static Status LookAt(ulong client, nint position) =>
         IfJoined(client, position, static (session, position) =>
@@ -115,6 +156,14 @@ internal static class Exports
         {
             if (!session.Sender.SendToModule(Text(a.name, "name"), a.message.AsSpan<byte>()))
                 throw new EgregoreException(Status.Limit, "The client is offline, or over the size or rate limit.");
+        });
+
+    [UnmanagedCallersOnly(EntryPoint = "egregore_request_module")]
+    private static Status RequestModule(ulong client, nint name, nint bytes, nuint size, nint answer) =>
+        IfJoined(client, (name, request: new CList { Items = bytes, Count = size }, answer), static (session, a) =>
+        {
+            ref var output = ref At<CList>(a.answer, "answer");
+            output = session.Arena.Bytes(session.RequestModule(Text(a.name, "name"), a.request.AsSpan<byte>()));
         });
 
     [UnmanagedCallersOnly(EntryPoint = "egregore_open_leaderboard")]

@@ -3,7 +3,7 @@ using static Egregore.Interop.Boundary;
 
 namespace Egregore.Interop;
 
-/// <summary>The functions that need no client: the room list, room options and joining.</summary>
+/// <summary>The functions that need no client: the room list, saves, room options and joining.</summary>
 internal static class Lobby
 {
     [ThreadStatic]
@@ -11,6 +11,12 @@ internal static class Lobby
 
     [ThreadStatic]
     private static Arena? _defaults;
+
+    [ThreadStatic]
+    private static Arena? _saves;
+
+    [ThreadStatic]
+    private static Arena? _file;
 
     /// <summary>A FlatBuffers table without fields, which reads as the defaults of any record.</summary>
     private static ReadOnlySpan<byte> EmptyTable => [8, 0, 0, 0, 4, 0, 4, 0, 4, 0, 0, 0];
@@ -36,6 +42,22 @@ internal static class Lobby
             SpectatorsMax = room.SpectatorsMax,
             IsLocked = Marshalling.Write(room.IsLocked),
         };
+
+    public static Status ListSaves(COptions player, out CList saves)
+    {
+        var slots = GameClient.ListSavesAsync(Server(player.Server), Identity(player)).GetAwaiter().GetResult();
+        (_saves ??= new()).Reset();
+        saves = _saves.List(slots, WriteSave);
+        return Status.Ok;
+    }
+
+    public static Status DownloadSave(COptions player, int slot, out CList file)
+    {
+        var download = GameClient.DownloadSaveAsync(Server(player.Server), Identity(player), slot);
+        (_file ??= new()).Reset();
+        file = _file.Bytes(download.GetAwaiter().GetResult());
+        return Status.Ok;
+    }
 
     public static Status DefaultRoomOptions(nint options, nuint size)
     {
@@ -70,16 +92,31 @@ internal static class Lobby
             HideAddress = given.HideAddress != 0,
             RoomOptions = roomOptions == 0 ? null : RoomOptions.Read(roomOptions, size, "room_options"),
         };
-        client = Sessions.Add(() => new Session(server, settings));
+        client = Sessions.Add(() => (new Session(server, settings), null));
         return Status.Ok;
     }
+
+    private static GameClientOptions Identity(COptions player) =>
+        (OptionalText(player.KeyFile) ?? OptionalText(player.Token)) is null
+            ? throw new ArgumentException("Saves belong to a player: set its key file or its token.")
+            : new() { KeyFile = OptionalText(player.KeyFile), Token = OptionalText(player.Token) };
+
+    private static CSave WriteSave(Arena arena, SavedRoom save) =>
+        new()
+        {
+            Id = save.Id,
+            SavedAtMs = save.SavedAtMs,
+            Title = arena.Text(save.Title),
+            Slot = save.Slot,
+        };
 
     private static RoomChoice? ChooseRoom(COptions given)
     {
         var name = OptionalText(given.Room);
         var party = OptionalText(given.Party) is { } code ? new MatchParty(code, given.PartySize) : null;
-        return given.Match != 0 && name is null ? RoomChoice.Match(party)
+        return given.Match != 0 && name is null ? RoomChoice.Match(party, given.Seats == 0 ? 1 : given.Seats)
             : given.LoadSlot != 0 ? RoomChoice.FromSlot(At<int>(given.LoadSlot, "load_slot"))
+            : given.LoadFile.Items != 0 ? RoomChoice.FromFile(given.LoadFile.AsSpan<byte>().ToArray())
             : given.CreatePrivate != 0 ? RoomChoice.NewPrivate
             : given.CreatePublic != 0 ? RoomChoice.NewPublic
             : (RoomChoice?)name;

@@ -1,4 +1,5 @@
 using Egregore.Client;
+using Egregore.Peer;
 using Egregore.Wire;
 
 namespace Egregore.Interop;
@@ -16,12 +17,12 @@ internal interface IRecordBinding
     void Decode(Arena arena, ReadOnlySpan<byte> bytes, nint value, nuint size, string name);
 
     /// <summary>Calls a reducer whose result is this record.</summary>
-    Task Call(GameClient client, ReducerCall call);
+    Task Call(GameClient client, ReducerCall call, LocalSeat? seat);
 
     /// <summary>The value of a successful <see cref="Call"/>.</summary>
     nint BoxAnswer(Arena arena, Task answer);
 
-    /// <summary>Posts each event of this record type.</summary>
+    /// <summary>Posts each event of this record type, and each cancellation.</summary>
     void Listen(Session session, int index);
 
     /// <summary>Fetches the rooms of a game whose listing is this record.</summary>
@@ -41,14 +42,18 @@ internal sealed class RecordBinding<T, TNative>(Func<Arena, T, TNative> write, F
             ? throw new EgregoreException(Status.Limit, $"The {name} cannot be read: {error}.")
             : write(arena, record!);
 
-    public Task Call(GameClient client, ReducerCall call) => client.CallAsync(call.Returning<T, T>(result => result));
+    public Task Call(GameClient client, ReducerCall call, LocalSeat? seat) =>
+        client.CallAsync(call.Returning<T, T>(result => result), seat);
 
     public nint BoxAnswer(Arena arena, Task answer) => Box(arena, ((Task<T>)answer).Result);
 
-    public void Listen(Session session, int index) =>
-        session.Client.On<T>(value =>
-            session.Post(MessageKind.Event, "", () => new() { Index = index, Value = Box(session.Arena, value) })
-        );
+    public void Listen(Session session, int index)
+    {
+        session.Client.On<T>(value => Post(MessageKind.Event, value), value => Post(MessageKind.Cancelled, value));
+
+        void Post(MessageKind kind, T value) =>
+            session.Post(kind, "", () => new() { Index = index, Value = Box(session.Arena, value) });
+    }
 
     public CList ListRooms(Arena arena, Uri server) =>
         arena.List(GameClient.ListRoomsAsync<T>(server).GetAwaiter().GetResult(), (_, room) =>

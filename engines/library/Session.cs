@@ -1,21 +1,25 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Egregore.Client;
+using Egregore.Peer;
 
 namespace Egregore.Interop;
 
 /// <summary>One client, from the start of its join. The caller holds its lock.</summary>
 internal sealed class Session
 {
+    private const int RequestsPerUpdateMax = 4_096;
+
     private readonly CancellationTokenSource _cancel = new();
     private readonly Task<GameClient> _joining;
     private readonly SortedSet<int> _watched = [];
     private readonly List<(ulong Id, int Reducer, Task Answer)> _calls = [];
 
-    /// <summary>Each update empties it. Between updates, only chat and the 256 pending calls add to it.</summary>
+    /// <summary>Each update empties it. Between updates, only chat, calls and module requests add to it.</summary>
     private readonly List<Func<CMessage>> _messages = [];
     private GameClient? _client;
     private ulong _lastCall;
+    private int _requests;
 
     /// <summary>Windows would look for Wasmtime beside the program only, and Unity keeps plugins elsewhere.</summary>
     static Session()
@@ -55,6 +59,7 @@ internal sealed class Session
             Attach(_joining.Result);
         if (!HasJoined())
             return Status.Joining;
+        _requests = 0;
         Client.Update();
         PostAnswers();
         Arena.Reset();
@@ -83,13 +88,44 @@ internal sealed class Session
         return Status.Ok;
     }
 
-    public ulong Call(int reducer, nint arguments, nuint size)
+    public LocalSeat AddSeat(string name, int number)
     {
+        try
+        {
+            return Sender.AddSeat(name, number == 0 ? null : number);
+        }
+        catch (InvalidOperationException e)
+        {
+            throw new ArgumentException(e.Message, e);
+        }
+    }
+
+    public void Move(LocalSeat? seat, ReadOnlySpan<byte> input)
+    {
+        if (seat is null)
+            Sender.Move(input);
+        else
+            seat.Move(input, nowMs: long.MaxValue); // From the next frame on.
+    }
+
+    public byte[] RequestModule(string module, ReadOnlySpan<byte> request) =>
+        ++_requests <= RequestsPerUpdateMax
+            ? Sender.RequestModule(module, request)
+            : throw new EgregoreException(Status.Limit, $"At most {RequestsPerUpdateMax} requests fit in one frame.");
+
+    public ulong Call(LocalSeat? seat, int reducer, nint arguments, nuint size)
+    {
+        if (seat?.Refusal is { } reason)
+            throw new EgregoreException(Status.Ended, reason);
+        if (seat is { IsJoined: false })
+            throw new EgregoreException(Status.Joining, "The seat is still joining.");
         var binding = Boundary.Item(GameBindings.Reducers, reducer, "reducer");
         var call = binding.Encode(arguments, size);
         try
         {
-            _calls.Add((++_lastCall, reducer, binding.Result?.Call(Sender, call) ?? Sender.CallAsync(call)));
+            _calls.Add(
+                (++_lastCall, reducer, binding.Result?.Call(Sender, call, seat) ?? Sender.CallAsync(call, seat))
+            );
             return _lastCall;
         }
         catch (InvalidOperationException e)
@@ -129,16 +165,17 @@ internal sealed class Session
         client.NoticeReceived += text => Post(MessageKind.Notice, text, () => default);
         client.ModuleFailed += (module, e) =>
             Post(MessageKind.ModuleFailure, $"{module}: {Boundary.Describe(e)}", () => default);
-        client.ModuleMessageReceived += (module, message) =>
-        {
-            var bytes = message.ToArray();
-            Post(MessageKind.Module, module, () => new() { Value = Arena.Bytes(bytes).Items, Size = bytes.Length });
-        };
+        client.ModuleMessageReceived += (module, message) => PostBytes(MessageKind.Module, module, message.ToArray());
+        client.ClientCore.Modules.Emitted += (module, data) =>
+            PostBytes(MessageKind.ModuleEvent, module, data.ToArray());
         for (var i = 0; i < GameBindings.Events.Length; i++)
             GameBindings.Events[i].Listen(this, i);
         foreach (var table in _watched)
             GameBindings.Tables[table].Watch(this, table);
     }
+
+    private void PostBytes(MessageKind kind, string module, byte[] bytes) =>
+        Post(kind, module, () => new() { Value = Arena.Bytes(bytes).Items, Size = bytes.Length });
 
     private CList TakeMessages()
     {

@@ -1,36 +1,60 @@
+using Egregore.Peer;
+
 namespace Egregore.Interop;
 
-/// <summary>The clients by handle. A handle is a serial number, so a stale or invalid one is never found.</summary>
+/// <summary>
+/// The clients and their further seats by handle. A handle is a serial number, so a stale one is never found.
+/// </summary>
 internal static class Sessions
 {
     private const int CountMax = 1_024;
 
-    private static readonly Dictionary<ulong, Session> Open = [];
+    private static readonly Dictionary<ulong, (Session Session, LocalSeat? Seat)> Open = [];
     private static ulong _last;
 
-    public static ulong Add(Func<Session> start)
+    public static ulong Add(Func<(Session, LocalSeat?)> start)
     {
         lock (Open)
         {
             if (Open.Count == CountMax)
-                throw new EgregoreException(Status.Limit, $"There are {CountMax} clients: call egregore_leave.");
+                throw new EgregoreException(Status.Limit, $"There are {CountMax} handles: call egregore_leave.");
             Open.Add(++_last, start());
             return _last;
         }
     }
 
-    public static Session Find(ulong client)
+    public static Session Find(ulong handle) => Entry(handle).Session;
+
+    /// <summary>Null for a client's own handle.</summary>
+    public static LocalSeat? SeatOf(ulong handle) => Entry(handle).Seat;
+
+    /// <summary>Frees a seat, or a client with all its seats. The caller holds the session's lock.</summary>
+    public static Status Leave(ulong handle)
+    {
+        var (session, seat) = Entry(handle);
+        lock (Open)
+        {
+            foreach (var (other, entry) in Open)
+            {
+                if (other == handle || (seat is null && entry.Session == session))
+                    Open.Remove(other);
+            }
+        }
+
+        if (seat is null)
+            session.Leave();
+        else
+            seat.Leave();
+        return Status.Ok;
+    }
+
+    private static (Session Session, LocalSeat? Seat) Entry(ulong handle)
     {
         lock (Open)
         {
-            return Open.GetValueOrDefault(client)
-                ?? throw new EgregoreException(Status.Handle, "This client has left, or has never existed.");
+            return Open.TryGetValue(handle, out var entry)
+                ? entry
+                : throw new EgregoreException(Status.Handle, "This client or seat has left, or has never existed.");
         }
-    }
-
-    public static void Remove(ulong client)
-    {
-        lock (Open)
-            Open.Remove(client);
     }
 }

@@ -48,11 +48,13 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
 
     [Fact]
     [Trait("Suite", "Soak")]
-    public async Task C_clients_play_in_a_rollback_room()
+    public async Task C_and_Unity_clients_play_in_a_rollback_room()
     {
         var program = await games.BuildCAsync(await games.ExportAsync("Football", "c"), "tests/engines/football.c");
+        var inMono = await games.BuildMonoAsync("Football", "MonoSiren", "Runtime/**/*.cs");
         using var server = await games.ServeAsync("Football");
         await games.RunAsync(program, server.Address);
+        await games.RunAsync("mono", inMono, server.Address);
     }
 
     [Fact]

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>
@@ -17,6 +19,10 @@ public sealed class ExportedGames : IAsyncLifetime, IDisposable
     {
         await _maker.NewGameAsync();
         await _maker.RunAsync("new", "egregore-football", "-n", "Football");
+        File.Copy(Source("tests/engines/Siren.cs"), PathOf("Football/Siren.cs"));
+        await _maker.ChangeAsync("../Football/Football.cs", text =>
+            text.Replace("new Bots()", "new Bots(), new Siren()", StringComparison.Ordinal)
+        );
         await _maker.RunAsync("new", "egregore-scramble", "-n", "Scramble");
         Directory.CreateDirectory(PathOf("Pantry"));
         File.Copy(PathOf("CoinRush/CoinRush.csproj"), PathOf("Pantry/Pantry.csproj"));
@@ -40,7 +46,8 @@ public sealed class ExportedGames : IAsyncLifetime, IDisposable
     {
         folder ??= PathOf($"{game} for {target}");
         await OnceAsync("build", game, "-p:EgregoreBuildPage=false");
-        await OnceAsync("run", "--no-build", "--project", game, "--", "export", "--for", target, "--out", folder);
+        string[] export = ["export", SharedBuildOf(game), "--for", target, "--out", folder];
+        await OnceAsync(["run", "--no-build", "--project", game, "--", .. export]);
         return folder;
     }
 
@@ -107,8 +114,27 @@ public sealed class ExportedGames : IAsyncLifetime, IDisposable
     internal MakerCommand Start(string program, string[] arguments, string display = "") =>
         new(_maker.Folder, _maker.Folder, arguments, program, new() { ["DISPLAY"] = display });
 
-    internal Task<ServerProcess> ServeAsync(string game) =>
-        ServerProcess.StartAsync($"{Directory.GetDirectories(PathOf($"{game}/bin/Debug")).Single()}/{game}.dll");
+    internal Task<ServerProcess> ServeAsync(string game) => ServerProcess.StartAsync($"{OutputOf(game)}/{game}.dll");
+
+    private string OutputOf(string game) => Directory.GetDirectories(PathOf($"{game}/bin/Debug")).Single();
+
+    /// <summary>
+    /// A copy of the first build of these sources. Each soak case has a process of its own, and Native AOT takes
+    /// minutes, but a further export of the same file is incremental.
+    /// </summary>
+    private string SharedBuildOf(string game)
+    {
+        var hash = SHA256.HashData([.. Directory.GetFiles(PathOf(game)).Order().SelectMany(File.ReadAllBytes)]);
+        var folder = Path.Combine(Maker.Shared, $"{game}-{Convert.ToHexString(hash, 0, 8)}");
+        var settings = Path.Combine(folder, "nuget.config");
+        if (!File.Exists(settings))
+        {
+            Maker.Copy(new DirectoryInfo(OutputOf(game)), folder);
+            File.Copy(PathOf("nuget.config"), settings);
+        }
+
+        return Path.Combine(folder, $"{game}.dll");
+    }
 
     private Task OnceAsync(params string[] arguments)
     {

@@ -97,7 +97,7 @@ internal sealed class Maker : IDisposable
     public void CopySample(string name) =>
         Copy(new DirectoryInfo(Path.Combine(ServerProcess.Root(), "samples", name)), Path.Combine(_folder, name));
 
-    private static void Copy(DirectoryInfo from, string to)
+    public static void Copy(DirectoryInfo from, string to)
     {
         Directory.CreateDirectory(to);
         foreach (var file in from.EnumerateFiles())

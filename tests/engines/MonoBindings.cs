@@ -12,19 +12,21 @@ var lid = new Pantry.Lid(true, 2.25, Pantry.Taste.Sour, Position.At(1.5, -2, 3))
 var log = new List<string>();
 var rules = JoinOptions.DefaultRoomOptions;
 rules.Shelves += 2;
-var world = new GameClient(
-    new JoinOptions
-    {
-        Server = args[0],
-        Name = "Zoë",
-        Create = true,
-        RoomOptions = rules,
-    }
-);
+var options = new JoinOptions
+{
+    Server = args[0],
+    Name = "Zoë",
+    KeyFile = "mono.key",
+    Create = true,
+    RoomOptions = rules,
+};
+var world = new GameClient(options);
 Joining();
 RowsAndCalls();
 Motion();
 Others();
+Seats();
+Saves();
 Failures();
 Ends();
 
@@ -77,6 +79,9 @@ void Others()
     Expect("Zoë: Hello!");
     That(world.SendToModule("echo", new byte[] { 42 }));
     Expect("echo 42");
+    world.ModuleEmitted += (module, bytes) => log.Add($"{module} emits {bytes.Single()}");
+    That(world.RequestModule("echo", new byte[] { 7 }).SequenceEqual(new byte[] { 7, 7 }));
+    Expect("echo emits 7");
     using var board = world.Leaderboard("cooks.stars");
     Until(world.Update, () => board.Own != null);
     That(board.Top.Single() is { Rank: 1, Score: 4, Name: "Zoë" } && board.Own.Player == world.Self);
@@ -94,10 +99,39 @@ void Others()
     Until(world.Update + (Action)bob.Update, () => world.Players.Any(player => player.Name == "Bob") && bob.IsLive);
     That(log.Single().StartsWith("+"));
     log.Clear();
+    That(world.Report(bob.Self, "Steals jam") && !world.Report(bob.Self, new string('a', 201)));
     var unanswered = bob.Calls.Eat("none");
     bob.Dispose();
     That(FailureOf(unanswered).Status == Status.NoAnswer);
     Expect("-Bob");
+}
+
+void Seats()
+{
+    var bo = world.AddSeat("Bo");
+    Expect("+Bo");
+    That(bo is { IsJoined: true, Number: 1, Refusal: null });
+    bo.Move(new MotionInput(push: 1));
+    Until(world.Update, () => world.Players.Single(player => player.Id == bo.Id).Position.X > 0.25);
+    bo.Calls.Store("Plum", 0, 0, lid, null, null, null, null);
+    Expect("inserted Plum", "stored Sour");
+    That(world.Tables.Jars.Find("Plum")?.Owner == bo.Id);
+    var oneTooMany = world.AddSeat("Cy");
+    Until(world.Update, () => oneTooMany.Refusal != null);
+    bo.Leave();
+    Expect("-Bo");
+    That(!bo.IsJoined);
+}
+
+void Saves()
+{
+    var saving = world.Calls.Preserve();
+    Until(world.Update, () => saving.IsCompleted);
+    That(SavedRoom.FetchAsync(options).Result.Single() is { Slot: 1, Title: "Winter" });
+    var file = SavedRoom.DownloadAsync(options, slot: 1).Result;
+    using var copy = new GameClient(new JoinOptions { Server = args[0], LoadFile = file });
+    Until(world.Update + (Action)copy.Update, () => copy.IsLive);
+    That(copy.Room != world.Room && copy.Tables.Jars.Find("Plum") != null);
 }
 
 void Failures()

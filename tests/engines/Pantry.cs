@@ -70,6 +70,12 @@ public sealed partial class Pantry : Game
 
     public override int SpectatorsMax => 1;
 
+    public override int LocalPlayersMax => 2;
+
+    public override int SaveSlots => 2;
+
+    public override bool AllowsSaveFiles => true;
+
     public override IReadOnlyList<Module> Modules => [new EchoModule()];
 
     protected override IMotion Motion => new Rolling();
@@ -122,6 +128,9 @@ public sealed partial class Pantry : Game
     [Reducer]
     private void Misbehave(ReducerContext ctx) => ctx.Kick(ctx.Sender, "Out of my pantry.");
 
+    [Reducer]
+    private void Preserve(ReducerContext ctx) => ctx.Save(1, "Winter");
+
     [Reducer(EveryMs = 50)]
     private void Flutter(ReducerContext ctx) => Moths.Put(new(1, (Moths.Find(1)?.X ?? 0) + 1));
 
@@ -157,6 +166,17 @@ public sealed partial class EchoModule : Module
     public partial record Jar([Key] int Id);
 
     public override WorldModule CreateWorld(IWorldHost world) => new Echo(world);
+
+    public override ClientModule CreateClient() => new Mirror();
+
+    private sealed class Mirror : ClientModule
+    {
+        public override byte[] HandleRequest(ReadOnlySpan<byte> request)
+        {
+            Host.Emit(request);
+            return [.. request, .. request];
+        }
+    }
 
     private sealed class Echo(IWorldHost world) : WorldModule
     {

@@ -10,7 +10,7 @@ enum { PLAYERS = 4, BALL = 8 };
 /* A player's index is its seat. The counters track Ada's kicks, goals, and changes to the ball's row. */
 static struct player {
   egregore_client client;
-  int links, kicks, goals, ball_changes;
+  int links, kicks, goals, ball_changes, cancelled_pitch;
 } players[PLAYERS], *const ada = &players[0], *const bob = &players[1];
 
 static const football_disc_t *disc(const struct player *viewer, int32_t id) {
@@ -28,6 +28,7 @@ static void count(struct player *viewer) {
     viewer->kicks += football_as_kick(it) && football_as_kick(it)->seat == 0;
     viewer->goals += football_as_goal(it) != NULL;
     viewer->ball_changes += football_change_in_discs(it, &before, &after) && before && after && after->id == BALL;
+    if (football_cancelled_wail(it)) viewer->cancelled_pitch = football_cancelled_wail(it)->pitch;
   }
 }
 
@@ -74,6 +75,16 @@ static bool is_interpolated(const struct player *viewer) {
   return drawn.items[drawn.count - 1].at.x != disc(viewer, BALL)->at.x;
 }
 
+/* Switches Siren.cs on and off. */
+static bool sound_siren(void) {
+  const football_alarm_t *alarm;
+  OK(football_call_toggle(ada->client, 440, NULL));
+  PLAY_UNTIL(!football_find_in_alarms(ada->client, 440, &alarm) && alarm);
+  OK(football_call_toggle(ada->client, 440, NULL));
+  PLAY_UNTIL(!football_find_in_alarms(ada->client, 440, &alarm) && !alarm);
+  return true;
+}
+
 int main(int argc, char **argv) {
   CHECK(argc == 2);
   for (int seat = 0; seat < PLAYERS; seat++) {
@@ -98,5 +109,7 @@ int main(int argc, char **argv) {
   const football_score_t *score;
   OK(football_find_in_scores(bob->client, 0, &score));
   CHECK(score->blue + score->red > 0);
+
+  PLAY_UNTIL(sound_siren() && ada->cancelled_pitch == 440);
   for (int seat = 0; seat < PLAYERS; seat++) OK(egregore_leave(players[seat].client));
 }

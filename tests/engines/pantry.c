@@ -87,6 +87,15 @@ static void messages(egregore_client client) {
   OK(egregore_send_to_module(client, "echo", "abc", 3));
   UNTIL(client, (message = first(EGREGORE_MESSAGE_MODULE)));
   CHECK(is(message->text, "echo") && message->size == 3 && memcmp(message->value, "abc", 3) == 0);
+
+  egregore_bytes answer;
+  FAILS(ARGUMENT, "no client part", egregore_request_module(client, "none", NULL, 0, &answer));
+  OK(egregore_request_module(client, "echo", "ab", 2, &answer));
+  CHECK(answer.count == 4 && memcmp(answer.items, "abab", 4) == 0);
+  UNTIL(client, (message = first(EGREGORE_MESSAGE_MODULE_EVENT)));
+  CHECK(is(message->text, "echo") && message->size == 2 && memcmp(message->value, "ab", 2) == 0);
+  for (int i = 0; i < 4096; i++) OK(egregore_request_module(client, "echo", NULL, 0, &answer));
+  FAILS(LIMIT, "one frame", egregore_request_module(client, "echo", NULL, 0, &answer));
 }
 
 static void leaderboard(egregore_client client) {
@@ -100,6 +109,67 @@ static void leaderboard(egregore_client client) {
   CHECK(board.own->rank == 1 && board.own->score == 4 && egregore_same_peer(board.own->player, frame.self));
   OK(egregore_close_leaderboard(client, number));
   FAILS(HANDLE, "not open", egregore_read_leaderboard(client, number, &board));
+}
+
+static void seats(void) {
+  egregore_client client = enter((egregore_options){.create_private = true}, NULL), bo, cy;
+  egregore_seat seat;
+  const pantry_jar_t *jar;
+  FAILS(ARGUMENT, "not a seat", egregore_read_seat(client, &seat));
+  FAILS(ARGUMENT, "'seat'", egregore_add_seat(client, "Bo", 0, NULL));
+  OK(egregore_add_seat(client, "Bo", 0, &bo));
+  CHECK(store(bo, "Plum", no_notes) == EGREGORE_JOINING);
+  UNTIL(client, !egregore_read_seat(bo, &seat) && seat.is_joined);
+  CHECK(seat.number == 1 && is(seat.refusal, "") && is(frame.players[1].name, "Bo"));
+  OK(pantry_move(bo, (egregore_input){.push = 1}));
+  UNTIL(client, frame.players[1].position.x > 0.25);
+  CHECK(frame.players[0].position.x == 0);
+  OK(store(bo, "Plum", no_notes));
+  UNTIL(client, first(EGREGORE_MESSAGE_ANSWER));
+  OK(pantry_find_in_jars(client, "Plum", &jar));
+  CHECK(jar && egregore_same_peer(jar->owner, seat.id));
+
+  /* The game allows two players on a device. */
+  FAILS(ARGUMENT, "free number", egregore_add_seat(client, "Cy", 1, &cy));
+  OK(egregore_add_seat(client, "Cy", 0, &cy));
+  UNTIL(client, !egregore_read_seat(cy, &seat) && seat.refusal.length > 0);
+  FAILS(ENDED, seat.refusal.data, store(cy, "Pear", no_notes));
+
+  OK(egregore_leave(bo));
+  FAILS(HANDLE, "has left", egregore_read_seat(bo, &seat));
+  UNTIL(client, frame.player_count == 1);
+  OK(egregore_leave(client));
+  FAILS(HANDLE, "has left", egregore_read_seat(cy, &seat));
+}
+
+static void saves(void) {
+  egregore_options player = {.server = server, .key_file = "c.key", .create_private = true};
+  egregore_client client = enter(player, &(pantry_rules_t){.shelves = 9});
+  OK(pantry_call_preserve(client, NULL));
+  UNTIL(client, first(EGREGORE_MESSAGE_ANSWER));
+  OK(egregore_leave(client));
+
+  egregore_save_list list;
+  egregore_bytes file;
+  FAILS(ARGUMENT, "key file", egregore_list_saves(&(egregore_options){.server = server}, &list));
+  OK(egregore_list_saves(&player, &list));
+  FAILS(CONNECT, "", egregore_download_save(&player, 0, &file));
+  OK(egregore_download_save(&player, 1, &file));
+  CHECK(list.count == 1 && list.items->slot == 1 && is(list.items->title, "Winter") && list.items->saved_at_ms > 1e12);
+
+  const pantry_player_t *row;
+  client = enter((egregore_options){.load_file = file}, NULL);
+  OK(pantry_find_in_players(client, (pantry_cell_t){1, -2}, &row));
+  CHECK(row->default_ == 9);
+  OK(egregore_leave(client));
+}
+
+static void reports(egregore_client client) {
+  FAILS(LIMIT, "another player", egregore_report(client, &frame.self, "Too modest"));
+  egregore_client thief = enter((egregore_options){.room = frame.room.data}, NULL);
+  UNTIL(client, frame.player_count == 2);
+  OK(egregore_report(client, &frame.players[1].id, "Steals jam"));
+  OK(egregore_leave(thief));
 }
 
 static void values(void) {
@@ -125,7 +195,11 @@ static void values(void) {
   OK(egregore_look_at(spectator, &(egregore_position){0}));
   UNTIL(spectator, frame.player_count == 1 && is(frame.players[0].name, "Zoë"));
   OK(egregore_leave(spectator));
+  OK(egregore_update(client, &frame));
+  reports(client);
   OK(egregore_leave(client));
+  seats();
+  saves();
 }
 
 static void bad_handle(egregore_client client) {
@@ -183,8 +257,8 @@ static void bad_arguments(egregore_client client) {
   FAILS(ARGUMENT, "null", store(client, "a", (egregore_string_list){NULL, 1}));
   FAILS(ARGUMENT, "items", store(client, "a", (egregore_string_list){&frame.room, SIZE_MAX}));
   FAILS(ARGUMENT, "no table -1", egregore_watch(client, -1));
-  FAILS(ARGUMENT, "no reducer 3", egregore_call(client, 3, room, 1, NULL));
-  FAILS(SIZE, "'input' must be 4, not 3", egregore_move(client, room, 3));
+  FAILS(ARGUMENT, "no reducer 4", egregore_call(client, 4, room, 1, NULL));
+  FAILS(SIZE, "'input' must be 20, not 3", egregore_move(client, room, 3));
   FAILS(SIZE, "'row'", egregore_rows(client, 0, 1, room));
   FAILS(SIZE, "'row'", egregore_smoothed_rows(client, 0, 1, room));
   FAILS(SIZE, "'key'", egregore_find(client, 0, room, 1, sizeof(pantry_jar_t), room));

@@ -37,8 +37,7 @@ namespace Egregore
             Leave();
             // Without frames, the server would drop a player whose window has lost the focus.
             Application.runInBackground = true;
-            if (RememberPlayer)
-                Options.KeyFile ??= Path.Combine(Application.persistentDataPath, "player.key");
+            ChooseKeyFile();
             var client = _client = new GameClient(Options);
             client.Joined += () => Joined.Invoke(client);
             client.ModuleFailed += Debug.LogError;
@@ -56,6 +55,15 @@ namespace Egregore
             _client = null;
             client?.Dispose();
         }
+
+        private void ChooseKeyFile()
+        {
+            if (RememberPlayer)
+                Options.KeyFile ??= Path.Combine(Application.persistentDataPath, "player.key");
+        }
+
+        // A menu may list the player's saves before any join.
+        private void Awake() => ChooseKeyFile();
 
         private void Start()
         {

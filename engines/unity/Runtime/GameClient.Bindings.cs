@@ -14,6 +14,7 @@ namespace Egregore
         // Each function copies a message, and returns the action that raises its event.
         private readonly List<Func<CMessage, Action>> _tables = new List<Func<CMessage, Action>>();
         private readonly List<Func<CMessage, Action>> _events = new List<Func<CMessage, Action>>();
+        private readonly List<Func<CMessage, Action>> _cancellations = new List<Func<CMessage, Action>>();
         private readonly Dictionary<ulong, IPendingCall> _calls = new Dictionary<ulong, IPendingCall>();
 
         private interface IPendingCall
@@ -52,19 +53,19 @@ namespace Egregore
             }
         }
 
-        internal void AddEvent<TNative, T>(Func<TNative, T> read, Func<Action<T>?> listeners)
+        internal void AddEvent<TNative, T>(MessageKind kind, Func<TNative, T> read, Func<Action<T>?> listeners)
             where TNative : unmanaged =>
-            _events.Add(message =>
+            (kind == MessageKind.Event ? _events : _cancellations).Add(message =>
             {
                 var value = read(*(TNative*)message.Value);
                 return () => listeners()?.Invoke(value);
             });
 
-        internal Task<T> Call<TArguments, T>(int reducer, TArguments arguments, Func<nint, T> read)
+        internal Task<T> Call<TArguments, T>(ulong handle, int reducer, TArguments arguments, Func<nint, T> read)
             where TArguments : unmanaged
         {
             ulong id;
-            var status = egregore_call(_handle, reducer, &arguments, sizeof(TArguments), &id);
+            var status = egregore_call(handle, reducer, &arguments, sizeof(TArguments), &id);
             if (status != Status.Ok)
                 return Task.FromException<T>(Error(status));
             var call = new PendingCall<T>(read);
@@ -72,12 +73,12 @@ namespace Egregore
             return call.Task;
         }
 
-        internal T Query<TArguments, TResult, T>(int query, TArguments arguments, Func<TResult, T> read)
+        internal T Query<TArguments, TResult, T>(ulong handle, int query, TArguments arguments, Func<TResult, T> read)
             where TArguments : unmanaged
             where TResult : unmanaged
         {
             TResult result;
-            Check(egregore_query(_handle, query, &arguments, sizeof(TArguments), &result, sizeof(TResult)));
+            Check(egregore_query(handle, query, &arguments, sizeof(TArguments), &result, sizeof(TResult)));
             return read(result);
         }
 

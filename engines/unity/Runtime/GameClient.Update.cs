@@ -92,6 +92,8 @@ namespace Egregore
                     return _tables[message.Index](message);
                 case MessageKind.Event:
                     return _events[message.Index](message);
+                case MessageKind.Cancelled:
+                    return _cancellations[message.Index](message);
                 case MessageKind.Answer:
                     _calls[message.Call].Receive(message);
                     return () => Complete(message.Call);
@@ -102,6 +104,9 @@ namespace Egregore
                 case MessageKind.Module:
                     var bytes = new Span<byte>((void*)message.Value, message.Size).ToArray();
                     return () => ModuleMessageReceived?.Invoke(text, bytes);
+                case MessageKind.ModuleEvent:
+                    var data = new Span<byte>((void*)message.Value, message.Size).ToArray();
+                    return () => ModuleEmitted?.Invoke(text, data);
                 default:
                     return () => ModuleFailed?.Invoke(text);
             }

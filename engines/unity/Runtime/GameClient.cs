@@ -23,9 +23,10 @@ namespace Egregore
         {
             _handle = options.Join(_scratch);
             Tables = new GameTables(this);
-            Calls = new GameCalls(this);
-            Queries = new GameQueries(this);
-            Events = new GameEvents(this);
+            Calls = new GameCalls(this, _handle);
+            Queries = new GameQueries(this, _handle);
+            Events = new GameEvents(this, MessageKind.Event);
+            CancelledEvents = new GameEvents(this, MessageKind.Cancelled);
         }
 
         /// <summary>Raised first, when the player has a position and the tables have their initial rows.</summary>
@@ -49,6 +50,9 @@ namespace Egregore
         /// <summary>Raised with a module's name and a message from its part on the server.</summary>
         public event Action<string, byte[]>? ModuleMessageReceived;
 
+        /// <summary>Raised with a module's name and an event from its part on this client.</summary>
+        public event Action<string, byte[]>? ModuleEmitted;
+
         /// <summary>Raised with the exception of a module's client part. The client keeps running.</summary>
         public event Action<string>? ModuleFailed;
 
@@ -63,6 +67,9 @@ namespace Egregore
 
         /// <summary>The game's events.</summary>
         public GameEvents Events { get; }
+
+        /// <summary>Raises a predicted event again if a rollback undoes it.</summary>
+        public GameEvents CancelledEvents { get; }
 
         /// <summary>Whether the client has joined, and its session has not ended. Sending requires this.</summary>
         public bool IsPlaying => Self != default && !_isOver;
@@ -91,6 +98,16 @@ namespace Egregore
         /// <summary>Sets the player's input until the next call.</summary>
         public void Move(MotionInput input) => Check(egregore_move(_handle, &input, sizeof(MotionInput)));
 
+        /// <summary>Adds a further player on this device. It joins, or is refused, in a later update.</summary>
+        /// <param name="name">The name that others see.</param>
+        /// <param name="number">1 to 7, or 0 for the lowest free one. A dropped seat's number resumes it.</param>
+        public LocalSeat AddSeat(string name, int number = 0)
+        {
+            ulong seat;
+            Check(egregore_add_seat(_handle, Scratch().Text(name).Items, number, &seat));
+            return new LocalSeat(this, seat);
+        }
+
         /// <summary>Sends a chat message.</summary>
         /// <returns>False if it is empty, longer than 1,024 bytes, or over the rate limit.</returns>
         public bool Say(string text) => text.Length > 0 && IsSent(egregore_say(_handle, Scratch().Text(text).Items));
@@ -101,6 +118,23 @@ namespace Egregore
         {
             var name = Scratch().Text(module).Items;
             return IsSent(egregore_send_to_module(_handle, name, _scratch.Bytes(message).Items, message.Length));
+        }
+
+        /// <summary>Asks a module's part on this client, at most 4,096 times between two updates.</summary>
+        public byte[] RequestModule(string module, ReadOnlySpan<byte> request)
+        {
+            var name = Scratch().Text(module).Items;
+            CList answer;
+            Check(egregore_request_module(_handle, name, _scratch.Bytes(request).Items, request.Length, &answer));
+            return answer.AsSpan<byte>().ToArray();
+        }
+
+        /// <summary>Reports a player to the operator. A report never leads to a sanction by itself.</summary>
+        /// <returns>False while disconnected, if the player is not near, or the reason is not 1 to 200 bytes.</returns>
+        public bool Report(PeerId player, string reason)
+        {
+            var id = Marshalling.Write(player);
+            return reason.Length > 0 && IsSent(egregore_report(_handle, &id, Scratch().Text(reason).Items));
         }
 
         /// <summary>The name of a current or recent player, or else the start of its id.</summary>

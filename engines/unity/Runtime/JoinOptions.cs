@@ -55,9 +55,14 @@ namespace Egregore
         /// <summary>A save slot from which to start a private room.</summary>
         public int? LoadSlot { get; set; }
 
-        internal unsafe ulong Join(Arena arena)
-        {
-            var options = new COptions
+        /// <summary>A file of <see cref="SavedRoom.DownloadAsync"/> from which to start a private room.</summary>
+        public byte[]? LoadFile { get; set; }
+
+        /// <summary>With <see cref="Match"/>: the players on this device. Add the others after the join.</summary>
+        public int Seats { get; set; } = 1;
+
+        internal COptions ToNative(Arena arena) =>
+            new COptions
             {
                 Server = arena.Text(Server).Items,
                 Name = arena.Text(Name).Items,
@@ -68,6 +73,8 @@ namespace Egregore
                 Party = arena.Text(Party?.Code).Items,
                 PartySize = Party?.Size ?? 0,
                 LoadSlot = LoadSlot is { } slot ? arena.Box(slot) : 0,
+                LoadFile = LoadFile is null ? default : arena.Bytes(LoadFile),
+                Seats = Seats,
                 CreatePublic = Write(Create),
                 CreatePrivate = Write(Private),
                 Match = Write(Match),
@@ -76,6 +83,10 @@ namespace Egregore
                 LinkWithStrangers = Write(LinkWithStrangers),
                 HideAddress = Write(HideAddress),
             };
+
+        internal unsafe ulong Join(Arena arena)
+        {
+            var options = ToNative(arena);
             var (room, size) = (default(nint), 0);
             WriteRoomOptions(arena, ref room, ref size);
             ulong client;

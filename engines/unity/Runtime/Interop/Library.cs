@@ -12,7 +12,7 @@ namespace Egregore.Interop
 
         public static EgregoreException Error(Status status) =>
             status == Status.Joining
-                ? new EgregoreException(status, "The client is still joining: wait for its Joined event.")
+                ? new EgregoreException(status, "Still joining: wait for the Joined event, or a seat's IsJoined.")
                 : new EgregoreException(status, Marshal.PtrToStringUTF8(egregore_last_error()) ?? "");
 
         public static void Check(Status status)
@@ -96,5 +96,29 @@ namespace Egregore.Interop
 
         [DllImport(Name, CallingConvention = C)]
         public static extern Status egregore_send_to_module(ulong client, nint name, nint bytes, nint size);
+
+        [DllImport(Name, CallingConvention = C)]
+        public static extern Status egregore_request_module(
+            ulong client,
+            nint name,
+            nint bytes,
+            nint size,
+            CList* answer
+        );
+
+        [DllImport(Name, CallingConvention = C)]
+        public static extern Status egregore_report(ulong client, CPeer* player, nint reason);
+
+        [DllImport(Name, CallingConvention = C)]
+        public static extern Status egregore_add_seat(ulong client, nint name, int number, ulong* seat);
+
+        [DllImport(Name, CallingConvention = C)]
+        public static extern Status egregore_read_seat(ulong seat, CSeat* state);
+
+        [DllImport(Name, CallingConvention = C)]
+        public static extern Status egregore_list_saves(COptions* player, CList* saves);
+
+        [DllImport(Name, CallingConvention = C)]
+        public static extern Status egregore_download_save(COptions* player, int slot, CList* file);
     }
 }

@@ -211,7 +211,9 @@ internal sealed class CHeader(GameApi api)
 
     private string Event(ApiEvent declared) =>
         "/* The event, if the message is one of this type; otherwise null. */\n"
-        + Cast($"as_{declared.Name}", declared.Record, "EVENT", declared.Index);
+        + Cast($"as_{declared.Name}", declared.Record, "EVENT", declared.Index)
+        + "\n/* The same for a predicted event that a rollback has undone. */\n"
+        + Cast($"cancelled_{declared.Name}", declared.Record, "CANCELLED", declared.Index);
 
     private string Method(string verb, ApiMethod method, string output, string passOutput)
     {

@@ -50,8 +50,9 @@ internal sealed class UnitySource(GameApi api) : MarshallingSource(api)
                 public sealed unsafe class GameCalls
                 {
                     private readonly GameClient _client;
+                    private readonly ulong _handle;
 
-                    internal GameCalls(GameClient client) => _client = client;
+                    internal GameCalls(GameClient client, ulong handle) => (_client, _handle) = (client, handle);
 
                     {{Lines(8, Api.Reducers, Reducer)}}
                 }
@@ -60,8 +61,9 @@ internal sealed class UnitySource(GameApi api) : MarshallingSource(api)
                 public sealed class GameQueries
                 {
                     private readonly GameClient _client;
+                    private readonly ulong _handle;
 
-                    internal GameQueries(GameClient client) => _client = client;
+                    internal GameQueries(GameClient client, ulong handle) => (_client, _handle) = (client, handle);
 
                     {{Lines(8, Api.Queries, Query)}}
                 }
@@ -69,7 +71,7 @@ internal sealed class UnitySource(GameApi api) : MarshallingSource(api)
                 /// <summary>The events that reducers emit. They are raised in an update.</summary>
                 public sealed class GameEvents
                 {
-                    internal GameEvents(GameClient client)
+                    internal GameEvents(GameClient client, MessageKind kind)
                     {
                         {{Lines(12, Api.Events, Listen)}}
                     }
@@ -163,7 +165,7 @@ internal sealed class UnitySource(GameApi api) : MarshallingSource(api)
     }
 
     private static string Listen(ApiEvent declared) =>
-        $"client.AddEvent(({Native(declared.Record)} value) => Marshalling.Read(value), "
+        $"client.AddEvent(kind, ({Native(declared.Record)} value) => Marshalling.Read(value), "
         + $"() => this.{Pascal(declared.Name)});";
 
     private string Reducer(ApiMethod reducer) =>
@@ -195,6 +197,7 @@ internal sealed class UnitySource(GameApi api) : MarshallingSource(api)
         var arguments = $"new {Managed(method.Arguments)}({Commas(method.Arguments.Fields, Local)})";
         return $"""
             public {type} {Pascal(method.Name)}({Parameters(method.Arguments.Fields)}) => _client.{verb}(
+                _handle,
                 {method.Index},
                 Marshalling.Write(_client.Scratch(), {arguments}),
                 {readResult});
