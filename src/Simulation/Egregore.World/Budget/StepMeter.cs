@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.ExceptionServices;
 
 namespace Egregore.World;
@@ -29,6 +30,11 @@ public sealed class StepMeter
     public StepScope Begin() => new(this, StepCounter.Frame.Push(Budget, Budget.StepsMax, Clock), null);
 
     /// <summary>Whether the build has added the step budget to a type's assembly.</summary>
+    [UnconditionalSuppressMessage(
+        "Trimming",
+        "IL2026",
+        Justification = "Only clients are trimmed. They then read a motion's position without a budget."
+    )]
     internal static bool IsWoven(Type type) => type.Assembly.GetType("<StepBudget>") is not null;
 
     /// <summary>Begins code that runs for each row, player or tick, with a hundredth of the steps.</summary>
