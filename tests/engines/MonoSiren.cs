@@ -6,11 +6,20 @@ using var world = new GameClient(new JoinOptions { Server = args[0], Private = t
 var cancelledPitch = 0;
 world.CancelledEvents.Wail += wail => cancelledPitch = wail.Pitch;
 Until(world.Update, () => world.IsLive);
-Until(Toggle, () => cancelledPitch == 440);
+var pitch = 440;
+Until(Sound, () => cancelledPitch >= 440);
+
+// An equal wail in the next ticks would count as the undone one, so each sound has its own pitch.
+void Sound()
+{
+    Toggle();
+    Toggle();
+    pitch++;
+}
 
 void Toggle()
 {
     var before = world.Tables.Alarms.Count;
-    world.Calls.Toggle(440);
+    world.Calls.Toggle(pitch);
     Until(world.Update, () => world.Tables.Alarms.Count != before);
 }

@@ -51,17 +51,17 @@ static bool has_seat(int32_t seat) {
          !football_find_in_discs(players[seat].client, seat, &own) && own;
 }
 
-static int8_t toward(float distance) { return (int8_t)((distance > 0.3f) - (distance < -0.3f)); }
+static int8_t toward(float distance) { return distance > 0.3f ? 127 : distance < -0.3f ? -127 : 0; }
 
-static football_vec_t direction(football_vec_t from, football_vec_t to) {
+static football_vector2_t direction(football_vector2_t from, football_vector2_t to) {
   float length = hypotf(to.x - from.x, to.y - from.y);
-  return (football_vec_t){(to.x - from.x) / length, (to.y - from.y) / length};
+  return (football_vector2_t){(to.x - from.x) / length, (to.y - from.y) / length};
 }
 
 /* Ada gets behind the ball, and kicks it at the goal. */
 static bool attack(void) {
-  football_vec_t own = disc(ada, 0)->at, ball = disc(ada, BALL)->at;
-  football_vec_t to_ball = direction(own, ball), to_goal = direction(ball, (football_vec_t){21, 0});
+  football_vector2_t own = disc(ada, 0)->at, ball = disc(ada, BALL)->at;
+  football_vector2_t to_ball = direction(own, ball), to_goal = direction(ball, (football_vector2_t){21, 0});
   bool is_aimed = to_ball.x * to_goal.x + to_ball.y * to_goal.y > 0.85f;
   float behind = is_aimed ? 0 : 1.8f;
   int8_t x = toward(ball.x - behind * to_goal.x - own.x), y = toward(ball.y - behind * to_goal.y - own.y);
@@ -75,27 +75,29 @@ static bool is_interpolated(const struct player *viewer) {
   return drawn.items[drawn.count - 1].at.x != disc(viewer, BALL)->at.x;
 }
 
-/* Switches Siren.cs on and off. */
+/* Switches Siren.cs on and off. An equal wail would count as the undone one, so each sound has its own pitch. */
 static bool sound_siren(void) {
+  static int32_t pitch = 440;
+  pitch++;
   const football_alarm_t *alarm;
-  OK(football_call_toggle(ada->client, 440, NULL));
-  PLAY_UNTIL(!football_find_in_alarms(ada->client, 440, &alarm) && alarm);
-  OK(football_call_toggle(ada->client, 440, NULL));
-  PLAY_UNTIL(!football_find_in_alarms(ada->client, 440, &alarm) && !alarm);
+  OK(football_call_toggle(ada->client, pitch, NULL));
+  PLAY_UNTIL(!football_find_in_alarms(ada->client, pitch, &alarm) && alarm);
+  OK(football_call_toggle(ada->client, pitch, NULL));
+  PLAY_UNTIL(!football_find_in_alarms(ada->client, pitch, &alarm) && !alarm);
   return true;
 }
 
 int main(int argc, char **argv) {
   CHECK(argc == 2);
   for (int seat = 0; seat < PLAYERS; seat++) {
-    OK(football_join(&(egregore_options){.server = argv[1], .room = "blue"}, &players[seat].client));
+    OK(football_join(&(egregore_options){.server = argv[1], .room = "blue"}, NULL, &players[seat].client));
     PLAY_UNTIL(has_seat(seat));
   }
   OK(football_watch_discs(bob->client));
   PLAY_UNTIL(ada->links == PLAYERS - 1);
 
   /* The others leave the pitch to Ada. She simulates their inputs, as they do. */
-  for (int seat = 1; seat < PLAYERS; seat++) OK(football_move(players[seat].client, (egregore_input){.y = 1}));
+  for (int seat = 1; seat < PLAYERS; seat++) OK(football_move(players[seat].client, (egregore_input){.move_y = 127}));
   PLAY_UNTIL(disc(bob, 1)->at.y > 12 && disc(ada, 1)->at.y > 12);
 
   /* The server changes a simulated row. */
@@ -110,6 +112,6 @@ int main(int argc, char **argv) {
   OK(football_find_in_scores(bob->client, 0, &score));
   CHECK(score->blue + score->red > 0);
 
-  PLAY_UNTIL(sound_siren() && ada->cancelled_pitch == 440);
+  PLAY_UNTIL(sound_siren() && ada->cancelled_pitch > 440);
   for (int seat = 0; seat < PLAYERS; seat++) OK(egregore_leave(players[seat].client));
 }
