@@ -17,6 +17,7 @@ const TEMPLATES = new Map([
   ['--template skirmish', 'egregore-skirmish'],
   ['--template football', 'egregore-football'],
   ['--template scramble', 'egregore-scramble'],
+  ['--template doodle', 'egregore-doodle'],
   ['--template eights', 'egregore-eights'],
 ]);
 
@@ -41,7 +42,7 @@ export function newGame(name = '', ...options) {
   if (/^(con|prn|aux|nul|(com|lpt)\d)$/i.test(name)) fail(`Windows reserves the name ${name}: choose another one`);
   const template =
     TEMPLATES.get(options.join(' ')) ??
-    fail('the only option is --template, followed by coinrush (the default), eights, football, scramble or skirmish');
+    fail('the only option is --template, with coinrush (default), doodle, eights, football, scramble or skirmish');
   const folder = resolve(name);
   if (existsSync(folder)) fail(`${name} exists already`);
   buildPackages(VERSION, { hasTool: false });

@@ -3,7 +3,7 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { inClone, read, remove } from './system.mjs';
 
-const SAMPLES = ['CoinRush', 'Eights', 'Football', 'Scramble', 'Skirmish'];
+const SAMPLES = ['CoinRush', 'Doodle', 'Eights', 'Football', 'Scramble', 'Skirmish'];
 
 /** Writes the part of each template's configuration that names the game, into artifacts/template-naming. */
 export function writeTemplateNaming() {
@@ -30,10 +30,10 @@ function namingOf(sample) {
   };
 }
 
-/** The identifiers and keywords in a sample's rules and tests, except its own name. */
+/** The identifiers and keywords in a sample's rules, tests and components, except its own name. */
 function wordsOf(sample) {
   const code = readdirSync(inClone('samples', sample), { recursive: true })
-    .filter((path) => /^(tests[\\/])?[^\\/]+\.cs$/.test(path))
+    .filter((path) => /^((tests|page)[\\/])?[^\\/]+\.(cs|razor)$/.test(path))
     .map((path) => read(inClone('samples', sample, path)).replace(/"[^"\n]*"|\/\/.*/g, ''));
   return [...new Set(code.join('\n').match(/\b[A-Za-z]\w*/g))].filter((word) => word !== sample).sort();
 }

@@ -57,6 +57,8 @@
       href: guides/client.md
     - name: Give your game its look
       href: guides/look.md
+    - name: Use Blazor
+      href: guides/blazor.md
     - name: Use React and Vite
       href: guides/react.md
     - name: Export for C and engines

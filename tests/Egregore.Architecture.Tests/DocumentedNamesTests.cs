@@ -23,6 +23,7 @@ public sealed partial class DocumentedNamesTests
     private static readonly string[] Extensions =
     [
         ".cs",
+        ".razor",
         ".ts",
         ".js",
         ".mjs",

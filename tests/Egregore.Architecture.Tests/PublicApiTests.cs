@@ -37,6 +37,7 @@ public sealed class PublicApiTests
     [InlineData("Egregore.Cluster")]
     [InlineData("Egregore.Hosts.Native")]
     [InlineData("Egregore.Client")]
+    [InlineData("Egregore.Blazor")]
     [InlineData("Egregore.Game")]
     [InlineData("Egregore.Effects")]
     public void Public_api_is_as_pinned(string name) => AssertPinned(name, PublicApi.Print(Assembly.Load(name)));

@@ -16,6 +16,7 @@ public sealed class PackageTests
     internal static readonly string[] Libraries =
     [
         "Egregore",
+        "Egregore.Blazor",
         "Egregore.Hosts",
         "Egregore.Hosts.Native",
         "Egregore.Payments",
@@ -152,7 +153,7 @@ public sealed class PackageTests
     [Fact]
     public void Each_game_template_has_notes_for_assistants_and_the_pages_that_they_name_are_packed()
     {
-        foreach (var template in (string[])["coinrush", "eights", "football", "scramble", "skirmish"])
+        foreach (var template in (string[])["coinrush", "doodle", "eights", "football", "scramble", "skirmish"])
             Assert.Contains($"content/{template}/AGENTS.md", FilesOf("Egregore.Templates"));
         var notes = File.ReadAllText(Path.Combine(ServerProcess.Root(), "src/Packages/Egregore.Templates/AGENTS.md"));
         var pages = Regex.Matches(notes, @"`([\w/-]+\.md)`").Select(match => $"docs/{match.Groups[1]}").ToArray();
