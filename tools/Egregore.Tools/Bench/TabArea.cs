@@ -8,8 +8,8 @@ namespace Egregore.Tools.Bench;
 /// <c>tab.start_s</c>, <c>tab.mb</c> and <c>tab.frame_ms</c>: the time from navigation until the player can walk in a
 /// browser with an empty cache, the bytes downloaded until then, and the C# time per frame with ten other players
 /// nearby (median). tools/bench/peers/tab.mjs drives Debian's headless Chromium, which renders in software.
-/// <c>tab.small_*</c> measures the same for the published CoinRush. The pages (./run) and the packages (./pack) must be
-/// built first.
+/// <c>tab.small_*</c> measures the same for the published CoinRush, and <c>tab.blazor_*</c> the start of Doodle. The
+/// pages (./run) and the packages (./pack) must be built first.
 /// </summary>
 public sealed class TabArea : IBenchArea
 {
@@ -23,6 +23,7 @@ public sealed class TabArea : IBenchArea
     private enum TabPart
     {
         Rows,
+        Blazor,
         Samples,
     }
 
@@ -38,7 +39,7 @@ public sealed class TabArea : IBenchArea
         new(
             "start, download and frame time of the game in a tab",
             "Node, Chromium, built pages and packages",
-            Seconds: 260
+            Seconds: 400
         );
 
     /// <inheritdoc/>
@@ -56,6 +57,12 @@ public sealed class TabArea : IBenchArea
                 yield return measure;
         }
 
+        if (parts.Contains(TabPart.Blazor))
+        {
+            foreach (var measure in await MeasureBlazorAsync(context, cancellation).ConfigureAwait(false))
+                yield return measure;
+        }
+
         if (!parts.Contains(TabPart.Samples))
             yield break;
         await foreach (var measure in MeasureArenaAsync(context, cancellation).ConfigureAwait(false))
@@ -64,6 +71,17 @@ public sealed class TabArea : IBenchArea
         var game = Path.Combine(published, "CoinRush");
         await foreach (var measure in MeasureAsync(game, context, cancellation).ConfigureAwait(false))
             yield return measure;
+    }
+
+    private static async Task<Measure[]> MeasureBlazorAsync(BenchContext context, CancellationToken cancellation)
+    {
+        var published = await PublishedSamples.PublishAsync(["Doodle"], context, cancellation).ConfigureAwait(false);
+        ChildProcess Start(string[] arguments) =>
+            ChildProcess.Start("dotnet", ["egregore.dll", .. arguments], Path.Combine(published, "Doodle"));
+
+        await using var server = await ServedGame.StartAsync(Start, [], cancellation).ConfigureAwait(false);
+        await using var tab = StartTab(context, server.Url, "blazor");
+        return await MeasureStartsAsync("tab.blazor_", tab, context, cancellation).ConfigureAwait(false);
     }
 
     private static async IAsyncEnumerable<Measure> MeasureArenaAsync(
@@ -151,7 +169,7 @@ public sealed class TabArea : IBenchArea
         {
             starts.Add(await ReadAsync<Start>(tab, cancellation).ConfigureAwait(false));
             context.Log(
-                $"{prefix}start: walking after {starts[^1].StartS:0.00} s, {starts[^1].Bytes:#,0} bytes "
+                $"{prefix}start: playing after {starts[^1].StartS:0.00} s, {starts[^1].Bytes:#,0} bytes "
                     + $"({Text(starts[^1].Encodings)})"
             );
         }
@@ -162,14 +180,14 @@ public sealed class TabArea : IBenchArea
                 $"{prefix}start_s",
                 "s",
                 Sampling.Middle(starts.Select(s => s.StartS)),
-                $"navigation to walking, cold cache, Chromium rendering in software on the machine that "
+                $"navigation to playing, cold cache, Chromium rendering in software on the machine that "
                     + $"serves; all: {Text(starts.Select(s => s.StartS))}"
             ),
             Measure.Alone(
                 $"{prefix}mb",
                 "MB",
                 Sampling.Middle(starts.Select(s => (double)s.Bytes)) / BytesPerMegabyte,
-                $"downloaded until walking, in Chromium's encodings ({Text(starts[^1].Encodings)}), headers "
+                $"downloaded until playing, in Chromium's encodings ({Text(starts[^1].Encodings)}), headers "
                     + $"included, 3 kB of worker scripts excluded"
             ),
         ];

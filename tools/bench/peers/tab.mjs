@@ -5,14 +5,16 @@
 //   {"drawn", "meanMs", "medianMs", "p95Ms", "fps", "others", "frames"} for the frames, with and without drawing.
 //
 // With `game`, the page belongs to a game that uses /egregore.js. It counts as joined once .NET runs, the frame time
-// covers all of the page's work, and the last line is omitted.
+// covers all of the page's work, and the last line is omitted. With `blazor`, it only measures the starts of Doodle's
+// TV, until that shows its room's code.
 //
-//   node tab.mjs URL RUNS OTHERS SECONDS [game]
+//   node tab.mjs URL RUNS OTHERS SECONDS [game|blazor]
 import { createInterface } from 'node:readline';
 import { launch } from './browser.mjs';
 
 const [url, runs, wanted, seconds] = [process.argv[2], ...process.argv.slice(3, 6).map(Number)];
 const isGame = process.argv[6] === 'game';
+const isBlazor = process.argv[6] === 'blazor';
 const browser = await launch();
 process.on('exit', () => browser.close());
 
@@ -40,9 +42,17 @@ function watchGame() {
   });
 }
 
+function watchTv() {
+  new MutationObserver(() => {
+    const walkingAfterMs = performance.now();
+    if (document.querySelector('.code')) window.egregore ??= { loaded: () => true, stats: () => ({ walkingAfterMs }) };
+  }).observe(document, { childList: true, subtree: true });
+}
+
 async function walkIn(query = '') {
   const context = await browser.newContext({ viewport: { width: 960, height: 540 } });
   if (isGame) await context.addInitScript(watchGame);
+  if (isBlazor) await context.addInitScript(watchTv);
   const page = await context.newPage();
   const problems = [];
   page.on('pageerror', (error) => problems.push(error.message));
@@ -105,10 +115,11 @@ async function measure(page, drawn) {
 }
 
 for (let i = 0; i < runs; i++) {
-  const { context, start } = await walkIn();
+  const { context, start } = await walkIn(isBlazor ? '&tv=true' : '');
   console.log(JSON.stringify(start));
   await context.close();
 }
+if (isBlazor) process.exit(0);
 const drawn = await walkIn();
 await createInterface({ input: process.stdin })[Symbol.asyncIterator]().next();
 await measure(drawn.page, true);
