@@ -59,6 +59,19 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
 
     [Fact]
     [Trait("Suite", "Soak")]
+    public async Task A_library_is_refused_after_a_change_of_predicted_code_only()
+    {
+        var program = await games.BuildCAsync(await games.ExportAsync("Pantry", "c"), "tests/engines/pantry.c");
+        using (var compatible = await games.ServeEditedAsync("Pantry", "A jar needs a label", "Label it"))
+            await games.RunAsync(program, compatible.Address, "threads");
+
+        using var server = await games.ServeEditedAsync("Pantry", "Stick.Of(1, 0)", "Stick.Of(0, 1)");
+        using var outdated = games.Start(program, [server.Address, "threads"]);
+        await outdated.WaitForOutputAsync("the predicted code of pantry/1 has changed: update the program");
+    }
+
+    [Fact]
+    [Trait("Suite", "Soak")]
     public async Task A_C_client_plays_Scramble_for_a_minute_without_a_desync()
     {
         var export = await games.ExportAsync("Scramble", "c");

@@ -116,6 +116,17 @@ public sealed class ExportedGames : IAsyncLifetime, IDisposable
 
     internal Task<ServerProcess> ServeAsync(string game) => ServerProcess.StartAsync($"{OutputOf(game)}/{game}.dll");
 
+    /// <summary>Serves an edited game of one file: for Release, from another folder, with other line endings.</summary>
+    internal async Task<ServerProcess> ServeEditedAsync(string game, string before, string after)
+    {
+        Maker.Copy(new DirectoryInfo(PathOf(game)), PathOf("Edited"));
+        await _maker.ChangeAsync($"../Edited/{game}.cs", text =>
+            text.Replace(before, after, StringComparison.Ordinal).ReplaceLineEndings("\r\n")
+        );
+        await RunAsync("dotnet", "build", "Edited", "-c", "Release");
+        return await ServerProcess.StartAsync(PathOf($"Edited/bin/Release/net10.0/{game}.dll"));
+    }
+
     private string OutputOf(string game) => Directory.GetDirectories(PathOf($"{game}/bin/Debug")).Single();
 
     /// <summary>

@@ -271,7 +271,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
         }
     }
 
-    private static bool IsServerOnly(ISymbol symbol) =>
+    internal static bool IsServerOnly(ISymbol symbol) =>
         Types(symbol).Append(symbol).Any(one => Symbols.Find(one, "ServerOnly") is not null)
         || (symbol is IMethodSymbol method && method.Parameters.Any(one => one.Type.Name == "EffectContext"));
 
@@ -285,7 +285,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
     private static bool RunsInEachTick(ISymbol rule) => rule.Name == "OnTick" || Symbols.Find(rule, "Bot") is not null;
 
     /// <summary>Whether it is a hook that the clients of a rollback game run.</summary>
-    private static bool IsSimulatedHook(ISymbol symbol) =>
+    internal static bool IsSimulatedHook(ISymbol symbol) =>
         symbol is IMethodSymbol { IsOverride: true, Name: "OnTick" or "OnEnter" or "OnExit" }
         || Symbols.Find(symbol, "Bot") is not null
         || (symbol is IMethodSymbol && ManagedFields.HandlerAttributeOf(symbol) is not null);
@@ -351,7 +351,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
 
     private static bool IsInternal(ISymbol symbol) => HasFlag(symbol, "Internal") || HasFlag(symbol, "Webhook");
 
-    private static bool HasFlag(ISymbol reducer, string flag) =>
+    internal static bool HasFlag(ISymbol reducer, string flag) =>
         Symbols.Find(reducer, "Reducer")?.NamedArguments.Any(one => one.Key == flag && one.Value.Value is true) == true;
 
     private static DiagnosticDescriptor Describe(

@@ -1,8 +1,6 @@
-using System.Text;
 using Egregore.Generator.Game;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
-using Microsoft.CodeAnalysis.Text;
 
 namespace Egregore.Generator;
 
@@ -24,8 +22,15 @@ public sealed class GameGenerator : IIncrementalGenerator
             .Where(game => game.Errors is not null);
         // Errors have locations, which change with every edit above them. The model has none, so its code stays cached.
         var models = games.Select((game, _) => game.Game).Where(game => game is not null);
-        context.RegisterSourceOutput(models, (output, game) =>
-            output.AddSource(FileNameOf(game!.FullName), SourceText.From(GameEmitter.Emit(game), Encoding.UTF8))
+        var hashes = context.CompilationProvider.Select((compilation, _) => PredictedCode.OfGame(compilation));
+        context.RegisterSourceOutput(models.Combine(hashes), (output, found) =>
+            output.AddSource(FileNameOf(found.Left!.FullName), GameEmitter.Emit(found.Left, found.Right))
+        );
+        context.RegisterSourceOutput(
+            context
+                .CompilationProvider.Select((compilation, _) => PredictedCode.OfLibrary(compilation))
+                .SelectMany((attribute, _) => attribute is null ? [] : new[] { attribute }),
+            (output, attribute) => output.AddSource("Egregore.PredictedCode.g.cs", attribute)
         );
         context.RegisterSourceOutput(games.SelectMany((game, _) => game.Errors!), Report);
         foreach (var attribute in Symbols.DeclaringAttributes)

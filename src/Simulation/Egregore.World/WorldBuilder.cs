@@ -30,6 +30,7 @@ public sealed class WorldBuilder
     /// <summary>Whether players have no position.</summary>
     internal bool IsStill { get; set; }
     private int _zoneCells;
+    private (ulong Replicated, ulong Rollback) _codeHashes;
 
     internal WorldBuilder(WorldOptions options)
     {
@@ -142,6 +143,9 @@ public sealed class WorldBuilder
             }
         );
     }
+
+    /// <summary>Registers the hash of the code that clients run under each netcode.</summary>
+    public void PredictedCode(ulong replicated, ulong rollback) => _codeHashes = (replicated, rollback);
 
     /// <summary>Registers a data file, which pages receive and which identifies the rules.</summary>
     /// <param name="name">Unique in the game.</param>
@@ -342,6 +346,7 @@ public sealed class WorldBuilder
         {
             Queries = [.. _queries],
             Data = [.. _data],
+            PredictedCodeHash = IsRollback ? _codeHashes.Rollback : _codeHashes.Replicated,
             Events = [.. _events],
             ZoneCells = _zoneCells,
             IsRollback = IsRollback,

@@ -64,6 +64,23 @@ public sealed class WorldDefinition
     /// <summary>Identifies the motion and the data files. Clients and replays with another one are refused.</summary>
     public ushort Fingerprint => (ushort)((Motion?.Fingerprint ?? 0) + Data.Sum(file => file.Hash));
 
+    /// <summary>See <see cref="WorldBuilder.PredictedCode"/>; 0 if unknown.</summary>
+    internal ulong PredictedCodeHash { get; init; }
+
+    /// <summary>
+    /// Identifies the tables that a rollback room simulates. A sum, since hosts register them in different orders.
+    /// </summary>
+    internal ulong SimulatedTablesHash
+    {
+        get
+        {
+            var sum = 0UL;
+            foreach (var table in AllTables)
+                sum = unchecked(sum + (table.IsSimulated ? table.Id ^ table.Schema.Hash : 0));
+            return sum;
+        }
+    }
+
     /// <summary>The game's queries, in the order of their registration.</summary>
     public ImmutableArray<QueryDefinition> Queries { get; internal init; } = [];
 
@@ -164,6 +181,7 @@ public sealed class WorldDefinition
         {
             Queries = Queries,
             Data = Data,
+            PredictedCodeHash = PredictedCodeHash,
             Events = Events,
             ZoneCells = ZoneCells,
             SmoothDelayMs = SmoothDelayMs,

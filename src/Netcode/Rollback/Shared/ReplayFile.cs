@@ -91,11 +91,7 @@ public sealed class ReplayFile
         rules.UInt16(game.Motion!.TickRateHz);
         rules.UInt16(game.Motion.StateSizeBytes);
         rules.UInt16(game.Triggers?.Areas.Count ?? 0);
-        // A sum, since hosts register their tables in different orders.
-        var tables = 0UL;
-        foreach (var table in game.AllTables)
-            tables = unchecked(tables + (table.IsSimulated ? table.Id ^ table.Schema.Hash : 0));
-        rules.UInt64(tables);
+        rules.UInt64(game.SimulatedTablesHash);
         return JournalFormat.Crc32C(rules.Written.Span);
     }
 

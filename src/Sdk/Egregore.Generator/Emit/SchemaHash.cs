@@ -14,8 +14,13 @@ internal static class SchemaHash
         var text = new StringBuilder();
         var seen = new HashSet<Declaration>();
         Describe(table, text, seen);
+        return Of(text.ToString());
+    }
+
+    public static ulong Of(string text)
+    {
         var hash = 14695981039346656037;
-        foreach (var value in Encoding.UTF8.GetBytes(text.ToString()))
+        foreach (var value in Encoding.UTF8.GetBytes(text))
         {
             hash = unchecked((hash ^ value) * 1099511628211);
         }

@@ -9,7 +9,7 @@ internal static partial class GameEmitter
     private const string Sdk = "global::Egregore.";
     private const string World = "global::Egregore.World.";
 
-    public static string Emit(GameModel game)
+    public static string Emit(GameModel game, (ulong Replicated, ulong Rollback) hashes)
     {
         var tables = Resolve(game);
         var code = CodeWriter.ForFile(game.Namespace);
@@ -33,7 +33,7 @@ internal static partial class GameEmitter
             code.Line($"public static int {table.Property};");
         }
         code.Close();
-        EmitRegister(code, game, tables);
+        EmitRegister(code, game, tables, hashes);
         if (game.Effects.Count > 0)
         {
             EmitRegisterEffects(code, game, tables);
@@ -187,7 +187,12 @@ internal static partial class GameEmitter
             )
         );
 
-    private static void EmitRegister(CodeWriter code, GameModel game, Dictionary<string, TableDeclaration> tables)
+    private static void EmitRegister(
+        CodeWriter code,
+        GameModel game,
+        Dictionary<string, TableDeclaration> tables,
+        (ulong Replicated, ulong Rollback) hashes
+    )
     {
         code.Line();
         code.Line("/// <inheritdoc/>");
@@ -195,6 +200,10 @@ internal static partial class GameEmitter
         if (game.IsSystem)
         {
             code.Line("base.Register(world);");
+        }
+        else
+        {
+            code.Line($"world.PredictedCode(0x{hashes.Replicated:x16}ul, 0x{hashes.Rollback:x16}ul);");
         }
         foreach (var table in game.Tables.Where(table => tables.ContainsKey(table.Record)))
         {

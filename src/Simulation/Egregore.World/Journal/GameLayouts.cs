@@ -25,24 +25,31 @@ public sealed class GameLayouts
     private const int ExtraEntriesMax = 256;
     private const int ExtraCharsMax = 8 * 1024;
 
+    /// <summary>It has no entries, and its version is a hash.</summary>
+    private const string PredictedPart = "the predicted code";
+
     private readonly Dictionary<string, Part> _parts = new(StringComparer.Ordinal);
 
-    /// <summary>The layouts of what clients send and receive.</summary>
+    /// <summary>The layouts of what clients send and receive, and a hash of what they predict.</summary>
     public GameLayouts(WorldDefinition world)
         : this(
             world.Tables.Where(table => !table.IsHidden),
             [.. world.Reducers.Where(reducer => !reducer.IsInternal)],
-            world.Events
+            world.Events,
+            world.PredictedCodeHash ^ world.SimulatedTablesHash
         ) { }
 
     internal GameLayouts(
         IEnumerable<TableDefinition> tables,
         ReducerDefinition[] reducers,
-        IEnumerable<EventDefinition> events
+        IEnumerable<EventDefinition> events,
+        ulong predictedHash = 0
     )
     {
         var (writer, numbers) = (new PartWriter(), new Dictionary<string, int>(StringComparer.Ordinal));
-        var length = 0;
+        if (predictedHash != 0)
+            (_parts[PredictedPart] = new Part([], predictedHash)).Write(PredictedPart, writer, numbers);
+        var length = writer.Length;
         foreach (var reducer in reducers)
         {
             Add($"reducer {reducer.Name}", reducer.Arguments);
