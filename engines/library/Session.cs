@@ -166,8 +166,7 @@ internal sealed class Session
         client.ModuleFailed += (module, e) =>
             Post(MessageKind.ModuleFailure, $"{module}: {Boundary.Describe(e)}", () => default);
         client.ModuleMessageReceived += (module, message) => PostBytes(MessageKind.Module, module, message.ToArray());
-        client.ClientCore.Modules.Emitted += (module, data) =>
-            PostBytes(MessageKind.ModuleEvent, module, data.ToArray());
+        client.ModuleEmitted += (module, data) => PostBytes(MessageKind.ModuleEvent, module, data.ToArray());
         for (var i = 0; i < GameBindings.Events.Length; i++)
             GameBindings.Events[i].Listen(this, i);
         foreach (var table in _watched)

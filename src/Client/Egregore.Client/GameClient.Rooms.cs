@@ -21,11 +21,6 @@ public sealed partial class GameClient
     public IReadOnlyList<PeerId> Spectators =>
         [.. Table<KeptSpectator, PeerId>().Rows.Select(spectator => Presence.IdOf(spectator.Id))];
 
-    /// <summary>Calls a module's client part, as a page's <c>world.module(name).request(bytes)</c> does.</summary>
-    /// <exception cref="ArgumentException">The game has no such module, or it has no client part.</exception>
-    public byte[] RequestModule(string module, ReadOnlySpan<byte> request) =>
-        Flushed(ClientCore.Modules.Request(module, request, (long)NowMs));
-
     /// <summary>Fetches the room list. For a live list, call it about once a second.</summary>
     /// <param name="server">The server's URL, including any path prefix.</param>
     /// <param name="cancellationToken">Cancels the request.</param>

@@ -27,6 +27,13 @@ public abstract class PlayerClient
     /// <summary>Raised with a module's name and a message from its part on the server.</summary>
     public event Action<string, ReadOnlyMemory<byte>>? ModuleMessageReceived;
 
+    /// <summary>Raised with a module's name when its client part emits an event.</summary>
+    public event Action<string, ReadOnlyMemory<byte>>? ModuleEmitted
+    {
+        add => ClientCore.Modules.Emitted += value;
+        remove => ClientCore.Modules.Emitted -= value;
+    }
+
     /// <summary>The client core, for what this class does not expose: the mesh, metrics and events.</summary>
     public ClientCore ClientCore { get; private set; } = null!;
 
@@ -90,6 +97,11 @@ public abstract class PlayerClient
         _game.ActiveModules.Any(one => one.Name == module)
             ? !HasLeft && Flushed(ClientCore.Modules.SendToServer(module, message, (long)NowMs))
             : throw new ArgumentException($"The game has no module '{module}'.", nameof(module));
+
+    /// <summary>Calls a module's client part, as a page's <c>world.module(name).request(bytes)</c> does.</summary>
+    /// <exception cref="ArgumentException">The game has no such module, or it has no client part.</exception>
+    public byte[] RequestModule(string module, ReadOnlySpan<byte> request) =>
+        Flushed(ClientCore.Modules.Request(module, request, (long)NowMs));
 
     /// <summary>Watches a leaderboard until it is disposed of. Its entries change with the client's frames.</summary>
     /// <inheritdoc cref="Leaderboards.Open" path="/*[not(self::summary)]"/>

@@ -4,21 +4,9 @@ using Egregore.World;
 
 namespace Egregore.Testing;
 
-// Queries and module messages.
+// Queries.
 public sealed partial class TestPlayer
 {
-    /// <summary>Raised with a module's name when its client part emits an event for the page.</summary>
-    public event Action<string, ReadOnlyMemory<byte>>? ModuleEmitted
-    {
-        add => ClientCore.Modules.Emitted += value;
-        remove => ClientCore.Modules.Emitted -= value;
-    }
-
-    /// <summary>Calls a module's client part, as a page's <c>world.module(name).request(bytes)</c> does.</summary>
-    /// <exception cref="ArgumentException">The game has no such module, or it has no client part.</exception>
-    public byte[] RequestModule(string module, ReadOnlySpan<byte> request) =>
-        Flushed(ClientCore.Modules.Request(module, request, Client.NowMs));
-
     /// <summary>Runs a <c>[Query]</c> of the game or of a module on the rows that this player has.</summary>
     /// <typeparam name="TResult">The method's return type.</typeparam>
     /// <param name="name">The method's name, such as <c>Winner</c>.</param>
