@@ -169,6 +169,26 @@ public sealed partial class ControlledRowTests
     }
 
     [Fact]
+    public void A_row_passes_between_the_seats_of_one_device()
+    {
+        var world = new TestWorld<Relay>();
+        var ada = world.Join("Ada");
+        List<Exception> failures = [];
+        ada.ClientCore.Cache.PredictionFailed = (_, error) => failures.Add(error);
+        var bo = ada.AddSeat("Bo");
+        world.Advance(seconds: 2);
+
+        for (var turn = 0; turn < 6; turn++)
+        {
+            ada.Call(Relay.Calls.Grab(), turn % 2 == 0 ? null : bo);
+            world.Advance(seconds: 1);
+        }
+
+        Assert.Empty(failures);
+        Assert.Equal(bo.Id, ada.Sees<Relay.Baton>(1)!.Runner);
+    }
+
+    [Fact]
     public void A_deleted_row_is_no_longer_predicted()
     {
         var world = NewWorld();
@@ -406,6 +426,24 @@ public sealed partial class ControlledRowTests
             ctx.Teleport(ctx.Sender, Position.At(1, 1));
             return ctx.PeersNear(Position.At(1, 1), 1).Count;
         }
+    }
+
+    private sealed partial class Relay : Game
+    {
+        [Table]
+        public partial record Baton([Key] int Id, [Controlled] PeerId Runner, int Steps);
+
+        public override int LocalPlayersMax => 2;
+
+        protected override IMotion Motion => new Controls<Pad>();
+
+        [Step]
+        private static Baton Run(Baton baton, Pad pad) => baton with { Steps = baton.Steps + 1 };
+
+        [Reducer(Predicted = true)]
+        private void Grab(ReducerContext ctx) => Batons.Put(new(1, ctx.Sender, 0));
+
+        protected override void OnJoin(ReducerContext ctx) => Grab(ctx);
     }
 
     private sealed partial class Motionless : Game

@@ -91,7 +91,8 @@ public sealed class Predictor
             var (from, to) = isRepeat ? (seat.RowsBefore, seat.Rows) : (seat.Rows, seat.RowsBefore);
             to.Clear();
             to.AddRange(from);
-            if (isRepeat)
+            // A row that passes between local seats is in both lists, until each has had its correction.
+            if (isRepeat || Seats.Count > 1)
                 Show(seat.Rows);
             _simulation.Avatars.Set(seat.Id, next);
             hasMoved |= steps.Step(seat.Rows, seat.Id, tick, next.AsSpan(^seat.InputAt(tick).Length));
