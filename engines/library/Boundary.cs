@@ -93,7 +93,8 @@ internal static unsafe class Boundary
     public static string Describe(Exception exception) =>
         $"{exception.GetType().Name}: {exception.GetBaseException().Message}";
 
-    private static Status Report(Exception exception)
+    /// <summary>Makes an exception this thread's last error.</summary>
+    public static Status Report(Exception exception)
     {
         var status = exception switch
         {

@@ -29,7 +29,8 @@ internal sealed class Session
         using var process = Process.GetCurrentProcess();
         foreach (ProcessModule module in process.Modules)
         {
-            if (module.ModuleName == "egregore_client.dll")
+            // Godot's editor loads a copy, whose name starts with a tilde.
+            if (module.ModuleName.TrimStart('~') == "egregore_client.dll")
                 NativeLibrary.TryLoad(Path.Combine(Path.GetDirectoryName(module.FileName)!, "wasmtime.dll"), out _);
         }
     }

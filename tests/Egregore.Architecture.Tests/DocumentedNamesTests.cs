@@ -28,6 +28,7 @@ public sealed partial class DocumentedNamesTests
         ".js",
         ".mjs",
         ".fbs",
+        ".gd",
         ".h",
         ".csproj",
         ".props",

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using System.Text.RegularExpressions;
 using Egregore.Cli.Export;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -33,5 +34,17 @@ public sealed class ExportSourceTests
 
         Assert.NotNull(compilation.GetTypeByMetadataName("Egregore.Interop.Exports"));
         Assert.All(compilation.GetDiagnostics(), one => Assert.NotEqual(DiagnosticSeverity.Error, one.Severity));
+    }
+
+    /// <summary>Only the soak runs Godot.</summary>
+    [Fact]
+    public void The_C_header_has_each_field_that_the_Godot_addon_uses()
+    {
+        var files = ExportTargets.Godot(new GameApi(new CoinRush()));
+        var scripts = string.Concat(files.Values.Select(Encoding.UTF8.GetString));
+        var uses = Regex.Matches(scripts, @"\b_C\.(\w+)\.(\w+)");
+
+        Assert.NotEmpty(uses);
+        Assert.All(uses, use => Assert.Matches($"enum {use.Groups[1]} .* {use.Groups[2]} = ", scripts));
     }
 }

@@ -4,7 +4,7 @@ namespace Egregore.Architecture.Tests;
 public sealed class FormTests
 {
     private const int ColumnsMax = 120;
-    private static readonly string[] Endings = [".cs", ".ts", ".mjs", ".fbs", ".md"];
+    private static readonly string[] Endings = [".cs", ".ts", ".mjs", ".fbs", ".gd", ".md"];
     private static readonly string[] NotOurs =
     [
         "obj",
@@ -14,6 +14,7 @@ public sealed class FormTests
         "dist",
         "dist-modules",
         "data",
+        "addons",
     ];
 
     [Fact]

@@ -75,16 +75,19 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
     public async Task A_C_client_plays_Scramble_for_a_minute_without_a_desync()
     {
         var export = await games.ExportAsync("Scramble", "c");
-        await AssertHasPhysicsAsync(export, await games.BuildCAsync(export, "tests/engines/scramble.c"));
-    }
-
-    [Fact]
-    public async Task The_Godot_addon_has_physics()
-    {
-        var program = await BuildWithAddonAsync("GodotRacer", await games.ExportAsync("Scramble", "godot"), "net10.0");
-        await AssertHasPhysicsAsync(Path.GetDirectoryName(program)!, "dotnet", program);
+        var program = await games.BuildCAsync(export, "tests/engines/scramble.c");
+        using var server = await games.ServeAsync("Scramble");
+        using var racer = games.Start(program, [server.Address]);
+        await racer.EndsAsync();
+        Assert.True(racer.Output is "", racer.Output);
+        Assert.DoesNotContain("its state differed", server.Log, StringComparison.Ordinal);
         // The game's own build has Wasmtime for this machine only.
         Assert.Single(Directory.GetDirectories(games.PathOf("Scramble/bin/Debug/net10.0/runtimes")));
+
+        File.Delete(Path.Combine(export, "libwasmtime.so"));
+        using var incomplete = games.Start(program, [server.Address]);
+        Assert.Equal(1, await incomplete.ExitAsync());
+        Assert.Contains("Wasmtime's native library is missing", incomplete.Output, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -169,22 +172,6 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
     }
 
     [Fact]
-    public async Task The_Godot_sample_compiles_and_the_addons_session_plays()
-    {
-        var addon = await games.ExportAsync("CoinRush", "godot", games.PathOf("Godot/addons/egregore"));
-        foreach (var file in Directory.GetFiles(ExportedGames.Source("engines/godot/sample")))
-            File.Copy(file, games.PathOf($"Godot/{Path.GetFileName(file)}"));
-        await games.RunAsync("dotnet", "build", "Godot");
-
-        var program = await BuildWithAddonAsync("GodotSession", addon, "net8.0");
-        using var server = await games.ServeAsync("CoinRush");
-        using var session = games.Start("dotnet", [program, server.Address]);
-        await session.WaitForOutputAsync("Ready to lose the server.");
-        await server.KillAsync();
-        await session.EndsAsync();
-    }
-
-    [Fact]
     [Trait("Suite", "Soak")]
     public async Task The_arena_with_its_modules_exports_and_plays()
     {
@@ -206,37 +193,6 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
             "error: cannot export to Pantry: it is neither empty nor an earlier export for c"
         );
     }
-
-    /// <summary>A program plays Scramble in step with the server. Without Wasmtime, it says why it cannot.</summary>
-    private async Task AssertHasPhysicsAsync(string libraries, string program, params string[] arguments)
-    {
-        using var server = await games.ServeAsync("Scramble");
-        using var racer = games.Start(program, [.. arguments, server.Address]);
-        await racer.EndsAsync();
-        Assert.True(racer.Output is "", racer.Output);
-        Assert.DoesNotContain("its state differed", server.Log, StringComparison.Ordinal);
-
-        Array.ForEach(Directory.GetFiles(libraries, "libwasmtime.so", SearchOption.AllDirectories), File.Delete);
-        using var incomplete = games.Start(program, [.. arguments, server.Address]);
-        Assert.Equal(1, await incomplete.ExitAsync());
-        Assert.Contains("Wasmtime's native library is missing", incomplete.Output, StringComparison.Ordinal);
-    }
-
-    private Task<string> BuildWithAddonAsync(string name, string addon, string framework) =>
-        games.BuildCSharpAsync(
-            name,
-            $"""
-            <PropertyGroup>
-              <TargetFramework>{framework}</TargetFramework>
-              <RollForward>Major</RollForward>
-            </PropertyGroup>
-            <ItemGroup>
-              <PackageReference Include="Egregore.Client" Version="0.1.0" />
-              <Compile Include="{addon}/*.cs" Exclude="{addon}/EgregoreConnection.cs" />
-            </ItemGroup>
-            <Import Project="{addon}/Egregore.props" />
-            """
-        );
 
     private static string XOf(string name) => $"(async () => {Players}.find((p) => p.name === '{name}').x)()";
 

@@ -98,7 +98,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         await using (var kate = await browser.VisitAsync(maker.Address + "/studio"))
             await kate.UntilAsync("document.querySelector('main:not([hidden])') !== null");
 
-        // The same rules also run in a native program on .NET 8, which Godot uses. The studio is not available for it.
+        // The same rules also run in a native program on .NET 8. The studio is not available for it.
         second.Kill();
         await maker.ChangeAsync("MyGame.cs", text => text.Replace(Studio, "", StringComparison.Ordinal));
         await maker.ChangeAsync("MyGame.csproj", _ => project.Replace("net10.0", "net8.0", StringComparison.Ordinal));

@@ -58,10 +58,10 @@ public sealed class TypeTests(BrowserFixture browser) : IClassFixture<BrowserFix
     }
 
     /// <summary>Fills the shelf <c>top</c>, and checks that a client copies it to the shelf <c>copy</c>.</summary>
-    internal static async Task AssertCopiesAsync(string server, Func<Task> copy)
+    internal static async Task AssertCopiesAsync(string server, Func<Task> copy, bool positionsFitFloats = false)
     {
         await using var client = await GameClient.JoinAsync(new Uri(server), new Hoard());
-        var chests = Enumerable.Range(0, Chests).Select(new RandomValues(seed: 2).Chest).ToArray();
+        var chests = Enumerable.Range(0, Chests).Select(new RandomValues(seed: 2, positionsFitFloats).Chest).ToArray();
         foreach (var chest in chests)
             await RunAsync(client.CallAsync(Hoard.Calls.Put(chest)));
         await RunAsync(copy());

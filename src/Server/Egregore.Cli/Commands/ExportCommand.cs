@@ -15,7 +15,7 @@ internal sealed class ExportCommand : Command
     };
     private readonly Option<string> _for = new("--for")
     {
-        Description = "c: a native library with headers; unity: a UPM package; godot: a C# addon",
+        Description = "c: a native library with headers; unity: a UPM package; godot: an addon for GDScript",
         DefaultValueFactory = _ => "c",
     };
     private readonly Option<string> _out = new("--out")
@@ -47,10 +47,13 @@ internal sealed class ExportCommand : Command
         try
         {
             Claim(folder, target);
-            if (target == "godot")
-                ExportAddon(game, folder);
-            else
-                await ExportNativeAsync(game, folder, target == "unity", result.GetValue(_runtime), cancel);
+            await ExportAsync(
+                new GameApi(game),
+                folder,
+                target,
+                result.GetValue(_runtime) ?? PortableRuntime(),
+                cancel
+            );
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -70,32 +73,32 @@ internal sealed class ExportCommand : Command
         File.WriteAllText(marker, "`egregore export` overwrites the files in this folder.\n");
     }
 
-    private static void ExportAddon(Game game, string folder)
-    {
-        var files = ExportTargets.Godot(game.GetType());
-        files.WriteTo(folder);
-        files.Prune(folder, ExportTargets.GodotAssemblies);
-    }
-
-    private static async Task ExportNativeAsync(
-        Game game,
+    private static async Task ExportAsync(
+        GameApi api,
         string folder,
-        bool isUnity,
-        string? runtime,
+        string target,
+        string runtime,
         CancellationToken cancel
     )
     {
-        runtime ??= PortableRuntime();
-        var api = new GameApi(game);
-        var (files, below) = isUnity ? (ExportTargets.Unity(api), $"Plugins/{runtime}/") : (ExportTargets.C(api), "");
+        if (target == "godot" && !runtime.EndsWith("64", StringComparison.Ordinal))
+            throw new ArgumentException($"the Godot addon needs a 64-bit platform, not {runtime}");
+        var (files, below) = target switch
+        {
+            "unity" => (ExportTargets.Unity(api), $"Plugins/{runtime}/"),
+            "godot" => (ExportTargets.Godot(api), $"bin/{runtime}/"),
+            _ => (ExportTargets.C(api), ""),
+        };
         Console.WriteLine($"Compiling the client for {runtime}. The first time takes a minute or more.");
         foreach (var library in await NativeBuild.RunAsync(api, runtime, cancel))
         {
-            if (!isUnity || Path.GetExtension(library) != ".lib")
+            if (target == "c" || Path.GetExtension(library) != ".lib")
                 files[below + Path.GetFileName(library)] = await File.ReadAllBytesAsync(library, cancel);
         }
 
         files.WriteTo(folder);
+        if (target == "godot")
+            ExportTargets.GodotManifest(folder).WriteTo(folder);
     }
 
     /// <summary>A Linux distribution's own .NET calls its platform <c>ubuntu.24.04-x64</c>, for example.</summary>

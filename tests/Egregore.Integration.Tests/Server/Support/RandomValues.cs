@@ -5,7 +5,7 @@ using System.Reflection;
 namespace Egregore.Games;
 
 /// <summary>Makes and prints values of any supported type by reflection, without the engine's code.</summary>
-internal sealed class RandomValues(int seed)
+internal sealed class RandomValues(int seed, bool positionsFitFloats = false)
 {
     /// <summary>Below it, collections are empty and nullable values are null.</summary>
     private const int DepthMax = 7;
@@ -94,6 +94,7 @@ internal sealed class RandomValues(int seed)
             nameof(String) => string.Concat(
                 _random.GetItems(["\0", "\uFEFF", "😀", "é", "__proto__", "B", "a"], _random.Next(3))
             ),
+            nameof(Position) when positionsFitFloats => Position.FromRaw((int)bits >> 7, (short)bits, (sbyte)bits),
             nameof(PeerId) => new PeerId((ulong)bits, 1),
             "ReadOnlyMemory`1" => new ReadOnlyMemory<byte>(BitConverter.GetBytes(bits), 0, _random.Next(3)),
             _ => (object?)null,
