@@ -105,10 +105,7 @@ public sealed class GodotTests(ExportedGames games, BrowserFixture browser)
 
     /// <summary>A desync is a warning. Xvfb has no V-Sync, and a loading browser may be slow to link.</summary>
     private static void AssertNoProblem(MakerCommand godot) =>
-        Assert.False(
-            Regex.IsMatch(godot.Output, "ERROR|WARNING(?!.*(V-Sync|No direct link))"),
-            godot.Output
-        );
+        Assert.False(Regex.IsMatch(godot.Output, "ERROR|WARNING(?!.*(V-Sync|No direct link))"), godot.Output);
 
     private string ProjectOf(string game) => Directory.CreateDirectory(games.PathOf($"{game} in Godot")).FullName;
 
