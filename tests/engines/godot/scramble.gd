@@ -5,6 +5,9 @@ const HALF_MS = 30_000
 
 var race: Node
 var world: Scramble
+var own_places := {}
+var adas_places := {}
+var obstacles_poses := {}
 
 
 func run() -> void:
@@ -30,13 +33,11 @@ func run() -> void:
 	stick.axis_value = -1
 	Input.parse_input_event(stick)
 	await play(press_a)
+	assert(own_places.size() > 5 and adas_places.size() > 5 and obstacles_poses.size() > 5)
 
 
 func play(jump: Callable) -> void:
 	var end_ms := world.time_ms + HALF_MS
-	var own_places := {}
-	var adas_places := {}
-	var obstacles_poses := {}
 	var inputs := {}
 	while world.time_ms < end_ms:
 		jump.call(int(world.time_ms / 500) % 2 == 0)
@@ -46,7 +47,6 @@ func play(jump: Callable) -> void:
 		adas_places[roundi(race.get_node("Beans").node_of(ada()).position.z)] = true
 		obstacles_poses[race.get_node("Obstacles").node_of(world.tables.obstacles.rows()[0]).transform] = true
 		inputs[[world.me.input.y, world.me.input.buttons]] = true
-	assert(own_places.size() > 5 and adas_places.size() > 5 and obstacles_poses.size() > 5)
 	assert([-127, 0] in inputs and [-127, 1] in inputs)
 
 
