@@ -8,7 +8,7 @@ public sealed partial class ModuleStoreTests
     [Fact]
     public async Task A_module_loads_its_latest_data_and_a_failed_write_preserves_the_older_data()
     {
-        await using var server = await GameServer.StartAsync();
+        await using var server = await GameServer.StartAsync(() => new NotedRush());
         var options = new GameClientOptions { ModulesFolder = server.FileOf("kept"), Direct = false };
         var game = new NotedRush();
         await using (var first = await GameClient.JoinAsync(server.Address, game, options))
@@ -29,8 +29,6 @@ public sealed partial class ModuleStoreTests
     private sealed partial class NotedRush : Game
     {
         public Notes Notes { get; } = new();
-
-        public override string Name => new CoinRush().Name;
 
         public override IReadOnlyList<Module> Modules => [new NotesModule(Notes)];
 
