@@ -37,6 +37,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     private readonly ModuleStore? _store;
     private readonly ITimer _idleTimer;
     private int _idleChecks;
+    private bool _hasJoined;
 
     private GameClient(
         IGameHost? local,
@@ -235,6 +236,8 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
             key.Dispose();
             if (e is OperationCanceledException && !cancellationToken.IsCancellationRequested)
                 throw new HttpRequestException("the server does not answer", e);
+            if (e is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError })
+                throw new HttpRequestException($"HTTPS to {server} has failed: {e.GetBaseException().Message}", e);
             throw;
         }
     }
@@ -341,7 +344,9 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         UpdatePlayers(now);
         Clock.Advance(now);
         Charge(now);
-        RaiseEvents();
+        // The program can add listeners only after the join, so earlier events wait for its first update.
+        if (_hasJoined)
+            RaiseEvents();
 
         if (Refusal is { } refusal)
         {
@@ -449,7 +454,8 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
                 );
             }
 
-            if (ClientCore.IsReady && IsLive)
+            _hasJoined = ClientCore.IsReady && IsLive;
+            if (_hasJoined)
                 return;
             // The timeout bounds the wait for the next rows, not the time that all of them take.
             if (ClientCore.Stats.PartBytesIn > receivedBytes)

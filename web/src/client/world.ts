@@ -587,6 +587,8 @@ export class World {
 
   #coreHost({ smoothDelayMs }: GameDescription): CoreHost {
     const later = (tell: () => void) => this.#reported.push(() => tell);
+    // The page can add listeners only once `join` has resolved.
+    const afterJoin = (tell: () => void): unknown => later(() => (this.#entering ? afterJoin(tell) : tell()));
     return {
       now: this.#now,
       warn: this.#options.hosted?.warn,
@@ -597,7 +599,7 @@ export class World {
         this.#reported.push(() => this.#live[table]!.change(row, isThere, atMs, this.#delayMs ?? smoothDelayMs));
       },
       settle: (...result) => later(() => this.#settle(...result)),
-      event: (event, body, outcome) => later(() => this.#events[event]?.raise(body, outcome)),
+      event: (event, body, outcome) => afterJoin(() => this.#events[event]?.raise(body, outcome)),
       said: (id, text) => later(() => this.#tell('say', { id, name: this.nameOf(id), text })),
       module: (module, kind, body) => later(() => this.#modules[module]?.[kind].raise(body)),
       notice: (text) => later(() => this.#notice(text)),
