@@ -5,13 +5,15 @@ namespace Egregore.Cluster.NextVersion;
 /// <summary>The game of the cluster's tests, with one more column.</summary>
 public sealed partial class Tally : Game
 {
+    public const int Border = 256;
+
     public override int ZoneCells => 32;
 
     protected override IMotion Motion =>
         new TopDown
         {
             Speed = 60,
-            Width = 512,
+            Width = 2 * Border,
             Height = 16,
         };
 

@@ -6,7 +6,6 @@ namespace Egregore.Cluster.Tests;
 /// Counts each player's executed calls. The world has two zones, with the border at x = 256, and each zone has its own
 /// counts.
 /// </summary>
-/// <remarks>Nodes load it from this assembly, which must therefore have no other public game.</remarks>
 public sealed partial class Tally : Game
 {
     public const int Border = 256;
