@@ -20,6 +20,14 @@ static func refuse(value: Variant, type: String) -> void:
 	EgregoreLibrary.invoke("refuse", "%s does not fit the type %s." % [value, type])
 
 
+static func fields_of(record: Object) -> Dictionary:
+	var fields := {}
+	for property in record.get_property_list():
+		if property.usage & PROPERTY_USAGE_SCRIPT_VARIABLE:
+			fields[property.name] = record.get(property.name)
+	return fields
+
+
 static func zeros(size: int) -> PackedByteArray:
 	var bytes := PackedByteArray()
 	bytes.resize(size)

@@ -2,8 +2,8 @@ class_name EgregoreSpawner
 extends Node
 ## Keeps an instance of a scene for each row of a table, or for each player, at its smoothed position.
 ##
-## The instances are siblings of this node. If the scene's script has a variable [code]row[/code], it is set before
-## [code]_ready[/code] and kept current.
+## The instances are siblings of this node, in key order. If the scene's script has a variable [code]row[/code], it is
+## set before [code]_ready[/code] and kept current.
 
 ## A new instance has entered the tree.
 signal spawned(node: Node, row: Object)
@@ -76,16 +76,20 @@ func _start() -> void:
 
 func _sync(rows: Array) -> void:
 	var gone := _nodes.duplicate()
+	var previous: Node = self
 	for row: Object in rows:
 		var key: Variant = _key_of(row)
 		if not gone.erase(key):
 			var node := scene.instantiate()
 			_nodes[key] = node
 			_apply(node, row)
-			add_sibling(node)
+			previous.add_sibling(node)
 			spawned.emit(node, row)
 		elif is_instance_valid(_nodes[key]):
 			_apply(_nodes[key], row)
+		# A script may have freed the instance, or moved it elsewhere.
+		if is_instance_valid(_nodes[key]) and _nodes[key].get_parent() == get_parent():
+			previous = _nodes[key]
 	for key: Variant in gone:
 		_nodes.erase(key)
 		if is_instance_valid(gone[key]):
@@ -158,12 +162,8 @@ func _key_of(row: Object) -> Variant:
 	return _table.call(&"_key_of", row) if _table else row.id
 
 
-func _fields_of(record: Object) -> PackedStringArray:
-	var names := PackedStringArray()
-	for property in record.get_property_list():
-		if property.usage & PROPERTY_USAGE_SCRIPT_VARIABLE:
-			names.append(property.name)
-	return names
+func _fields_of(record: Object) -> Array:
+	return EgregoreConnection._Native.fields_of(record).keys()
 
 
 func _stop(problem: String) -> void:

@@ -88,6 +88,10 @@ func spawners() -> void:
 	var ant := ants.node_of(world.tables.ants.find(1))
 	var start: float = ant.position.x
 	await until(func(): return ant.position.x > start)
+	assert('"label": "honey"' in str(world.tables.jars.find("honey")))
+	await store("ketchup")
+	await process_frame
+	assert(jars.node_of(world.tables.jars.find("ketchup")).get_index() > honey.get_index())
 	world.calls.eat("honey")
 	assert(await jars.despawned == honey)
 

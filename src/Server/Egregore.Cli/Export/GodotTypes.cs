@@ -48,6 +48,9 @@ internal sealed class GodotTypes(string game)
                     func _init({Parameters(record.Fields)}) -> void:
                         {Block(8, record.Fields.Select(field => $"self.{Member(field)} = {Member(field)}"))}
 
+                    func _to_string() -> String:
+                        return "{type.Name} %s" % [_Native.fields_of(self)]
+
                 """,
             _ => "",
         };
