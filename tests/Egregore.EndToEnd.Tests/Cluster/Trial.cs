@@ -47,27 +47,39 @@ internal sealed class Trial : IAsyncDisposable
                 .Select(i => Node.StartAsync(postgres.Database, i < upgraded ? NextGame : Game))
         );
         var trial = new Trial(postgres, output, nodes);
+        try
+        {
+            await trial.AddPlayersAsync(worlds, playersPerWorld, pauseMs);
+            return trial;
+        }
+        catch
+        {
+            await trial.DisposeAsync();
+            throw;
+        }
+    }
+
+    private async Task AddPlayersAsync(string?[] worlds, int playersPerWorld, int pauseMs)
+    {
         // Worlds that start together spread only roughly, and the nodes even that out just once, at the age of 10 s.
-        using var http = new HttpClient { BaseAddress = nodes[0].Address };
+        using var http = new HttpClient { BaseAddress = Nodes[0].Address };
         foreach (var world in worlds)
             await http.GetStringAsync($"/where/{world}");
         for (var i = 0; i < playersPerWorld; i++)
         {
-            trial.Players.AddRange(
+            Players.AddRange(
                 await Task.WhenAll(
                     worlds
                         .Select((world, at) => (world, Number: (i * worlds.Length) + at))
                         .Select(async player =>
                         {
-                            var node = nodes[player.Number % NodesCount];
+                            var node = Nodes[player.Number % NodesCount];
                             return new Player(await JoinAsync(node, player.world), player.Number, pauseMs);
                         })
                 )
             );
-            trial.Players.ForEach(player => player.Step());
+            Players.ForEach(player => player.Step());
         }
-
-        return trial;
     }
 
     public Task PlayAsync(TimeSpan time)

@@ -12,7 +12,9 @@ public sealed partial class JoinEventTests
         List<string> heard = [];
         client.On<Porch.Greeting>(greeting => heard.Add(greeting.Text));
 
-        for (var knock = client.CallAsync(Porch.Calls.Knock()); !knock.IsCompleted; await Task.Delay(10))
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(5));
+        var knock = client.CallAsync(Porch.Calls.Knock());
+        for (; !knock.IsCompleted; await Task.Delay(10, patience.Token))
             client.Update();
 
         Assert.Equal(["Welcome", "Come in"], heard);
