@@ -232,7 +232,7 @@ internal sealed partial class MessageRouter(
             return;
         }
 
-        if (_services.Schemas.FindMismatch(hello.Schemas.Span) is { } changed)
+        if (_services.Schemas.FindMismatch(hello.Schemas.Span, _game) is { } changed)
         {
             connection.Refuse(RefusalCode.VersionMismatch, $"{changed} of {_gameId} has changed: update the program");
             return;

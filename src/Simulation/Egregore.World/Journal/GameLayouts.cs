@@ -29,6 +29,7 @@ public sealed class GameLayouts
     private const string PredictedPart = "the predicted code";
 
     private readonly Dictionary<string, Part> _parts = new(StringComparer.Ordinal);
+    private readonly ulong _predictedHash;
 
     /// <summary>The layouts of what clients send and receive, and a hash of what they predict.</summary>
     public GameLayouts(WorldDefinition world)
@@ -36,7 +37,7 @@ public sealed class GameLayouts
             world.Tables.Where(table => !table.IsHidden),
             [.. world.Reducers.Where(reducer => !reducer.IsInternal)],
             world.Events,
-            world.PredictedCodeHash ^ world.SimulatedTablesHash
+            PredictedHashOf(world)
         ) { }
 
     internal GameLayouts(
@@ -47,8 +48,9 @@ public sealed class GameLayouts
     )
     {
         var (writer, numbers) = (new PartWriter(), new Dictionary<string, int>(StringComparer.Ordinal));
+        _predictedHash = predictedHash;
         if (predictedHash != 0)
-            (_parts[PredictedPart] = new Part([], predictedHash)).Write(PredictedPart, writer, numbers);
+            new Part([], predictedHash).Write(PredictedPart, writer, numbers);
         var length = writer.Length;
         foreach (var reducer in reducers)
         {
@@ -78,9 +80,17 @@ public sealed class GameLayouts
     /// Parts that only one side has are compatible.
     /// </summary>
     /// <param name="bytes">The other side's <see cref="Bytes"/>, which may be hostile.</param>
-    public string? FindMismatch(ReadOnlySpan<byte> bytes)
+    public string? FindMismatch(ReadOnlySpan<byte> bytes) => FindMismatch(bytes, _predictedHash);
+
+    /// <summary>The same for one of the game's rooms, whose netcode may differ from that of the main world.</summary>
+    internal string? FindMismatch(ReadOnlySpan<byte> bytes, WorldDefinition room) =>
+        FindMismatch(bytes, PredictedHashOf(room));
+
+    private static ulong PredictedHashOf(WorldDefinition world) => world.PredictedCodeHash ^ world.SimulatedTablesHash;
+
+    private string? FindMismatch(ReadOnlySpan<byte> bytes, ulong predictedHash)
     {
-        if (bytes.SequenceEqual(Bytes.Span))
+        if (predictedHash == _predictedHash && bytes.SequenceEqual(Bytes.Span))
             return null;
         var reader = new PartReader(bytes);
         var (texts, seen) = (new List<string>(), new HashSet<string>(StringComparer.Ordinal));
@@ -89,6 +99,8 @@ public sealed class GameLayouts
             var (name, hash, version) = (reader.Text(), reader.UInt32(), reader.Varint());
             if (ReadEntries(ref reader, texts) is not { } entries || !seen.Add(name))
                 return "the schema";
+            if (name == PredictedPart && predictedHash != 0 && version != predictedHash)
+                return name;
             if (_parts.TryGetValue(name, out var own) && !own.Accepts(hash, version, entries))
                 return name;
         }
