@@ -184,7 +184,7 @@ public sealed class ServerLogin(HttpClient http)
         if (options.Room is not { } room)
             return Task.FromResult("");
         if (room.Source == RoomSource.Match)
-            return MatchAsync(key, game.EncodeMatchOptions(options.RoomOptions), room, cancel);
+            return MatchAsync(key, game, game.EncodeMatchOptions(options.RoomOptions), room, cancel);
         if (room.Source == RoomSource.Save)
             return LoadAsync(key, room.Slot, room.File, cancel);
         var (isPrivate, isPublic) = (room.Source == RoomSource.NewPrivate, room.Source == RoomSource.NewPublic);
@@ -200,7 +200,13 @@ public sealed class ServerLogin(HttpClient http)
     /// Searches until there is a match, and returns its room. It tolerates an outage of up to half a minute.
     /// </summary>
     /// <exception cref="HttpRequestException">The search has failed or timed out; the message says why.</exception>
-    private async Task<string> MatchAsync(PlayerKey key, byte[] options, RoomChoice match, CancellationToken cancel)
+    private async Task<string> MatchAsync(
+        PlayerKey key,
+        Game game,
+        byte[] options,
+        RoomChoice match,
+        CancellationToken cancel
+    )
     {
         var search = Guid.NewGuid().ToString("N");
         for (var failures = 0; ; )
@@ -214,7 +220,8 @@ public sealed class ServerLogin(HttpClient http)
                     search,
                     options,
                     match.Party,
-                    match.Seats
+                    match.Seats,
+                    [game.VersionUnder(isRollback: false), game.VersionUnder(isRollback: true)]
                 );
                 var reply = await PostAsync(
                     "api/matches",
@@ -378,7 +385,14 @@ internal sealed record AccountReply(string Key);
 
 internal sealed record RoomRequest(string? Room, bool Private, bool Create, bool Spectate);
 
-internal sealed record SearchRequest(string Ticket, string Search, byte[] Options, MatchParty? Party, int Seats);
+internal sealed record SearchRequest(
+    string Ticket,
+    string Search,
+    byte[] Options,
+    MatchParty? Party,
+    int Seats,
+    string[] Versions
+);
 
 internal sealed record SearchReply(string? Room);
 

@@ -182,6 +182,7 @@ public abstract partial class Game : GameSystem
         }
 
         AreaHooks.Register(world, Areas, Hooks.OnCross);
+        world.PredictedCodeHash = HashPredictedCode(Netcode == Netcode.Rollback);
         if (Netcode == Netcode.Rollback)
         {
             DefineRollback(world);
@@ -249,6 +250,14 @@ public abstract partial class Game : GameSystem
     /// <summary>Registers tables and reducers. The source generator writes it.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     protected abstract override void Register(WorldBuilder world);
+
+    /// <summary>Identifies the code that clients run. The source generator writes it.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    protected virtual ulong HashPredictedCode(bool isRollback) => 0;
+
+    /// <summary>Identifies the version under each netcode, for a client that does not know its room yet.</summary>
+    internal string VersionUnder(bool isRollback) =>
+        $"{Name}/{Version} {Wire.ProtocolLimits.Version} {HashPredictedCode(isRollback):x16}";
 
     internal override void Declare(WorldBuilder world)
     {

@@ -30,7 +30,6 @@ public sealed class WorldBuilder
     /// <summary>Whether players have no position.</summary>
     internal bool IsStill { get; set; }
     private int _zoneCells;
-    private (ulong Replicated, ulong Rollback) _codeHashes;
 
     internal WorldBuilder(WorldOptions options)
     {
@@ -144,8 +143,8 @@ public sealed class WorldBuilder
         );
     }
 
-    /// <summary>Registers the hash of the code that clients run under each netcode.</summary>
-    public void PredictedCode(ulong replicated, ulong rollback) => _codeHashes = (replicated, rollback);
+    /// <summary>Identifies the code that clients run in this world.</summary>
+    internal ulong PredictedCodeHash { get; set; }
 
     /// <summary>Registers a data file, which pages receive and which identifies the rules.</summary>
     /// <param name="name">Unique in the game.</param>
@@ -346,7 +345,7 @@ public sealed class WorldBuilder
         {
             Queries = [.. _queries],
             Data = [.. _data],
-            PredictedCodeHash = IsRollback ? _codeHashes.Rollback : _codeHashes.Replicated,
+            PredictedCodeHash = PredictedCodeHash,
             Events = [.. _events],
             ZoneCells = _zoneCells,
             IsRollback = IsRollback,

@@ -64,7 +64,7 @@ public sealed class WorldDefinition
     /// <summary>Identifies the motion and the data files. Clients and replays with another one are refused.</summary>
     public ushort Fingerprint => (ushort)((Motion?.Fingerprint ?? 0) + Data.Sum(file => file.Hash));
 
-    /// <summary>See <see cref="WorldBuilder.PredictedCode"/>; 0 if unknown.</summary>
+    /// <summary>See <see cref="WorldBuilder.PredictedCodeHash"/>; 0 if unknown.</summary>
     internal ulong PredictedCodeHash { get; init; }
 
     /// <summary>

@@ -13,8 +13,23 @@ public sealed partial class MixedNetcodeTests
         Assert.Equal(isRollback, client.ClientCore.Rollback is not null);
     }
 
+    [Fact]
+    public async Task An_outdated_client_is_refused_before_it_is_matched()
+    {
+        await using var server = await GameServer.StartAsync(() => new Arcade());
+        var options = new GameClientOptions { Room = RoomChoice.Match(), Direct = false };
+        var error = await Assert.ThrowsAsync<HttpRequestException>(() =>
+            GameClient.JoinAsync(server.Address, new Arcade { Release = 2 }, options)
+        );
+        Assert.Equal("the server runs another version of the game: update the program", error.Message);
+    }
+
     private sealed partial class Arcade : Game
     {
+        public int Release { get; init; } = 1;
+
+        public override int Version => Release;
+
         [Table]
         public partial record Puck([Key] int Id, int Ticks);
 

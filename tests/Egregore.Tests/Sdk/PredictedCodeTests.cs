@@ -102,8 +102,8 @@ public sealed class PredictedCodeTests
     private static (string Replicated, string Rollback) Hashes(Compilation game)
     {
         var generated = GameCompilation.Driver().RunGenerators(game).GetRunResult().GeneratedTrees.Single();
-        var call = Regex.Match(generated.ToString(), @"PredictedCode\((\w+), (\w+)\)");
+        var call = Regex.Match(generated.ToString(), @"isRollback \? (\w+) : (\w+);");
         Assert.True(call.Success);
-        return (call.Groups[1].Value, call.Groups[2].Value);
+        return (call.Groups[2].Value, call.Groups[1].Value);
     }
 }

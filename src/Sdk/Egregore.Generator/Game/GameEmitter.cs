@@ -33,7 +33,16 @@ internal static partial class GameEmitter
             code.Line($"public static int {table.Property};");
         }
         code.Close();
-        EmitRegister(code, game, tables, hashes);
+        EmitRegister(code, game, tables);
+        if (!game.IsSystem)
+        {
+            code.Line();
+            code.Line("/// <inheritdoc/>");
+            code.Line(
+                "protected override ulong HashPredictedCode(bool isRollback) => "
+                    + $"isRollback ? 0x{hashes.Rollback:x16}ul : 0x{hashes.Replicated:x16}ul;"
+            );
+        }
         if (game.Effects.Count > 0)
         {
             EmitRegisterEffects(code, game, tables);
@@ -187,12 +196,7 @@ internal static partial class GameEmitter
             )
         );
 
-    private static void EmitRegister(
-        CodeWriter code,
-        GameModel game,
-        Dictionary<string, TableDeclaration> tables,
-        (ulong Replicated, ulong Rollback) hashes
-    )
+    private static void EmitRegister(CodeWriter code, GameModel game, Dictionary<string, TableDeclaration> tables)
     {
         code.Line();
         code.Line("/// <inheritdoc/>");
@@ -200,10 +204,6 @@ internal static partial class GameEmitter
         if (game.IsSystem)
         {
             code.Line("base.Register(world);");
-        }
-        else
-        {
-            code.Line($"world.PredictedCode(0x{hashes.Replicated:x16}ul, 0x{hashes.Rollback:x16}ul);");
         }
         foreach (var table in game.Tables.Where(table => tables.ContainsKey(table.Record)))
         {

@@ -15,12 +15,14 @@ namespace Egregore.Server.Rooms;
 /// <param name="Options">The room options as a FlatBuffer, base64; null for the defaults.</param>
 /// <param name="Party">Null for a single player.</param>
 /// <param name="Seats">The number of players on this device.</param>
+/// <param name="Versions">A compiled client's version under each netcode; null for a page.</param>
 internal sealed record SearchRequest(
     string? Ticket,
     string? Search,
     byte[]? Options = null,
     MatchParty? Party = null,
-    int Seats = 1
+    int Seats = 1,
+    string[]? Versions = null
 );
 
 /// <summary>The state of a search.</summary>
@@ -54,6 +56,7 @@ internal static class MatchApi
         PlayerLogins logins,
         Matchmaker matchmaker,
         MainWorld main,
+        RoomWaker rooms,
         TimeProvider time,
         NodeDrain drain
     )
@@ -66,6 +69,13 @@ internal static class MatchApi
         var sanctions = context.RequestServices.GetRequiredService<Authority.AuthorityServices>().Sanctions;
         if (sanctions.FindBan(player, time.GetUtcNow().ToUnixTimeMilliseconds()) is { } ban)
             return PlayerLogins.Refuse(StatusCodes.Status403Forbidden, "removed", ban);
+        // The room would refuse it, and its rivals would wait in vain.
+        if (body.Versions is { } versions && !rooms.AdmitsToMatches(versions))
+        {
+            const string Outdated = "the server runs another version of the game: update the program";
+            return RoomApi.Problem(StatusCodes.Status409Conflict, "version-mismatch", Outdated);
+        }
+
         var done = new TaskCompletionSource<MatchResult>(TaskCreationOptions.RunContinuationsAsynchronously);
         var wait = new MatchWait(done.SetResult);
         var address = RateLimits.AddressOf(context);

@@ -38,6 +38,7 @@ internal sealed partial class RoomWaker(
     private const long HourMs = 3_600_000;
 
     private readonly RoomThreads _threads = new();
+    private bool? _matchesRollBack;
 
     /// <summary>The game's maximum number of players per room; 0 if the game has no rooms.</summary>
     public int PlayersMax { get; } = game.PlayersMax;
@@ -58,6 +59,14 @@ internal sealed partial class RoomWaker(
 
     /// <summary>The folder that contains all rooms.</summary>
     public string RoomsFolder { get; } = Path.Combine(options.DataFolder, "rooms");
+
+    /// <summary>Whether a client with these results of <see cref="Game.VersionUnder"/> can play a match.</summary>
+    public bool AdmitsToMatches(string[] versions) =>
+        versions.Contains(game.VersionUnder(isRollback: true))
+        || (
+            versions.Contains(game.VersionUnder(isRollback: false))
+            && !(_matchesRollBack ??= NewGame(GameRooms.NewMatchName()).Definition.IsRollback)
+        );
 
     /// <summary>An instance of the game that no world uses yet.</summary>
     public (Game Game, WorldDefinition Definition) NewGame(string room = "")
