@@ -16,10 +16,10 @@ public sealed class SampleTests(BrowserFixture browser) : IClassFixture<BrowserF
     public async Task Every_sample_builds_and_the_arena_blasts_a_hill_in_a_room_that_the_packaged_lend_computes()
     {
         using var maker = new Maker { Name = "VoxelArena" };
-        // ExportTests builds the sample in C.
+        // ExportTests builds the sample in C. A removed sample leaves its bin and obj in a clone.
         var samples = new DirectoryInfo(Path.Combine(ServerProcess.Root(), "samples"))
             .GetDirectories()
-            .Where(sample => sample.Name != "CoinRush.C")
+            .Where(sample => sample.EnumerateFiles("*.csproj").Any())
             .ToArray();
         foreach (var sample in samples)
             maker.CopySample(sample.Name);
