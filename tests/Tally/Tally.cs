@@ -1,6 +1,6 @@
 namespace Egregore.Hosts.Tests;
 
-/// <summary>Records how often each call has run. With the seed 2, it uses rollback.</summary>
+/// <summary>Records how often each call has run. With the seed 2, or in the room bots-1, it uses rollback.</summary>
 public sealed partial class Tally : Game
 {
     [Table]
@@ -8,7 +8,8 @@ public sealed partial class Tally : Game
 
     public override int PlayersMax => 8;
 
-    protected override Netcode Netcode => Options.Seed == 2 ? Netcode.Rollback : Netcode.Replicated;
+    protected override Netcode Netcode =>
+        Options.Seed == 2 || Options.Room == "bots-1" ? Netcode.Rollback : Netcode.Replicated;
 
     protected override IMotion Motion => new TopDown { TickRateHz = 10 };
 

@@ -60,7 +60,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
 {
     private const int JoinAtOnce = 8;
 
-    // All bots share the game, and see more of its world than one player.
+    // The bots of a room share its game, and see more of it than one player. The rooms share this budget.
     private const int CacheBytesMax = 64 << 20;
 
     private readonly Uri _url;
@@ -72,6 +72,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
     private readonly List<RtcHost> _ports = [];
     private readonly List<BotPlayer> _bots = [];
     private bool _hasLinkProblem;
+    private bool _hasRefusal;
 
     /// <exception cref="RtcException">Direct links are asked for, and no UDP port is available.</exception>
     public BotSwarm(Uri url, string library, SwarmOptions options)
@@ -93,14 +94,13 @@ internal sealed partial class BotSwarm : IAsyncDisposable
     public async Task RunAsync(Action<SwarmMetrics> report, CancellationToken cancel)
     {
         var seed = await new ServerLogin(_http).SeedAsync(cancel);
-        var game = GameLibrary.Load(_library);
-        var definition = WorldDefinition.Of(game, new WorldOptions { Seed = seed, CacheBytesMax = CacheBytesMax });
-        var kind = BotKinds.Find(game, _options.Kind);
+        var rooms = new RoomGame?[Math.Clamp(_options.Rooms, 1, _options.Count)];
         var random = new DeterministicRandom(_options.Seed);
         var joining = new List<Task>();
         for (var i = 0; i < _options.Count; i++)
         {
-            var bot = await CreateBotAsync(kind, definition, i, random.NextUInt64(), cancel);
+            var room = rooms[i % rooms.Length] ??= await OpenRoomAsync(i, seed, CacheBytesMax / rooms.Length, cancel);
+            var bot = CreateBot(room, i, random.NextUInt64());
             _bots.Add(bot);
             joining.Add(bot.Host.ConnectAsync(NowMs, cancel));
             if (joining.Count == JoinAtOnce || i == _options.Count - 1)
@@ -111,7 +111,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
             }
         }
 
-        await StepAsync(1000.0 / definition.Motion!.TickRateHz, report, cancel);
+        await StepAsync(1000.0 / rooms.Max(room => room!.Definition.Motion!.TickRateHz), report, cancel);
     }
 
     /// <summary>Frees the bots' seats at once. Call it after <see cref="RunAsync"/>.</summary>
@@ -129,18 +129,22 @@ internal sealed partial class BotSwarm : IAsyncDisposable
 
     private static long NowMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
-    private async Task<BotPlayer> CreateBotAsync(
-        IClientBotFactory kind,
-        WorldDefinition definition,
-        int number,
-        ulong seed,
-        CancellationToken cancel
-    )
+    private async Task<RoomGame> OpenRoomAsync(int number, ulong seed, int cacheBytes, CancellationToken cancel)
     {
-        var login = new ServerLogin(_http);
-        var name = $"Bot {number + 1}";
         var room =
-            _options.Rooms == 0 ? _options.Room : await login.RoomAsync($"bots-{number % _options.Rooms}", cancel);
+            _options.Rooms == 0 ? _options.Room : await new ServerLogin(_http).RoomAsync($"bots-{number}", cancel);
+        var options = new WorldOptions { Seed = seed, Room = room };
+        var game = GameLibrary.Load(_library);
+        return new RoomGame(
+            WorldDefinition.Of(game, options with { CacheBytesMax = Math.Max(options.CacheBytesMax, cacheBytes) }),
+            BotKinds.Find(game, _options.Kind)
+        );
+    }
+
+    private BotPlayer CreateBot(RoomGame room, int number, ulong seed)
+    {
+        var (definition, kind) = room;
+        var name = $"Bot {number + 1}";
         var key = EcdsaP256.Create();
         var (random, side) = (new DeterministicRandom(seed), Math.Max(1, _options.Side));
         var (x, z) = (random.Next(side) - (side / 2), random.Next(side) - (side / 2));
@@ -153,7 +157,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
             name,
             seed,
             key,
-            new NativeHost(room, login, key, OpenLinks()),
+            new NativeHost(definition.Options.Room, new ServerLogin(_http), key, OpenLinks()),
             NowMs
         );
     }
@@ -171,6 +175,15 @@ internal sealed partial class BotSwarm : IAsyncDisposable
         if (!_hasLinkProblem)
             Console.Error.WriteLine($"warning: {problem}");
         _hasLinkProblem = true;
+    }
+
+    private void ReportFirstRefusal()
+    {
+        var refused = _bots.Find(bot => bot.ClientCore is { IsLive: false, ServerRefusal: not null });
+        if (_hasRefusal || refused is null)
+            return;
+        Console.Error.WriteLine($"warning: the server has refused a bot: {refused.ClientCore.ServerRefusal!.Text}");
+        _hasRefusal = true;
     }
 
     private void Pump()
@@ -195,6 +208,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
                 bot.Step(now);
             if (clock.Elapsed.TotalMilliseconds - reported >= 1000)
             {
+                ReportFirstRefusal();
                 report(Measure((clock.Elapsed.TotalMilliseconds - reported) / 1000));
                 reported = clock.Elapsed.TotalMilliseconds;
             }
@@ -260,4 +274,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
             linkBytes / seconds
         );
     }
+
+    /// <summary>The game as one room defines it. Its netcode and its level may depend on the room's name.</summary>
+    private sealed record RoomGame(WorldDefinition Definition, IClientBotFactory Bots);
 }
