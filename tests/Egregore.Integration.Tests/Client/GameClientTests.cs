@@ -173,7 +173,7 @@ public sealed class GameClientTests
         Assert.Equal(first.Self, second.Self);
 
         await GameServer.UntilAsync(() => first.Refusal is not null, [first]);
-        Assert.Equal("the peer connected again", first.Refusal);
+        Assert.Equal("this player has joined somewhere else", first.Refusal);
         await Assert.ThrowsAsync<ReducerRejectedException>(() => first.CallAsync(CoinRush.Calls.Take(1)));
         Assert.True(second.IsLive);
     }

@@ -22,7 +22,7 @@ public sealed partial class WorldTests
         Assert.Equal(ada.Id, Assert.Single(_world.Rows<Club.Member>()).Player);
         _world.JoinAs(ada, room: "red");
         Assert.False(Assert.Single(_world.Rows<Club.Member>("red")).CameAsGuest);
-        Assert.Equal("the peer connected again", ada.Refusal);
+        Assert.Equal("this player has joined somewhere else", ada.Refusal);
     }
 
     [Fact]

@@ -177,11 +177,11 @@ internal sealed class Admission(
         var (hello, peer) = (greeting.Hello, greeting.Peer);
         // A spectator's session is resumed only after a restart, and never as a player's.
         if (_room.IsSpectator(peer) && (!hello.IsSpectator || _sessions.Find(peer) is not null))
-            world.Departures.End(peer, RefusalCode.Replaced, "the peer connected again", now);
+            world.Departures.End(peer, RefusalCode.Replaced, "this player has joined somewhere else", now);
         if (old?.Connection is { } other)
         {
             world.Departures.Drop(old, now);
-            other.Close(RefusalCode.Replaced, "the peer connected again", CloseStatus.Policy);
+            other.Close(RefusalCode.Replaced, "this player has joined somewhere else", CloseStatus.Policy);
         }
 
         var name = PlayerName.Clean(hello.Name);
