@@ -6,6 +6,8 @@ namespace Egregore.Physics;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct BlockBounds(int MinX, int MinY, int MinZ, int MaxX, int MaxY, int MaxZ)
 {
+    internal long Count => (MaxX - MinX + 1L) * (MaxY - MinY + 1) * (MaxZ - MinZ + 1);
+
     /// <summary>Whether it has this block.</summary>
     public bool Contains(int x, int y, int z) =>
         x >= MinX && x <= MaxX && y >= MinY && y <= MaxY && z >= MinZ && z <= MaxZ;

@@ -14,6 +14,7 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
 {
     private const int SolverRateHz = 60;
     private const int ImpactsMax = 256;
+    private const int MergedBlocksMax = 1 << 16;
 
     // Nothing records what a sleeping body lies on, so each one is simulated this often, and wakes if it falls.
     private const int ProbeMs = 200;
@@ -237,7 +238,9 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
     {
         var (tracked, shape) = (mover.Tracked, _scene[mover.Index]);
         var (speed, spin) = (new Vec(shape.Velocity).Length, new Vec(shape.Spin).Length);
-        var turning = tracked.Body.Shape == BodyShape.Sphere ? 0 : spin * new Vec(tracked.Body.Size).Length / 2;
+        // However fast it spins, it stays within its radius.
+        var radius = tracked.Body.Shape == BodyShape.Sphere ? 0 : new Vec(tracked.Body.Size).Length / 2;
+        var turning = Math.Min(spin, motion.TickRateHz) * radius;
         var isMoving = mover.IsWoken || (tracked.IsDynamic ? !IsSlow(speed, spin) : speed + spin > 0);
         mover.Bounds = tracked.Solid.Bounds.Grown(
             Margin + ((speed + turning + (_around.Gravity * _seconds)) * _seconds)
@@ -301,7 +304,8 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
             _around.Level.Collect(mover.Bounds, _scene.Found);
             foreach (var solid in CollectionsMarshal.AsSpan(_scene.Found))
                 Add(solid, solid.Shape, solid.Mesh);
-            if (_around.HasBlocks)
+            // A player who hosts the room can send a body of any size.
+            if (_around.HasBlocks && mover.Tracked.Body.FindProblem(BodyTable.DynamicSideMax) is null)
                 AddRegion(mover.Bounds.Blocks(_around.IsFlat));
         }
 
@@ -343,7 +347,10 @@ internal sealed class BodyStep(BodyIndex index, IMotionRules motion)
         {
             if (!new Aabb(_regions[i]).Meets(new Aabb(region).Grown(-Margin)))
                 continue;
-            region = region.With(_regions[i]);
+            var merged = region.With(_regions[i]);
+            if (merged.Count > MergedBlocksMax)
+                continue;
+            region = merged;
             _regions.RemoveAt(i);
             i = -1;
         }

@@ -18,8 +18,9 @@ public abstract class BodyTable : ITableExtension
     public const string ContactReducer = "$body_contact";
     public const float RotationOne = 16_384;
 
+    internal const int DynamicSideMax = 8;
+
     private const string StepReducer = "$step_bodies";
-    private const int DynamicSideMax = 8;
     private const int KinematicSideMax = 32;
 
     public abstract string Name { get; }
