@@ -275,6 +275,7 @@ export function step(ptr: i32, len: i32): i64 {
   for (let i: u32 = 0; i < bodyCount; i++) store<u32>(out + OUT_HEADER + i32(i) * OUT_BODY + 52, SLOW);
   for (let i: u32 = 0; i < steps; i++) {
     stepWorld(gravity);
+    if ((mode & PLANAR) != 0) stopAlongZ(i32(bodyCount));
     if (impactsMax > 0) findImpacts(bodiesAt, i32(bodyCount));
     readMotion(results, i32(bodyCount));
   }
@@ -292,6 +293,7 @@ export function step(ptr: i32, len: i32): i64 {
     if (pairsMax > 0) contactPairsWith(narrowPhase, handleOf(statics + current), CALLBACK);
     const from = bodiesAt + i32(i) * BODY;
     const flags = load<u32>(from);
+    if ((mode & PLANAR) != 0) store<f32>(to + 8, f(from + 24));
     if ((flags & IMMOVABLE) != 0 || (isSleeping(bodies, handle) && (flags & ASLEEP) != 0)) {
       // Returned unchanged, bit for bit.
       currentFlags |= ASLEEP;
@@ -312,6 +314,16 @@ export function step(ptr: i32, len: i32): i64 {
   const end = pairs + (i32(pairsWritten) << 2);
   memory.copy(end, impacts, i32(impactsWritten) * IMPACT);
   return (i64(u32(out)) << 32) | i64(end - out + i32(impactsWritten) * IMPACT);
+}
+
+function stopAlongZ(count: i32): void {
+  for (let i = 0; i < count; i++) {
+    readLinvel(bodies, handleOf(i), floatsAt(scratch));
+    if (f(scratch + 8) == 0) continue;
+    const velocity = vector(f(scratch), f(scratch + 4), 0);
+    setLinvel(bodies, handleOf(i), velocity, 0);
+    freeVector(velocity, 0);
+  }
 }
 
 /** Records the velocities after a step. A body counts as slow only if it was slow after every step. */

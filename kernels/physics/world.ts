@@ -253,7 +253,9 @@ function isBullet(at: i32, dt: f32): bool {
 }
 
 function createBody(translation: i32, turned: i32, flags: u32, isSwept: bool): f64 {
-  const leavesPlane = i32((mode & PLANAR) == 0),
+  // Rapier solves friction along both tangents together, and finds none if one of them is locked. So z stays free in a
+  // plane, and the task undoes any motion along it.
+  const tilts = i32((mode & PLANAR) == 0),
     turns = i32((flags & UPRIGHT) == 0);
   return rapier.createBody(
     bodies,
@@ -270,9 +272,9 @@ function createBody(translation: i32, turned: i32, flags: u32, isSwept: bool): f
     identity,
     1,
     1,
-    leavesPlane,
-    leavesPlane & turns,
-    leavesPlane & turns,
+    1,
+    tilts & turns,
+    tilts & turns,
     turns,
     0,
     0,

@@ -54,6 +54,66 @@ public sealed class NetcodeTests
 
     [Theory]
     [MemberData(nameof(Netcodes))]
+    public void In_2D_friction_stops_a_box_and_makes_a_ball_roll(Netcode netcode)
+    {
+        var world = new TestWorld(() =>
+            new Course
+            {
+                Code = netcode,
+                Moves = new Controls<Stick>(),
+                Physics = new() { Gravity = 20, IsSolid = (in _, _, y, _) => y >= 10 },
+            }
+        );
+        var ada = world.Join("Ada");
+        ada.Call(Calls.Put(1, RigidBody.Box(Position.At(0, 9.5), 2, 1) with { Velocity = Position.At(8, 0) }));
+        ada.Call(Calls.Put(2, RigidBody.Sphere(Position.At(9, 9.5), 0.5) with { Velocity = Position.At(8, 0) }));
+
+        world.Advance(seconds: 2);
+
+        // It slides for v² / (2 μ g).
+        Assert.Equal(2, world.Prop(1).At.X, 0.2);
+        Assert.True(world.Prop(1).IsAsleep);
+        Assert.InRange(world.Prop(2).Spin.Z * 0.5 / world.Prop(2).Velocity.X, 0.85, 1.05);
+        Assert.All(world.Rows<Prop>(), prop => Assert.Equal(0, prop.Body.At.Z));
+    }
+
+    [Theory]
+    [InlineData(1, 200, 30)]
+    [InlineData(40, 0, 256)]
+    public void A_spinning_body_or_a_diagonal_row_reads_only_nearby_blocks(int count, int spin, int distanceMax)
+    {
+        var farthest = 0;
+        var world = new TestWorld(() =>
+            new Course
+            {
+                Code = Netcode.Rollback,
+                Moves = new Controls<Stick>(),
+                Physics = new() { IsSolid = Read },
+            }
+        );
+        var ada = world.Join("Ada");
+        for (var i = 0; i < count; i++)
+        {
+            var box = RigidBody.Box(Position.At(8 * i, 8 * i), 8, 8);
+            ada.BeginCall(
+                Calls.Put(i, box with { Spin = Position.At(0, 0, spin), Velocity = Position.At(1, 1), Friction = 0 })
+            );
+        }
+
+        world.Advance(seconds: 1);
+
+        Assert.Equal(count, world.Rows<Prop>().Count);
+        Assert.InRange(farthest, 8, distanceMax);
+
+        bool Read(in StepContext step, int x, int y, int z)
+        {
+            farthest = Math.Max(farthest, Math.Abs(x - y));
+            return false;
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Netcodes))]
     public void A_stack_stands_and_falls_when_its_base_is_removed(Netcode netcode)
     {
         var (world, ada) = Open(netcode);
