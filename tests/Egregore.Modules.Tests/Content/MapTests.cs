@@ -42,6 +42,9 @@ public sealed class MapTests
     public void Maps_follow_the_rules_and_have_something_to_see() => Assert.All(Enumerable.Range(0, 120), CheckMap);
 
     [Fact]
+    public void A_map_without_a_nook_has_treasure_too() => CheckMap(947_059_530);
+
+    [Fact]
     [Trait("Suite", "Soak")]
     public void A_thousand_other_maps_do_too() => Soak.ForSeeds(1_000, CheckMap);
 

@@ -95,6 +95,10 @@ internal static class MapGenerator
                 grid[nook] = Tile.Treasure;
         }
 
+        // A small, open map may have no nook.
+        if (!reached.Exists(cell => grid[cell] == Tile.Treasure) && reached.FindAll(IsGround) is [_, ..] ground)
+            grid[ground[ground.Count / 2]] = Tile.Treasure;
+
         bool IsGround(int cell) => grid[cell] is Tile.Floor or Tile.Grass;
 
         bool IsNook(int cell) =>
