@@ -50,6 +50,10 @@ public sealed class ScenarioTests
     }
 
     [Fact]
+    public void A_newcomer_finds_a_link_although_its_neighbours_are_full() =>
+        Assert.Equal(1, SimulationRunner.Run(Small with { Seed = 1_069, Messages = 40 }).Delivered);
+
+    [Fact]
     [Trait("Suite", "Soak")]
     public void Gossip_meets_its_targets_over_two_hundred_seeds()
     {

@@ -198,8 +198,8 @@ internal sealed class LinkChooser(
             return false;
         member.IsDialledAsLong = asLong;
         _dials.Add(member);
-        // The other end of a long link has no reason to dial.
-        if (asLong || MeshNode.OffersFirst(self, member.Id))
+        // The other end of a long link has no reason to dial, and neither has a crowd that has left this node out.
+        if (asLong || (IsLarge && links.Count == 0) || MeshNode.OffersFirst(self, member.Id))
             Dial(member);
         else
             (member.Dial, member.DialDueMs) = (DialState.Waiting, host.NowMs + WaitForPeerMs);
