@@ -14,12 +14,14 @@ public abstract class GameComponent : ComponentBase, IDisposable
     private readonly List<Func<bool>> _changeChecks = [];
     private Action? _unsubscribe;
     private bool _isDisposed;
+    private long _calls;
+    private long _failedCall;
 
     /// <summary>The room's client. Reading from it directly does not make the component render again.</summary>
     /// <exception cref="InvalidOperationException">The component is not inside a room.</exception>
     protected GameClient World => Session.Client;
 
-    /// <summary>Why the latest <see cref="CallAsync"/> to complete has failed; null if it has succeeded.</summary>
+    /// <summary>Why a <see cref="CallAsync"/> has failed; null once a later call succeeds.</summary>
     protected string? CallError { get; private set; }
 
     [CascadingParameter]
@@ -90,6 +92,7 @@ public abstract class GameComponent : ComponentBase, IDisposable
     /// <exception cref="OperationCanceledException">The player has left. Blazor ignores that in a handler.</exception>
     protected async Task<bool> CallAsync(ReducerCall call)
     {
+        var number = ++_calls;
         string? error = null;
         try
         {
@@ -97,10 +100,11 @@ public abstract class GameComponent : ComponentBase, IDisposable
         }
         catch (Exception e) when (e is ReducerRejectedException or InvalidOperationException)
         {
-            error = e.Message;
+            (error, _failedCall) = (e.Message, number);
         }
 
-        if (CallError != error)
+        // A rejection can overtake the answers to earlier calls.
+        if (number >= _failedCall && CallError != error)
         {
             CallError = error;
             StateHasChanged();

@@ -52,6 +52,17 @@ public sealed class BlazorTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_earlier_call_that_succeeds_later_does_not_clear_the_error()
+    {
+        await OpenAsync(Blue);
+        await ShowsAsync("render 1");
+        var results = await Task.WhenAll(CallAsync(Parlour.Calls.Play(true)), CallAsync(Parlour.Calls.Ring(1, false)));
+
+        Assert.Equal([true, false], results);
+        Assert.Contains("failed True", await ShowsAsync("playing True"));
+    }
+
+    [Fact]
     public async Task A_room_shows_an_outage_and_then_why_it_was_closed()
     {
         await OpenAsync(Blue);
