@@ -11,7 +11,9 @@ const KEYS: Record<string, string[]> = {
   wasd: ['KeyA', 'KeyD', 'KeyW', 'KeyS', 'Space', 'KeyE'],
   arrows: ['ArrowLeft', 'ArrowRight', 'ArrowUp', 'ArrowDown', 'Enter', 'ShiftRight'],
 };
+const FORMS = 'input:not([type=checkbox]), select, textarea, [contenteditable], dialog[open]';
 
+const isIn = (event: Event, selector: string) => (event.composedPath()[0] as Element).closest?.(selector);
 const gamepads = () => (navigator.getGamepads?.() ?? []).filter((gamepad) => gamepad !== null);
 
 export const localPlayers: typeof LocalPlayers = (world, { onJoin, onError = console.warn, seats = 1 }) => {
@@ -52,16 +54,18 @@ export const localPlayers: typeof LocalPlayers = (world, { onJoin, onError = con
   }
 
   function onKeyDown(event: KeyboardEvent): void {
-    const isIn = (selector: string) => (event.composedPath()[0] as Element).closest?.(selector);
-    if (isIn('input:not([type=checkbox]), select, textarea, [contenteditable], dialog[open]')) return;
+    if (isIn(event, FORMS)) return;
     keys.add(event.code);
-    // A player's key must not press the button that has the focus.
-    if (event.code === 'Space' || (event.code === 'Enter' && taken.has('arrows'))) event.preventDefault();
-    if (event.code === 'Enter' && !event.repeat && !isIn('a, button, summary')) void join('arrows');
+    if (event.code === 'Enter' && !event.repeat && !isIn(event, 'a, button, summary')) void join('arrows');
     if (event.code === 'Backspace') taken.get('arrows')?.leave?.();
   }
 
   addEventListener('keydown', onKeyDown, true);
+  // A player's key must not press the button that has the focus, unless that button's panel keeps the key to itself.
+  addEventListener('keydown', (event) => {
+    const isAction = event.code === 'Space' || (event.code === 'Enter' && taken.has('arrows'));
+    if (isAction && !isIn(event, FORMS)) event.preventDefault();
+  });
   addEventListener('keyup', (event) => keys.delete(event.code), true);
   addEventListener('blur', () => keys.clear());
   for (const [device, number] of JSON.parse(tabValue(storageKey) || '[]')) void join(device, number ?? undefined);
