@@ -108,7 +108,7 @@ public sealed class NetworkOverlayTests(BrowserFixture browser) : IClassFixture<
                 new()
                 {
                     ContentType = "text/html",
-                    Body = "<iframe src='/?name=Ada&room=field' width=780 height=880 data-delay=0 data-network>",
+                    Body = "<iframe src='/?name=first&room=field' width=780 height=880 data-delay=0 data-network>",
                 }
             )
         );

@@ -160,9 +160,10 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             await player.UntilAsync("document.querySelectorAll('#library li').length === 5");
         await Expect(ada.Page.Locator("#appeals .state")).ToContainTextAsync("Players have removed your asset");
 
-        // The server is still gone. Eve invites the latecomer, who then finds the others.
+        // The server is still gone. Eve invites the latecomer, who then agrees to link with the others.
         await late.Page.GotoAsync(server.Address + "/studio");
         await MeetAsync(late, eve);
+        await late.Page.GetByLabel("Link directly with strangers").CheckAsync();
         await late.UntilAsync("window.studio.direct() === 5");
         await late.UntilAsync("document.querySelectorAll('#library li').length === 5");
         await ShareAsync(late, "Item", bob, eve);

@@ -150,14 +150,14 @@ public sealed class CheatsTests
     [InlineData("scramble")]
     public void No_gain_has_grown_in_a_game_with_rollback(string game) => RunAllCheaters(game);
 
-    [Fact]
+    /// <remarks>With links, <c>backdated</c> also withholds its signatures, and its gain has a pin.</remarks>
+    [Theory]
     [Trait("Suite", "Soak")]
-    public void No_forged_digest_and_no_constant_lag_to_the_server_wins_a_fight()
+    [InlineData("--cheaters deaf,wrong-hash,desynchronized,no-acks,old-acks,server-lag")]
+    [InlineData("--cheaters backdated --links off")]
+    public void No_forged_digest_and_no_constant_lag_to_the_server_wins_a_fight(string cheaters)
     {
-        var report = Run(
-            "--games fight --cheaters deaf,wrong-hash,desynchronized,no-acks,old-acks,backdated,server-lag",
-            seeds: 13
-        );
+        var report = Run($"--games fight {cheaters}", seeds: 13);
         Check(report, report.GainFight <= 1.02);
     }
 
