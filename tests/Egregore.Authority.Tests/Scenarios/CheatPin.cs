@@ -80,7 +80,7 @@ internal sealed record CheatPin(string Cheater, string Game, string Links, doubl
         new("fast-screen", "fight", "off", 1.14, HeadStartMs: 10),
         new("full-rewind", "shooter", "off", 1.09),
         new("zero-margin", "fight", "off", 1.07, HeadStartMs: 6),
-        new("beside-server", "reflex", "on", 1.05, HeadStartMs: 13),
+        new("beside-server", "reflex", "on", 1.05, HeadStartMs: 14),
         new("withhold-30s", "reflex", "on", 1.05, HeadStartMs: 5),
     ];
 }
