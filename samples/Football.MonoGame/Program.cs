@@ -35,6 +35,6 @@ try
 }
 catch (HttpRequestException e)
 {
-    Console.Error.WriteLine($"error: {server}: {e.Message}");
+    Console.Error.WriteLine($"error: {e.Message}");
     return ServerUnavailable;
 }

@@ -73,7 +73,7 @@ public sealed class MonoGameTests(BrowserFixture browser) : IClassFixture<Browse
     {
         using var window = Start(display: "", "http://127.0.0.1:9", "Bob");
         Assert.Equal(69, await window.ExitAsync());
-        Assert.Equal("error: http://127.0.0.1:9/: Connection refused (127.0.0.1:9)\n", window.Output);
+        Assert.Matches(@"^error: Cannot reach the server at http://127.0.0.1:9/ .+\n\z", window.Output);
     }
 
     private static async Task AddSecondPlayerAsync(VirtualScreen screen, MakerCommand window)

@@ -99,7 +99,7 @@ internal sealed partial class BrowserHost : BrowserEdge, IGameHost
         }
         catch (JSException e)
         {
-            throw new HttpRequestException(e.Message, e);
+            throw new HttpRequestException(e.Message);
         }
     }
 

@@ -58,9 +58,9 @@ public sealed partial class GameClient
         {
             return await request(new ServerLogin(http));
         }
-        catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)
+        catch (Exception e) when (ServerLogin.ExplainOutage(server, e, cancel) is { } outage)
         {
-            throw new HttpRequestException("the server does not answer", e);
+            throw outage;
         }
     }
 }

@@ -234,10 +234,8 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
                 await client.DisposeAsync();
             http.Dispose();
             key.Dispose();
-            if (e is OperationCanceledException && !cancellationToken.IsCancellationRequested)
-                throw new HttpRequestException("the server does not answer", e);
-            if (e is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError })
-                throw new HttpRequestException($"HTTPS to {server} has failed: {e.GetBaseException().Message}", e);
+            if (ServerLogin.ExplainOutage(server, e, cancellationToken) is { } outage)
+                throw outage;
             throw;
         }
     }

@@ -89,6 +89,28 @@ public sealed class ServerLogin(HttpClient http)
         }
     }
 
+    /// <summary>Says why a request has not reached the server, and what to check. Null for any other failure.</summary>
+    internal static HttpRequestException? ExplainOutage(Uri server, Exception failure, CancellationToken cancel)
+    {
+        var cause = failure switch
+        {
+            OperationCanceledException when !cancel.IsCancellationRequested => "timed out",
+            // A reply has a status, and our own errors wrap nothing or a reply's JSON.
+            HttpRequestException { StatusCode: null, InnerException: not (null or JsonException) } => failure
+                .GetBaseException()
+                .Message.TrimEnd('.'),
+            _ => null,
+        };
+        if (cause is null)
+            return null;
+        var error = (failure as HttpRequestException)?.HttpRequestError ?? HttpRequestError.ConnectionError;
+        var advice =
+            error == HttpRequestError.SecureConnectionError
+                ? "Check that it serves HTTPS, with a certificate for this name."
+                : "Check the address and your network, and that the server is running.";
+        return new HttpRequestException(error, $"Cannot reach the server at {server} ({cause}). {advice}", failure);
+    }
+
     /// <summary>Follows the server's redirect to a node. Later tickets come from that node.</summary>
     /// <param name="node">The node's address; empty for the current node.</param>
     /// <param name="path">The WebSocket's path on that node.</param>

@@ -212,9 +212,19 @@ public sealed class GameClientTests
         );
         Assert.Contains("coin-rush", other.Message, StringComparison.Ordinal);
 
+        var https = new UriBuilder(server.Address) { Scheme = "https" }.Uri;
+        var insecure = await Assert.ThrowsAsync<HttpRequestException>(() => GameClient.ListRoomsAsync(https));
+        Assert.Contains("Check that it serves HTTPS", insecure.Message, StringComparison.Ordinal);
+
         await server.DisposeAsync();
         var unreachable = await Assert.ThrowsAsync<HttpRequestException>(() => server.JoinAsync("Ada"));
-        Assert.Equal($"Connection refused ({server.Address.Authority})", unreachable.Message);
+        Assert.Equal(
+            $"Cannot reach the server at {server.Address} (Connection refused). "
+                + "Check the address and your network, and that the server is running.",
+            unreachable.Message
+        );
+        var unlisted = await Assert.ThrowsAsync<HttpRequestException>(() => GameClient.ListRoomsAsync(server.Address));
+        Assert.Equal(unreachable.Message, unlisted.Message);
     }
 
     private static async Task MovesAsync(GameClient mover, GameClient viewer)
