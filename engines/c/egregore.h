@@ -5,7 +5,7 @@
  *   Returned pointers are valid until the next egregore_update or egregore_leave of the same client.
  * Threads. Any thread may call any function, and a client's calls run one at a time. An update on one thread
  *   invalidates the pointers that another holds. The library has threads of its own, but never calls your code.
- *   Do not unload it, and do not use it in a forked child.
+ *   After the first call, it stays loaded until the process exits. Do not use it in a forked child.
  * Errors. A negative status is an error, which egregore_last_error explains. Unless a function returns EGREGORE_OK,
  *   it leaves its outputs unchanged. No exception leaves the library. It checks handles, null pointers, indexes and
  *   sizes, but cannot detect a dangling pointer.

@@ -18,9 +18,6 @@ internal static unsafe class GodotCalls
     [ThreadStatic]
     private static Exception? _problem;
 
-    /// <summary>The handle of this library.</summary>
-    public static nint Library { get; set; }
-
     /// <summary>Holds what the arguments of the next function of egregore.h point to.</summary>
     private static Arena Stored => _stored ??= new();
 
@@ -86,7 +83,9 @@ internal static unsafe class GodotCalls
             Span<nint> words = stackalloc nint[ArgumentsMax];
             for (var i = 0; i < arguments.Length; i++)
                 words[i] = arguments[i].IsText ? Stored.Text(arguments[i].ToText()).Items : arguments[i].Word;
-            var address = Functions.GetOrAdd(name, static name => NativeLibrary.GetExport(Library, "egregore_" + name));
+            var address = Functions.GetOrAdd(name, static name =>
+                NativeLibrary.GetExport(ThisLibrary.Handle, "egregore_" + name)
+            );
             var function = (delegate* unmanaged<nint, nint, nint, nint, nint, nint, Status>)address;
             return function(words[0], words[1], words[2], words[3], words[4], words[5]);
         }

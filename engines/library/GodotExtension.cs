@@ -35,27 +35,7 @@ internal static unsafe class GodotExtension
             Initialize = &Initialize,
             Deinitialize = &Deinitialize,
         };
-        GodotCalls.Library = Pin((nint)result->Initialize);
-        return Marshalling.Write(GodotCalls.Library != 0);
-    }
-
-    /// <summary>Opens the library at an address for good. Godot would unload it while .NET's threads run.</summary>
-    private static nint Pin(nint address)
-    {
-        if (OperatingSystem.IsWindows())
-        {
-            const uint PinFromAddress = 1 | 4;
-            var getModule = NativeLibrary.GetExport(NativeLibrary.Load("kernel32.dll"), "GetModuleHandleExW");
-            nint module = 0;
-            ((delegate* unmanaged<uint, nint, nint*, int>)getModule)(PinFromAddress, address, &module);
-            return module;
-        }
-
-        // A Dl_info has four pointers, of which the first is the path.
-        var info = stackalloc nint[4];
-        var dladdr = NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "dladdr");
-        var isFound = ((delegate* unmanaged<nint, nint*, int>)dladdr)(address, info) != 0;
-        return isFound ? NativeLibrary.Load(Marshal.PtrToStringUTF8(info[0])!) : 0;
+        return Marshalling.Write(ThisLibrary.Handle != 0);
     }
 
     [UnmanagedCallersOnly]

@@ -102,6 +102,11 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
         await games.RunAsync(program, server.Address, part);
     }
 
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public async Task The_library_stays_loaded_when_a_program_closes_it() =>
+        await games.RunAsync(await games.BuildCAsync(await games.ExportAsync("Pantry", "c"), "tests/engines/unload.c"));
+
     [Theory]
     [InlineData("c")]
     [InlineData("unity")]
