@@ -61,7 +61,11 @@ internal sealed class MakerCommand : IDisposable
         }
     }
 
-    public async Task EndsAsync() => Assert.True(await ExitAsync() == 0, Output);
+    public async Task EndsAsync()
+    {
+        var code = await ExitAsync();
+        Assert.True(code == 0, $"{_process.StartInfo.FileName} exited with code {code}:\n{Output}");
+    }
 
     /// <summary>Waits for its exit code.</summary>
     public async Task<int> ExitAsync()

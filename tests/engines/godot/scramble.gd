@@ -42,7 +42,8 @@ func play(jump: Callable) -> void:
 	while world.time_ms < end_ms:
 		jump.call(int(world.time_ms / 500) % 2 == 0)
 		await process_frame
-		assert(world.status == Scramble.ConnectionStatus.LIVE and world.direct_links == 1)
+		assert(world.status == Scramble.ConnectionStatus.LIVE, "The status is %d." % world.status)
+		assert(world.direct_links == 1, "The link has closed.")
 		own_places[roundi(race.get_node("Beans").node_of(world.me).position.z)] = true
 		adas_places[roundi(race.get_node("Beans").node_of(ada()).position.z)] = true
 		obstacles_poses[race.get_node("Obstacles").node_of(world.tables.obstacles.rows()[0]).transform] = true
