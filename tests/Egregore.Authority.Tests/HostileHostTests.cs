@@ -30,6 +30,9 @@ public sealed class HostileHostTests
     public void A_guest_survives_mutated_and_repeated_messages() => Assert.All(Enumerable.Range(1, 40), Attack);
 
     [Fact]
+    public void A_guest_survives_a_snapshot_of_tick_0() => Attack(seed: 476_090_481);
+
+    [Fact]
     [Trait("Suite", "Soak")]
     public void A_guest_survives_many_more_of_them() => Soak.ForSeeds(2_000, Attack);
 

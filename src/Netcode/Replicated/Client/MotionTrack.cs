@@ -51,7 +51,7 @@ public sealed class MotionTrack : LinkedSeat
     }
 
     /// <summary>Whether no state is known.</summary>
-    public bool IsEmpty => _baseTick == 0;
+    public bool IsEmpty { get; private set; } = true;
 
     /// <summary>The newest tick whose input is known or implied; 0 while the track is empty.</summary>
     public long NewestTick => IsEmpty ? 0 : Math.Max(HeardTick, Math.Min(ImpliedTick, LastStepTick));
@@ -111,6 +111,7 @@ public sealed class MotionTrack : LinkedSeat
             _oldestTick = tick;
         else
             StateAt(tick - 1);
+        IsEmpty = false;
         state.CopyTo(_base);
         state.CopyTo(Slot(tick));
         (_baseTick, _computedTick, _oldestTick) = (tick, tick, Math.Max(_oldestTick, tick - _ticks + 1));
