@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Reflection;
 using Egregore.Testing;
 using static Egregore.Physics.Tests.Course;
 
@@ -108,6 +109,40 @@ public sealed class NetcodeTests
         bool Read(in StepContext step, int x, int y, int z)
         {
             farthest = Math.Max(farthest, Math.Abs(x - y));
+            return false;
+        }
+    }
+
+    [Theory]
+    [InlineData(8, true)]
+    [InlineData(250, false)]
+    public void No_blocks_are_read_for_a_body_whose_size_a_host_has_forged(int side, bool isRead)
+    {
+        var reads = 0;
+        var world = new TestWorld(() =>
+            new Course
+            {
+                Code = Netcode.Rollback,
+                Moves = new Controls<Stick>(),
+                Physics = new() { IsSolid = Read },
+            }
+        );
+        var props = world.World(null).Transactor.Db.Table<Prop, int>();
+        var body = RigidBody.Box(Position.At(0, 0), side, side) with { Velocity = Position.At(1, 1) };
+        // Put refuses such a body, at the end of each step too.
+        world.ExpectsExceptions = !isRead;
+        var applyRow = props.GetType().GetMethod("ApplyRow", BindingFlags.Instance | BindingFlags.NonPublic)!;
+        applyRow.Invoke(props, [1, new Prop(1, body)]);
+
+        var ada = world.Join("Ada");
+        world.Advance(seconds: 0.5);
+
+        Assert.Equal(side, ada.Sees<Prop>(1)!.Body.Size.X);
+        Assert.Equal(isRead, reads > 0);
+
+        bool Read(in StepContext step, int x, int y, int z)
+        {
+            reads++;
             return false;
         }
     }
