@@ -1,5 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Egregore.Authority.Shared;
+using Egregore.World.Journal;
 
 namespace Egregore;
 
@@ -35,7 +37,8 @@ internal sealed class Census
 
     private void Add(object? value, string holder)
     {
-        if (value is null or MemberInfo or TimeProvider or World.Journal.IJournalStore)
+        // The stores stand in for the disk.
+        if (value is null or MemberInfo or TimeProvider or IJournalStore or ISharedStore)
             return;
         if (IsFollowed(value.GetType()) && _seen.Add(value))
             _open.Enqueue((value, holder));
