@@ -76,8 +76,7 @@ public sealed class TabArea : IBenchArea
     private static async Task<Measure[]> MeasureBlazorAsync(BenchContext context, CancellationToken cancellation)
     {
         var published = await PublishedSamples.PublishAsync(["Doodle"], context, cancellation).ConfigureAwait(false);
-        ChildProcess Start(string[] arguments) =>
-            ChildProcess.Start("dotnet", ["egregore.dll", .. arguments], Path.Combine(published, "Doodle"));
+        ChildProcess Start(string[] arguments) => StartPublished(Path.Combine(published, "Doodle"), arguments);
 
         await using var server = await ServedGame.StartAsync(Start, [], cancellation).ConfigureAwait(false);
         await using var tab = StartTab(context, server.Url, "blazor");
@@ -125,7 +124,7 @@ public sealed class TabArea : IBenchArea
         [EnumeratorCancellation] CancellationToken cancellation
     )
     {
-        ChildProcess Start(string[] arguments) => ChildProcess.Start("dotnet", ["egregore.dll", .. arguments], game);
+        ChildProcess Start(string[] arguments) => StartPublished(game, arguments);
 
         await using var server = await ServedGame.StartAsync(Start, [], cancellation).ConfigureAwait(false);
         var url = server.Url;
@@ -149,6 +148,10 @@ public sealed class TabArea : IBenchArea
                 + $"{Text(frames)}; {frames.Others:0.0} others"
         );
     }
+
+    // The clone's script names the arena in this variable, which would override the folder's own game.
+    private static ChildProcess StartPublished(string folder, string[] arguments) =>
+        ChildProcess.Start("dotnet", ["egregore.dll", .. arguments], folder, ("EGREGORE_GAME", ""));
 
     private static ChildProcess StartTab(BenchContext context, string url, params string[] kind) =>
         ChildProcess.Start(
