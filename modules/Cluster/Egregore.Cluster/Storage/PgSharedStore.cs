@@ -203,6 +203,9 @@ internal sealed class PgSharedStore(NpgsqlDataSource data) : ISharedStore
     {
         var (ranges, own) = (request.Ranges.ToArray(), request.Write?.Record.Position);
         Add(batch, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+        // PostgreSQL expects each range to hold a share of the table. If that is large, it would compile the query in
+        // every exchange, which takes far longer than the query itself.
+        Add(batch, "SET LOCAL jit = off");
         Add(batch, HeadSql, _holder);
         Add(batch, LogSql, _holder, own ?? request.Position, own ?? -1L);
         Add(
