@@ -124,6 +124,9 @@ internal static class ClusterLoads
             await theirs
                 .JoinAsync([single.Url], ["/ws"], context.Scaled(OneWorldPlayers), cancellation)
                 .ConfigureAwait(false);
+            // Each join has left updates for all earlier players. Acknowledging these at once would overload the world.
+            await ours.IdleAsync(TimeSpan.FromSeconds(IdleSeconds), cancellation).ConfigureAwait(false);
+            await theirs.IdleAsync(TimeSpan.FromSeconds(IdleSeconds), cancellation).ConfigureAwait(false);
             var ourUse = () => Used(nodes, postgres);
             var theirUse = () => new Use(single.Process.CpuSeconds(), 0, 0);
             var (our, their) = (new List<Window>(), new List<Window>());

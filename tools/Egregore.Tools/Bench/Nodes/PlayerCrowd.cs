@@ -20,6 +20,7 @@ internal sealed class PlayerCrowd : IDisposable
     // One handler for all sockets, since each would have one of its own otherwise.
     private readonly HttpMessageInvoker _sockets = new(new SocketsHttpHandler());
     private readonly List<LeanPlayer> _players = [];
+    private int _addresses;
 
     /// <summary>The number of players.</summary>
     public int Count => _players.Count;
@@ -40,6 +41,7 @@ internal sealed class PlayerCrowd : IDisposable
         CancellationToken cancellation
     ) =>
         WithinAsync(
+            "joining",
             TimeSpan.Zero,
             limit =>
                 Parallel.ForAsync(
@@ -47,14 +49,7 @@ internal sealed class PlayerCrowd : IDisposable
                     worlds.Count,
                     new ParallelOptions { MaxDegreeOfParallelism = JoinsAtOnce, CancellationToken = limit },
                     async (i, cancel) =>
-                        await JoinAsync(
-                                nodes[i % nodes.Count],
-                                worlds[i],
-                                $"10.0.{i / 256}.{i % 256}",
-                                playersEach,
-                                cancel
-                            )
-                            .ConfigureAwait(false)
+                        await JoinAsync(nodes[i % nodes.Count], worlds[i], playersEach, cancel).ConfigureAwait(false)
                 ),
             cancellation
         );
@@ -66,6 +61,7 @@ internal sealed class PlayerCrowd : IDisposable
     {
         var waits = new List<double>[Count];
         await WithinAsync(
+                "calling",
                 time,
                 limit =>
                 {
@@ -87,6 +83,7 @@ internal sealed class PlayerCrowd : IDisposable
     {
         var gaps = new double[Count];
         await WithinAsync(
+            "watching",
             time,
             limit => ForEachAsync(async (player, i) => gaps[i] = await player.WatchAsync(time, limit)),
             cancellation
@@ -98,6 +95,7 @@ internal sealed class PlayerCrowd : IDisposable
     /// <exception cref="BenchException">The server is gone.</exception>
     public Task IdleAsync(TimeSpan time, CancellationToken cancellation) =>
         WithinAsync(
+            "idle",
             time,
             limit =>
             {
@@ -128,15 +126,10 @@ internal sealed class PlayerCrowd : IDisposable
         _sockets.Dispose();
     }
 
-    /// <param name="node">Any node.</param>
-    /// <param name="world">The world's path.</param>
-    /// <param name="address">The players' apparent address. A server limits the requests per address.</param>
-    /// <param name="players">The number of players.</param>
-    /// <param name="cancellation">Cancels the joins.</param>
-    private async Task JoinAsync(string node, string world, string address, int players, CancellationToken cancellation)
+    private async Task JoinAsync(string node, string world, int players, CancellationToken cancellation)
     {
         using var http = new HttpClient { BaseAddress = new Uri(node) };
-        http.DefaultRequestHeaders.Add("X-Forwarded-For", address);
+        http.DefaultRequestHeaders.Add("X-Forwarded-For", NextAddress());
         var login = new ServerLogin(http);
         var socket = await login.FindAsync(world, cancellation).ConfigureAwait(false);
         lock (_players)
@@ -144,11 +137,18 @@ internal sealed class PlayerCrowd : IDisposable
         for (var i = 0; i < players; i++)
         {
             var player = await LeanPlayer
-                .JoinAsync(login, socket, _sockets, address, cancellation)
+                .JoinAsync(login, socket, _sockets, NextAddress(), cancellation)
                 .ConfigureAwait(false);
             lock (_players)
                 _players.Add(player);
         }
+    }
+
+    // A server gives each address only a share of its time, so the players must not all have the same one.
+    private string NextAddress()
+    {
+        var number = Interlocked.Increment(ref _addresses);
+        return $"10.{number % 256}.{number / 256}.1";
     }
 
     private static async Task<List<double>> CallAsync(
@@ -183,7 +183,8 @@ internal sealed class PlayerCrowd : IDisposable
     private Task ForEachAsync(Func<LeanPlayer, int, Task> run) =>
         Task.WhenAll(_players.Select((player, i) => Task.Run(() => run(player, i))));
 
-    private static async Task WithinAsync(
+    private async Task WithinAsync(
+        string activity,
         TimeSpan time,
         Func<CancellationToken, Task> run,
         CancellationToken cancellation
@@ -200,7 +201,8 @@ internal sealed class PlayerCrowd : IDisposable
                 && !cancellation.IsCancellationRequested
             )
         {
-            throw new BenchException($"the players lost their connection: {e.Message}", e);
+            var cause = limit.IsCancellationRequested ? $"no response for {TimeoutSeconds} s" : e.Message;
+            throw new BenchException($"a crowd of {Count} players failed while {activity}: {cause}", e);
         }
     }
 }
