@@ -3,13 +3,13 @@ using System.Runtime.InteropServices;
 
 namespace Egregore.Interop;
 
-/// <summary>Keeps this library loaded. Mono and Godot would unload it on exit, while .NET's threads run in it.</summary>
+/// <summary>Keeps this library loaded. Mono and Godot would unload it on exit, while .NET still runs in it.</summary>
 internal static unsafe class ThisLibrary
 {
     /// <summary>The system's handle of the library; 0 if the system does not know it.</summary>
     public static nint Handle { get; private set; }
 
-    /// <summary>Runs when the first function is called, which also starts those threads.</summary>
+    /// <summary>Runs when the first function is called, which also starts .NET's threads.</summary>
     [ModuleInitializer]
     public static void Pin() => Handle = Open((nint)(delegate* <void>)&Pin);
 
