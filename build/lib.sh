@@ -50,6 +50,9 @@ need_debian() {
     # Two NATs in network namespaces.
     [ -x /usr/sbin/nft ] || missing+=(nftables)
     [ -x /usr/sbin/ip ] || missing+=(iproute2)
+    # The benchmarks that ./soak starts.
+    command -v redis-server >/dev/null || missing+=(redis-server)
+    [ -e /usr/share/dict/american-english-large ] || missing+=(wamerican-large)
   fi
   [ ${#missing[@]} -eq 0 ] && return 0
   command -v apt-get >/dev/null || die "the tests need ${missing[*]} (Debian's package names); install them and run this again"
