@@ -20,6 +20,12 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
     // Within this distance, a body carries a character, and another player pushes it.
     private const double Contact = 3 * Skin;
 
+    // A shorter move, in units, is rounding or the controller's nudge.
+    private const double Negligible = 0.001;
+
+    // Two sweeps against one edge find normals that differ by up to this angle, in radians.
+    private const float NormalError = 0.015f;
+
     // Players who overlap, as after a spawn, drift apart at this speed.
     private const double SeparationSpeed = 2;
 
@@ -90,7 +96,9 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
             moved = MoveInShaft(scene, moved.At, own.Y - by.Y + forced.Y);
         Feet += OutsidePlayers(scene, new Vec(moved.At), firstSolid) - from;
         var lands = moved.Ground != 0 && moved.GroundNormal.Y >= character.Slope.Y;
-        if (!lands && own.Y <= 0 && (IsGrounded || !walls.IsEmpty) && IsWedged(scene, new Vec(moved.At)))
+        var mayBeHeld = !lands && own.Y <= 0 && (IsGrounded || !walls.IsEmpty);
+        var isStill = !isJammed && by.Length < Negligible;
+        if (mayBeHeld && (IsWedged(scene, new Vec(moved.At)) || (isStill && CannotFall(scene, moved.At))))
         {
             Land(Feet.Y);
             return;
@@ -100,7 +108,7 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
         if (!IsGrounded)
             return;
         // Ignoring a smaller gap lets a character who stands still keep its state.
-        Land(Math.Abs(moved.Drop) > 0.001 ? Feet.Y - moved.Drop : Feet.Y);
+        Land(Math.Abs(moved.Drop) > Negligible ? Feet.Y - moved.Drop : Feet.Y);
         if (moved.Ground < _firstPlayer)
             Ground = Travel(scene[moved.Ground], Feet) * (1 / _seconds);
     }
@@ -144,6 +152,18 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
         var moved = scene.Move(default, new Vec(0, rise, 0), character.Slope, stepHeight: 0, Skin, out _);
         scene[0] = capsule;
         return moved;
+    }
+
+    /// <summary>
+    /// Whether the controller refuses to slide it down. It does so on some edges that the search for ground finds just
+    /// too steep, and in some creases. A character that stayed airborne there could never jump out.
+    /// </summary>
+    private readonly bool CannotFall(Scene scene, Vector3 from)
+    {
+        scene[0].At = from;
+        var slope = character.Slope with { X = character.Slope.X + NormalError };
+        var moved = scene.Move(default, new Vec(0, -Ejection, 0), slope, stepHeight: 0, Skin, out _);
+        return (new Vec(moved.At) - new Vec(from)).Length < Negligible;
     }
 
     /// <summary>

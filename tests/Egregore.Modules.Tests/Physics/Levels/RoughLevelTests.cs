@@ -53,6 +53,22 @@ public sealed class RoughLevelTests(ITestOutputHelper output)
     }
 
     [Theory]
+    [InlineData(5, 37_728, 3_427, -9_552)] // An edge that the controller finds walkable, but the sweep does not.
+    [InlineData(14, 2_569, 2_120, -14_630)] // An edge that is exactly as steep as ground may be.
+    [InlineData(9, 7_495, 1_440, -16_636)] // A crease between a post and a rock.
+    public void A_character_stands_wherever_the_controller_stops_its_fall(int seed, int fineX, int fineY, int fineZ)
+    {
+        var walker = new Walker(Terrain(seed), default);
+        walker.State = walker.State with { FineX = fineX, FineY = fineY, FineZ = fineZ };
+
+        var rested = walker.Hold(default, seconds: 1);
+
+        Assert.True(rested.IsGrounded, $"{rested}");
+        Assert.Equal(rested, walker.Hold(default, seconds: 0.1));
+        AssertFree(walker);
+    }
+
+    [Theory]
     [InlineData(1)]
     [InlineData(2)]
     public void Random_play_never_ends_in_a_trap_in_rough_terrain(int seed) => Play(Terrain(seed), seed, drops: 60);
