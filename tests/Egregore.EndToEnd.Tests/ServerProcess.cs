@@ -65,8 +65,7 @@ internal sealed class ServerProcess : IDisposable
     {
         var data = Directory.CreateTempSubdirectory("egregore-e2e-").FullName;
         var server = new ServerProcess(new Process(), data) { _environment = environment };
-        await server.LaunchAsync(0, arguments);
-        return server;
+        return await Startup.WaitAsync(server, server.LaunchAsync(0, arguments));
     }
 
     /// <summary>Starts it through another command, such as <c>nsenter</c>.</summary>
@@ -74,8 +73,7 @@ internal sealed class ServerProcess : IDisposable
     {
         var data = Directory.CreateTempSubdirectory("egregore-e2e-").FullName;
         var server = new ServerProcess(new Process(), data) { _program = [.. command, "dotnet"] };
-        await server.LaunchAsync(0, arguments);
-        return server;
+        return await Startup.WaitAsync(server, server.LaunchAsync(0, arguments));
     }
 
     /// <summary>Waits until it has printed a text.</summary>

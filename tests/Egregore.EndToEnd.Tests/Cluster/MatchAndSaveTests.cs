@@ -16,7 +16,7 @@ public sealed class MatchAndSaveTests(Postgres postgres) : IClassFixture<Postgre
     public async Task Matches_form_and_saves_load_across_nodes_even_after_the_queues_node_dies()
     {
         var game = typeof(Cellar).Assembly.Location;
-        var nodes = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => Node.StartAsync(postgres.Database, game)));
+        var nodes = await Startup.AllAsync(3, _ => Node.StartAsync(postgres.Database, game));
         var owner = new GameClientOptions { KeyFile = Path.GetTempFileName(), Direct = false };
         File.Delete(owner.KeyFile);
         try

@@ -79,16 +79,14 @@ internal sealed class Node : IDisposable
     public static async Task<Node> StartAsync(int port, string? database, string game, params string[] more)
     {
         var node = new Node(port, folder: null, database, game, more);
-        await node.StartAsync();
-        return node;
+        return await Startup.WaitAsync(node, node.StartAsync());
     }
 
     /// <summary>Starts another version of a standalone server, which takes over its port and its data folder.</summary>
     public async Task<Node> ReplaceAsync(string game)
     {
         var node = new Node(Address.Port, _folder, database: null, game, [.. _more.Union(["--take-over"])]);
-        await node.StartAsync();
-        return node;
+        return await Startup.WaitAsync(node, node.StartAsync());
     }
 
     /// <summary>Waits for a text in its log.</summary>
@@ -146,9 +144,9 @@ internal sealed class Node : IDisposable
         _process.Start();
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
-        await Task.WhenAny(listens.Task, _process.WaitForExitAsync()).WaitAsync(Patience.Time);
+        await Task.WhenAny(listens.Task, _process.WaitForExitAsync(), Task.Delay(Patience.Time));
         if (!listens.Task.IsCompleted)
-            throw new InvalidOperationException("it ended: " + Log);
+            throw new InvalidOperationException((HasEnded ? "it ended: " : "it did not listen in time: ") + Log);
 
         void Read(string? line)
         {

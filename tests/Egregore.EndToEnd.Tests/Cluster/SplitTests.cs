@@ -27,7 +27,7 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
     {
         string[] load = ["--zone-players", "4", "--zone-seconds", "1"];
         var game = typeof(Grove).Assembly.Location;
-        _nodes = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => Node.StartAsync(postgres.Database, game, load)));
+        _nodes = await Startup.AllAsync(3, _ => Node.StartAsync(postgres.Database, game, load));
     }
 
     public async Task DisposeAsync()

@@ -41,10 +41,8 @@ internal sealed class Trial : IAsyncDisposable
         int upgraded = 0
     )
     {
-        var nodes = await Task.WhenAll(
-            Enumerable
-                .Range(0, NodesCount)
-                .Select(i => Node.StartAsync(postgres.Database, i < upgraded ? NextGame : Game))
+        var nodes = await Startup.AllAsync(NodesCount, i =>
+            Node.StartAsync(postgres.Database, i < upgraded ? NextGame : Game)
         );
         var trial = new Trial(postgres, output, nodes);
         try
