@@ -15,11 +15,11 @@ internal sealed record CheatPin(string Cheater, string Game, string Links, doubl
     public static IReadOnlyList<CheatPin> Best { get; } =
     [
         new("feint", "fight", "on", 2.59, HeadStartMs: 41),
-        new("feint-redial", "fight", "on", 2.59, HeadStartMs: 41),
         new("lagging-stream", "fight", "on", 2.44, HeadStartMs: 41),
         new("feint-5s", "fight", "on", 2.42, HeadStartMs: 33),
         new("listener", "fight", "on", 2.39, HeadStartMs: 42),
         new("fast-screen", "fight", "on", 2.18, HeadStartMs: 27),
+        new("feint-redial", "fight", "on", 2.09, HeadStartMs: 35),
         new("listener-overseas", "fight", "on", 2.04, HeadStartMs: 135),
         new("listener-good", "fight", "on", 1.97, HeadStartMs: 28),
         new("withhold-5s", "fight", "on", 1.86, HeadStartMs: 36),
