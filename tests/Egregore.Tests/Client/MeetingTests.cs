@@ -7,24 +7,68 @@ public sealed class MeetingTests
 {
     private readonly Arena _arena = new();
 
+    public static IEnumerable<object[]> Reloads =>
+        from reloads in Enumerable.Range(0, 2)
+        from begins in Enumerable.Range(0, 2)
+        from eachMs in (int[])[2_000, 7_000, 40_000]
+        select new object[] { reloads, begins, eachMs };
+
     [Theory]
     [InlineData(60_000, true)]
     [InlineData(160_000, false)]
     public void Three_codes_open_a_link_within_five_minutes(int eachMs, bool isInTime)
     {
         var (ada, bob) = (_arena.Add("Ada"), _arena.Add("Bob"));
-        foreach (var (from, to) in new[] { (ada, bob), (bob, ada), (ada, bob) })
-        {
-            _arena.Run(eachMs);
-            var code = from.ClientCore.MeetingCode();
-            Assert.True(to.ClientCore.Meet(code, to.NowMs));
-            // Users may paste a code twice.
-            _arena.Run(100);
-            to.ClientCore.Meet(code, to.NowMs);
-        }
 
-        _arena.Run(100);
+        ExchangeCodes(ada, bob, eachMs);
+
         Assert.Equal(isInTime, ada.ClientCore.IsDirect(bob.Id));
+    }
+
+    /// <summary>The mesh keeps dialling the friend, and gives up each dial after ten seconds.</summary>
+    [Theory]
+    [MemberData(nameof(Reloads))]
+    public void Codes_link_a_friend_who_has_reloaded_during_an_outage(int reloads, int begins, int eachMs)
+    {
+        var players = JoinAndReloadWithoutServer(reloads);
+
+        ExchangeCodes(players[begins], players[1 - begins], eachMs);
+
+        Assert.True(players[0].ClientCore.IsDirect(players[1].Id));
+    }
+
+    [Theory]
+    [MemberData(nameof(Reloads))]
+    public void An_unfinished_meeting_does_not_delay_the_link_when_the_server_is_back(
+        int reloads,
+        int begins,
+        int eachMs
+    )
+    {
+        var players = JoinAndReloadWithoutServer(reloads);
+        PassCode(players[begins], players[1 - begins], eachMs);
+        PassCode(players[1 - begins], players[begins], eachMs);
+
+        _arena.Join(players);
+        _arena.Run(5_000);
+
+        Assert.True(players[0].ClientCore.IsDirect(players[1].Id));
+    }
+
+    /// <summary>Eve's offers also reach Ada through Bob, and Ada refuses those.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Codes_link_two_friends_of_a_third_if_only_one_links_with_strangers(bool adaBegins)
+    {
+        var (ada, bob, eve) = (_arena.Add("Ada"), _arena.Add("Bob"), _arena.Add("Eve"));
+        eve.ClientCore.LinkWithStrangers = true;
+        ExchangeCodes(ada, bob, eachMs: 1_000);
+        ExchangeCodes(eve, bob, eachMs: 1_000);
+
+        ExchangeCodes(adaBegins ? ada : eve, adaBegins ? eve : ada, eachMs: 30_000);
+
+        Assert.True(ada.ClientCore.IsDirect(eve.Id));
     }
 
     [Fact]
@@ -43,5 +87,36 @@ public sealed class MeetingTests
         Assert.All([ada, bob], player =>
             Assert.Equal((0, 1), (player.Signals.Count, (int)player.ClientCore.Stats.SignalsRefused))
         );
+    }
+
+    private Puppet[] JoinAndReloadWithoutServer(int reloads)
+    {
+        Puppet[] players = [_arena.Add("Ada"), _arena.Add("Bob")];
+        _arena.Join(players);
+        _arena.Run(3_000);
+        _arena.StopServer();
+        players[reloads] = _arena.Reload(players[reloads]);
+        return players;
+    }
+
+    private void ExchangeCodes(Puppet first, Puppet second, int eachMs)
+    {
+        PassCode(first, second, eachMs);
+        PassCode(second, first, eachMs);
+        _arena.Run(100);
+        // A common neighbour may have carried the answer.
+        if (!first.ClientCore.IsDirect(second.Id))
+            PassCode(first, second, eachMs);
+        _arena.Run(100);
+    }
+
+    private void PassCode(Puppet from, Puppet to, int afterMs)
+    {
+        _arena.Run(afterMs);
+        var code = from.ClientCore.MeetingCode();
+        Assert.True(to.ClientCore.Meet(code, to.NowMs));
+        // Users may paste a code twice.
+        _arena.Run(100);
+        to.ClientCore.Meet(code, to.NowMs);
     }
 }

@@ -153,7 +153,8 @@ internal sealed class PeerNetwork : IMeshHost
 
     void IMeshHost.Disconnect(PeerId peer, DisconnectReason reason)
     {
-        Signalling.HangUp(peer);
+        if (!Signalling.IsMeeting(peer))
+            Signalling.HangUp(peer);
         if (reason == DisconnectReason.Leaving)
             ForgetUnseen(peer);
     }

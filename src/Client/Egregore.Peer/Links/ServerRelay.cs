@@ -57,7 +57,7 @@ internal sealed class ServerRelay(
         else if (view.Header.Kind == Kind.Signal)
         {
             if (Signal.TryRead(view.Payload, out var signal) == VerifyError.None)
-                signalling.Receive(from, signal!, viaServer: true);
+                signalling.Receive(from, signal!, SignalRoute.Server);
             else
                 context.Stats.SignalsRefused++;
         }

@@ -7,7 +7,8 @@ namespace Egregore.Peer;
 /// <remarks>
 /// A well-linked client sends its signals through common neighbours. Other clients, and an offer without a quick
 /// answer, use the server. Without either route, two people can exchange the signals by hand, as meeting codes. If two
-/// offers cross, the lower id's stands (W3C WebRTC, perfect negotiation).
+/// offers cross, the lower id's stands (W3C WebRTC, perfect negotiation). People need minutes for a meeting, while the
+/// mesh may be dialling the same peer. So a meeting replaces such a dial, and outlasts its timeouts and refusals.
 /// </remarks>
 internal sealed class Signalling(
     ClientContext context,
@@ -50,12 +51,15 @@ internal sealed class Signalling(
 
     public bool IsDirect(PeerId peer) => _attempts.TryGetValue(peer, out var attempt) && attempt.IsOpen;
 
+    /// <summary>Whether the player is exchanging codes with that peer, and their link is not open yet.</summary>
+    public bool IsMeeting(PeerId peer) => peer == _meets && _attempts.GetValueOrDefault(peer) is { IsByCode: true };
+
     /// <summary>Closes the links and attempts that are no longer allowed.</summary>
     public void ApplyPermissions()
     {
         foreach (var (peer, attempt) in _attempts)
         {
-            if (permissions.CanConnect && (permissions.HasConsent || attempt.Code.Length > 0))
+            if (permissions.CanConnect && (permissions.HasConsent || attempt.IsByCode))
                 continue;
             HangUp(peer);
             if (attempt.IsOpen)
@@ -71,7 +75,7 @@ internal sealed class Signalling(
         foreach (var (peer, attempt) in _attempts)
         {
             var ageMs = attempt.IsOpen ? 0 : context.NowMs - attempt.AtMs;
-            if (ageMs >= (peer == _meets ? MeetingTimeoutMs : AttemptTimeoutMs))
+            if (ageMs >= (IsMeeting(peer) ? MeetingTimeoutMs : AttemptTimeoutMs))
             {
                 context.Stats.AttemptsRefused++;
                 HangUp(peer);
@@ -89,13 +93,13 @@ internal sealed class Signalling(
         }
     }
 
-    public void Dial(PeerId peer)
+    public void Dial(PeerId peer, bool byCode = false)
     {
         // An attempt that the peer has started stands.
         if (_attempts.ContainsKey(peer))
             return;
         if (
-            !MayLink(peer)
+            !MayLink(peer, byCode)
             || permissions.IsRefusedBy(peer)
             || neighbours.IsRemoved(peer)
             || CountPending(incomingOnly: false) >= AttemptsMax
@@ -106,8 +110,8 @@ internal sealed class Signalling(
             return;
         }
 
-        var attempt = _attempts[peer] = new Attempt(_connection++, isOffering: true, context.NowMs);
-        attempt.ViaServer = !mesh.IsWellLinked && peer != _meets;
+        var attempt = _attempts[peer] = new Attempt(_connection++, isOffering: true, byCode, context.NowMs);
+        attempt.ViaServer = !mesh.IsWellLinked && !byCode;
         context.Host.Dial(peer, attempt.Connection);
     }
 
@@ -143,7 +147,7 @@ internal sealed class Signalling(
             return;
         if (signal.Type is SignalType.Offer or SignalType.Answer)
             attempt.Description = signal;
-        sender.Send(peer, signal, attempt.ViaServer, peer == _meets ? attempt.AddToCode : null);
+        sender.Send(peer, signal, attempt.ViaServer, attempt.IsByCode ? attempt.AddToCode : null);
     }
 
     public void OnOpened(PeerId peer, uint connection)
@@ -177,12 +181,12 @@ internal sealed class Signalling(
             OnFailed(peer, attempt);
     }
 
-    /// <summary>Handles a signal that has come through other peers, or in a meeting code.</summary>
+    /// <summary>Handles a signal that has come through other peers.</summary>
     public void ReceiveSigned(PeerId from, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> signature) =>
-        sender.Verify(from, payload, signature, signal => Receive(from, signal, viaServer: false));
+        sender.Verify(from, payload, signature, signal => Receive(from, signal, SignalRoute.Mesh));
 
     /// <summary>Handles a signal whose sender is authenticated. Answers take the route by which it came.</summary>
-    public void Receive(PeerId from, Signal signal, bool viaServer)
+    public void Receive(PeerId from, Signal signal, SignalRoute route)
     {
         if (from == context.Self || neighbours.IsRemoved(from) || signal.Data.Length > SignalBytesMax)
         {
@@ -193,7 +197,8 @@ internal sealed class Signalling(
         var attempt = Find(from, signal.Connection);
         switch (signal.Type)
         {
-            case SignalType.Offer when !AcceptOffer(from, signal.Connection, viaServer):
+            case SignalType.Offer when !AcceptOffer(from, signal.Connection, route):
+            case SignalType.Bye when IsMeeting(from):
                 return;
             case SignalType.Offer:
                 break;
@@ -233,24 +238,25 @@ internal sealed class Signalling(
         if (code.Length == PeerId.SizeBytes)
         {
             HangUp(peer);
-            Dial(peer);
+            Dial(peer, byCode: true);
         }
 
         var signals = new BatchReader(code[PeerId.SizeBytes..]);
         while (signals.TryNext(out var envelope))
         {
-            if (EnvelopeCodec.TryRead(envelope, out var signal) != VerifyError.None)
+            if (EnvelopeCodec.TryRead(envelope, out var view) != VerifyError.None)
                 return false;
-            ReceiveSigned(peer, signal.Payload, signal.Signature);
+            sender.Verify(peer, view.Payload, view.Signature, signal => Receive(peer, signal, SignalRoute.Code));
         }
 
         return signals.Error == VerifyError.None;
     }
 
     /// <summary>Starts an attempt for a peer's offer, and returns true, or refuses the offer.</summary>
-    private bool AcceptOffer(PeerId from, uint connection, bool viaServer)
+    private bool AcceptOffer(PeerId from, uint connection, SignalRoute route)
     {
-        if (!MayLink(from))
+        var (viaServer, byCode) = (route == SignalRoute.Server, route == SignalRoute.Code);
+        if (!MayLink(from, byCode))
         {
             // The server may introduce the two at different moments. A bye lets the other side try again soon.
             context.Stats.OffersForbidden++;
@@ -259,7 +265,8 @@ internal sealed class Signalling(
         }
 
         var attempt = _attempts.GetValueOrDefault(from);
-        if (attempt is { IsOffering: true, IsOpen: false } && MeshNode.OffersFirst(context.Self, from))
+        var isCrossing = attempt is { IsOffering: true, IsOpen: false } && (attempt.IsByCode || !byCode);
+        if (isCrossing && MeshNode.OffersFirst(context.Self, from))
             return false;
         if (attempt?.Connection == connection)
         {
@@ -293,7 +300,7 @@ internal sealed class Signalling(
         HangUp(from);
         if (attempt is { IsOpen: true })
             mesh.LinkClosed(from, LinkKind.Direct);
-        _attempts[from] = new Attempt(connection, isOffering: false, context.NowMs) { ViaServer = viaServer };
+        _attempts[from] = new Attempt(connection, isOffering: false, byCode, context.NowMs) { ViaServer = viaServer };
         return true;
     }
 
@@ -320,8 +327,8 @@ internal sealed class Signalling(
     private Attempt? Find(PeerId peer, uint connection) =>
         _attempts.TryGetValue(peer, out var attempt) && attempt.Connection == connection ? attempt : null;
 
-    private bool MayLink(PeerId peer) =>
-        permissions.CanConnect && permissions.Allows(peer) && (permissions.HasConsent || peer == _meets);
+    private bool MayLink(PeerId peer, bool byCode) =>
+        permissions.CanConnect && permissions.Allows(peer) && (permissions.HasConsent || byCode);
 
     private int CountPending(bool incomingOnly)
     {
@@ -331,11 +338,14 @@ internal sealed class Signalling(
         return count;
     }
 
-    private sealed class Attempt(uint connection, bool isOffering, long atMs)
+    private sealed class Attempt(uint connection, bool isOffering, bool isByCode, long atMs)
     {
         public uint Connection => connection;
 
         public bool IsOffering => isOffering;
+
+        /// <summary>Whether the player has started it by entering a meeting code.</summary>
+        public bool IsByCode => isByCode;
 
         public long AtMs => atMs;
 

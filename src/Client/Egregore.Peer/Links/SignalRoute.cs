@@ -1,0 +1,11 @@
+namespace Egregore.Peer;
+
+/// <summary>How a WebRTC signal has reached this client.</summary>
+internal enum SignalRoute
+{
+    Server,
+    Mesh,
+
+    /// <summary>In a meeting code that the player has entered.</summary>
+    Code,
+}
