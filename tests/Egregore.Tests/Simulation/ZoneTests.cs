@@ -11,6 +11,8 @@ public sealed partial class ZoneTests
     private const int ViewCells = 8;
     private const int PolishMsMax = 20_000;
     private const int RegionBytesMax = 4 * 1024 * 1024;
+    private const int StepsMin = 2_000;
+    private const int StepsMax = 20_000;
 
     [Theory]
     [InlineData(0, 0, 0, 0, 0)]
@@ -68,7 +70,7 @@ public sealed partial class ZoneTests
     public void Nothing_is_lost_or_duplicated(int seed, bool splits)
     {
         var cluster = new ZoneCluster((ulong)seed, splits);
-        for (var step = 0; step < 2_000; step++)
+        for (var step = 0; step < StepsMin || (step < StepsMax && !cluster.HasHadRareEvents); step++)
             cluster.Step();
         cluster.Settle();
         cluster.Check();
@@ -166,6 +168,12 @@ public sealed partial class ZoneTests
                 client.Zone = _zones[0];
         }
 
+        /// <summary>Whether a player has crossed, a zone has rejected one, and any regions have moved often.</summary>
+        public bool HasHadRareEvents =>
+            _clients.Any(client => client.Crossings > 0)
+            && _rejected > 0
+            && _splits == _sent.Any(handoff => handoff.Ownership.Number > 2);
+
         public void Step()
         {
             _now += 10;
@@ -244,9 +252,7 @@ public sealed partial class ZoneTests
             }
             Assert.Equal(Coins * Squares, coins);
             Assert.All(Middles, cell => Assert.Single(_zones, zone => zone.Map.Of(cell) == zone.At));
-            Assert.Equal(_splits, _sent.Any(handoff => handoff.Ownership.Number > 2));
-            Assert.True(_clients.Sum(client => client.Crossings) > 0);
-            Assert.True(_rejected > 0);
+            Assert.True(HasHadRareEvents);
         }
 
         /// <summary>One cell of each smallest square.</summary>
