@@ -141,6 +141,34 @@ describe.each([1, 2, 3])('a room among friends, with seed %i', (seed) => {
     }
   });
 
+  // A host that goes offline misses its successor first, and appoints a guest that it has not yet missed.
+  it.each(['appointment', 'copy'])('makes no second successor of a guest whose %s arrives late', async (late) => {
+    const [network, host, successor, guest] = await open(3);
+    const deliver = (type: FrameType, payload = new Uint8Array()) =>
+      guest.room.message(host.id, concat([Uint8Array.of(type, 7, 0, 0, 0), payload]), false);
+    host.kill();
+    if (late === 'copy') deliver(FrameType.Appoint);
+    await network.runUntil(() => guest.state.phase === 'migrating');
+    if (late === 'appointment') deliver(FrameType.Appoint);
+    deliver(FrameType.LastPiece, Changes.write({}));
+    guest.room.tick();
+    await network.run(3_000);
+
+    expect(hostsOf(successor, guest)).toEqual([successor.id]);
+  });
+
+  it('does not take the rest of a copy for the whole room, after a moment as a hidden tab', async () => {
+    const [network, host, successor] = await open(2);
+    network.isCut = (from) => from === successor;
+    successor.room.setAvailable(false);
+    successor.room.setAvailable(true);
+    await write(host, 'goal', 500);
+    host.kill();
+    await network.run(10_000);
+
+    expect(successor.state).toMatchObject({ phase: 'migrating', host: host.id });
+  });
+
   it('ends when the host and its successor are both gone', async () => {
     const [network, host, successor, guest] = await open(3);
     host.kill();

@@ -29,6 +29,7 @@ export class CopySender {
 
   constructor(peers: Peers, peer: string, epoch: number) {
     [this.#peers, this.peer, this.epoch] = [peers, peer, epoch];
+    peers.send(peer, FrameType.Appoint, epoch);
   }
 
   get isStalled(): boolean {

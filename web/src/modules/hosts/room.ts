@@ -15,7 +15,10 @@ const ALONE_MS = 7_000;
 const LOST_MS = 60_000;
 
 const SEARCH_MS_MAX = 20_000;
-/** A guest that hears the host again still follows the successor for this long, which may have relied on its word. */
+/**
+ * The successor may take over on a guest's word that the host is lost. So for this long after it hears the host again,
+ * that guest still follows the successor, and does not become a successor itself.
+ */
 const DOUBT_MS = 2_000;
 /** The links of a device that has slept may need this long to open again. */
 const WAKING_MS = 10_000;
@@ -175,9 +178,10 @@ export class FriendsRoom implements MeetingListener {
   }
 
   #receiveFromHost(type: FrameType, number: number, payload: Uint8Array, isDatagram: boolean): void {
-    if (type === FrameType.Piece || type === FrameType.LastPiece) {
-      if (!this.#canHost) return;
-      if (this.#copy?.epochs[0] !== number) this.#copy = new Copy([number, ...this.#epochs]);
+    if (type === FrameType.Appoint) {
+      if (this.#canHost && !this.#isInDoubt) this.#copy = new Copy([number, ...this.#epochs]);
+    } else if (type === FrameType.Piece || type === FrameType.LastPiece) {
+      if (this.#copy?.epochs[0] !== number) return;
       if (this.#copy.add(payload, type === FrameType.LastPiece, this.#setup.now()))
         this.#peers.send(this.#host!, FrameType.PieceAck, number);
     } else if (this.#connection?.number !== number) return;
@@ -207,6 +211,7 @@ export class FriendsRoom implements MeetingListener {
     const host = this.#peers.findLive(this.#host);
     if (host && isHosting(host)) this.#learn(host);
     else this.#unheardMs = nowMs;
+    if (this.#isInDoubt && this.#copy?.state === 'loading') this.#copy = null;
     const { isCarried } = this.#tally();
     if (!isCarried) this.#undecidedMs = nowMs;
 
