@@ -1,4 +1,5 @@
 using Egregore.Peer.Tests.Support;
+using Egregore.Wire;
 
 namespace Egregore.Peer.Tests;
 
@@ -69,6 +70,23 @@ public sealed class MeetingTests
         ExchangeCodes(adaBegins ? ada : eve, adaBegins ? eve : ada, eachMs: 30_000);
 
         Assert.True(ada.ClientCore.IsDirect(eve.Id));
+    }
+
+    /// <summary>WebRTC fails on a second answer. An offer that is repeated through the server causes one too.</summary>
+    [Fact]
+    public void An_answer_that_arrives_twice_is_applied_once()
+    {
+        var (ada, bob) = (_arena.Add("Ada"), _arena.Add("Bob"));
+        PassCode(ada, bob, afterMs: 100);
+        PassCode(bob, ada, afterMs: 100);
+        var answer = ada.ClientCore.MeetingCode();
+
+        Assert.True(bob.ClientCore.Meet(answer, bob.NowMs));
+        Assert.True(bob.ClientCore.Meet(answer, bob.NowMs));
+        _arena.Run(1_000);
+
+        Assert.Single(bob.Signals, signal => signal.Type == SignalType.Answer);
+        Assert.True(bob.ClientCore.IsDirect(ada.Id));
     }
 
     [Fact]

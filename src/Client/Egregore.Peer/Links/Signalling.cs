@@ -210,8 +210,11 @@ internal sealed class Signalling(
             case SignalType.Bye when signal.Data == NoCapacity && !_attempts.ContainsKey(from):
                 mesh.LinkClosed(from, LinkKind.Relay);
                 return;
+            case SignalType.Answer when attempt is { IsAnswered: true }:
+                // It has come by a second route. WebRTC would fail on it.
+                return;
             case SignalType.Answer or SignalType.Candidate or SignalType.Bye when attempt is not null:
-                attempt.IsAnswered = true;
+                attempt.IsAnswered |= signal.Type == SignalType.Answer;
                 break;
             default:
                 context.Stats.SignalsRefused++;
