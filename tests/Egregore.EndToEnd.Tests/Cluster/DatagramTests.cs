@@ -1,3 +1,5 @@
+using System.Net.Http.Json;
+using System.Text.Json;
 using Egregore.Client;
 using Egregore.Games;
 using Egregore.Tools.Bench.Nodes;
@@ -19,10 +21,15 @@ public sealed class DatagramTests(Postgres postgres) : IClassFixture<Postgres>
         await using var bob = await JoinAsync(second, "one");
         await UntilAsync(() => ada.ClientCore.UsesDatagrams && bob.ClientCore.UsesDatagrams);
 
-        first.Kill();
+        // Ten seconds after the second node has joined, the first may give it the room.
+        using var http = new HttpClient();
+        var placement = await http.GetFromJsonAsync<JsonElement>($"{second.Url}/where/one");
+        var (owner, visitor) = placement.GetProperty("node").GetString() == first.Url ? (first, bob) : (second, ada);
 
-        await UntilAsync(() => !bob.IsLive);
-        await UntilAsync(() => bob.IsLive && bob.ClientCore.UsesDatagrams);
+        owner.Kill();
+
+        await UntilAsync(() => !visitor.IsLive);
+        await UntilAsync(() => visitor.IsLive && visitor.ClientCore.UsesDatagrams);
     }
 
     private Task<Node> StartAsync() =>
