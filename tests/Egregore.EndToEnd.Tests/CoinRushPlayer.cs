@@ -36,6 +36,7 @@ internal static class CoinRushPlayer
     }
 
     /// <summary>Walks to and fro, and returns the median speed of its frames, in units per second.</summary>
+    /// <remarks>It holds each key. The engine keeps even the shortest release, which can last a whole frame.</remarks>
     public static Task<double> SpeedAsync(Player player) =>
         player
             .EvaluateAsync<double>(
@@ -44,13 +45,15 @@ internal static class CoinRushPlayer
                   const world = await {{World}};
                   await world.loadRuntime();
                   const speeds = [];
-                  for (let code = 'ArrowRight'; speeds.length < 60; ) {
-                    const [x, timeMs] = [world.me.x, world.timeMs];
-                    if (Math.abs(x - 20) > 10) code = x < 20 ? 'ArrowRight' : 'ArrowLeft';
+                  while (speeds.length < 60) {
+                    const [code, sign] = world.me.x < 20 ? ['ArrowRight', 1] : ['ArrowLeft', -1];
                     dispatchEvent(new KeyboardEvent('keydown', { code }));
-                    await new Promise(requestAnimationFrame);
+                    while (speeds.length < 60 && sign * (world.me.x - 20) < 10) {
+                      const [x, timeMs] = [world.me.x, world.timeMs];
+                      await new Promise(requestAnimationFrame);
+                      if (world.me.x !== x) speeds.push((1000 * Math.abs(world.me.x - x)) / (world.timeMs - timeMs));
+                    }
                     dispatchEvent(new KeyboardEvent('keyup', { code }));
-                    if (world.me.x !== x) speeds.push((1000 * Math.abs(world.me.x - x)) / (world.timeMs - timeMs));
                   }
                   return speeds.sort((a, b) => a - b)[speeds.length / 2];
                 })()
