@@ -230,6 +230,52 @@ public sealed partial class PredictionLevelTests
         }
     }
 
+    [Theory]
+    [InlineData(40)]
+    [InlineData(60)]
+    [InlineData(90)]
+    [InlineData(200)]
+    [InlineData(1_000)]
+    public void A_device_that_is_slower_than_the_room_stops_simulating_before_its_frames_grow(int tickCostMs)
+    {
+        var device = new SlowDevice(tickCostMs);
+
+        device.PlayUntil(() => device.Player.Prediction.Level != PredictionLevel.Full);
+
+        // A second of ticks, and the lead.
+        Assert.InRange(device.TicksOfLongestFrame, 1, 45);
+        device.Recover();
+    }
+
+    [Fact]
+    public void A_device_that_keeps_up_with_confirmed_ticks_misses_no_event_when_it_steps_down()
+    {
+        var device = new SlowDevice(tickCostMs: 20);
+
+        device.PlayUntil(() => device.Player.Prediction.Level != PredictionLevel.Full);
+        device.Recover();
+
+        var drums = device.Player.Events<Parade.Drum>().Select(drum => drum.Number).Distinct().Order().ToList();
+        Assert.Equal(Enumerable.Range(drums[0], drums.Count), drums);
+    }
+
+    [Fact]
+    public void A_replica_that_has_skipped_ticks_is_replaced_even_if_the_server_missed_the_request()
+    {
+        var device = new SlowDevice(tickCostMs: 200);
+        var (ada, requests) = (device.Player, 0);
+        ada.Client.Filter = (_, message, send) =>
+        {
+            EnvelopeCodec.TryRead(message, out var envelope);
+            if (envelope.Header.Kind != Kind.Prediction || ++requests > 2)
+                send(message);
+        };
+
+        device.PlayUntil(() => requests == 2);
+
+        device.Recover();
+    }
+
     private static TestWorld NewWorld(Func<Game> game) => new(game, 1, new() { Network = new() { LatencyMs = 60 } });
 
     private static void SetLevel(TestWorld world, TestPlayer player, PredictionLevel level)
@@ -237,5 +283,65 @@ public sealed partial class PredictionLevelTests
         player.Prediction.Fixed = level;
         world.Advance(seconds: 5);
         Assert.Equal(level, player.Prediction.Level);
+    }
+
+    /// <summary>A player whose frames last as long as their ticks take. Messages wait for the next frame.</summary>
+    private sealed class SlowDevice
+    {
+        private readonly TestWorld _world = new(
+            () => new Parade { IsRollback = true },
+            1,
+            new()
+            {
+                Network = new() { LatencyMs = 60, Datagrams = false },
+            }
+        );
+        private readonly Queue<byte[]> _waiting = [];
+        private int _tickCostMs;
+        private int _ticks;
+
+        public SlowDevice(int tickCostMs)
+        {
+            (Player, _tickCostMs) = (_world.Join("Ada"), tickCostMs);
+            Player.FrameMs = TimeSpan.FromDays(1).TotalMilliseconds;
+            Player.ClientCore.Rollback!.Replica.Stepped += (_, _, _) => _ticks++;
+            Player.Client.Drops = message =>
+            {
+                _waiting.Enqueue(message);
+                return true;
+            };
+        }
+
+        public TestPlayer Player { get; }
+
+        public int TicksOfLongestFrame { get; private set; }
+
+        public void PlayUntil(Func<bool> isDone)
+        {
+            for (var frames = 0; !isDone(); frames++)
+            {
+                Assert.InRange(frames, 0, 1_000);
+                _ticks = 0;
+                while (_waiting.TryDequeue(out var message))
+                    Player.ClientCore.ReceiveServer(message, Player.Client.NowMs);
+                Player.RunFrame();
+                TicksOfLongestFrame = Math.Max(TicksOfLongestFrame, _ticks);
+                var busyMs = _ticks * _tickCostMs;
+                Player.Prediction.Charge(frames: 1, busyMs + 16, busyMs);
+                _world.Advance((busyMs + 16) / 1_000.0);
+            }
+        }
+
+        /// <summary>The device becomes fast, and must simulate again in the same connection.</summary>
+        public void Recover()
+        {
+            var (connection, tick) = (
+                Player.Client.Connection,
+                _world.World(null).Motion!.Ticks.Rollback!.Recorder.Tick
+            );
+            (_tickCostMs, Player.Prediction.Fixed) = (0, PredictionLevel.Full);
+            PlayUntil(() => Player.ClientCore.Rollback?.Replica.ConfirmedTick > tick + 90);
+            Assert.Same(connection, Player.Client.Connection);
+        }
     }
 }

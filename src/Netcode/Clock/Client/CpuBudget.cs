@@ -16,7 +16,7 @@ public sealed class CpuBudget
     private const int SmoothFrameMs = 21;
     private const int DebtMsMax = 500;
 
-    // One stall, such as a garbage collection, is no overload.
+    // One stall, such as a garbage collection, is no overload, unless it leaves a backlog.
     private const int StallMsMax = 300;
 
     // Code is slow when it first runs, so this much debt is forgiven in the first seconds.
@@ -40,6 +40,7 @@ public sealed class CpuBudget
     private double _nowMs;
     private double _debtMs;
     private double _forgivenMs;
+    private bool _hasStalled;
     private (double PassedMs, double BusyMs, double BudgetMs) _window;
 
     /// <summary>A level to keep whatever it costs. Default null: the level follows the device.</summary>
@@ -71,12 +72,20 @@ public sealed class CpuBudget
         var excessMs = (passedMs > frames * SmoothFrameMs ? busyMs : 0) - budgetMs;
         var forgivenMs = _nowMs < WarmUpMs ? Math.Min(Math.Max(0, excessMs), WarmUpDebtMs - _forgivenMs) : 0;
         _forgivenMs += forgivenMs;
+        _hasStalled = excessMs > StallMsMax;
         _debtMs = Math.Clamp(_debtMs + Math.Min(excessMs - forgivenMs, StallMsMax), 0, DebtMsMax);
         _window = (_window.PassedMs + passedMs, _window.BusyMs + busyMs, _window.BudgetMs + budgetMs);
         if (_debtMs == DebtMsMax && _affordable != PredictionLevel.None)
             StepDown();
         else if (_window.PassedMs >= CalmMs)
             TryStepUp(_window.BusyMs / _window.BudgetMs);
+    }
+
+    /// <summary>Many ticks wait. If the engine's own stall has left them, running them would stall it again.</summary>
+    internal void OnBacklog()
+    {
+        if (_hasStalled && Fixed is null && _affordable == PredictionLevel.Full)
+            StepDown();
     }
 
     private void StepDown()

@@ -25,6 +25,9 @@ public sealed class RollbackClient
     // After this long without a rollback, earlier ones no longer call for input delay.
     private const int QuietMs = 3_000;
 
+    // An overloaded client runs confirmed ticks, and so raises their events, until it is this far behind.
+    private const int BacklogMsMax = 1_000;
+
     private readonly ClientContext _context;
     private readonly ServerSession _server;
     private readonly Prediction _prediction;
@@ -154,7 +157,7 @@ public sealed class RollbackClient
         if (Replica.Tick == 0 || tick < from)
             return true;
         inputs.OnReport(tick, header);
-        if (!Replica.Confirm(tick, payload[SnapshotHeader.SizeBytes..]))
+        if (CannotCatchUp() || !Replica.Confirm(tick, payload[SnapshotHeader.SizeBytes..]))
             return true;
         foreach (var neighbour in _neighbours.All)
         {
@@ -170,6 +173,18 @@ public sealed class RollbackClient
             Run(tick);
         _hasConfirmedInFrame = true;
         return true;
+    }
+
+    /// <summary>
+    /// Where a tick takes longer than it lasts, each frame leaves more ticks for the next. The replica then stops, and
+    /// waits for the rows of a lower level.
+    /// </summary>
+    private bool CannotCatchUp()
+    {
+        if (_server.TimeMs - _context.Clock.TimeOf(Replica.ConfirmedTick) <= BacklogMsMax)
+            return false;
+        _context.Budget.OnBacklog();
+        return _context.Budget.IsExceeded;
     }
 
     /// <summary>
