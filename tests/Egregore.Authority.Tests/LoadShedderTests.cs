@@ -3,28 +3,18 @@ using Egregore.Authority.Zones;
 namespace Egregore.Authority.Tests;
 
 /// <summary>Uses the default thresholds: busy from 80 % for 3 s, calm below 35 % for 10 s.</summary>
-public sealed class LoadShedderTests : IZoneRegions
+public sealed class LoadShedderTests
 {
     private readonly List<string> _events = [];
-    private readonly LoadShedder _ladder;
+    private readonly LoadShedder _ladder = new(new LoadOptions(), dilatesTime: true);
     private int _second;
-    private int _quadrantsMax = 2;
-    private int _quadrants;
-
-    public LoadShedderTests() => _ladder = new LoadShedder(new LoadOptions(), this);
 
     [Fact]
     public void Load_is_shed_in_order_and_restored_in_reverse_order()
     {
-        _quadrantsMax = 1;
-
-        Assert.Equal("3 FewerUpdates, 6 NoExtras, 9 split, 9 Split, 12 TimeDilation", Run(20, 80));
-        Assert.Equal("30 Split, 40 merge below 25, 40 NoExtras, 50 FewerUpdates, 60 Normal", Run(100, 10));
+        Assert.Equal("3 FewerUpdates, 6 NoExtras, 9 TimeDilation", Run(20, 80));
+        Assert.Equal("30 NoExtras, 40 FewerUpdates, 50 Normal", Run(100, 10));
     }
-
-    [Fact]
-    public void Time_slows_down_only_when_nothing_is_left_to_split() =>
-        Assert.EndsWith("9 Split, 12 split, 15 TimeDilation", Run(20, 100));
 
     [Fact]
     public void A_load_that_fluctuates_around_a_threshold_changes_nothing()
@@ -38,7 +28,7 @@ public sealed class LoadShedderTests : IZoneRegions
     [Fact]
     public void Time_falls_behind_by_half_up_to_its_bound_and_catches_up_by_a_tenth()
     {
-        Run(15 + 10, 100);
+        Run(9 + 10, 100);
         Assert.Equal(5_000, _ladder.LagMs);
         Run(1_000, 100);
         Assert.Equal(60_000, _ladder.LagMs);
@@ -46,16 +36,6 @@ public sealed class LoadShedderTests : IZoneRegions
         Assert.Equal(50_000, _ladder.LagMs);
         Run(1_000, 0);
         Assert.Equal(0, _ladder.LagMs);
-    }
-
-    [Fact]
-    public void A_quadrant_merges_after_a_calm_period_if_its_peak_load_fits()
-    {
-        Run(9, 20);
-        Assert.False(_ladder.FitsInto(35));
-        Run(2, 5);
-        Assert.False(_ladder.FitsInto(20));
-        Assert.True(_ladder.FitsInto(21));
     }
 
     [Fact]
@@ -75,23 +55,6 @@ public sealed class LoadShedderTests : IZoneRegions
             string.Join(", ", steps.Where(step => step != ""))
         );
         Assert.Equal("419 Normal", Run(20, 20));
-    }
-
-    bool IZoneRegions.TrySplit()
-    {
-        if (_quadrants == _quadrantsMax)
-            return false;
-        _quadrants++;
-        _events.Add($"{_second} split");
-        return true;
-    }
-
-    void IZoneRegions.Merge(int roomPercent)
-    {
-        if (_quadrants == 0)
-            return;
-        _quadrants--;
-        _events.Add($"{_second} merge below {roomPercent}");
     }
 
     private string Run(int seconds, int percent, int latePercent = 0)

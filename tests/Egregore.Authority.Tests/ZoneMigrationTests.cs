@@ -2,7 +2,6 @@ using Egregore.Authority.Tests.Support;
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Zones;
 
 namespace Egregore.Authority.Tests;
 
@@ -66,26 +65,6 @@ public sealed partial class ZoneMigrationTests
         _world.AdvanceUntil(() => !_world.World(null).Transactor.Zone!.Players.InTransit.Any());
 
         Assert.Equal([new(_ada.Id, 100)], _world.Rows<NewFrontier.Purse>(East));
-    }
-
-    [Fact]
-    public void A_region_in_mid_handoff_is_migrated()
-    {
-        _ada.Call(Frontier.Calls.Plant(2, 0));
-        var flag = Assert.Single(_world.Rows<Frontier.Flag>());
-        _ada.Leave();
-        var quadrant = new ZoneId(1, 1, 1);
-        var transactor = _world.World(null).Transactor;
-        Assert.True(transactor.Zone!.Regions.Give(quadrant, sightCells: 2, bytesMax: 1 << 20, _world.NowMs));
-        _world.AdvanceUntil(() => transactor.Zone!.Regions.Handoffs.Any());
-        _world.StopServer(kill: true);
-
-        _isNew = true;
-        _world.StartServer();
-        var handoff = Assert.Single(_world.World(null).Transactor.Zone!.Regions.Handoffs);
-        Assert.True(_world.World(quadrant.ToString()).Transactor.Zone!.Regions.Accept(handoff, _world.NowMs));
-
-        Assert.Equal([new(2, flag.X, flag.Y)], _world.Rows<NewFrontier.Banner>(quadrant.ToString()));
     }
 
     [Fact]

@@ -1,6 +1,6 @@
 using Egregore;
 
-/// <summary>A long valley, split into zones. Players plant trees, and pick each other's apples.</summary>
+/// <summary>A long valley, divided into zones. Players plant trees, and pick each other's apples.</summary>
 public sealed partial class Grove : Game
 {
     private const int GrowMs = 10_000;
@@ -20,9 +20,6 @@ public sealed partial class Grove : Game
 
     /// <summary>A zone is 512 units wide.</summary>
     public override int ZoneCells => 32;
-
-    /// <summary>A busy zone is split, down to 128 units.</summary>
-    public override int ZoneCellsMin => 8;
 
     protected override IMotion Motion =>
         new TopDown

@@ -9,7 +9,7 @@ namespace Egregore.Npcs;
 /// NPCs: computer players that move by the game's motion, call its reducers, and see only what a player would. Reducers
 /// create them with <see cref="NpcRules.Spawn{TKind}"/>.
 /// </summary>
-/// <remarks>In a game with zones, an NPC stays in the zone that has spawned it. Zones must not split.</remarks>
+/// <remarks>In a game with zones, an NPC stays in the zone that has spawned it.</remarks>
 [ServerModule("Egregore.Npcs.Server.NpcsServer, Egregore.Npcs.Server")]
 [RemovedTable("NpcVolunteers")]
 public sealed partial class NpcsModule : Module

@@ -5,14 +5,12 @@ namespace Egregore.Physics.Server;
 /// <summary>The blocks that stop bodies: the game's, and all that belong to another zone.</summary>
 internal sealed class Walls(Surroundings surroundings, Transactor transactor, CascadeTuning tuning)
 {
-    private (Cell Cell, long Version, bool IsForeign)? _last;
-
     /// <summary>Whether any block can be solid.</summary>
     public bool Exist => surroundings.HasBlocks || transactor.Zone is not null;
 
     public bool IsSolid(int x, int y, int z)
     {
-        if (transactor.Zone is not null && IsForeign(new Cell(x >> 4, (tuning.IsFlat ? y : z) >> 4)))
+        if (transactor.Zone?.Map is { } map && map.Of(new Cell(x >> 4, (tuning.IsFlat ? y : z) >> 4)) != map.Here)
             return true;
         return surroundings.IsSolid(new StepContext(transactor.Db, default, transactor.HostTimeMs), x, y, z);
     }
@@ -31,13 +29,5 @@ internal sealed class Walls(Surroundings surroundings, Transactor transactor, Ca
         }
 
         return hash;
-    }
-
-    private bool IsForeign(Cell cell)
-    {
-        var map = transactor.Zone!.Map;
-        if (_last is not { } last || last.Cell != cell || last.Version != map.Version)
-            _last = last = (cell, map.Version, map.Of(cell) != map.Here);
-        return last.IsForeign;
     }
 }

@@ -5,8 +5,8 @@ using Egregore.World;
 namespace Egregore.Effects;
 
 /// <summary>
-/// The input of a pending task, which may be larger than a row. Its pieces are scheduled calls that never become due,
-/// so they move with the task's own call when a zone splits. The task's key determines their time.
+/// The input of a pending task, which may be larger than a row. Its pieces are scheduled calls that never become due.
+/// The task's key determines their time.
 /// </summary>
 internal static class EffectData
 {

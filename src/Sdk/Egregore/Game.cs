@@ -40,13 +40,6 @@ public abstract partial class Game : GameSystem
     public virtual int ZoneCells => 0;
 
     /// <summary>
-    /// The minimum side length of a zone, in cells. A busy zone splits into quadrants, repeatedly, down to this size.
-    /// Every table then needs a cell or a player, and keys that are unique in the whole world. At least 4; default 0:
-    /// zones never split.
-    /// </summary>
-    public virtual int ZoneCellsMin => 0;
-
-    /// <summary>
     /// How far players see each other and NPCs along the ground, 1 to 96 units. It also applies to rows with a
     /// <see cref="NearbyAttribute">player</see>. Set it to a little more than the screen shows. Default 64.
     /// </summary>

@@ -161,7 +161,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
             // The trimmer removes zones and statistics from a browser's server.
             if (!OperatingSystem.IsBrowser() && setup.Room is null && Definition.ZoneCells > 0 && Motion is not null)
                 Zone = new ZoneHost(this, zone, options, services, setup.Log);
-            Shedder = Zone?.Load.Shedder ?? new LoadShedder(options.ZoneLoad, land: null);
+            Shedder = Zone?.Load.Shedder ?? new LoadShedder(options.ZoneLoad, dilatesTime: false);
             Router = new MessageRouter(options, Definition, Sessions, _queue, services, Zone?.Ghosts, Links);
             Modules.Start(this, services);
             if (!OperatingSystem.IsBrowser() && setup.HostReports is { } hostReports)

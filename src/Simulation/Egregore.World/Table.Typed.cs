@@ -407,8 +407,6 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     internal override PeerId? PlayerOf(object row) =>
         Owner is { } ownerOf && ownerOf((TRow)row) is { IsNone: false } owner ? owner : null;
 
-    internal override bool Travels => _cells is not null || Owner is not null;
-
     internal override object? ReadRow(ReadOnlySpan<byte> row) =>
         TRow.TryRead(row, out var value) == VerifyError.None ? value : null;
 

@@ -177,9 +177,6 @@ public abstract class Table
         return rows.Select(static one => one.Row);
     }
 
-    /// <summary>Whether rows move between zones, with their cell or with their player.</summary>
-    internal abstract bool Travels { get; }
-
     /// <summary>Decodes a row without storing it. Returns null if the bytes are malformed.</summary>
     internal abstract object? ReadRow(ReadOnlySpan<byte> row);
 

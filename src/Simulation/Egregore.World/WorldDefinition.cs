@@ -165,19 +165,23 @@ public sealed class WorldDefinition
         return builder.Build(name, version);
     }
 
-    /// <summary>Returns this definition with the server-only tables added.</summary>
+    /// <summary>Returns this definition with the server-only table added.</summary>
     internal WorldDefinition ForServer()
     {
         if (ZoneCells == 0 || Moved is not null)
         {
             return this;
         }
-        var tables = AllTables;
-        var moved = Add("$moved", (MovedPlayer player) => new PeerId(player.High, player.Low), KeyCodec.For<PeerId>());
-        Add("$deeds", (LandDeed ownership) => ownership.Quarter, KeyCodec.For<string>());
-        Add("$land", (LandPiece piece) => piece.Index, KeyCodec.For<long>());
-        Add("$call_places", (CallPlace call) => new ScheduledId(call.At, call.Id), Scheduled.Codec);
-        return new(Name, Version, tables, Reducers, Scheduled, Motion, Options)
+        var moved = new TableDefinition<MovedPlayer, PeerId>(
+            "$moved",
+            AllTables.Length,
+            player => new PeerId(player.High, player.Low),
+            KeyCodec.For<PeerId>()
+        )
+        {
+            IsSystem = true,
+        };
+        return new(Name, Version, AllTables.Add(moved), Reducers, Scheduled, Motion, Options)
         {
             Queries = Queries,
             Data = Data,
@@ -195,15 +199,6 @@ public sealed class WorldDefinition
             ClientKernels = ClientKernels,
             Moved = moved,
         };
-
-        TableDefinition<TRow, TKey> Add<TRow, TKey>(string name, Func<TRow, TKey> key, KeyCodec<TKey> codec)
-            where TRow : class, IFlatTable<TRow>
-            where TKey : notnull
-        {
-            var table = new TableDefinition<TRow, TKey>(name, tables.Length, key, codec) { IsSystem = true };
-            tables = tables.Add(table);
-            return table;
-        }
     }
 
     /// <summary>Finds a reducer by name, or null.</summary>

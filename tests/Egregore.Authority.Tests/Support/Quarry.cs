@@ -3,7 +3,7 @@ using Egregore.World;
 
 namespace Egregore.Authority.Tests.Support;
 
-/// <summary>Players begin around x = 128, where a border appears after two splits, and pile up stones.</summary>
+/// <summary>Players pile up stones in one zone.</summary>
 internal sealed partial class Quarry : Game
 {
     [Table]
@@ -18,8 +18,6 @@ internal sealed partial class Quarry : Game
 
     public override int ZoneCells => 32;
 
-    public override int ZoneCellsMin => 8;
-
     protected override IMotion Motion =>
         new TopDown
         {
@@ -27,9 +25,6 @@ internal sealed partial class Quarry : Game
             Width = 255,
             Height = 16,
         };
-
-    // This column is in a region that the main world hands off.
-    protected override void OnJoin(ReducerContext ctx) => Add(7);
 
     [Reducer]
     private void Carry(ReducerContext ctx, int column)

@@ -18,7 +18,7 @@ public sealed class OldRoomsTests(Postgres postgres) : IClassFixture<Postgres>
         var (data, _, _) = await ClusterDatabase.OpenAsync(options, seed: null, CancellationToken.None);
         await using (data)
         {
-            string[] names = [HostedWorlds.Main, "busy", "m-over", "old", "unplayed", "young", "z-1-n2", "z-2-n4-1"];
+            string[] names = [HostedWorlds.Main, "busy", "m-over", "old", "unplayed", "young", "z-1-n2"];
             foreach (var name in names)
             {
                 using var store = new PgJournalStore(data, name, options);
@@ -38,10 +38,10 @@ public sealed class OldRoomsTests(Postgres postgres) : IClassFixture<Postgres>
                 NullLogger<RoomRetention>.Instance
             );
             await OldRooms.DeleteAsync(data, ["busy"], retention, CancellationToken.None);
-            string[] kept = [HostedWorlds.Main, "busy", "young", "z-1-n2", "z-2-n4-1"];
+            string[] kept = [HostedWorlds.Main, "busy", "young", "z-1-n2"];
             foreach (var table in (string[])["SELECT name FROM world", "SELECT world FROM journal_group"])
                 Assert.Equal(kept, await RunAsync($"{table} ORDER BY 1"));
-            Assert.Equal(5, (await RunAsync("SELECT world FROM snapshot_part")).Count);
+            Assert.Equal(4, (await RunAsync("SELECT world FROM snapshot_part")).Count);
             using var again = new PgJournalStore(data, "old", options);
             Assert.Empty(again.Snapshots());
 

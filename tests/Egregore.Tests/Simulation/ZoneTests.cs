@@ -1,16 +1,16 @@
 using Egregore.Wire;
+using Egregore.World.Journal;
 using Egregore.World.Tests.One;
 using Egregore.World.Zones;
 
 namespace Egregore.World.Tests;
 
 /// <summary>Players wander between zones while messages get lost, journal writes fail and hosts crash.</summary>
-public sealed partial class ZoneTests
+public sealed class ZoneTests
 {
     private const int SideCells = 32;
     private const int ViewCells = 8;
     private const int PolishMsMax = 20_000;
-    private const int RegionBytesMax = 4 * 1024 * 1024;
     private const int StepsMin = 2_000;
     private const int StepsMax = 20_000;
 
@@ -38,10 +38,7 @@ public sealed partial class ZoneTests
     [InlineData("z--1-1")]
     [InlineData("z-n0-1")]
     [InlineData("p-1-1")]
-    [InlineData("z-1-1-0")]
-    [InlineData("z-1-1-9")]
-    [InlineData("z-1-1-n1")]
-    [InlineData("z-1-1-1-1")]
+    [InlineData("z-1-1-1")]
     [InlineData("z-1-99999999999")]
     public void Other_world_names_are_not_zones(string name) => Assert.False(ZoneId.TryParse(name, out _));
 
@@ -57,23 +54,101 @@ public sealed partial class ZoneTests
         Assert.Equal(ViewCells * ViewCells, map.Strip(new ZoneId(0, 1), ViewCells).Count());
     }
 
-    [Theory]
-    [Trait("Suite", "Soak")]
-    [InlineData(20, false)]
-    [InlineData(10, true)]
-    public void Nothing_is_lost_or_duplicated_with_many_seeds(int seeds, bool splits) =>
-        Soak.ForSeeds(seeds, seed => Nothing_is_lost_or_duplicated(seed, splits));
+    [Fact]
+    public void Scheduled_calls_wait_for_time_that_lags()
+    {
+        var game = new CoinGame();
+        var zone = WorldRecovery.Open(game.Build(), new MemoryStore(), new Output()).Transactor;
+        zone.Run("mint", new Block { Key = 1 }, default, 0);
+        var dueMs = zone.Scheduler.NextDueMs!.Value;
+        zone.Simulation.LagMs = 500;
+
+        zone.Tick(dueMs + 499);
+        Assert.Equal(0, zone.Db.Table(game.Coins).Find(1)!.Kind);
+        zone.Tick(dueMs + 500);
+        Assert.Equal(1, zone.Db.Table(game.Coins).Find(1)!.Kind);
+    }
 
     [Theory]
-    [InlineData(1, false)]
-    [InlineData(2, true)]
-    public void Nothing_is_lost_or_duplicated(int seed, bool splits)
+    [InlineData(15, RefusalCode.None)]
+    [InlineData(3, RefusalCode.Rejected)]
+    public void An_older_version_takes_rows_only_while_their_new_column_has_its_default(int light, RefusalCode code)
     {
-        var cluster = new ZoneCluster((ulong)seed, splits);
+        var player = new PeerId(1, 1);
+        var newer = OpenZone<Two.Block>(default, player);
+        newer.Run("put", new Two.Block { Key = 1, Light = light }, player, 0);
+        newer.Zone!.Players.Depart(player, new ZoneId(1, 0), 0);
+        var departure = newer.Zone.Players.WhereIs(player)!.Value;
+
+        var older = OpenZone<Block>(new ZoneId(1, 0), player);
+
+        Assert.Equal(code, older.Zone!.Players.Arrive(departure.Handoff, departure.Number, 0).Code);
+    }
+
+    [Theory]
+    [InlineData(2, "z-1-0", null)]
+    [InlineData(3, "z-1-0", "a zone is split into quadrants")]
+    [InlineData(2, "z-1-1-1", "1 player left this zone for a quadrant")]
+    public void A_zone_that_an_earlier_version_has_split_opens_unless_a_quadrant_has_its_rows(
+        uint handoffs,
+        string playersZone,
+        string? refusal
+    )
+    {
+        var earlier = WorldDefinition.Create("coins", 1, world =>
+        {
+            world.SystemTable<LandDeed, string>("$deeds", deed => deed.Quarter);
+            world.Zones(SideCells);
+        });
+        var store = new MemoryStore();
+        var zone = WorldRecovery.Open(earlier, store, new Output()).Transactor;
+        zone.EnterZone(default, 0);
+        zone.Write(() =>
+        {
+            zone.Db.Table<LandDeed, string>().ApplyRow("z-1-1-1", new() { Quarter = "z-1-1-1", Number = handoffs });
+            zone.Zone!.Players.Put(new PeerId(1, 1), 1, playersZone);
+        });
+        var group = zone.Journal.TakeGroup()!;
+        store.Append(group.Number, group.Bytes.Span);
+
+        var game = new CoinGame().Build();
+        var failure = Record.Exception(() => WorldRecovery.Open(game, store, new Output()));
+
+        Assert.Equal(refusal is not null, SchemaPlan.Preview(game, store).IsRefused);
+        if (refusal is null)
+            Assert.Null(failure);
+        else
+            Assert.Contains(refusal, Assert.IsType<SchemaRefusedException>(failure).Message);
+    }
+
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public void Nothing_is_lost_or_duplicated_with_many_seeds() => Soak.ForSeeds(20, Nothing_is_lost_or_duplicated);
+
+    [Theory]
+    [InlineData(1)]
+    public void Nothing_is_lost_or_duplicated(int seed)
+    {
+        var cluster = new ZoneCluster((ulong)seed);
         for (var step = 0; step < StepsMin || (step < StepsMax && !cluster.HasHadRareEvents); step++)
             cluster.Step();
         cluster.Settle();
         cluster.Check();
+    }
+
+    /// <summary>Opens a zone of a game whose only table has one row, which belongs to a player.</summary>
+    private static Transactor OpenZone<TRow>(ZoneId at, PeerId player)
+        where TRow : class, IFlatTable<TRow>
+    {
+        var game = WorldDefinition.Create("coins", 1, world =>
+        {
+            var rows = world.Table<TRow, PeerId>("row", _ => player);
+            world.Reducer<TRow>("put", (ctx, row) => ctx.Db.Table(rows).Insert(row));
+            world.Zones(SideCells);
+        });
+        var zone = WorldRecovery.Open(game, new MemoryStore(), new Output()).Transactor;
+        zone.EnterZone(at, 0);
+        return zone;
     }
 
     /// <summary>Coins lie in three zones in a row, for players to take. Each is polished once, later.</summary>
@@ -139,7 +214,7 @@ public sealed partial class ZoneTests
         }
     }
 
-    /// <summary>Simulates three zones with their quadrants, hosts and players, and injects faults.</summary>
+    /// <summary>Simulates three zones with their hosts and players, and injects faults.</summary>
     private sealed class ZoneCluster
     {
         private const int Players = 4;
@@ -150,15 +225,12 @@ public sealed partial class ZoneTests
         private readonly CoinGame _game = new();
         private readonly WorldDefinition _definition;
         private readonly List<Zone> _zones = [];
-        private readonly List<RegionHandoff> _sent = [];
-        private readonly bool _splits;
         private readonly Client[] _clients;
         private long _now = 1_000_000;
         private int _rejected;
 
-        public ZoneCluster(ulong seed, bool splits)
+        public ZoneCluster(ulong seed)
         {
-            _splits = splits;
             _random = new DeterministicRandom(seed);
             _definition = _game.Build();
             for (var i = 0; i < Squares; i++)
@@ -168,19 +240,14 @@ public sealed partial class ZoneTests
                 client.Zone = _zones[0];
         }
 
-        /// <summary>Whether a player has crossed, a zone has rejected one, and any regions have moved often.</summary>
-        public bool HasHadRareEvents =>
-            _clients.Any(client => client.Crossings > 0)
-            && _rejected > 0
-            && _splits == _sent.Any(handoff => handoff.Ownership.Number > 2);
+        /// <summary>Whether a player has crossed, and a zone has rejected one.</summary>
+        public bool HasHadRareEvents => _clients.Any(client => client.Crossings > 0) && _rejected > 0;
 
         public void Step()
         {
             _now += 10;
             var zone = _zones[_random.Next(_zones.Count)];
             zone.Transactor.Tick(_now);
-            if (_splits)
-                MoveRegions(zone);
             switch (_random.Next(100))
             {
                 case < 35:
@@ -216,7 +283,6 @@ public sealed partial class ZoneTests
                 foreach (var zone in _zones.ToArray())
                 {
                     Persist(zone, fails: false);
-                    SendRegions(zone, loses: false);
                     Deliver(zone, loses: false);
                     zone.Transactor.Tick(_now);
                     SyncBorders(zone, loses: false);
@@ -241,9 +307,7 @@ public sealed partial class ZoneTests
             {
                 coins += OwnedCoins(zone).Length;
                 Assert.All(OwnedCoins(zone), coin => Assert.Equal(1, coin.Kind));
-                Assert.False(zone.Transactor.Zone!.Regions.IsInTransit);
                 // Rows beyond the borders match those in their own zones, and no other foreign rows are kept.
-                zone.Transactor.Zone!.Regions.ForgetFarRows(ViewCells, _now);
                 var there = _zones
                     .SelectMany(OwnedCoins)
                     .Where(coin => zone.Map.Outside(zone.At, new Cell(coin.X, coin.Z)) <= ViewCells);
@@ -251,13 +315,8 @@ public sealed partial class ZoneTests
                 Assert.True(JournalReplay.Run(_definition, zone.Store).IsEqual);
             }
             Assert.Equal(Coins * Squares, coins);
-            Assert.All(Middles, cell => Assert.Single(_zones, zone => zone.Map.Of(cell) == zone.At));
             Assert.True(HasHadRareEvents);
         }
-
-        /// <summary>One cell of each smallest square.</summary>
-        private static IEnumerable<Cell> Middles =>
-            Enumerable.Range(0, Squares * 16).Select(i => new Cell((i / 4 * 8) - 12, (i % 4 * 8) - 12));
 
         private Cell AnyCell() =>
             new(_random.Next(Squares * SideCells) - (SideCells / 2), _random.Next(SideCells) - (SideCells / 2));
@@ -274,47 +333,6 @@ public sealed partial class ZoneTests
 
         private Zone Find(string name) =>
             Find(ZoneId.TryParse(name, out var at) ? at : throw new FormatException(name));
-
-        private void MoveRegions(Zone zone)
-        {
-            switch (_random.Next(20))
-            {
-                // Few quadrants, so that each changes hands often. They meet at the border of the first two squares.
-                case < 2 when zone.At is { Depth: < 2, X: < 2 }:
-                    var quadrant = zone.At.Quadrant(zone.At == default ? 1 + (2 * _random.Next(2)) : zone.At.Depth);
-                    zone.Transactor.Zone!.Regions.Give(quadrant, ViewCells, RegionBytesMax, _now);
-                    break;
-                case 2:
-                    zone.Transactor.Zone!.Regions.Give(zone.At, ViewCells, RegionBytesMax, _now);
-                    break;
-                // A handoff that was presumed lost arrives late.
-                case 3 when _sent.Count > 0:
-                    var late = _sent[_random.Next(_sent.Count)];
-                    Assert.True(Find(late.Ownership.Holder).Transactor.Zone!.Regions.Accept(late, _now));
-                    break;
-                case 4:
-                    zone.Transactor.Zone!.Regions.ForgetFarRows(ViewCells, _now);
-                    break;
-                case < 12:
-                    SendRegions(zone, loses: true);
-                    break;
-                default:
-                    break;
-            }
-        }
-
-        private void SendRegions(Zone zone, bool loses)
-        {
-            foreach (var handoff in zone.Transactor.Zone!.Regions.Handoffs.ToArray())
-            {
-                _sent.Add(handoff);
-                if (loses && _random.Next(3) == 0)
-                    continue;
-                var next = Find(handoff.Ownership.Holder);
-                Assert.True(next.Transactor.Zone!.Regions.Accept(handoff, _now));
-                zone.Transactor.Zone!.Regions.ApplyOwnerships(next.Transactor.Zone!.Regions.Ownerships, _now);
-            }
-        }
 
         private Block[] OwnedCoins(Zone zone) =>
             [
@@ -335,7 +353,7 @@ public sealed partial class ZoneTests
             var isNew = zone.Store.Complete.Count == 0;
             var options = new TransactorOptions { RandomSecret = BitConverter.GetBytes(_random.NextUInt64()) };
             zone.Transactor = WorldRecovery.Open(_definition, zone.Store, zone.Output, options).Transactor;
-            zone.Transactor.EnterZone(zone.At, _splits, _now);
+            zone.Transactor.EnterZone(zone.At, _now);
             zone.Transactor.Zone!.Redirect = (_, next) =>
             {
                 zone.Drawn.Add(next);
@@ -349,7 +367,7 @@ public sealed partial class ZoneTests
                 if (client.Zone == zone)
                     client.IsLive = false;
             }
-            if (!isNew || zone.At.Depth > 0)
+            if (!isNew)
                 return;
             for (var i = 0; i < Coins; i++)
             {
@@ -529,28 +547,19 @@ public sealed partial class ZoneTests
             }
         }
 
-        /// <summary>Each zone asks the neighbours on its own map for the rows that it can see.</summary>
+        /// <summary>Each zone asks its neighbours for the rows that it can see.</summary>
         private void SyncBorders(Zone next, bool loses = true)
         {
-            if (next.WatchedVersion != next.Map.Version)
-                next.Watched.Clear();
-            next.WatchedVersion = next.Map.Version;
-            var near = Middles
-                .Where(cell => next.Map.Of(cell) == next.At)
-                .SelectMany(cell => next.Map.Near(cell, ViewCells))
-                .Where(at => at.Depth > 0 || at is { X: >= 0 and < Squares, Z: 0 });
-            foreach (var zone in near.Distinct().Select(Find).ToArray())
+            foreach (var zone in _zones.Where(zone => Math.Abs(zone.At.X - next.At.X) == 1))
             {
-                zone.Transactor.Zone!.Regions.ApplyOwnerships(next.Transactor.Zone!.Regions.Ownerships, _now);
                 if (!zone.Watches.TryGetValue(next, out var watch))
                     zone.Watches.Add(next, watch = zone.Transactor.Zone!.Borders.Watch(next.At, ViewCells));
                 // A new neighbour needs everything.
                 if (next.Watched.Add(zone))
                     watch.Restart();
-                // An update stays in flight until the next call, and regions may change owners meanwhile.
+                // An update stays in flight until the next call.
                 if (next.Incoming.Remove(zone, out var earlier))
                     next.Transactor.Zone!.Borders.Apply(earlier, zone.At, _now);
-                next.Transactor.Zone!.Regions.ApplyOwnerships(zone.Transactor.Zone!.Regions.Ownerships, _now);
                 PeerId[] players = [.. _clients.Select(client => client.Peer).Where(peer => IsHome(zone, peer))];
                 if (watch.Take(players) is not { } update)
                     continue;
@@ -566,8 +575,6 @@ public sealed partial class ZoneTests
             public required ZoneId At { get; init; }
 
             public ZoneMap Map => Transactor.Zone!.Map;
-
-            public long WatchedVersion { get; set; }
 
             public Dictionary<Zone, BorderNews> Incoming { get; } = [];
 

@@ -26,15 +26,12 @@ import {
 } from './parts';
 import type { LogLine, RoomDetails, ZoneInfo } from './types';
 
-const UNITS_PER_CELL = 16;
-
 /** The label for each `LoadStep` in src/Server/Egregore.Authority/Zones/LoadShedder.cs. */
 const LOAD_STEPS: Record<string, string> = {
   Normal: 'no',
-  FewerUpdates: '1 of 4: fewer distant updates',
-  NoExtras: '2 of 4: no pictures',
-  Split: '3 of 4: splits where it can',
-  TimeDilation: '4 of 4: slower time',
+  FewerUpdates: '1 of 3: fewer distant updates',
+  NoExtras: '2 of 3: no pictures',
+  TimeDilation: '3 of 3: slower time',
 };
 
 const CONNECTIONS = {
@@ -184,9 +181,6 @@ function Zones({ zones }: { zones: ZoneInfo[] }) {
         rows={zones}
         columns={[
           ['Zone', ({ name }) => <RoomLink room={name === 'z-0-0' ? MAIN : name} />],
-          ['Split from', ({ parent }) => parent || '–'],
-          ['Side', ({ sideCells }) => `${formatCount(sideCells * UNITS_PER_CELL)} units`],
-          ['Quadrants split off', ({ splitOff }) => `${splitOff} of 4`],
           ['Players', ({ players }) => formatCount(players)],
           ['Load', ({ loadPercent }) => percent(loadPercent)],
           ['Time behind', ({ lagMs }) => formatMs(lagMs)],

@@ -181,9 +181,6 @@ export interface AppealInfo {
 
 export interface ZoneInfo {
   name: string;
-  parent: string;
-  sideCells: number;
-  splitOff: number;
   players: number;
   loadPercent: number;
   step: string;

@@ -29,7 +29,7 @@ internal static class OldRooms
     private const string Old = """
         WITH old AS (
           SELECT name FROM world
-          WHERE name NOT LIKE '(%' AND alarm IS NULL AND name !~ '^z-n?[0-9]+-n?[0-9]+(-[1-8])?$'
+          WHERE name NOT LIKE '(%' AND alarm IS NULL AND name !~ '^z-n?[0-9]+-n?[0-9]+$'
             AND greatest(taken, visited) < now() - greatest(@Margin, CASE
               WHEN name LIKE 'm-%' OR epoch = 0 THEN @Margin
               WHEN retention = 2 OR maker = @ServerAddress THEN @kept

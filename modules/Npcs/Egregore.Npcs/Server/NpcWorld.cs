@@ -46,16 +46,10 @@ internal sealed class NpcWorld : WorldModule
     private readonly Dictionary<(NpcKind Kind, string Reducer), int> _allowed = [];
     private readonly HashSet<(NpcKind Kind, string Event)> _handledEvents = [];
 
-    /// <exception cref="InvalidOperationException">Zones split, or a kind names what the game lacks.</exception>
+    /// <exception cref="InvalidOperationException">A kind names what the game lacks.</exception>
     public NpcWorld(NpcsModule module, IWorldHost host)
     {
         var (db, game) = (host.Transactor.Db, host.Transactor.Definition);
-        if (host.Transactor.Zone is { Regions.Splits: true })
-        {
-            throw new InvalidOperationException(
-                "NpcsModule does not work with zones that split: set ZoneCellsMin to 0."
-            );
-        }
         (_module, _host, Motion) = (module, host, (IMotion)game.Motion!);
         foreach (var kind in module.Kinds)
             Resolve(kind, game);

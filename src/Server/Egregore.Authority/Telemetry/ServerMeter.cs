@@ -87,16 +87,6 @@ internal static class ServerMeter
         "s",
         "The time in which worlds have shed load; its rate is the number of overloaded worlds"
     );
-    public static readonly Counter<long> ZoneSplits = Meter.CreateCounter<long>(
-        "egregore.zones.splits",
-        "{split}",
-        "Quadrants that became zones"
-    );
-    public static readonly Counter<long> ZoneMerges = Meter.CreateCounter<long>(
-        "egregore.zones.merges",
-        "{merge}",
-        "Zones that were merged into their parents"
-    );
     public static readonly Histogram<double> TickMs = Meter.CreateHistogram<double>(
         "egregore.tick.duration",
         "ms",

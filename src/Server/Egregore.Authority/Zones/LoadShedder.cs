@@ -16,11 +16,8 @@ public enum LoadStep : byte
     /// </summary>
     NoExtras = 2,
 
-    /// <summary>Quadrants become zones of their own.</summary>
-    Split = 3,
-
     /// <summary>The time of reducers and scheduled calls runs at half speed, and so does sending.</summary>
-    TimeDilation = 4,
+    TimeDilation = 3,
 }
 
 /// <summary>Load shedding: when a world, a room or a zone counts as overloaded, and when it recovers.</summary>
@@ -48,23 +45,13 @@ public sealed record LoadOptions
     internal int CalmPercent => BusyPercent * 7 / 16;
 }
 
-/// <summary>The splits and merges that a <see cref="LoadShedder"/> asks for.</summary>
-public interface IZoneRegions
-{
-    /// <summary>Splits a quadrant off. False if that is impossible, or would not help.</summary>
-    bool TrySplit();
-
-    /// <summary>Merges a quadrant back, if there is one with less than this load in percent.</summary>
-    void Merge(int roomPercent);
-}
-
 /// <summary>
 /// Decides how a world sheds load: one <see cref="LoadStep"/> up for each period in which it was busy throughout, and
 /// one down for each in which it was calm. Between the two bounds nothing changes.
 /// </summary>
 /// <param name="options">The bounds.</param>
-/// <param name="land">Splits and merges; null if the world is not a zone.</param>
-public sealed class LoadShedder(LoadOptions options, IZoneRegions? land)
+/// <param name="dilatesTime">Whether the world takes the last step, as only zones do.</param>
+public sealed class LoadShedder(LoadOptions options, bool dilatesTime)
 {
     /// <summary>The interval of distant updates at the first step. Clients extrapolate for twice as long.</summary>
     internal const int FewerUpdatesMs = 500;
@@ -84,7 +71,6 @@ public sealed class LoadShedder(LoadOptions options, IZoneRegions? land)
     private int _busySeconds;
     private long _calmSeconds;
     private int _peakPercent;
-    private int _peakBeforePercent;
     private long _lagParts;
     private long _seconds;
     private (long Second, int Percent, bool HasFailed)? _recovery;
@@ -100,12 +86,6 @@ public sealed class LoadShedder(LoadOptions options, IZoneRegions? land)
 
     /// <summary>The interval between updates of distant players and rows; 0 while they are not slowed.</summary>
     internal int DistantMs => FewerUpdatesMs * Math.Min((int)Step, (int)LoadStep.NoExtras);
-
-    /// <summary>Whether the zone has recovered, and has had less than this load in percent for a calm period.</summary>
-    public bool FitsInto(int roomPercent) =>
-        Step == LoadStep.Normal
-        && _calmSeconds >= options.CalmSeconds
-        && Math.Max(_peakPercent, _peakBeforePercent) < roomPercent;
 
     /// <summary>Accounts for elapsed real time.</summary>
     public void Pass(long elapsedMs)
@@ -143,31 +123,21 @@ public sealed class LoadShedder(LoadOptions options, IZoneRegions? land)
         _busySeconds = 0;
         if (_recovery is { } last && _seconds - last.Second <= options.BusySeconds + options.CalmSeconds)
             _recovery = last with { HasFailed = true };
-        if (Step < LoadStep.NoExtras)
-        {
+        if (Step < (dilatesTime ? LoadStep.TimeDilation : LoadStep.NoExtras))
             Step++;
-        }
-        else if (land is not null)
-        {
-            Step = land.TrySplit() && Step != LoadStep.TimeDilation ? LoadStep.Split : LoadStep.TimeDilation;
-        }
     }
 
     private void Recover()
     {
-        (_peakBeforePercent, _peakPercent) = (_peakPercent, 0);
-        // A quadrant that is too busy to come back does not keep this zone's updates slow; it is asked again later.
-        if (Step != LoadStep.TimeDilation)
-        {
-            land?.Merge(options.CalmPercent - _peakBeforePercent);
-        }
+        var peakPercent = _peakPercent;
+        _peakPercent = 0;
         var wouldFail =
             _recovery is { HasFailed: true } last
             && _seconds - last.Second < RetrySeconds
-            && _peakBeforePercent > Math.Max(last.Percent * 3 / 4, options.CalmPercent / 4);
+            && peakPercent > Math.Max(last.Percent * 3 / 4, options.CalmPercent / 4);
         if (Step == LoadStep.Normal || wouldFail)
             return;
         Step--;
-        _recovery = (_seconds, _peakBeforePercent, HasFailed: false);
+        _recovery = (_seconds, peakPercent, HasFailed: false);
     }
 }

@@ -58,7 +58,7 @@ internal sealed partial class ZoneHost
             neighbour.Watch ??= _partition.Borders.Watch(from, _borderCells);
         }
 
-        if (message.Approaches || message.Handoff is not null || message.Land is not null)
+        if (message.Approaches || message.Handoff is not null)
             RequestWatch(from, nowMs);
         if (message.News is { } update)
             _partition.Borders.Apply(Read(update), from, nowMs);
@@ -98,10 +98,10 @@ internal sealed partial class ZoneHost
     /// <summary>Subscribes to the neighbouring zones that players here can see.</summary>
     private void WatchNeighbours(long nowMs)
     {
-        if (_transactor.Journal.Undone != _undone || _map.Version != _mapVersion)
+        if (_transactor.Journal.Undone != _undone)
         {
-            // Neighbours' rows may have been undone with a failed write, or left out because of an old map.
-            (_undone, _mapVersion) = (_transactor.Journal.Undone, _map.Version);
+            // Neighbours' rows may have been undone with a failed write.
+            _undone = _transactor.Journal.Undone;
             foreach (var neighbour in _neighbours.Values)
                 neighbour.RequestedMs = NeverMs;
             Resume();

@@ -38,8 +38,9 @@ internal sealed partial class ZoneHost
     // A game that writes in two zones when a player joins would redirect the player back and forth forever.
     private const int JoinRedirectsMax = 4;
     private const int JoinsCountedMs = 10_000;
-    private const int SideCellsLowerBound = 4;
-    private const int MessageBytesMax = ZoneRegions.BytesMax + GameLayouts.BytesMax + 1024;
+
+    // Leaves room for a player's largest handoff, also after a migration has enlarged it.
+    private const int MessageBytesMax = (8 << 20) + GameLayouts.BytesMax;
 
     private readonly Transactor _transactor;
     private readonly ZonePartition _partition;
@@ -51,7 +52,6 @@ internal sealed partial class ZoneHost
     private readonly LinkHost _links;
     private readonly AuthorityServices _services;
     private readonly ZoneMessenger _messenger;
-    private readonly ZoneRegions _regions;
     private readonly Action<Session, Handoff> _moved;
     private readonly Action _wake;
     private readonly int _borderCells;
@@ -72,7 +72,6 @@ internal sealed partial class ZoneHost
     private long _sweptMs;
     private long _nowMs;
     private long _undone;
-    private long _mapVersion;
     private long _tickedMs;
 
     public ZoneHost(
@@ -83,11 +82,9 @@ internal sealed partial class ZoneHost
         ILogger log
     )
     {
-        var (sideCellsMin, nowMs) = (world.Game.ZoneCellsMin, world.NowMs);
+        var nowMs = world.NowMs;
         _transactor = world.Transactor;
-        if (sideCellsMin != 0 && SplitProblem(_transactor.Db, sideCellsMin) is { } problem)
-            throw new EgregoreEnvironmentException($"The zones of {world.Definition.Name} cannot split: {problem}.");
-        _partition = _transactor.EnterZone(zone, sideCellsMin > 0, nowMs);
+        _partition = _transactor.EnterZone(zone, nowMs);
         _map = _partition.Map;
         _motion = world.Motion!;
         _sessions = world.Sessions;
@@ -105,9 +102,8 @@ internal sealed partial class ZoneHost
         _moved = world.Departures.HandOff;
         _log = log;
         Ghosts = new ZoneGhosts(_motion, world.Definition.Motion!.StateSizeBytes) { Woken = _wake };
-        _messenger = new ZoneMessenger(world.Definition, _partition, services.Zones, _wake);
-        _regions = new ZoneRegions(_transactor, _partition, _messenger, _sessions, options, sideCellsMin, log);
-        Load = new ZoneLoad(new LoadShedder(options.ZoneLoad, _regions), _map, _messenger);
+        _messenger = new ZoneMessenger(world.Definition, zone, services.Zones, _wake);
+        Load = new ZoneLoad(new LoadShedder(options.ZoneLoad, dilatesTime: true), zone, _messenger);
         _partition.Redirect = (session, other) =>
             _sessions.Find(session) is { } found && !MustStay(found.Peer) && Begin(found, other);
         Resume();
@@ -120,8 +116,7 @@ internal sealed partial class ZoneHost
     public ZoneLoad Load { get; }
 
     /// <summary>Whether the next tick has something to do.</summary>
-    public bool IsBusy =>
-        _departures.Count > 0 || _arrivals.Count > 0 || Ghosts.HasRelays || _partition.Regions.IsInTransit;
+    public bool IsBusy => _departures.Count > 0 || _arrivals.Count > 0 || Ghosts.HasRelays;
 
     /// <summary>
     /// Finds a joining player's zone, as the path of its WebSocket; null for this zone. False while the player is in a
@@ -137,10 +132,7 @@ internal sealed partial class ZoneHost
             { Zone: "" } => null,
             { Zone: var zone } => PathOf(zone),
         };
-        if (whereabouts is { Handoff.Length: > 0 } || _sessions.Find(peer) is { IsMoving: true })
-            return false;
-        // A player who was away when this zone was merged follows it now.
-        return path is not null || _map.IsZone(_map.Here) || MustStay(peer) || !Depart(peer, _map.Here.Parent, _nowMs);
+        return whereabouts is not { Handoff.Length: > 0 } && _sessions.Find(peer) is not { IsMoving: true };
     }
 
     /// <summary>Hands a joining player to the zone whose rows its join writes. False if it stays.</summary>
@@ -194,7 +186,6 @@ internal sealed partial class ZoneHost
     /// <summary>Continues the handoffs whose transactions have become durable.</summary>
     public void Settle(long nowMs)
     {
-        _regions.Settle(nowMs);
         for (var i = _arrivals.Count - 1; i >= 0; i--)
         {
             var arrival = _arrivals[i];
@@ -221,10 +212,7 @@ internal sealed partial class ZoneHost
                 && whereabouts.Number == departure.Number
             )
             {
-                // Players who arrived before their region would be sent back.
-                var regions = _partition.Regions;
-                if (!regions.IsInTransit || !regions.Receivers.Any(zone => zone.ToString() == whereabouts.Zone))
-                    Send(peer, departure, whereabouts);
+                Send(peer, departure, whereabouts);
                 continue;
             }
 
@@ -248,7 +236,7 @@ internal sealed partial class ZoneHost
 
         Settle(nowMs);
         UpdateNeighbours(nowMs);
-        if (nowMs - _sweptMs < GhostIntervalMs / 2 && _map.Version == _mapVersion)
+        if (nowMs - _sweptMs < GhostIntervalMs / 2)
             return;
         if (nowMs / JoinsCountedMs != _sweptMs / JoinsCountedMs)
             _redirects.Clear();
@@ -257,7 +245,6 @@ internal sealed partial class ZoneHost
             _stays.Remove(peer);
         Ghosts.Sweep(nowMs);
         _partition.Borders.ForgetAbsentSeats();
-        _regions.DeleteCopies(nowMs);
         WatchNeighbours(nowMs);
     }
 
@@ -275,7 +262,6 @@ internal sealed partial class ZoneHost
     {
         _isStopped = true;
         Cancel();
-        _regions.Stop();
         foreach (var arrival in _arrivals)
             arrival.Done.Cancel();
     }
@@ -285,20 +271,6 @@ internal sealed partial class ZoneHost
         while (_inbox.TryDequeue(out var incoming))
             incoming.Done.Cancel();
     }
-
-    private static string? SplitProblem(Database db, int sideCellsMin) =>
-        sideCellsMin < SideCellsLowerBound
-            ? $"ZoneCellsMin is {sideCellsMin}; it must be 0, or at least {SideCellsLowerBound}"
-        : db.Definition.Tables.FirstOrDefault(table => StaysBehind(db, table)) is { } table
-            ? $"the rows of {table.Name} have neither a cell nor a player, so a merge would leave them behind"
-        : null;
-
-    // Each zone keeps the names and accounts of the players who come to it.
-    private static bool StaysBehind(Database db, TableDefinition table) =>
-        !table.IsDerived
-        && !db.Find(table.Name)!.Travels
-        && table.Name
-            is not (StoredNames.TableName or StoredAccounts.TableName or Rooms.TableName or Rooms.LockTableName);
 
     /// <summary>A player's cell; null if it is not in the world.</summary>
     private Cell? CellOf(Session session) => session.Handle == 0 ? null : _partition.CellOf(session.LastState);
@@ -458,16 +430,14 @@ internal sealed partial class ZoneHost
 
     private void Process(ZoneMessage message, PendingReply done, long nowMs)
     {
-        var from = new ZoneId(message.FromX, message.FromZ, message.FromDepth);
+        var from = new ZoneId(message.FromX, message.FromZ);
         if (message.Status is { } status)
         {
-            // The main world hears from all zones, and needs the borders of its neighbours only.
             Load.Record(from, status, nowMs);
             done.Send(new ZoneReply());
             return;
         }
 
-        _partition.Regions.ApplyOwnerships(message.Ownerships.Select(ZoneMessenger.Read), nowMs);
         // During a rolling upgrade, one of the two zones may have migrated its rows.
         if (_messenger.Fits(message) is not { } fits)
         {
@@ -476,26 +446,15 @@ internal sealed partial class ZoneHost
         }
 
         OnNeighbourMessage(from, fits ? message : message with { News = null }, nowMs);
-        if (message.Land is { } region)
-            _regions.Accept(region, fits, done, nowMs);
-        else if (message.Handoff is { } handoff)
+        if (message.Handoff is { } handoff)
             Process(handoff, fits, from, done, nowMs);
         else
-            done.Send(Reply() with { Merges = CanMerge(message.RoomPercent) });
+            done.Send(Reply());
     }
 
     private string TicketFor(PeerId? device) => device is { } id ? _services.Tickets.IssueFor(id) : "";
 
-    private ZoneReply Reply() => new() { Node = _services.Zones.Node, Ownerships = _messenger.Ownerships };
-
-    /// <summary>A zone without players may have woken up for this question, and knows no calm period yet.</summary>
-    private bool CanMerge(int headroomPercent) =>
-        headroomPercent > 0
-        && (
-            Load.Shedder.FitsInto(headroomPercent)
-            || (_transactor.Sessions.Count == 0 && Load.Shedder.LoadPercent < headroomPercent)
-        )
-        && _regions.TryReturn();
+    private ZoneReply Reply() => new() { Node = _services.Zones.Node };
 
     private void Process(ZoneHandoff handoff, bool fits, ZoneId from, PendingReply done, long nowMs)
     {

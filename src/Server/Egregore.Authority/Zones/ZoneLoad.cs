@@ -5,14 +5,14 @@ namespace Egregore.Authority.Zones;
 
 /// <summary>Reports a zone's load to the main world, which collects all zones for the console.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>
-internal sealed class ZoneLoad(LoadShedder shedder, ZoneMap map, ZoneMessenger mail)
+internal sealed class ZoneLoad(LoadShedder shedder, ZoneId here, ZoneMessenger mail)
 {
     private const int ReportEveryMs = 5_000;
     private const int ForgottenMs = 3 * ReportEveryMs;
     private const int ZonesShownMax = 200;
 
     private readonly Dictionary<ZoneId, (ZoneStatus Status, long AtMs)> _zones = [];
-    private (LoadStep Step, long MapVersion, int Players) _reported;
+    private (LoadStep Step, int Players) _reported;
     private long _reportedMs;
 
     public LoadShedder Shedder => shedder;
@@ -30,22 +30,20 @@ internal sealed class ZoneLoad(LoadShedder shedder, ZoneMap map, ZoneMessenger m
     {
         var status = new ZoneStatus
         {
-            IsMerged = !map.IsZone(map.Here),
-            SplitOff = map.SplitOff.Count(),
             Players = players,
             LoadPercent = shedder.LoadPercent,
             Step = (byte)shedder.Step,
             LagMs = shedder.LagMs,
         };
-        if (map.Here == default)
+        if (here == default)
         {
             foreach (var (asleep, _) in _zones.Where(zone => nowMs - zone.Value.AtMs > ForgottenMs))
                 _zones.Remove(asleep);
-            Record(map.Here, status, nowMs);
+            Record(here, status, nowMs);
         }
-        else if (_reported != (shedder.Step, map.Version, players) || nowMs - _reportedMs >= ReportEveryMs)
+        else if (_reported != (shedder.Step, players) || nowMs - _reportedMs >= ReportEveryMs)
         {
-            (_reported, _reportedMs) = ((shedder.Step, map.Version, players), nowMs);
+            (_reported, _reportedMs) = ((shedder.Step, players), nowMs);
             mail.Post(default, new ZoneMessage { Status = status }, (_, _) => { }, (_, _) => { });
         }
     }
@@ -54,21 +52,10 @@ internal sealed class ZoneLoad(LoadShedder shedder, ZoneMap map, ZoneMessenger m
     public void Record(ZoneId zone, ZoneStatus status, long nowMs)
     {
         _zones[zone] = (status, nowMs);
-        if (status.IsMerged)
-            _zones.Remove(zone);
-        else if (_zones.Count > ZonesShownMax)
+        if (_zones.Count > ZonesShownMax)
             _zones.Remove(_zones.MinBy(one => (one.Value.Status.Step, one.Value.Status.LoadPercent)).Key);
     }
 
-    private ZoneInfo Describe(ZoneId zone, ZoneStatus status) =>
-        new(
-            zone.ToString(),
-            zone.Depth == 0 ? "" : zone.Parent.ToString(),
-            map.SideOf(zone),
-            status.SplitOff,
-            status.Players,
-            status.LoadPercent,
-            ((LoadStep)status.Step).ToString(),
-            status.LagMs
-        );
+    private static ZoneInfo Describe(ZoneId zone, ZoneStatus status) =>
+        new(zone.ToString(), status.Players, status.LoadPercent, ((LoadStep)status.Step).ToString(), status.LagMs);
 }

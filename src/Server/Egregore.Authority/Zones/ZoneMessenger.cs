@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
@@ -7,17 +6,9 @@ using Egregore.World.Zones;
 
 namespace Egregore.Authority.Zones;
 
-/// <summary>
-/// One zone's messages to others. Each message and each reply carries its sender's ownership records, so zones that
-/// communicate learn of splits and merges.
-/// </summary>
+/// <summary>Sends one zone's messages to others, and compares the two zones' tables.</summary>
 /// <remarks>Belongs to the world's loop, where replies are handled as well.</remarks>
-internal sealed class ZoneMessenger(
-    WorldDefinition game,
-    ZonePartition partition,
-    IZoneTransport transport,
-    Action wake
-)
+internal sealed class ZoneMessenger(WorldDefinition game, ZoneId here, IZoneTransport transport, Action wake)
 {
     /// <summary>A handoff that was not confirmed is sent again after this time.</summary>
     public const int RetryMs = 500;
@@ -36,22 +27,9 @@ internal sealed class ZoneMessenger(
 
     private uint TablesHash => _tablesHash ??= JournalFormat.Crc32C(_tables.Bytes.Span);
 
-    /// <summary>A region also has scheduled calls.</summary>
-    private GameLayouts RegionLayouts => field ??= new(game.Tables, [.. game.Reducers], []);
-
-    public ImmutableArray<ZoneOwnership> Ownerships => [.. partition.Regions.Ownerships.Select(Write)];
-
-    public static ZoneOwnership Write(Ownership ownership) =>
-        new(ownership.Quadrant.X, ownership.Quadrant.Z, ownership.Quadrant.Depth, ownership.Number);
-
-    public static Ownership Read(ZoneOwnership ownership) =>
-        new(new ZoneId(ownership.X, ownership.Z, ownership.Depth), ownership.Number);
-
     /// <summary>Whether a message's rows mean the same here as in its sender; null if that is not known yet.</summary>
     public bool? Fits(ZoneMessage message)
     {
-        if (message.Land is not null)
-            return RegionLayouts.FindMismatch(message.Schemas.Span) is null;
         if (message is { Handoff: null, News: null } || message.TablesHash == TablesHash)
             return true;
         if (message.Schemas.IsEmpty)
@@ -78,19 +56,13 @@ internal sealed class ZoneMessenger(
     /// <summary>Sends a message. One of the two callbacks is later called with the current time.</summary>
     public void Post(ZoneId zone, ZoneMessage message, Action<ZoneReply, long> done, Action<string, long> missed)
     {
-        var here = partition.Map.Here;
         var hasRows = message is not { Handoff: null, News: null };
         var own = message with
         {
             FromX = here.X,
             FromZ = here.Z,
-            FromDepth = here.Depth,
-            Ownerships = Ownerships,
             TablesHash = hasRows ? TablesHash : 0,
-            Schemas =
-                message.Land is not null ? RegionLayouts.Bytes
-                : hasRows && _uninformed.Remove(zone) ? _tables.Bytes
-                : default,
+            Schemas = hasRows && _uninformed.Remove(zone) ? _tables.Bytes : default,
         };
         transport.Send(zone, own.ToArray(), (bytes, failure) => Later(nowMs => End(bytes, failure, nowMs)));
 
@@ -104,8 +76,7 @@ internal sealed class ZoneMessenger(
                 return;
             }
 
-            partition.Regions.ApplyOwnerships(reply!.Ownerships.Select(Read), nowMs);
-            done(reply, nowMs);
+            done(reply!, nowMs);
         }
     }
 }

@@ -47,6 +47,7 @@ internal sealed class SchemaComparison(
             RemoveTable(old);
         }
         CompareReducers();
+        RefuseSplitZone();
         var cells = stored.ZoneCells;
         if (cells != definition.ZoneCells && definition.Tables.Any(table => HasRows(table.Id)))
         {
@@ -58,6 +59,15 @@ internal sealed class SchemaComparison(
             );
         }
         return new SchemaPlan([.. _steps]);
+    }
+
+    private void RefuseSplitZone()
+    {
+        if (!stored.Tables.Any(old => old is { Name: SplitZoneCheck.QuadrantsTable, IsKept: false }))
+            return;
+        NeedsRows = true;
+        if (loaded is not null && SplitZoneCheck.FindProblem(loaded) is { } problem)
+            Add(SchemaStepKind.Refuse, "zones", problem);
     }
 
     private void CompareTable(TableMigration pair)

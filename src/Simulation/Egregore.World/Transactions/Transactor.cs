@@ -97,11 +97,9 @@ public sealed class Transactor
 
     /// <summary>Makes this world one zone of a larger one. Call it once, before anything else.</summary>
     /// <param name="zone">The zone's id.</param>
-    /// <param name="splits">Whether regions may move, so that scheduled calls need a position.</param>
     /// <param name="nowMs">The host's clock.</param>
     /// <exception cref="InvalidOperationException">The game has no zones, or its zones are too small.</exception>
-    public ZonePartition EnterZone(ZoneId zone, bool splits, long nowMs) =>
-        Zone = new ZonePartition(this, zone, splits, nowMs);
+    public ZonePartition EnterZone(ZoneId zone, long nowMs) => Zone = new ZonePartition(this, zone, nowMs);
 
     /// <summary>Runs the scheduled calls and loops that are due, and ends sessions that were not resumed.</summary>
     public void Tick(long nowMs)
@@ -256,8 +254,6 @@ public sealed class Transactor
         Replicator.OnCommitted(isCall: call.Request != 0);
         var outcome = new CallOutcome(RefusalCode.None, "", Transaction) { Value = value };
         Journal.Commit(call.DueMs ?? WorldTimeMs, heldBytes);
-        if (call.Kind != RecordKind.Border)
-            Zone?.Regions.RecordCallCells(call.Sender, call.Scheduled);
         return outcome;
     }
 

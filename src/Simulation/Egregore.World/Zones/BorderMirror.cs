@@ -27,7 +27,7 @@ public sealed class BorderMirror
         return _watches[^1];
     }
 
-    /// <summary>Applies a neighbour's update, except for cells that the neighbour no longer owns.</summary>
+    /// <summary>Applies a neighbour's update.</summary>
     public void Apply(BorderNews news, ZoneId from, long nowMs)
     {
         _transactor.Advance(nowMs);

@@ -25,7 +25,6 @@ public sealed class BorderWatch
     private readonly Dictionary<PeerId, uint> _sent = [];
     private readonly HashSet<PeerId> _changed = [];
     private readonly PartWriter _changes = new();
-    private long _mapVersion;
 
     internal BorderWatch(Database db, ZoneMap map, PlayerHandoffs players, ZoneId neighbour, int cells)
     {
@@ -36,7 +35,6 @@ public sealed class BorderWatch
     /// <summary>Starts over with all rows, because the neighbour may have missed an update.</summary>
     public void Restart()
     {
-        _mapVersion = _map.Version;
         _changes.Clear();
         _changed.UnionWith(_sent.Keys);
         _unsent.Clear();
@@ -53,10 +51,6 @@ public sealed class BorderWatch
     /// <param name="players">Players in the zone who can be seen from the neighbour; a set, if they are many.</param>
     public BorderNews? Take(IReadOnlyCollection<PeerId> players)
     {
-        if (_mapVersion != _map.Version)
-        {
-            Restart();
-        }
         var rows = new PartWriter();
         rows.Raw(_changes.Written.Span);
         _changes.Clear();

@@ -17,11 +17,7 @@ public sealed class ZonePartition
 
     private readonly Database _db;
 
-    // The cell that a reducer could not write lies in this zone's square. A zone with an old map may have sent the
-    // call here for it, so the call may be redirected once more.
-    private bool _isTargetHandedOff;
-
-    internal ZonePartition(Transactor transactor, ZoneId zone, bool splits, long nowMs)
+    internal ZonePartition(Transactor transactor, ZoneId zone, long nowMs)
     {
         var game = transactor.Definition;
         if (game.Moved is null)
@@ -36,20 +32,17 @@ public sealed class ZonePartition
         Map = new ZoneMap(game.ZoneCells, zone);
         Players = new PlayerHandoffs(transactor, Map);
         Borders = new BorderMirror(transactor, Map, Players);
-        Regions = new RegionTransfers(transactor, Map, splits);
         (_db.Guard, _db.IsLocal) = (Guard, IsLocal);
-        _db.GuardPlayer = player => Guard(HomeOf(player), isHandedOff: false);
+        _db.GuardPlayer = player => Guard(HomeOf(player));
         Borders.RemoveGhosts(nowMs);
     }
 
-    /// <summary>Which zone owns which cells, as far as this one knows.</summary>
+    /// <summary>Which zone owns which cells.</summary>
     public ZoneMap Map { get; }
 
     public PlayerHandoffs Players { get; }
 
     public BorderMirror Borders { get; }
-
-    public RegionTransfers Regions { get; }
 
     /// <summary>
     /// Called to redirect a session to the zone in which its call writes. If it returns true, the call is not answered
@@ -69,18 +62,13 @@ public sealed class ZonePartition
     /// </summary>
     internal bool TryRedirect(SessionState session, uint request)
     {
-        var mayMove = session.RedirectedBy != request || _isTargetHandedOff;
-        if (TargetZone is not { } zone || !mayMove || Redirect?.Invoke(session.Id, zone) != true)
+        if (TargetZone is not { } zone || session.RedirectedBy == request || Redirect?.Invoke(session.Id, zone) != true)
             return false;
         session.RedirectedBy = request;
         return true;
     }
 
-    internal void OnUndone()
-    {
-        Regions.ReadOwnerships();
-        Borders.Restart();
-    }
+    internal void OnUndone() => Borders.Restart();
 
     internal static void Drop(IEnumerable<(Table Table, object Row)> rows)
     {
@@ -98,12 +86,10 @@ public sealed class ZonePartition
             ? (table, row)
             : throw new ReducerRejectedException("the other zone runs another version of the game");
 
-    private void Guard(Table table, object row) =>
-        Guard(HomeOf(table, row), table.HomeCellOf(row) is { } cell && Map.OutsideSquare(Map.Here, cell) == 0);
+    private void Guard(Table table, object row) => Guard(HomeOf(table, row));
 
-    private void Guard(ZoneId home, bool isHandedOff)
+    private void Guard(ZoneId home)
     {
-        _isTargetHandedOff = isHandedOff;
         if (home == Map.Here)
             return;
         TargetZone = home;

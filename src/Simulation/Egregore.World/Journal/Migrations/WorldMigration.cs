@@ -1,5 +1,4 @@
 using Egregore.Wire;
-using Egregore.World.Zones;
 
 namespace Egregore.World.Journal;
 
@@ -150,7 +149,7 @@ internal sealed class WorldMigration
         return call with { Reducer = reducer.Name, Arguments = arguments };
     }
 
-    /// <summary>Converts the rows of players and regions that have left this zone, and may not have arrived.</summary>
+    /// <summary>Converts the rows of players who have left this zone, and may not have arrived.</summary>
     private void ConvertHandoffs(Database db)
     {
         var players = db.Table(_definition.Moved!);
@@ -170,18 +169,6 @@ internal sealed class WorldMigration
                 );
             }
             ((Table)players).Put(player with { Parcel = handoff.Written });
-        }
-        var pieces = db.Table<LandPiece, long>();
-        foreach (var region in pieces.Rows.ToArray().GroupBy(piece => piece.Quarter))
-        {
-            var (stored, converted) = (new PartWriter(), new PartWriter());
-            foreach (var piece in region)
-            {
-                stored.Raw(piece.Bytes.Span);
-                pieces.Drop(piece);
-            }
-            ConvertRows(stored.Written.Span, converted, db);
-            RegionTransfers.StorePieces(pieces, region.Key, converted.Written);
         }
     }
 
