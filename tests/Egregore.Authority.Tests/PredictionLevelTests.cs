@@ -1,3 +1,4 @@
+using Egregore.Authority.Tests.Support;
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
@@ -7,6 +8,21 @@ namespace Egregore.Authority.Tests;
 public sealed partial class PredictionLevelTests
 {
     private static readonly Rally.Pad Right = new(Stick.Of(1, 0));
+
+    [Fact]
+    public void A_level_can_change_right_after_a_neighbour_has_left()
+    {
+        var world = new TestWorld<Orchard>();
+        var (leaver, viewer) = (RawClient.Join(world), RawClient.Join(world));
+        var main = world.World(null);
+        world.AdvanceUntil(() => main.Motion!.Sees(main.Sessions.Find(viewer.Id)!, main.Sessions.Find(leaver.Id)!));
+
+        leaver.Send(Kind.PeerLeave, new PeerLeave { Peer = leaver.Id });
+        viewer.Send(Kind.Prediction, [(byte)PredictionLevel.None]);
+        world.Advance(seconds: 1);
+
+        Assert.Equal(PredictionLevel.None, main.Sessions.Find(viewer.Id)!.Prediction);
+    }
 
     /// <summary>Each tick replaces a row and emits an event.</summary>
     internal sealed partial class Parade : Game

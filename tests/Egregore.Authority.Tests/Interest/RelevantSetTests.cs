@@ -129,8 +129,14 @@ public sealed class RelevantSetTests
         Assert.All(_interest.Entered.ToArray(), body => Assert.True(_known.Add(body)));
         Assert.Equal(
             _known.Order(),
-            Enumerable.Range(0, _interest.RelevantCount(_viewer)).Select(i => _interest.Relevant(_viewer, i))
+            Enumerable.Range(0, _interest.RelevantCount(_viewer)).Select(Member)
         );
         return _interest.Entered.Length;
+
+        ushort Member(int index)
+        {
+            Assert.True(_interest.TryGetRelevant(_viewer, index, out var handle));
+            return handle;
+        }
     }
 }

@@ -291,9 +291,18 @@ internal sealed class InterestManager
     public int RelevantCount(ushort viewer) => ViewerOf(viewer).Count;
 
     /// <summary>
-    /// The handle of one relevant body; <paramref name="index"/> is below <see cref="RelevantCount"/>.
+    /// Gets one member of a viewer's relevant set. False if its body has left since the last update: its handle is then
+    /// free, or belongs to a body that this viewer may not see.
     /// </summary>
-    public ushort Relevant(ushort viewer, int index) => ViewerOf(viewer).List[index].Handle;
+    /// <param name="viewer">The viewer's handle.</param>
+    /// <param name="index">Below <see cref="RelevantCount"/>.</param>
+    /// <param name="handle">The member's handle.</param>
+    public bool TryGetRelevant(ushort viewer, int index, out ushort handle)
+    {
+        ref var member = ref ViewerOf(viewer).List[index];
+        handle = member.Handle;
+        return member.Generation == _generations[handle];
+    }
 
     /// <summary>Updates a viewer's relevant set, and the priorities in it.</summary>
     /// <returns>

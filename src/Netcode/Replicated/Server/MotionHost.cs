@@ -530,7 +530,11 @@ internal sealed partial class MotionHost
         var players = session.Neighbours;
         players.Clear();
         for (var i = 0; i < _interest.RelevantCount(session.Handle); i++)
-            players.Add(_byHandle[_interest.Relevant(session.Handle, i)]!.Peer);
+        {
+            if (_interest.TryGetRelevant(session.Handle, i, out var handle))
+                players.Add(_byHandle[handle]!.Peer);
+        }
+
         if (_world.Transactor.Sessions.Find(session.Id)?.Viewer is { } viewer)
             (viewer.NewNeighbours, viewer.NeighboursAt) = (players, HidesPlayers ? _simulation.Transaction : 0);
     }
