@@ -144,7 +144,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
     private async Task<TimeSpan> FollowReadmeAsync()
     {
         var readme = await File.ReadAllTextAsync(Path.Combine(ServerProcess.Root(), "README.md"));
-        var commands = Regex.Match(readme, "(?s)\n## Start\n.*?```sh\n(.+?)\n```").Groups[1].Value;
+        var commands = Regex.Match(readme, "(?s)With a released version.*?```sh\n(.+?)\n```").Groups[1].Value;
         using var maker = new Maker();
         var programs = Directory.CreateDirectory(Path.Combine(maker.Folder, "programs")).FullName;
         var dotnet = Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory());
