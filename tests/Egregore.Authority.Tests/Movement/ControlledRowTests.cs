@@ -76,6 +76,27 @@ public sealed partial class ControlledRowTests
     }
 
     [Fact]
+    public void A_linked_neighbour_returns_to_the_servers_row_if_its_inputs_never_ran()
+    {
+        var world = new TestWorld<Rally>();
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        world.Advance(seconds: 3);
+
+        bob.Client.Filter = (to, message, send) =>
+        {
+            if (!to.IsNone)
+                send(message);
+        };
+        bob.Move(Right);
+        world.Advance(seconds: 0.2);
+        Assert.True(ada.Sees<Hero>(bob.Id)!.At.X > 10);
+        bob.Stop();
+        world.Advance(seconds: 3);
+
+        Assert.Equal(10, ada.Sees<Hero>(bob.Id)!.At.X);
+    }
+
+    [Fact]
     public void A_linked_neighbour_is_seen_before_the_server_has_moved_it()
     {
         var world = NewWorld();

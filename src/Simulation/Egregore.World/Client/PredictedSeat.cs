@@ -64,6 +64,9 @@ public abstract class LinkedSeat(PeerId id)
     /// <summary>Whether its inputs have changed since its rows were last predicted from the server's.</summary>
     public bool IsStale { get; set; }
 
+    /// <summary>The last tick whose predicted step has changed its rows; null if they are the server's.</summary>
+    internal long? MovedTick { get; set; }
+
     /// <summary>Its rows before their predicted steps.</summary>
     internal List<ControlledRow> Confirmed { get; } = [];
 

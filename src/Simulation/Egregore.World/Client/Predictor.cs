@@ -108,7 +108,11 @@ public sealed class Predictor
     {
         (var from, _linkedTick) = (_linkedTick, tick);
         foreach (var seat in Linked)
+        {
             StepLinked(seat, from);
+            // The server would have confirmed its last move by now, so it has never run those inputs.
+            seat.IsStale |= tick - seat.MovedTick > Db.Definition.Motion!.TickRateHz;
+        }
     }
 
     /// <summary>Predicts the neighbours again whose inputs have changed.</summary>
@@ -252,6 +256,7 @@ public sealed class Predictor
     private void RestartLinked(LinkedSeat seat)
     {
         seat.IsStale = false;
+        seat.MovedTick = null;
         seat.Confirmed.Clear();
         seat.Confirmed.AddRange(Steps!.Of(seat.Id));
         StepLinked(seat, new MotionClock(Db.Definition.Motion!.TickRateHz).TickAt(_confirmedMs));
@@ -266,7 +271,10 @@ public sealed class Predictor
         // Rows that the server has not changed for a second are at rest.
         from = Math.Max(from, _linkedTick - Db.Definition.Motion!.TickRateHz);
         for (var tick = from + 1; tick <= _linkedTick && rows.Count > 0; tick++)
-            Steps.Step(rows, seat.Id, tick, seat.InputAt(tick));
+        {
+            if (Steps.Step(rows, seat.Id, tick, seat.InputAt(tick)))
+                seat.MovedTick = tick;
+        }
     }
 
     /// <summary>Call it before a prediction writes a row.</summary>
