@@ -22,6 +22,15 @@ public sealed partial class TestPlayer
     /// </exception>
     public TestPlayer Load(int slot)
     {
+        var room = BeginLoad(slot, out var loading);
+        loading.Wait();
+        Leave();
+        return _world.Add(Name, room, Network, Client.Key).WaitUntilJoined();
+    }
+
+    /// <summary>Starts a room from a slot without advancing time, and returns the room's name.</summary>
+    internal string BeginLoad(int slot, out TestCall loading)
+    {
         var save = Slots().FirstOrDefault(one => one.Slot == slot)
             ?? throw new InvalidOperationException($"Save slot {slot} is empty.");
         var image = SaveImage.Open(
@@ -30,11 +39,9 @@ public sealed partial class TestPlayer
         );
         var room = _world.Server!.NewName(Authority.RoomSetup.PrivatePrefix);
         var order = image.WriteTo(_world.Journal(room), Client.Key.Peer, _world.NowMs);
-        var pending = new TestCall(_world, new ReducerCall("OnLoad", default));
+        var pending = loading = new TestCall(_world, new ReducerCall("OnLoad", default));
         _world.World(room).Execute(order, answer => pending.Settle((RefusalCode)answer.Code, answer.Text));
-        pending.Wait();
-        Leave();
-        return _world.Add(Name, room, Network, Client.Key).WaitUntilJoined();
+        return room;
     }
 
     private IEnumerable<SaveFile> Slots() =>

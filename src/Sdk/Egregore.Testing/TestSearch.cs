@@ -107,8 +107,11 @@ public sealed class TestSearch
 
         if (IsDone || _server == _world.Server)
             return;
+        _server = null;
+        if (_world.Server?.TryOpen("") is not { } main)
+            return;
         _server = _world.Server;
-        _server?.Matchmaker.Search(_request, _key.Peer, _server.World(""), _wait = new MatchWait(OnResult));
+        _server.Matchmaker.Search(_request, _key.Peer, main, _wait = new MatchWait(OnResult));
     }
 
     private void OnResult(MatchResult result)

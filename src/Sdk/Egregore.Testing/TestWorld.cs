@@ -3,6 +3,7 @@ using Egregore.Authority;
 using Egregore.Authority.Loop;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Shared;
+using Egregore.Authority.Zones;
 using Egregore.Wire;
 using Egregore.World;
 using Microsoft.Extensions.Logging;
@@ -122,6 +123,12 @@ public partial class TestWorld
 
     /// <summary>Intercepts each write to a journal, with the world's name. It may drop the write, or throw.</summary>
     internal Action<string, Action> Disk { get; set; } = (_, write) => write();
+
+    /// <summary>Carries each message between two zones. It may delay the message, or lose it or its reply.</summary>
+    internal Action<Action<ZoneCallback>, ZoneCallback> ZoneLine { get; init; } = (deliver, done) => deliver(done);
+
+    /// <summary>Gets the name of a world that has faulted, in place of the test.</summary>
+    internal Action<string, Exception>? WorldFaulted { get; init; }
 
     internal TestLogger Logger { get; } = new();
 
@@ -339,7 +346,13 @@ public partial class TestWorld
             : _journals[world] = new(() => IsDiskFull, write => Disk(world, write));
 
     /// <summary>Reports the exception that stopped a world. It is rethrown in the test at the next event.</summary>
-    internal void Fail(Exception exception) => Clock.After(0, ExceptionDispatchInfo.Capture(exception).Throw);
+    internal void Fail(string world, Exception exception)
+    {
+        if (WorldFaulted is not null)
+            WorldFaulted(world, exception);
+        else
+            Clock.After(0, ExceptionDispatchInfo.Capture(exception).Throw);
+    }
 
     internal WorldAuthority World(string? room) =>
         (Server ?? throw new InvalidOperationException("The server is down.")).World(room ?? "");
@@ -375,6 +388,9 @@ internal sealed class TestLogger : ILogger
     /// <summary>The first error with an exception that the test has not seen.</summary>
     public InvalidOperationException? Unreported { get; set; }
 
+    /// <summary>Gets the level and the exception of each line.</summary>
+    public Action<LogLevel, Exception?>? Logged { get; set; }
+
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 
@@ -391,6 +407,7 @@ internal sealed class TestLogger : ILogger
         if (Lines.Count == LinesMax)
             Lines.Dequeue();
         LastException = exception ?? LastException;
+        Logged?.Invoke(logLevel, exception);
         if (exception is not null && logLevel == LogLevel.Error)
         {
             var advice = $"If the test expects that, set {nameof(TestWorld.ExpectsExceptions)}.";

@@ -27,7 +27,6 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     private readonly List<byte> _batch = [];
     private readonly Dictionary<PeerId, Link> _links = [];
     private readonly string _room = room;
-    private string _world = room;
     private string? _ticket;
     private int _batched;
     private int _retryMs = RetryFirstMs;
@@ -38,6 +37,9 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     public TestNetwork Network { get; set; } = test.Options.Network;
 
     public TestTraffic Traffic { get; } = new();
+
+    /// <summary>The room or zone that it connects to; empty for the main world.</summary>
+    public string WorldName { get; private set; } = room;
 
     /// <summary>Null while the client is not connected.</summary>
     public VirtualConnection? Connection { get; private set; }
@@ -82,7 +84,10 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         var isRefused = ClientCore.ConnectionState == ConnectionState.Refused;
         if (Connection is not null || IsOffline || NowMs < _connectAtMs || isRefused)
             return;
-        if (test.Server is not { } server)
+        if (
+            test.Server is not { } server
+            || (test.Endpoint?.Invoke(this) ?? server.TryOpen(WorldName)?.Router) is not { } endpoint
+        )
         {
             ClientCore.ServerUnreachable(null);
             _retryMs = Math.Min(2 * _retryMs, RetryMaxMs);
@@ -90,7 +95,6 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
             return;
         }
 
-        var endpoint = test.Endpoint?.Invoke(this) ?? server.World(_world).Router;
         Connection = new VirtualConnection(endpoint, this, address, test.Clock, test.Random) { Traffic = Traffic };
         ClientCore.ServerOpened(_ticket ?? server.Services.Tickets.IssueFor(key.Peer), NowMs);
         _ticket = null;
@@ -152,7 +156,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         _connectAtMs = NowMs + _retryMs;
         if (ClientCore.MovedTo is not { } next)
             return;
-        _world = next.Path["/ws".Length..].TrimStart('/');
+        WorldName = next.Path["/ws".Length..].TrimStart('/');
         (_ticket, _connectAtMs) = (next.Ticket.Length > 0 ? next.Ticket : null, NowMs);
     }
 

@@ -23,7 +23,7 @@ internal sealed partial class VirtualServer : IMatchHost
         {
             var name = room ?? NewName(RoomSetup.MatchPrefix);
             // A new journal cannot be opened on a full disk.
-            if (_test.IsDiskFull)
+            if (_test.IsDiskFull || TryOpen(name) is not { } world)
             {
                 done(
                     name,
@@ -32,7 +32,7 @@ internal sealed partial class VirtualServer : IMatchHost
             }
             else
             {
-                World(name).Execute(order, answer => After(0, () => done(name, answer)));
+                world.Execute(order, answer => After(0, () => done(name, answer)));
             }
         });
 

@@ -22,7 +22,6 @@ internal sealed partial class VirtualServer : IZoneTransport
     private const double ZoneLatencyMs = 0.5;
 
     private readonly TestWorld _test;
-    private readonly VirtualScheduler _journal;
     private readonly SortedDictionary<string, WorldAuthority> _worlds = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, Occupancy> _seats = new(StringComparer.Ordinal);
     private readonly long _startedMs;
@@ -32,7 +31,7 @@ internal sealed partial class VirtualServer : IZoneTransport
         _test = test;
         _startedMs = test.Clock.NowMs;
         Scheduler = new VirtualScheduler(test.Clock, delayMs: 0);
-        _journal = new VirtualScheduler(test.Clock, CommitMs);
+        JournalScheduler = new VirtualScheduler(test.Clock, CommitMs);
         SharedScheduler = new VirtualScheduler(test.Clock, CommitMs);
         var options = test.Options.Server;
         var reputation = new ReputationService(options);
@@ -41,7 +40,7 @@ internal sealed partial class VirtualServer : IZoneTransport
         var services = test.Services;
         var config = new GameConfig(key => test.Config.TryGetValue(key, out var value) ? value : null);
         var game = test.NewGame();
-        var definition = GameBounds.Define(game, options);
+        var definition = Definition = GameBounds.Define(game, options);
         if (SharedData.IsUsedBy(definition) || SharedSchema.IsIn(test.SharedStore))
         {
             Shared = new SharedData(
@@ -81,11 +80,20 @@ internal sealed partial class VirtualServer : IZoneTransport
 
     public AuthorityServices Services { get; }
 
+    /// <summary>The game's tables and reducers.</summary>
+    public WorldDefinition Definition { get; }
+
+    /// <summary>The worlds that are open.</summary>
+    public IEnumerable<WorldAuthority> Running => _worlds.Values;
+
     /// <summary>Null if the game has no shared tables.</summary>
     public SharedData? Shared { get; }
 
     /// <summary>Runs the loops of all its worlds.</summary>
     public VirtualScheduler Scheduler { get; }
+
+    /// <summary>Runs the writers of all their journals.</summary>
+    public VirtualScheduler JournalScheduler { get; }
 
     /// <summary>Runs the exchanges of the shared tables with their store.</summary>
     public VirtualScheduler SharedScheduler { get; }
@@ -109,7 +117,7 @@ internal sealed partial class VirtualServer : IZoneTransport
             throw new ArgumentException($"{game.Name} has no rooms: its PlayersMax is 0.", nameof(name));
         if (name.Length > 0)
             options = options with { World = name, SessionsMax = isRoom ? game.PlayersMax : options.SessionsMax };
-        var schedulers = new Schedulers(Scheduler, _journal);
+        var schedulers = new Schedulers(Scheduler, JournalScheduler);
         var setup = new WorldSetup(
             game,
             GameBounds.Define(game, options, isRoom ? name : ""),
@@ -124,9 +132,31 @@ internal sealed partial class VirtualServer : IZoneTransport
             ReachableSinceMs = name.Length > 0 ? _startedMs : null,
         };
         _worlds[name] = world = new WorldAuthority(setup, Services);
-        world.Faulted += _test.Fail;
+        world.Faulted += exception => _test.Fail(name, exception);
         world.Loop.Start();
         return world;
+    }
+
+    /// <summary>Like <see cref="World"/>; null if its storage fails.</summary>
+    public WorldAuthority? TryOpen(string name)
+    {
+        try
+        {
+            return World(name);
+        }
+        catch (JournalStoreException)
+        {
+            return null;
+        }
+    }
+
+    public bool IsRunning(string name) => _worlds.ContainsKey(name);
+
+    /// <summary>Drops a world that has faulted, so that it opens again from its journal.</summary>
+    public void Forget(string name)
+    {
+        if (_worlds.Remove(name, out var world))
+            _test.Clock.After(0, world.Dispose);
     }
 
     /// <summary>The room list, with each room's serialized listing.</summary>
@@ -142,13 +172,8 @@ internal sealed partial class VirtualServer : IZoneTransport
         }
     }
 
-    public void Send(ZoneId zone, byte[] message, ZoneCallback done) => _test.Clock.After(ZoneLatencyMs, () =>
-        {
-            if (_test.Server == this)
-                World(zone == default ? "" : zone.ToString()).Zone!.Receive(message, done);
-            else
-                done(null, "the server is stopping");
-        });
+    public void Send(ZoneId zone, byte[] message, ZoneCallback done) =>
+        _test.Clock.After(ZoneLatencyMs, () => _test.ZoneLine(reply => Deliver(zone, message, reply), done));
 
     /// <summary>Stops gracefully: it notifies the players, and stores the remaining transactions.</summary>
     public void Stop()
@@ -164,7 +189,7 @@ internal sealed partial class VirtualServer : IZoneTransport
     public void Kill()
     {
         Scheduler.Kill();
-        _journal.Kill();
+        JournalScheduler.Kill();
         SharedScheduler.Kill();
         foreach (
             var connection in _worlds
@@ -175,5 +200,15 @@ internal sealed partial class VirtualServer : IZoneTransport
         {
             connection.Break();
         }
+    }
+
+    private void Deliver(ZoneId zone, byte[] message, ZoneCallback done)
+    {
+        if (_test.Server != this)
+            done(null, "the server is stopping");
+        else if (TryOpen(zone == default ? "" : zone.ToString()) is { } world)
+            world.Zone!.Receive(message, done);
+        else
+            done(null, "the zone cannot open");
     }
 }
