@@ -165,6 +165,12 @@ public sealed partial class StepBudgetTests
 
         Assert.Equal("the reducer exceeded its step budget", calls[0].Error);
         Assert.Equal(7, calls.Count(call => call.Error == "your calls take too many steps; wait a moment"));
+        // A new session is not a new allowance.
+        eve = eve.Reload();
+        Assert.Contains(
+            "too many steps",
+            Assert.Throws<InvalidOperationException>(() => eve.Call(Calls.Walk(3, 1))).Message
+        );
         _world.Advance(seconds: 1);
         eve.Call(Calls.Walk(3, 1));
     }

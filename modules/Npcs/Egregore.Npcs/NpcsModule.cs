@@ -134,7 +134,7 @@ public sealed partial class NpcsModule : Module
     {
         if (Npcs.Count >= NpcsMax)
             throw ctx.Reject($"The world already has {NpcsMax} NPCs (NpcsMax).");
-        var id = new PeerId(ctx.Random.NextUInt64(), ctx.Random.NextUInt64());
+        var id = ctx.NewResident();
         Npcs.Insert(new Npc(id, kind.Name, PlayerName.Clean(name ?? kind.Name)));
         NpcRecords.Insert(new NpcRecord(id, Home: null, at, ctx.WorldTimeMs));
         return id;

@@ -54,6 +54,9 @@ internal sealed record AuthorityServices(
 
     public AddressBudgets Budgets { get; } = new(Options, Slots, Time);
 
+    /// <summary>For the main world and its zones. Each room has its own.</summary>
+    public DepartedAllowances Departed { get; } = new(Options.SessionsMax);
+
     /// <summary>One slot for each public room that an address visits. See <see cref="RoomSeats"/>.</summary>
     public AddressSlots Visits { get; } = new(int.MaxValue, RoomSeats.VisitedRoomsMax);
 

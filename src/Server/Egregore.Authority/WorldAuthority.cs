@@ -83,7 +83,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         (_opensOnDemand, _carried) = (setup.ReachableSinceMs is not null, services.Carried);
         Log = new WorldLog(setup.Log, _time);
         (Meter, Suspects) = (new WorldMeter(this, services.Activity), new Suspects(Log));
-        Sessions = new SessionTable(options);
+        Sessions = new SessionTable(options, setup.Room is null ? services.Departed : new(options.SessionsMax));
         Sender = new SessionSender(options, options.SessionsMax + SpectatorsMax, Log, _time);
         Links = new LinkHost(this, LinkHost.PolicyOf(Game, setup.Definition, options), setup.Room, services);
         Modules = new ModuleSet(Log);

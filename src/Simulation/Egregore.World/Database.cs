@@ -39,11 +39,17 @@ public sealed partial class Database
     /// <summary>Called for each row that a reducer writes or replaces. It throws to forbid that.</summary>
     internal Action<Table, object>? Guard { get; set; }
 
-    /// <summary>Called for each player that a reducer moves. It throws to forbid that.</summary>
+    /// <summary>Called for each player that a reducer moves, kicks or gives a timer. It throws to forbid that.</summary>
     internal Action<PeerId>? GuardPlayer { get; set; }
 
     /// <summary>Whether a row belongs to this zone; null if the world has no zones.</summary>
     internal Func<Table, object, bool>? IsLocal { get; set; }
+
+    /// <summary>Whether a player belongs to this zone; null if the world has no zones.</summary>
+    internal Func<PeerId, bool>? IsPlayerLocal { get; set; }
+
+    /// <summary>The zone that has these tables. The default also stands for a world without zones.</summary>
+    internal World.Zones.ZoneId Zone { get; set; }
 
     /// <summary>Records the reads of non-durable tables while a reducer runs on the server; otherwise null.</summary>
     internal ReadLog? Reads { get; set; }
@@ -316,6 +322,14 @@ public sealed partial class Database
     {
         if (!_isInTransaction || _log.Count >= _changesMax || sizeBytes > table.Definition.BytesMax)
             RefuseWrite(table, sizeBytes);
+    }
+
+    /// <summary>Removes a scheduled call. Returns false if there is none.</summary>
+    internal bool Unschedule(ScheduledId id)
+    {
+        if (Definition.PlayerCalls is { } playerCalls)
+            Table(playerCalls).Delete(id);
+        return Table(Definition.Scheduled).Delete(id);
     }
 
     private void RefuseWrite(Table table, int sizeBytes)

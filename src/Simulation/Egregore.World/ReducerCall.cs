@@ -15,6 +15,10 @@ public readonly record struct ReducerCall(
     [property: EditorBrowsable(EditorBrowsableState.Never)] ReadOnlyMemory<byte> Arguments
 )
 {
+    /// <summary>For generated code: the first player among the arguments, if there is one.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public PeerId Player { get; init; }
+
     /// <summary>
     /// Returns the type's name. The compiler's version would add unused code to the browser's download.
     /// </summary>

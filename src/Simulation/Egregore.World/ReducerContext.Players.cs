@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Zones;
 
 namespace Egregore;
 
@@ -249,11 +250,20 @@ public sealed partial class ReducerContext
     }
 
     /// <summary>
-    /// Whether a player belongs to the zone in which the reducer runs. Moving any other player is a write across the
-    /// border. Always true in a game without zones, and in a prediction.
+    /// Whether a player belongs to the zone in which the reducer runs. Changing any other player or its rows is a write
+    /// across the border. Always true in a game without zones, and in a prediction.
     /// </summary>
-    public bool IsLocal(PeerId player) =>
-        Db.Definition.Moved is not { } moved || Db.Table(moved).Find(player) is not { Zone.Length: > 0 };
+    public bool IsLocal(PeerId player) => Db.Definition.ZoneCells == 0 || (Db.IsPlayerLocal?.Invoke(player) ?? true);
+
+    /// <summary>For modules: a random id for a computer player who stays in this world or zone.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public PeerId NewResident()
+    {
+        var id = new PeerId(Random.NextUInt64(), Random.NextUInt64());
+        if (Db.Definition.ZoneCells == 0)
+            return id;
+        return Residents.IdIn(new ZoneId(Db.RecordOrReplay(Db.Zone.X), Db.RecordOrReplay(Db.Zone.Z)), id.Low);
+    }
 
     /// <summary>
     /// Moves a player to a position at once. It enters no area on the way or at the destination, so a pair of doors
@@ -330,7 +340,11 @@ public sealed partial class ReducerContext
     }
 
     /// <summary>Ends a player's session after the commit.</summary>
-    internal void Remove(PeerId player, string reason) => _removals.Add((player, reason));
+    internal void Remove(PeerId player, string reason)
+    {
+        Db.GuardPlayer?.Invoke(player);
+        _removals.Add((player, reason));
+    }
 
     internal void DiscardMoves()
     {

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Zones;
 
 namespace Egregore;
 
@@ -141,10 +142,17 @@ public sealed partial class ReducerContext
     /// Schedules a reducer call for a world time, in milliseconds. It runs in its own transaction, at once if the time
     /// has passed. Scheduled calls are stored in the journal. Does nothing in a prediction.
     /// </summary>
+    /// <param name="call">As in <c>Calls.Respawn(id)</c>.</param>
+    /// <param name="atMs">When it is due.</param>
+    /// <param name="home">
+    /// Matters only in a game with zones. Default: the call's first <see cref="PeerId"/> argument, or else the zone.
+    /// </param>
     /// <returns>The call's id, for <see cref="Cancel"/>.</returns>
-    /// <exception cref="ReducerRejectedException">The limit of scheduled calls is reached.</exception>
+    /// <exception cref="ReducerRejectedException">
+    /// The limit of scheduled calls is reached, or the call's home is a player of another zone.
+    /// </exception>
     /// <example><code>ctx.Schedule(Calls.Respawn(id), ctx.WorldTimeMs + 5_000);</code></example>
-    public ScheduledId Schedule(ReducerCall call, long atMs)
+    public ScheduledId Schedule(ReducerCall call, long atMs, CallHome? home = null)
     {
         RequireReducer("ctx.Schedule");
         if (IsPrediction)
@@ -170,6 +178,7 @@ public sealed partial class ReducerContext
                 Arguments = call.Arguments,
             }
         );
+        PlayerCalls.Add(Db, id, home?.Player ?? call.Player);
         return id;
     }
 
@@ -180,7 +189,7 @@ public sealed partial class ReducerContext
         {
             id = id with { AtMs = moved.At };
         }
-        return !IsPrediction && Db.Table(Db.Definition.Scheduled).Delete(id);
+        return !IsPrediction && Db.Unschedule(id);
     }
 
     /// <summary>

@@ -147,6 +147,9 @@ public sealed class WorldDefinition
     /// <summary>Players who went to other zones or came from them; only the server of a zone has it.</summary>
     internal TableDefinition<MovedPlayer, PeerId>? Moved { get; private init; }
 
+    /// <summary>Null without zones, and on a client.</summary>
+    internal TableDefinition<PlayerCall, ScheduledId>? PlayerCalls { get; private init; }
+
     internal ReducerDefinition? OnConnect { get; }
 
     internal ReducerDefinition? OnDisconnect { get; }
@@ -165,7 +168,7 @@ public sealed class WorldDefinition
         return builder.Build(name, version);
     }
 
-    /// <summary>Returns this definition with the server-only table added.</summary>
+    /// <summary>Returns this definition with the server-only tables added.</summary>
     internal WorldDefinition ForServer()
     {
         if (ZoneCells == 0 || Moved is not null)
@@ -181,7 +184,8 @@ public sealed class WorldDefinition
         {
             IsSystem = true,
         };
-        return new(Name, Version, AllTables.Add(moved), Reducers, Scheduled, Motion, Options)
+        var playerCalls = Zones.PlayerCalls.Define(AllTables.Length + 1, Scheduled.Codec);
+        return new(Name, Version, [.. AllTables, moved, playerCalls], Reducers, Scheduled, Motion, Options)
         {
             Queries = Queries,
             Data = Data,
@@ -198,6 +202,7 @@ public sealed class WorldDefinition
             Modules = Modules,
             ClientKernels = ClientKernels,
             Moved = moved,
+            PlayerCalls = playerCalls,
         };
     }
 

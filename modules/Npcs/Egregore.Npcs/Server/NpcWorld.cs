@@ -65,6 +65,8 @@ internal sealed class NpcWorld : WorldModule
             _helperPaths = new HelperPaths(_helpers, _navigator, Counters);
         }
 
+        foreach (var npc in db.Table<NpcsModule.Npc, PeerId>().Rows)
+            host.Transactor.Zone?.Players.Adopt(npc.Id, host.Transactor.HostTimeMs);
         Population = new Population(this, module, host);
         var kernel = new MindKernel(_ => game);
         foreach (var hosts in module.Kinds.Select(kind => kind.Hosts).Except([NpcHosts.Server]))

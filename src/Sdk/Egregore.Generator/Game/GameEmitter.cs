@@ -327,6 +327,10 @@ internal static partial class GameEmitter
         var (type, returning) = reducer.Result is { } result
             ? ($"<{reducer.ResultType}>", $".Returning<{result}, {reducer.ResultType}>(static result => result.Value)")
             : ("", "");
+        var player = reducer.Parameters.FirstOrDefault(parameter => parameter.Type.TrimEnd('?') == Sdk + "PeerId");
+        var home = player is null
+            ? ""
+            : $" {{ Player = {player.Name}{(player.Type.EndsWith("?") ? " ?? default" : "")} }}";
         code.Line($"/// <summary>A call of <c>{reducer.Name}</c>.</summary>");
         code.Line(
             $"{(reducer.IsPublic ? "public" : "internal")} static {Sdk}ReducerCall{type} {reducer.Method}("
@@ -334,7 +338,7 @@ internal static partial class GameEmitter
         );
         code.Line(
             $"    new {Sdk}ReducerCall({CodeWriter.Quote(reducer.Name)}, "
-                + $"global::Egregore.Wire.FlatTable.ToArray(new {reducer.Arguments}({values}))){returning};"
+                + $"global::Egregore.Wire.FlatTable.ToArray(new {reducer.Arguments}({values}))){home}{returning};"
         );
         code.Line();
         EmitArguments(code, table, reducer.Parameters);

@@ -20,6 +20,14 @@ internal sealed class AddressBudgets(AuthorityOptions options, AddressSlots sock
     /// <summary>Also about a tenth of a core.</summary>
     private const int HandshakesPerSecond = 10;
 
+    // What one address may have relayed to one player. Unless modules use the mesh, that is only signals and heartbeats.
+    private const int RelayedBytesPerSecond = 2 * 1024;
+    private const int RelayedModuleBytesPerSecond = 32 * 1024;
+    private const double RelayedBurstBytes = 64 * 1024;
+    private const int RelayedHeaderBytes = 64;
+
+    private readonly AddressRate _relayed = RelayRate(RelayedBytesPerSecond, time);
+    private readonly AddressRate _relayedForModules = RelayRate(RelayedModuleBytesPerSecond, time);
     private readonly AddressRate _handshakes = new(HandshakesPerSecond, burstSeconds: 6, time);
     private readonly AddressRate _loopMs = new(LoopMsPerSecond, 1.5 * CommandMsMax / LoopMsPerSecond, time);
 
@@ -38,6 +46,11 @@ internal sealed class AddressBudgets(AuthorityOptions options, AddressSlots sock
     /// <summary>Whether an address may begin another DTLS handshake.</summary>
     public bool TryTakeHandshake(string address) => sockets.HoldsAll(address) || _handshakes.TryTake(address);
 
+    /// <summary>Charges an address for a message to a player, in whichever world or zone that player is.</summary>
+    public bool TryRelay(string address, PeerId target, int bytes, bool hasMeshModules) =>
+        sockets.HoldsAll(address)
+        || (hasMeshModules ? _relayedForModules : _relayed).TryTake(address, target, RelayedHeaderBytes + bytes);
+
     /// <summary>Whether an address's commands have to wait, because it has used its share of the loops' time.</summary>
     public bool HasUsedLoopTime(string address) => !_loopMs.Has(address, cost: 0) && !sockets.HoldsAll(address);
 
@@ -50,4 +63,7 @@ internal sealed class AddressBudgets(AuthorityOptions options, AddressSlots sock
         if (ms > 0 && !sockets.HoldsAll(address))
             _loopMs.Charge(address, ms);
     }
+
+    private static AddressRate RelayRate(int bytesPerSecond, TimeProvider time) =>
+        new(bytesPerSecond, RelayedBurstBytes / bytesPerSecond, time);
 }

@@ -18,7 +18,7 @@ internal sealed class AddressRate(double perSecond, double burstSeconds, TimePro
     private const int DebtorsMax = 65_536;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<AddressPrefix, double> _paidAtSeconds = [];
+    private readonly Dictionary<(AddressPrefix Prefix, PeerId Target), double> _paidAtSeconds = [];
     private readonly long _started = time.GetTimestamp();
     private int _sweepCount = SweepCountMin;
 
@@ -26,11 +26,15 @@ internal sealed class AddressRate(double perSecond, double burstSeconds, TimePro
     public bool Has(string address, double cost)
     {
         lock (_lock)
-            return WaitSeconds(address, cost, NowSeconds()) == 0;
+            return WaitSeconds(address, target: default, cost, NowSeconds()) == 0;
     }
 
     /// <summary>Takes units if they are available now.</summary>
     public bool TryTake(string address, double cost = 1) => Reserve(address, cost, TimeSpan.Zero) is not null;
+
+    /// <summary>The same, for a limit that applies to each player that an address sends to.</summary>
+    public bool TryTake(string address, PeerId target, double cost) =>
+        Reserve(address, cost, TimeSpan.Zero, target) is not null;
 
     /// <summary>Takes units, even if that puts the address in debt.</summary>
     /// <returns>How long the caller should wait before it uses them.</returns>
@@ -40,34 +44,35 @@ internal sealed class AddressRate(double perSecond, double burstSeconds, TimePro
     /// <returns>
     /// How long the caller has to wait before it uses them; null if the wait is too long, and nothing was taken.
     /// </returns>
-    public TimeSpan? Reserve(string address, double cost, TimeSpan waitMax)
+    public TimeSpan? Reserve(string address, double cost, TimeSpan waitMax, PeerId target = default)
     {
         lock (_lock)
         {
             var now = NowSeconds();
-            var wait = WaitSeconds(address, cost, now);
+            var wait = WaitSeconds(address, target, cost, now);
             if (wait > waitMax.TotalSeconds)
                 return null;
             if (_paidAtSeconds.Count >= _sweepCount)
                 Sweep(now);
             foreach (var prefix in AddressPrefix.Of(address))
-                _paidAtSeconds[prefix] = PaidAt(prefix, now) + (cost / perSecond / prefix.Weight);
+                _paidAtSeconds[(prefix, target)] = PaidAt(prefix, target, now) + (cost / perSecond / prefix.Weight);
             return TimeSpan.FromSeconds(wait);
         }
     }
 
     private double NowSeconds() => time.GetElapsedTime(_started).TotalSeconds;
 
-    private double PaidAt(AddressPrefix prefix, double now) => Math.Max(now, _paidAtSeconds.GetValueOrDefault(prefix));
+    private double PaidAt(AddressPrefix prefix, PeerId target, double now) =>
+        Math.Max(now, _paidAtSeconds.GetValueOrDefault((prefix, target)));
 
     /// <summary>A cost above the burst passes when the network has no debt.</summary>
-    private double WaitSeconds(string address, double cost, double now)
+    private double WaitSeconds(string address, PeerId target, double cost, double now)
     {
         var wait = 0.0;
         foreach (var prefix in AddressPrefix.Of(address))
         {
             var allowed = Math.Max(0, burstSeconds - (cost / perSecond / prefix.Weight));
-            wait = Math.Max(wait, PaidAt(prefix, now) - now - allowed);
+            wait = Math.Max(wait, PaidAt(prefix, target, now) - now - allowed);
         }
 
         // A shorter wait is a rounding error.
@@ -76,10 +81,10 @@ internal sealed class AddressRate(double perSecond, double burstSeconds, TimePro
 
     private void Sweep(double now)
     {
-        foreach (var (prefix, paidAt) in _paidAtSeconds)
+        foreach (var (key, paidAt) in _paidAtSeconds)
         {
             if (paidAt <= now)
-                _paidAtSeconds.Remove(prefix);
+                _paidAtSeconds.Remove(key);
         }
 
         if (_paidAtSeconds.Count > DebtorsMax)

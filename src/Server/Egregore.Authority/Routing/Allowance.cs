@@ -1,11 +1,12 @@
 using Egregore.Wire;
+using Egregore.World;
 using Egregore.World.Replication;
 
 namespace Egregore.Authority.Routing;
 
 /// <summary>
 /// The state of a client's rate limits. A connection starts with its own. After the hello it uses its key's,
-/// which outlives connections and sessions, so reconnecting refills nothing.
+/// which outlives connections and sessions, so neither reconnecting nor crossing a border refills anything.
 /// </summary>
 /// <remarks>
 /// The buckets belong to the reading thread of the key's one connection. A replaced connection is closed first, so it
@@ -34,6 +35,9 @@ internal sealed class Allowance(AuthorityOptions limits, long nowMs)
 
     /// <summary>The half of <see cref="Bytes"/> that large calls may use. For the world's loop only.</summary>
     public TokenBucket Pieces = new(limits.BytesPerSecond / 2, 2 * limits.BytesPerSecond, nowMs);
+
+    /// <summary>The steps of its reducer calls. For the world's loop only.</summary>
+    public StepThrottle Steps { get; } = new();
 
     /// <summary>When it may next be introduced to distant players. For the world's loop only.</summary>
     public long IntroductionsDueMs { get; set; }

@@ -90,9 +90,6 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
     /// <summary>Its messages that were dropped because their receivers read too slowly.</summary>
     public RelayLosses Losses { get; } = new();
 
-    /// <summary>The bytes that each address may have relayed to it. Null until the first.</summary>
-    public AddressRate? Relayed { get; set; }
-
     /// <summary>The limit that it has exceeded last; null if it has kept all. Any thread.</summary>
     public string? ThrottledFor { get; private set; }
 

@@ -27,13 +27,6 @@ internal sealed partial class MessageRouter(
     // How far a message's timestamp may be ahead of the server's clock.
     private const int ClockSkewMsMax = 5_000;
 
-    // What one address may have relayed to one player. Unless modules use the mesh, that is only
-    // signals and heartbeats.
-    private const int RelayedBytesPerSecond = 2 * 1024;
-    private const int RelayedModuleBytesPerSecond = 32 * 1024;
-    private const double RelayedBurstBytes = 64 * 1024;
-    private const int RelayedHeaderBytes = 64;
-
     private readonly WorldDefinition _game = game;
     private readonly SessionTable _sessions = sessions;
     private readonly CommandQueue _commands = commands;
@@ -284,9 +277,11 @@ internal sealed partial class MessageRouter(
         // It is no offence: a player may withdraw its consent while signals are in flight.
         if (!_links.MayRelay(session, envelope) || (other is not null && !_links.MayRelay(other, envelope)))
             return;
-        if (other?.Connection is null && ghosts?.TryRelay(session.Peer, target, envelope) == true)
-            return;
-        if (other?.Connection is { } receiver && !MayRelay(connection.Address, receiver, envelope.Payload.Length))
+        // Invented targets are not charged: they would crowd real ones out of the table.
+        var isKnown = other is not null || ghosts?.Find(target) is not null;
+        if (
+            isKnown && !_services.Budgets.TryRelay(connection.Address, target, envelope.Payload.Length, _hasMeshModules)
+        )
         {
             const string Text = "too many bytes for one peer";
             connection.Throttle(Text);
@@ -294,6 +289,8 @@ internal sealed partial class MessageRouter(
             return;
         }
 
+        if (other?.Connection is null && ghosts?.TryRelay(session.Peer, target, envelope) == true)
+            return;
         var result = (other == session ? null : other?.Connection?.Relay(envelope, session.Peer)) ?? RelayResult.Gone;
         switch (result)
         {
@@ -308,15 +305,6 @@ internal sealed partial class MessageRouter(
                 Drop(connection, header.Sequence, envelope.Payload.Length, target);
                 break;
         }
-    }
-
-    private bool MayRelay(string address, Connection receiver, int bytes)
-    {
-        if (Slots.HoldsAll(address))
-            return true;
-        var rate = _hasMeshModules ? RelayedModuleBytesPerSecond : RelayedBytesPerSecond;
-        receiver.Relayed ??= new AddressRate(rate, RelayedBurstBytes / rate, _services.Time);
-        return receiver.Relayed.TryTake(address, RelayedHeaderBytes + bytes);
     }
 
     /// <summary>

@@ -259,7 +259,9 @@ internal sealed class Admission(
         session.LinksWithStrangers = hello.LinksWithStrangers;
         world.Links.OnJoining();
         connection.Allowance = session.Allowance ??= _sessions.FindAllowance(peer) ?? connection.Allowance;
-        var viewer = _transactor.Sessions.Find(session.Id)!.Viewer;
+        var state = _transactor.Sessions.Find(session.Id)!;
+        state.Throttle = connection.Allowance.Steps;
+        var viewer = state.Viewer;
         (viewer.Budget, viewer.Window) = (connection.Allowance.Rows, connection.Window);
         // Such a client may get other tables later, which the datagrams in flight would not fit.
         var isInterim =

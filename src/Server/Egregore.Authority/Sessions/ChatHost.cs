@@ -37,10 +37,25 @@ internal sealed class ChatHost(
     /// <summary>Whether the game's <c>OnChat</c> sees each message. Its sender then receives the result, too.</summary>
     public bool IsFiltered => isFiltered;
 
-    /// <summary>Queues a message for every player but its sender. A player with a full queue misses it.</summary>
-    public static void Deliver(SessionTable sessions, in EnvelopeView envelope)
+    /// <summary>
+    /// Queues a message from this world or a neighbouring zone for every player but its sender. A player with a full
+    /// queue misses it.
+    /// </summary>
+    /// <param name="message">A valid envelope.</param>
+    /// <param name="address">The sender's address, which pays for all copies.</param>
+    /// <param name="nowMs">The server's clock.</param>
+    /// <returns>False if the world's budget for chat, or the address's share of it, is used up.</returns>
+    public bool TryDeliver(ReadOnlySpan<byte> message, string address, long nowMs)
     {
         var all = sessions.All;
+        var cost = message.Length * all.Length;
+        if (!_addressBytes.TryTake(address, cost) || !_bytes.TryTake(cost, nowMs))
+        {
+            ServerMeter.Refused(RefusalCode.RateLimited);
+            return false;
+        }
+
+        EnvelopeCodec.TryRead(message, out var envelope);
         foreach (var session in all)
         {
             if (session.Peer == envelope.Sender)
@@ -49,6 +64,8 @@ internal sealed class ChatHost(
             if (all.Length <= FlushedMax)
                 session.Flush();
         }
+
+        return true;
     }
 
     /// <summary>The message for a player that an operator or the game has muted; null if it is not muted.</summary>
@@ -80,19 +97,16 @@ internal sealed class ChatHost(
         }
 
         var bytes = _envelope.AsSpan(0, EnvelopeCodec.Write(_envelope, Kind.Chat, 0, text, sender: sender.Peer));
-        var cost = bytes.Length * sessions.All.Length;
-        if (!_addressBytes.TryTake(sender.Address, cost) || !_bytes.TryTake(cost, nowMs))
+        if (!TryDeliver(bytes, sender.Address, nowMs))
         {
-            ServerMeter.Refused(RefusalCode.RateLimited);
             Refuse(sender, "The chat is too busy, so your message was not sent. Try again in a moment.");
             return;
         }
 
-        EnvelopeCodec.TryRead(bytes, out var envelope);
-        Deliver(sessions, envelope);
-        ghosts?.RelayToZones(bytes);
+        ghosts?.RelayToZones(bytes, sender.Address);
         if (!isFiltered)
             return;
+        EnvelopeCodec.TryRead(bytes, out var envelope);
         sender.Connection?.Relay(envelope, sender.Peer);
         sender.Flush();
     }

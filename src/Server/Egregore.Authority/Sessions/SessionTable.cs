@@ -7,7 +7,7 @@ namespace Egregore.Authority.Sessions;
 /// <summary>
 /// All connections and sessions. Lookups are lock-free; sessions are added and removed by the world's loop alone.
 /// </summary>
-internal sealed class SessionTable(AuthorityOptions options)
+internal sealed class SessionTable(AuthorityOptions options, DepartedAllowances departed)
 {
     // This many sessions have no phase, so that a room stores all its positions in one commit.
     private const int UnphasedMax = 32;
@@ -19,10 +19,6 @@ internal sealed class SessionTable(AuthorityOptions options)
     private readonly ConcurrentDictionary<PeerId, Session> _byPeer = new();
     private readonly ConcurrentDictionary<ulong, Session> _byId = new();
     private readonly ConcurrentDictionary<long, Connection> _connections = new();
-
-    // The allowances of the last SessionsMax keys that left. Evicting one takes that many other keys, and each of those
-    // has its own allowance anyway.
-    private readonly OrderedDictionary<PeerId, Allowance> _departed = [];
     private readonly Dictionary<PeerId, Session> _bots = [];
     private long _lastConnection;
     private int _phaseMs;
@@ -60,7 +56,7 @@ internal sealed class SessionTable(AuthorityOptions options)
     public SlotResult CheckSlot(string address) => _slots.Check(address);
 
     /// <summary>The allowance of a key's session, or of its last one; null if none is remembered.</summary>
-    public Allowance? FindAllowance(PeerId peer) => Find(peer)?.Allowance ?? _departed.GetValueOrDefault(peer);
+    public Allowance? FindAllowance(PeerId peer) => Find(peer)?.Allowance ?? departed.Find(peer);
 
     public void Add(Session session)
     {
@@ -89,11 +85,8 @@ internal sealed class SessionTable(AuthorityOptions options)
             if (!session.IsSpectator)
                 _slots.Return(session.Address);
             _all = [.. _all.Where(other => other != session)];
-            _departed.Remove(session.Peer);
             if (session.Allowance is { } allowance)
-                _departed.Add(session.Peer, allowance);
-            if (_departed.Count > options.SessionsMax)
-                _departed.RemoveAt(0);
+                departed.Add(session.Peer, allowance);
         }
 
         _byPeer.TryRemove(KeyValuePair.Create(session.Peer, session));

@@ -18,7 +18,7 @@ internal sealed class ZoneGhosts(MotionHost motion, int stateBytes)
     private const int ForgottenMs = 10_000;
 
     private readonly ConcurrentDictionary<PeerId, Ghost> _ghosts = new();
-    private readonly ConcurrentQueue<(ZoneId Zone, byte[] Envelope)> _relays = new();
+    private readonly ConcurrentQueue<(ZoneId Zone, ZoneRelay Relay)> _relays = new();
 
     /// <summary>Wakes the loop, which sends the queued messages.</summary>
     public required Action Woken { get; init; }
@@ -42,29 +42,29 @@ internal sealed class ZoneGhosts(MotionHost motion, int stateBytes)
             envelope.Time,
             envelope.Signature
         );
-        _relays.Enqueue((ghost.Zone, bytes.AsSpan(0, length).ToArray()));
+        _relays.Enqueue((ghost.Zone, new ZoneRelay { Envelope = bytes.AsMemory(0, length) }));
         Woken();
         return true;
     }
 
-    /// <summary>Passes an envelope without a target on to each zone that has a player near the border.</summary>
-    public void RelayToZones(ReadOnlySpan<byte> envelope)
+    /// <summary>Passes a chat message on to each zone that has a player near the border.</summary>
+    public void RelayToZones(ReadOnlySpan<byte> envelope, string address)
     {
         if (_ghosts.IsEmpty || _relays.Count >= RelaysMax)
             return;
-        var bytes = envelope.ToArray();
+        var relay = new ZoneRelay { Envelope = envelope.ToArray(), Address = address };
         foreach (var zone in _ghosts.Select(ghost => ghost.Value.Zone).Distinct())
-            _relays.Enqueue((zone, bytes));
+            _relays.Enqueue((zone, relay));
         Woken();
     }
 
     /// <summary>Takes the queued messages, by their zone.</summary>
-    public ILookup<ZoneId, byte[]> TakeRelays()
+    public ILookup<ZoneId, ZoneRelay> TakeRelays()
     {
-        var taken = new List<(ZoneId Zone, byte[] Envelope)>();
+        var taken = new List<(ZoneId Zone, ZoneRelay Relay)>();
         while (_relays.TryDequeue(out var relay))
             taken.Add(relay);
-        return taken.ToLookup(relay => relay.Zone, relay => relay.Envelope);
+        return taken.ToLookup(one => one.Zone, one => one.Relay);
     }
 
     /// <summary>Whether messages are queued.</summary>
@@ -109,11 +109,19 @@ internal sealed class ZoneGhosts(MotionHost motion, int stateBytes)
             motion.Remove(Release(peer)!);
     }
 
-    /// <summary>Forgets ghosts that no zone has reported for some time.</summary>
-    public void Sweep(long nowMs)
+    /// <summary>Forgets the ghosts that no zone has reported for some time, and returns them.</summary>
+    public (PeerId Peer, ZoneId Zone)[] Sweep(long nowMs)
     {
-        foreach (var (peer, ghost) in _ghosts.Where(ghost => nowMs - ghost.Value.SeenMs > ForgottenMs))
-            Forget(ghost.Zone, peer);
+        (PeerId Peer, ZoneId Zone)[] silent =
+        [
+            .. _ghosts
+                .Where(one => nowMs - one.Value.SeenMs > ForgottenMs)
+                .Select(one => (one.Key, one.Value.Zone))
+                .OrderBy(one => one.Key),
+        ];
+        foreach (var (peer, zone) in silent)
+            Forget(zone, peer);
+        return silent;
     }
 
     private Ghost Add(PeerId peer, string name, long nowMs) =>

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Zones;
@@ -8,8 +10,8 @@ namespace Egregore.Authority.Zones;
 // Neighbouring zones replicate the rows and players near their border to each other.
 internal sealed partial class ZoneHost
 {
-    /// <summary>Modules' messages are dropped while this many bytes wait for a neighbour.</summary>
-    private const int ModuleBytesQueuedMax = 512 * 1024;
+    /// <summary>The messages of players and modules are dropped while this many bytes wait for a neighbour.</summary>
+    private const int RelayBytesQueuedMax = 512 * 1024;
 
     private const int CellUnits = 16;
 
@@ -22,12 +24,10 @@ internal sealed partial class ZoneHost
         var cells = Math.Min(_borderCells, Math.Ceiling(distance / CellUnits) + HysteresisCells);
         foreach (var (next, neighbour) in _neighbours)
         {
-            var isListening = neighbour is { Watch: not null, ModuleBytes: < ModuleBytesQueuedMax };
-            if (!isListening || _map.Outside(next, cell) > cells)
+            if (neighbour.Watch is null || _map.Outside(next, cell) > cells)
                 continue;
             var bytes = new byte[EnvelopeCodec.SizeMax(payload.Length)];
-            neighbour.Relays.Add(bytes[..EnvelopeCodec.Write(bytes, Kind.Module, 0, payload)]);
-            neighbour.ModuleBytes += bytes.Length;
+            neighbour.Queue(new ZoneRelay { Envelope = bytes[..EnvelopeCodec.Write(bytes, Kind.Module, 0, payload)] });
         }
     }
 
@@ -42,7 +42,8 @@ internal sealed partial class ZoneHost
                 neighbour.Watch = null;
             }
 
-            neighbour.Relays.AddRange(relays[next]);
+            foreach (var relay in relays[next])
+                neighbour.Queue(relay);
             SendUpdate(next, neighbour, nowMs);
         }
     }
@@ -73,16 +74,16 @@ internal sealed partial class ZoneHost
         foreach (var peer in message.Gone)
             Ghosts.Forget(from, Read(peer));
         foreach (var relay in message.Relays)
-            Relay(relay.Envelope.Span, nowMs);
+            Relay(relay, nowMs);
     }
 
-    private void Relay(ReadOnlySpan<byte> bytes, long nowMs)
+    private void Relay(ZoneRelay relay, long nowMs)
     {
-        if (EnvelopeCodec.TryRead(bytes, out var envelope) != VerifyError.None)
+        if (EnvelopeCodec.TryRead(relay.Envelope.Span, out var envelope) != VerifyError.None)
             return;
         if (envelope.Header.Kind == Kind.Chat)
         {
-            ChatHost.Deliver(_sessions, envelope);
+            _chat.TryDeliver(relay.Envelope.Span, relay.Address, nowMs);
         }
         else if (envelope.Header.Kind == Kind.Module)
         {
@@ -95,6 +96,17 @@ internal sealed partial class ZoneHost
         }
     }
 
+    /// <summary>No zone keeps their rows up to date any more, as when nobody here is near the border.</summary>
+    private void ForgetSilentGhosts(long nowMs)
+    {
+        if (Ghosts.Sweep(nowMs) is not [_, ..] silent)
+            return;
+        _partition.Borders.RemoveGhosts(silent.Select(ghost => ghost.Peer), nowMs);
+        // A neighbour that has only stalled must send them again.
+        foreach (var (_, zone) in silent.Where(ghost => ghost.Zone != _map.Here))
+            Find(zone).RequestedMs = NeverMs;
+    }
+
     /// <summary>Subscribes to the neighbouring zones that players here can see.</summary>
     private void WatchNeighbours(long nowMs)
     {
@@ -104,6 +116,8 @@ internal sealed partial class ZoneHost
             _undone = _transactor.Journal.Undone;
             foreach (var neighbour in _neighbours.Values)
                 neighbour.RequestedMs = NeverMs;
+            // So may the deletion of copies.
+            _partition.Borders.RemoveGhosts(_partition.Players.Known.Where(peer => Ghosts.Find(peer) is null), nowMs);
             Resume();
         }
 
@@ -148,17 +162,15 @@ internal sealed partial class ZoneHost
             }
         }
 
-        if (update is null && ghosts is null && neighbour.Relays.Count == 0)
+        if (update is null && ghosts is null && !neighbour.HasRelays)
             return;
         var message = new ZoneMessage
         {
             News = update,
             Ghosts = ghosts,
             Gone = [.. (update?.Players ?? []).Where(HasLeft).Select(player => player.Peer)],
-            Relays = [.. neighbour.Relays.Select(envelope => new ZoneRelay { Envelope = envelope })],
+            Relays = neighbour.TakeRelays(),
         };
-        neighbour.Relays.Clear();
-        neighbour.ModuleBytes = 0;
         neighbour.IsSending = true;
         _messenger.Post(
             next,
@@ -255,6 +267,9 @@ internal sealed partial class ZoneHost
 
     private sealed class Neighbour
     {
+        private readonly ImmutableArray<ZoneRelay>.Builder _relays = ImmutableArray.CreateBuilder<ZoneRelay>();
+        private int _relayBytes;
+
         /// <summary>Its subscription to this zone; null if none of its players can see across.</summary>
         public BorderWatch? Watch { get; set; }
 
@@ -268,9 +283,24 @@ internal sealed partial class ZoneHost
 
         public long GhostsSentMs { get; set; }
 
-        public List<byte[]> Relays { get; } = [];
+        public bool HasRelays => _relays.Count > 0;
 
-        /// <summary>The size of the modules' messages among <see cref="Relays"/>.</summary>
-        public int ModuleBytes { get; set; }
+        public void Queue(ZoneRelay relay)
+        {
+            if (_relayBytes >= RelayBytesQueuedMax)
+            {
+                ServerMeter.RelaysDropped.Add(1);
+                return;
+            }
+
+            _relays.Add(relay);
+            _relayBytes += relay.Envelope.Length;
+        }
+
+        public ImmutableArray<ZoneRelay> TakeRelays()
+        {
+            _relayBytes = 0;
+            return _relays.DrainToImmutable();
+        }
     }
 }

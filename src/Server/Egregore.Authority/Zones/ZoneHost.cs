@@ -50,10 +50,12 @@ internal sealed partial class ZoneHost
     private readonly Uploads _uploads;
     private readonly ModuleSet _modules;
     private readonly LinkHost _links;
+    private readonly ChatHost _chat;
     private readonly AuthorityServices _services;
     private readonly ZoneMessenger _messenger;
     private readonly Action<Session, Handoff> _moved;
     private readonly Action _wake;
+    private readonly Action<long> _updateNeighbours;
     private readonly int _borderCells;
     private readonly int _sessionsMax;
     private readonly bool _announces;
@@ -91,6 +93,7 @@ internal sealed partial class ZoneHost
         _uploads = world.Uploads;
         _modules = world.Modules;
         _links = world.Links;
+        _chat = world.Chat;
         _services = services;
         _borderCells = options.BorderCells;
         // A neighbour's players may stand beyond its border, and keep seeing a body a little beyond their range.
@@ -100,6 +103,7 @@ internal sealed partial class ZoneHost
         _announces = options.HelloTimeoutMs >= HelloTimeoutMsMin;
         _wake = world.Loop.Wake;
         _moved = world.Departures.HandOff;
+        _updateNeighbours = UpdateNeighbours;
         _log = log;
         Ghosts = new ZoneGhosts(_motion, world.Definition.Motion!.StateSizeBytes) { Woken = _wake };
         _messenger = new ZoneMessenger(world.Definition, zone, services.Zones, _wake);
@@ -204,15 +208,15 @@ internal sealed partial class ZoneHost
 
         foreach (var (peer, departure) in _departures.ToArray())
         {
-            var isDurable = departure.Transaction <= _transactor.DurableTransaction;
-            if (departure.Sending || nowMs < departure.RetryAtMs || !isDurable)
+            if (departure.Sending || nowMs < departure.RetryAtMs)
                 continue;
             if (
                 _partition.Players.WhereIs(peer) is { Handoff.Length: > 0 } whereabouts
                 && whereabouts.Number == departure.Number
             )
             {
-                Send(peer, departure, whereabouts);
+                if (departure.Transaction <= _transactor.DurableTransaction)
+                    Send(peer, departure, whereabouts);
                 continue;
             }
 
@@ -235,7 +239,7 @@ internal sealed partial class ZoneHost
         }
 
         Settle(nowMs);
-        UpdateNeighbours(nowMs);
+        _partition.Borders.ReadDurable(_updateNeighbours, nowMs);
         if (nowMs - _sweptMs < GhostIntervalMs / 2)
             return;
         if (nowMs / JoinsCountedMs != _sweptMs / JoinsCountedMs)
@@ -243,7 +247,7 @@ internal sealed partial class ZoneHost
         _sweptMs = nowMs;
         foreach (var (peer, _) in _stays.Where(stay => stay.Value <= nowMs))
             _stays.Remove(peer);
-        Ghosts.Sweep(nowMs);
+        ForgetSilentGhosts(nowMs);
         _partition.Borders.ForgetAbsentSeats();
         WatchNeighbours(nowMs);
     }

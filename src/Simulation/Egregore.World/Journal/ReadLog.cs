@@ -7,7 +7,7 @@ namespace Egregore.World.Journal;
 /// <summary>
 /// What one reducer call has read that a replay cannot derive from the journal: rows of non-durable and shared tables
 /// as they were before the call, rows that lag compensation has rewound or a ranking has returned, ranks, and the
-/// answers of <see cref="Table{TRow, TKey}.IsLocal"/>.
+/// answers of <see cref="Table{TRow, TKey}.IsLocal"/> and <see cref="ReducerContext.IsLocal"/>.
 /// </summary>
 /// <remarks>
 /// Format: <c>u32 bytes that follow | u32 answers | one byte each</c>, then for each table <c>u32 id | u32 rows that it
@@ -106,7 +106,8 @@ internal sealed class ReadLog
         var reader = new PartReader(bytes);
         reader.UInt32();
         var answers = db.Recorded = new Queue<byte>(reader.Raw(reader.UInt32()).ToArray());
-        db.IsLocal = (_, _) => !answers.TryDequeue(out var answer) || answer != 0;
+        db.IsPlayerLocal = _ => !answers.TryDequeue(out var answer) || answer != 0;
+        db.IsLocal = (_, _) => db.IsPlayerLocal(default);
         while (!reader.IsEnd)
         {
             // If this version of the game cannot use the rows, the replay reports a difference.

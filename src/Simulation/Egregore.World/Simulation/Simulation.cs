@@ -295,7 +295,7 @@ public sealed class Simulation
         Context.IsSimulated = IsReplica || Recorder?.IsInStep == true || call.Reducer?.IsPredicted == true;
         Db.UsedSecret = null;
         if (call.Scheduled is { } scheduled)
-            Db.Table(Db.Definition.Scheduled).Delete(scheduled);
+            Db.Unschedule(scheduled);
         return call.Reducer?.Run(Context, call.Arguments);
     }
 

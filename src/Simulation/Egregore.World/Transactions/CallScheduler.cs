@@ -14,6 +14,10 @@ public sealed class CallScheduler : ISimulationHost
     private const int CallsPerTickMax = 1_000;
     private const int PostponedMax = 10_000;
 
+    private const string WrongHome =
+        "This scheduled call writes in another zone, so it is dropped. Pass the home of its rows to ctx.Schedule: a "
+        + "player, or CallHome.Zone.";
+
     // A broken loop fails at every run, which would flood the log.
     private const int LoopReportEveryMs = 5_000;
 
@@ -120,7 +124,9 @@ public sealed class CallScheduler : ISimulationHost
             if (outcome.Code is RefusalCode.None or RefusalCode.StorageUnavailable)
                 return;
             _throttle.Charge(_transactor.WorldTimeMs, _transactor.PenaltyMs);
-            if (outcome.Code == RefusalCode.Rejected)
+            if (_transactor.Zone?.TargetZone is not null)
+                _output.ReducerFailed(reducer.Title, new ReducerRejectedException(WrongHome));
+            else if (outcome.Code == RefusalCode.Rejected)
                 _output.ReducerRejected(call.Reducer, outcome.Text);
         }
         else

@@ -52,7 +52,7 @@ public sealed class ClientCalls
         // These refusals depend only on the request, so they are sent at once and are not remembered.
         if (Check(reducer, view.Arguments, view.Size, out var arguments) is var (code, text))
             Refuse(session, view.Request, code, text);
-        else if (state.Throttle.IsClosed(_transactor.WorldTimeMs))
+        else if (state.Throttle.IsClosed(_transactor.HostTimeMs))
             Decline(session, view.Request, RefusalCode.RateLimited, TooManySteps);
         else if (reducer is { Result: not null, BytesMax: > WorldLimits.ArgumentBytesMax } && !TryLoad(state, 0))
             Decline(session, view.Request, RefusalCode.RateLimited, TooManyBytes);
@@ -78,7 +78,7 @@ public sealed class ClientCalls
         _transactor.Advance(nowMs);
         if (_transactor.Sessions.Find(session) is not { } state)
             return new(RefusalCode.Unauthenticated, "no such session", 0);
-        if (state.Throttle.IsClosed(_transactor.WorldTimeMs))
+        if (state.Throttle.IsClosed(_transactor.HostTimeMs))
             return new(RefusalCode.RateLimited, TooManySteps, 0);
         var outcome = _transactor.Run(call, state.Peer, nowMs);
         Charge(state);
@@ -152,7 +152,7 @@ public sealed class ClientCalls
     private void Charge(SessionState state)
     {
         var stepsMs = _transactor.Db.Meter.LastSteps * 1_000 / _transactor.Db.Meter.Budget.StepsMax;
-        state.Throttle.Charge(_transactor.WorldTimeMs, Math.Max(_transactor.PenaltyMs, stepsMs));
+        state.Throttle.Charge(_transactor.HostTimeMs, Math.Max(_transactor.PenaltyMs, stepsMs));
     }
 
     /// <summary>Charges a large return value to the player's budget for loading rows, unless that is in debt.</summary>

@@ -117,7 +117,6 @@ public sealed class JournalQueue
         Database.Undo(group.Changes);
         Undone += (long)(_transactor.Transaction - DurableTransaction);
         _transactor.Simulation.Transaction = DurableTransaction;
-        _transactor.Zone?.OnUndone();
         _transactor.Scheduler.OnUndone();
         _transactor.Replicator.OnUndone();
         _snapshot?.AbandonAfter(DurableTransaction, NextGroup);

@@ -14,6 +14,7 @@ public sealed class BorderMirror
     private readonly ZoneMap _map;
     private readonly PlayerHandoffs _players;
     private readonly List<BorderWatch> _watches = [];
+    private readonly List<RowChange> _inFlight = [];
 
     internal BorderMirror(Transactor transactor, ZoneMap map, PlayerHandoffs players) =>
         (_transactor, _map, _players) = (transactor, map, players);
@@ -25,6 +26,22 @@ public sealed class BorderMirror
     {
         _watches.Add(new BorderWatch(_transactor.Db, _map, _players, neighbour, cells));
         return _watches[^1];
+    }
+
+    /// <summary>
+    /// Runs code that takes the watches' updates. Meanwhile the tables have only what is durable, since a neighbour
+    /// shows its copies to players, and stores what its reducers conclude from them.
+    /// </summary>
+    internal void ReadDurable(Action<long> read, long nowMs)
+    {
+        if (_watches.Count > 0)
+            _transactor.Journal.CopyChanges(_inFlight);
+        for (var i = _inFlight.Count - 1; i >= 0; i--)
+            _inFlight[i].Table.Swap(_inFlight[i].After, _inFlight[i].Before);
+        read(nowMs);
+        foreach (var change in _inFlight)
+            change.Table.Swap(change.Before, change.After);
+        _inFlight.Clear();
     }
 
     /// <summary>Applies a neighbour's update.</summary>
@@ -59,8 +76,6 @@ public sealed class BorderMirror
 
     internal void Unwatch(BorderWatch watch) => _watches.Remove(watch);
 
-    internal void Restart() => _watches.ForEach(static watch => watch.Restart());
-
     /// <summary>Passes durable changes to the watches.</summary>
     internal void Record(List<RowChange> changes)
     {
@@ -71,12 +86,14 @@ public sealed class BorderMirror
         }
     }
 
-    /// <summary>Ghosts may have left while this zone was down. Their zones will report the others again.</summary>
-    internal void RemoveGhosts(long nowMs)
+    /// <summary>Deletes the copies of players' rows. Their zones will report them again if they are still near.</summary>
+    internal void RemoveGhosts(IEnumerable<PeerId> players, long nowMs)
     {
-        var ghosts = _players
-            .Moved.Rows.Where(moved => moved is { Zone.Length: > 0, Parcel.Length: 0 })
-            .Select(ghost => new BorderPlayer(PlayerHandoffs.PeerOf(ghost), ghost.Number, IsThere: false, default));
+        var ghosts =
+            from player in players
+            let known = _players.Moved.Find(player)
+            where known is { Zone.Length: > 0, Parcel.Length: 0 }
+            select new BorderPlayer(player, known.Number, IsThere: false, default);
         Apply(new BorderNews([], default, [.. ghosts]), _map.Here, nowMs);
     }
 

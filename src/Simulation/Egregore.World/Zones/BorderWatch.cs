@@ -45,8 +45,8 @@ public sealed class BorderWatch
     }
 
     /// <summary>
-    /// The next update, with about 256 KiB of cells and 2 MiB of players at most; null if there is none. Full cells may
-    /// be ahead of the journal. If those changes are undone, everything is sent again.
+    /// The next update, with about 256 KiB of cells and 2 MiB of players at most; null if there is none. Call it within
+    /// <see cref="BorderMirror.ReadDurable"/>.
     /// </summary>
     /// <param name="players">Players in the zone who can be seen from the neighbour; a set, if they are many.</param>
     public BorderNews? Take(IReadOnlyCollection<PeerId> players)

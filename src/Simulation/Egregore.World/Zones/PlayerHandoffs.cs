@@ -5,8 +5,8 @@ using Egregore.World.Journal;
 namespace Egregore.World.Zones;
 
 /// <summary>
-/// Moves players between zones with their rows and sessions, exactly once. Handoffs are numbered, and the sender's
-/// journal holds each one until the receiver's journal has it.
+/// Moves players between zones with their rows, scheduled calls and sessions, exactly once. Handoffs are numbered, and
+/// the sender's journal holds each one until the receiver's journal has it.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PlayerHandoffs
@@ -26,6 +26,9 @@ public sealed class PlayerHandoffs
     /// <summary>Players who have left, but whose handoff the next zone may not have received yet.</summary>
     public IEnumerable<PeerId> InTransit => Moved.Rows.Where(moved => moved.Parcel.Length > 0).Select(PeerOf);
 
+    /// <summary>The players in <see cref="Moved"/>.</summary>
+    internal IEnumerable<PeerId> Known => Moved.Rows.Select(PeerOf);
+
     /// <summary>A row for each player who has crossed a border, or is visible across one.</summary>
     internal Table<MovedPlayer, PeerId> Moved { get; }
 
@@ -35,12 +38,31 @@ public sealed class PlayerHandoffs
     public Whereabouts? WhereIs(PeerId player) =>
         Moved.Find(player) is { } moved ? new Whereabouts(moved.Zone, moved.Number, moved.Parcel) : null;
 
+    /// <summary>
+    /// The zone that owns a player's rows, as far as this one knows. It names this zone only if that is certain: a
+    /// player of whom it has no record has started in the main world, or is a resident of the zone that its id names.
+    /// </summary>
+    internal ZoneId HomeOf(PeerId player) =>
+        Moved.Find(player) switch
+        {
+            null => Residents.ZoneOf(player).GetValueOrDefault(),
+            { Zone: var name } => ZoneId.TryParse(name, out var zone) ? zone : _map.Here,
+        };
+
+    /// <summary>Takes in a computer player of this zone whose id is from before ids named their zones.</summary>
+    public void Adopt(PeerId resident, long nowMs)
+    {
+        _transactor.Advance(nowMs);
+        if (HomeOf(resident) != _map.Here && Moved.Find(resident) is null)
+            _transactor.Write(() => Put(resident, number: 0, zone: ""));
+    }
+
     /// <summary>Whether a session came here for a call that its client has not sent again yet.</summary>
     internal bool AwaitsCall(ulong session) =>
         _transactor.Sessions.Find(session) is { } state && state.RedirectedBy > state.Request;
 
     /// <summary>
-    /// Packs a player's rows, and its session if it has one. <see cref="WhereIs"/> returns that handoff until
+    /// Packs a player's rows and scheduled calls, and its session if it has one. <see cref="WhereIs"/> returns that handoff until
     /// <see cref="Delivered"/>.
     /// </summary>
     /// <returns>
@@ -54,7 +76,7 @@ public sealed class PlayerHandoffs
         if (moved is not null ? moved.Zone.Length > 0 : _map.Here != default)
             return 0;
         var state = _transactor.Sessions.Find(player) ?? new SessionState(0, player);
-        (Table Table, object Row)[] rows = [.. RowsOf(player)];
+        (Table Table, object Row)[] rows = [.. RowsOf(player), .. PlayerCalls.RowsOf(_transactor.Db, player)];
         var handoff = new PartWriter();
         handoff.UInt32(state.RedirectedBy);
         state.Write(handoff);
@@ -145,7 +167,7 @@ public sealed class PlayerHandoffs
             _transactor.Write(() => Put(player, number, moved.Zone));
     }
 
-    internal static PeerId PeerOf(MovedPlayer moved) => new(moved.High, moved.Low);
+    private static PeerId PeerOf(MovedPlayer moved) => new(moved.High, moved.Low);
 
     internal IEnumerable<(Table Table, object Row)> RowsOf(PeerId player) =>
         _transactor.Db.Tables.ToArray().SelectMany(table => table.RowsOf(player).Select(row => (table, row)));

@@ -32,9 +32,13 @@ public sealed class ZonePartition
         Map = new ZoneMap(game.ZoneCells, zone);
         Players = new PlayerHandoffs(transactor, Map);
         Borders = new BorderMirror(transactor, Map, Players);
-        (_db.Guard, _db.IsLocal) = (Guard, IsLocal);
-        _db.GuardPlayer = player => Guard(HomeOf(player));
-        Borders.RemoveGhosts(nowMs);
+        _db.Zone = zone;
+        _db.Guard = (table, row) => Guard(HomeOf(table, row));
+        _db.GuardPlayer = player => Guard(Players.HomeOf(player));
+        _db.IsLocal = (table, row) => IsHere(HomeOf(table, row));
+        _db.IsPlayerLocal = player => IsHere(Players.HomeOf(player));
+        // Ghosts may have left while this zone was down.
+        Borders.RemoveGhosts(Players.Known, nowMs);
     }
 
     /// <summary>Which zone owns which cells.</summary>
@@ -68,8 +72,6 @@ public sealed class ZonePartition
         return true;
     }
 
-    internal void OnUndone() => Borders.Restart();
-
     internal static void Drop(IEnumerable<(Table Table, object Row)> rows)
     {
         foreach (var (table, row) in rows.ToArray())
@@ -86,8 +88,6 @@ public sealed class ZonePartition
             ? (table, row)
             : throw new ReducerRejectedException("the other zone runs another version of the game");
 
-    private void Guard(Table table, object row) => Guard(HomeOf(table, row));
-
     private void Guard(ZoneId home)
     {
         if (home == Map.Here)
@@ -96,20 +96,15 @@ public sealed class ZonePartition
         throw new ReducerRejectedException("That is across a zone border. Move a little closer.");
     }
 
-    private bool IsLocal(Table table, object row)
+    private bool IsHere(ZoneId home)
     {
-        var isLocal = HomeOf(table, row) == Map.Here;
+        var isLocal = home == Map.Here;
         _db.Reads?.RecordIsLocal(isLocal);
         return isLocal;
     }
 
     private ZoneId HomeOf(Table table, object row) =>
         table.HomeCellOf(row) is { } cell ? Map.Of(cell)
-        : table.OwnerOf(row) is { } owner ? HomeOf(owner)
+        : table.OwnerOf(row) is { } owner ? Players.HomeOf(owner)
         : Map.Here;
-
-    private ZoneId HomeOf(PeerId player) =>
-        Players.Moved.Find(player) is { Zone: not "" and var zone } && ZoneId.TryParse(zone, out var home)
-            ? home
-            : Map.Here;
 }
