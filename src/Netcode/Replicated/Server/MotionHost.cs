@@ -148,6 +148,7 @@ internal sealed partial class MotionHost
         session.Handle = handle;
         session.RelevanceUpdatedMs = 0;
         session.ChargedBytes = session.Connection?.BytesQueued ?? 0;
+        Invariant.Check(_byHandle[handle] is not { } holder || holder == session || holder == before);
         _byHandle[handle] = session;
         if (session.LastState.Length > 0)
             UpdateBody(session, AvatarChanges.Edited);
@@ -207,6 +208,7 @@ internal sealed partial class MotionHost
     {
         if (session.Handle == 0)
             return;
+        Invariant.Check(_byHandle[session.Handle] == session);
         InvalidateViewersOf(session);
         _byHandle[session.Handle] = null;
         _interest.Leave(session.Handle);

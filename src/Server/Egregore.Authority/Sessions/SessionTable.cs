@@ -60,6 +60,7 @@ internal sealed class SessionTable(AuthorityOptions options, DepartedAllowances 
 
     public void Add(Session session)
     {
+        Invariant.Check(Find(session.Id) is null && Find(session.Peer) is null);
         WasUsed = true;
         if (_all.Length >= UnphasedMax)
             session.PhaseMs = _phaseMs = (_phaseMs + PhaseStepMs) % PhasePeriodMs;

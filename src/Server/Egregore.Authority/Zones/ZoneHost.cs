@@ -373,6 +373,7 @@ internal sealed partial class ZoneHost
     private void Send(PeerId peer, Departure departure, Whereabouts whereabouts)
     {
         var next = ZoneId.TryParse(whereabouts.Zone, out var zone) ? zone : default;
+        Invariant.Check(next != _map.Here && !departure.Sending);
         departure.Sending = true;
         var handoff = new ZoneHandoff
         {

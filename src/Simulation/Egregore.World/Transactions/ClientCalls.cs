@@ -96,6 +96,7 @@ public sealed class ClientCalls
 
     internal void OnDurable(in PendingAnswer pending)
     {
+        Invariant.Check(pending.Answer.Transaction <= _transactor.DurableTransaction);
         pending.Session.MarkGiven(pending.Answer.Request);
         pending.Session.Viewer.IsAnswered = true;
         Send(pending.Session.Id, pending.Answer);
@@ -107,6 +108,7 @@ public sealed class ClientCalls
     private bool TryRun(SessionState state, in CallRequestView view, ReducerDefinition reducer, object arguments)
     {
         var previous = state.Request;
+        Invariant.Check(view.Request > previous && !state.HasEnded);
         var outcome = _transactor.Execute(
             new(RecordKind.Action, reducer, arguments)
             {

@@ -71,6 +71,7 @@ public sealed class JournalQueue
     {
         if (_writing is not null || _open.IsEmpty)
             return null;
+        Invariant.Check(!_db.IsInTransaction && _spare.IsEmpty);
         BeforeGroup?.Invoke();
         // A player who joins, or whose call has changed shared rows, gets them with this group.
         _db.Shared?.Update();
@@ -111,6 +112,7 @@ public sealed class JournalQueue
     /// <exception cref="InvalidOperationException">This is not the group that is being written.</exception>
     public void Failed(JournalGroup group, string reason)
     {
+        Invariant.Check(!_db.IsInTransaction && group.Number == NextGroup);
         _db.Shared?.Undo();
         Recycle(group);
         Database.Undo(_open.Changes);

@@ -80,6 +80,7 @@ public sealed class SessionRegistry
         );
         if (outcome.Code != RefusalCode.None)
             return new(outcome.Code, outcome.Text) { Beyond = _transactor.Zone?.TargetZone };
+        Invariant.Check(Find(peer) is null);
         var state = new SessionState(id, peer);
         state.Viewer.OpenedAt = outcome.Transaction;
         _sessions.Add(id, state);
@@ -136,6 +137,7 @@ public sealed class SessionRegistry
     /// <summary>Adds a session whose arrival from another zone was just recorded.</summary>
     internal void AddArrived(SessionState state)
     {
+        Invariant.Check(Find(state.Peer) is null);
         _sessions.Add(state.Id, state);
         _disconnected.Add(state);
         _transactor.Journal.Await(state, RecordKind.Arrived);

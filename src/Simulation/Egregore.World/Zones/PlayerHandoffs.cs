@@ -141,6 +141,7 @@ public sealed class PlayerHandoffs
                 Write = () => Unpack(rows.Span, state.Peer, number),
             }
         );
+        Invariant.Check(outcome.Code != RefusalCode.None || HomeOf(state.Peer) == _map.Here);
         if (outcome.Code == RefusalCode.None && state.Id != 0)
             _transactor.Sessions.AddArrived(state);
         return outcome;
