@@ -199,6 +199,8 @@
       href: internals/webrtc.md
     - name: WebAssembly
       href: internals/wasm.md
+    - name: The simulator
+      href: internals/simulator.md
     - name: Benchmarks
       href: internals/bench.md
     - name: Measuring cheats

@@ -56,6 +56,7 @@ internal sealed class SimulateCommand : Command
     {
         foreach (var option in (Option[])[_seed, _seeds, _scenario, _peers, _latency, _loss, _tickRate, _json])
             Add(option);
+        Add(new SimulateAllCommand());
         Add(new SimulateWorkCommand());
         Add(new SimulateImmunityCommand());
         Add(new SimulateCheatsCommand());

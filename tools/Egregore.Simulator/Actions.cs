@@ -1,0 +1,174 @@
+using Egregore.Simulator.Devices;
+using Egregore.Wire;
+
+namespace Egregore.Simulator;
+
+/// <summary>One kind of step.</summary>
+/// <param name="Weight">How often it is drawn, relative to the others.</param>
+/// <param name="Play">Performs it.</param>
+internal sealed record ScriptAction(int Weight, Action<Turn> Play)
+{
+    /// <summary>Only games with these features have it.</summary>
+    public Features Needs { get; init; }
+
+    /// <summary>Whether every script has it.</summary>
+    public bool IsEssential { get; init; }
+}
+
+/// <summary>Everything that can happen in a script. No action knows of another, or of a particular bug.</summary>
+internal static class Actions
+{
+    public static IReadOnlyList<ScriptAction> All { get; } = [.. Time(), .. Faults(), .. Messages(), .. Calls()];
+
+    private static ScriptAction[] Time() =>
+        [
+            new(50, turn => turn.Stage.Wait(turn.Random.Next(60) / 1_000.0)) { IsEssential = true },
+            new(16, turn => turn.Stage.Wait(turn.Random.Next(600) / 1_000.0)) { IsEssential = true },
+            new(2, turn => turn.Stage.Wait(turn.Random.Pick([2, 4, 4, 4, 12]))),
+        ];
+
+    private static ScriptAction[] Faults() =>
+        [
+            Fault(2, "kill", turn => turn.Machine.Restart(kill: true, turn.Number(0, 2))),
+            Fault(1, "stop and start", turn => turn.Machine.Restart(kill: false, turn.Number(0, 4))),
+            Fault(1, "deploy", turn => turn.Machine.Restart(turn.Flip(), downSeconds: 1, isDeploy: true)),
+            Fault(1, "fill the disk", turn => turn.Stage.World.IsDiskFull = true),
+            Fault(1, "fail some writes", turn => turn.Machine.FailingWritesPercent = turn.Number(1, 50)),
+            Fault(2, "fail over after writes", turn => turn.Machine.WritesUntilFailover = turn.Number(1, 8)),
+            Fault(5, "repair the disk", turn => turn.Machine.RepairDisk()) with
+            {
+                IsEssential = true,
+            },
+            Fault(3, "commit in ms", turn => turn.Machine.SetCommitTime(turn.Number(1, 150))),
+            Fault(2, "commit shared rows in ms", turn => turn.Machine.SetSharedCommitTime(turn.Number(1, 150))),
+            Fault(2, "write snapshots", turn => turn.Machine.RequestSnapshots()),
+            Fault(1, "set the load", turn => turn.Machine.SetLoad(turn.Number(0, 1) * 100)),
+            Fault(2, "disturb zones", turn => turn.Machine.ZoneFaultsPercent = turn.Number(0, 2) * 20) with
+            {
+                Needs = Features.Zones,
+            },
+        ];
+
+    private static ScriptAction[] Messages() =>
+        [
+            new(3, turn => Join(turn, turn.Room())),
+            Message(4, turn => turn.Device.Search(turn.Random), Features.Rooms),
+            Message(4, turn => turn.Device.Leave(mayReturn: false)),
+            Message(3, turn => turn.Device.Leave(mayReturn: true)),
+            Message(3, turn => turn.Device.Cut(turn.Random)),
+            Message(3, turn => turn.Device.ChangeLine(turn.Random)),
+            Message(20, turn => turn.Device.Move(turn.Random), Features.Motion),
+            Message(5, turn => turn.Device.AddSeat(turn.Random.Next(1, MatrixGame.SeatsMax)), Features.LocalSeats),
+            Message(2, turn => turn.Device.RemoveSeat(turn.Random.Next(1, MatrixGame.SeatsMax)), Features.LocalSeats),
+            Message(10, turn => turn.Device.Predict(turn.Random.Pick(Enum.GetValues<PredictionLevel>()))),
+            Message(2, turn => turn.Device.RequestReplay((uint)turn.Random.Next(20)), Features.Replays),
+            Message(3, turn => turn.Device.LookAt(turn.Place()), Features.Spectators),
+            Message(2, turn => turn.Device.Consent(turn.Flip())),
+            Message(2, turn => turn.Device.Say()),
+            Message(4, SaveOrLoad, Features.Saves),
+            Message(12, turn => (turn.Device as HostileDevice)?.Send(HostileMessages.Draw(turn))),
+            new(2, Flood),
+        ];
+
+    private static ScriptAction[] Calls() =>
+        [
+            Call(12, (turn, token) => Economy.Calls.Give(token, turn.Player(), turn.Number(1, 30))) with
+            {
+                IsEssential = true,
+            },
+            Call(4, (turn, token) => Economy.Calls.GiveIfLocal(token, turn.Player(), turn.Number(1, 30))),
+            Call(4, (turn, token) => Economy.Calls.Bury(token, turn.Place(), turn.Number(1, 30))),
+            Call(4, (turn, token) => Economy.Calls.Dig(token, turn.TokenOf("bury"))),
+            Call(5, (turn, token) => Timers.Calls.Lend(token, turn.Number(1, 30), turn.Number(0, 6_000))),
+            Call(2, (turn, token) => Timers.Calls.Withdraw(token, turn.TokenOf("lend"))),
+            Call(3, (turn, token) => Timers.Calls.Plant(token, turn.Place(), turn.Number(0, 6_000))),
+            Call(1, (turn, token) => Mischief.Calls.Fail(token, turn.Flip())),
+            Call(2, (turn, token) => Mischief.Calls.Expel(token, turn.Player(), turn.Number(0, 5))),
+            Call(2, (turn, token) => Mischief.Calls.Upload(token, new byte[turn.Number(1, 20_000)])),
+            Call(6, (turn, token) => Mischief.Calls.Keep(token, turn.Number(0, 3) > 0), Features.Zones),
+            Call(10, (turn, token) => Walkers.Calls.Go(token, turn.Place()), Features.Motion),
+            Call(3, (turn, token) => Walkers.Calls.Send(token, turn.Player(), turn.Place()), Features.Motion),
+            Call(3, (turn, token) => Walkers.Calls.Dash(token, turn.Number(-20, 20)), Features.Motion),
+            Call(3, (turn, token) => Pawns.Calls.Park(token, turn.Place()), Features.ControlledRows),
+            Call(
+                4,
+                (turn, token) => Pawns.Calls.Hand(token, turn.TokenOf("park"), turn.Player()),
+                Features.ControlledRows
+            ),
+            Call(5, (turn, token) => Secrets.Calls.Deal(token, turn.Player()), Features.HiddenRows),
+            Call(
+                4,
+                (turn, token) => Secrets.Calls.Pass(token, turn.TokenOf("deal"), turn.Player()),
+                Features.HiddenRows
+            ),
+            Call(4, (turn, token) => Secrets.Calls.Confide(token, turn.Player()), Features.HiddenRows),
+            Call(4, (_, token) => Badges.Calls.Shine(token), Features.NearbyRows),
+            Call(4, (turn, token) => Sparks.Calls.Spark(token, turn.Number(0, 40)), Features.FastRows),
+            Call(
+                6,
+                (turn, token) => Bank.Calls.Transfer(token, turn.Player(), turn.Number(-20, 20)),
+                Features.SharedTables
+            ),
+            Call(3, (turn, token) => Bank.Calls.Bet(token, turn.Number(-20, 20)), Features.SharedTables),
+            Call(3, (turn, token) => Bank.Calls.Promise(token, turn.Number(0, 3_000)), Features.SharedTables),
+            Call(3, (turn, token) => Referee.Calls.Rule(token, turn.Number(0, 11)), Features.Rooms),
+            Call(2, (_, token) => Robots.Calls.Hire(token), Features.Bots),
+            Call(2, (turn, token) => Robots.Calls.Fire(token, turn.Player()), Features.Bots),
+            Call(3, (turn, token) => Crates.Calls.Toss(token, turn.Place()), Features.Physics),
+            Call(2, (turn, token) => Traders.Calls.Summon(token, turn.Place()), Features.Npcs),
+            Call(1, (turn, token) => Traders.Calls.Dismiss(token, turn.Player()), Features.Npcs),
+        ];
+
+    private static ScriptAction Fault(int weight, string name, Action<Turn> play) => new(weight, turn =>
+        {
+            var line = turn.Stage.Log.Story.Count;
+            turn.Stage.Log.Tell(name);
+            turn.Stage.Log.Count(name);
+            play(turn);
+            turn.Stage.Log.Story[line] = $"{name} {turn.Drawn}";
+        });
+
+    /// <summary>A device that is not in the game joins it instead.</summary>
+    private static ScriptAction Message(int weight, Action<Turn> play, Features needs = Features.None) =>
+        new(weight, turn =>
+        {
+            if (turn.Device.IsIn)
+                play(turn);
+            else
+                Join(turn, turn.Room());
+        }) { Needs = needs };
+
+    private static ScriptAction Call(int weight, Func<Turn, long, ReducerCall> draw, Features needs = Features.None) =>
+        Message(
+            weight,
+            turn =>
+            {
+                var token = turn.Stage.Ledger.NewToken();
+                var call = draw(turn, token);
+                turn.Device.Call(token, call, turn.Drawn, turn.Random);
+            },
+            needs
+        );
+
+    private static void Join(Turn turn, string room)
+    {
+        var isSpectator = turn.Stage.Features.Has(Features.Spectators) && turn.Random.Chance(1, 6);
+        turn.Device.Join(room, isSpectator, turn.Random);
+    }
+
+    private static void SaveOrLoad(Turn turn)
+    {
+        if (turn.Device is HonestDevice device && turn.Flip() && device.TryLoadSave())
+            return;
+        var token = turn.Stage.Ledger.NewToken();
+        turn.Device.Call(token, Referee.Calls.SaveRoom(token), arguments: "", turn.Random);
+    }
+
+    /// <summary>All keys of the attacker's address repeat one message.</summary>
+    private static void Flood(Turn turn)
+    {
+        var message = HostileMessages.DrawForFlood(turn);
+        foreach (var device in turn.Stage.HostileDevices.Where(device => device.IsIn))
+            device.Flood(message);
+    }
+}

@@ -1,0 +1,184 @@
+using Egregore.Authority;
+using Egregore.Simulator.Devices;
+using Egregore.Testing;
+using Egregore.Wire;
+
+namespace Egregore.Simulator.Checkers;
+
+/// <summary>Checks <see cref="Property.Liveness"/>: what one client has, against what its server has.</summary>
+internal sealed class AgreementChecker(TestWorld test, Features features, ServerRows server)
+{
+    // Neighbours are sent with less precision, and relevance has a margin.
+    private const double PositionErrorMax = 0.5;
+    private const double RangeMargin = 2;
+
+    public Failure? Check(HonestDevice device)
+    {
+        if (device.Player is not { Client.HasEnded: false } player)
+            return null;
+        var problem = player.IsConnected ? FindDisagreement(device, player) : FindWrongRefusal(device, player);
+        return problem is var (summary, detail)
+            ? new(Property.Liveness, summary, $"{device.Name} in '{device.WorldName}': {detail}")
+            : null;
+    }
+
+    private static bool IsMatch(string room) => room.StartsWith(RoomSetup.MatchPrefix, StringComparison.Ordinal);
+
+    /// <summary>A player whom the next zone has refused stays in a zone that knows nothing of its surroundings.</summary>
+    private static bool IsStranded(WorldAuthority world, PeerId player) =>
+        world.Transactor.Zone is { } zone
+        && zone.CellOf(world.Transactor.Simulation.Avatars.Find(player)) is { } cell
+        && zone.Map.Outside(zone.Map.Here, cell) > 1
+        && ServerRows.In<Mischief.Keepsake>(world.Transactor.Db).Any(keepsake => keepsake.Player == player);
+
+    private static (string, string)? Compare<TRow>(
+        IEnumerable<TRow> seen,
+        IEnumerable<TRow> allowed,
+        Func<TRow, bool> isRequired
+    )
+    {
+        var (has, rows) = (seen.ToHashSet(), allowed.ToHashSet());
+        if (has.Except(rows).FirstOrDefault() is { } wrong)
+            return (
+                $"a client has a {typeof(TRow).Name} that its server has not",
+                $"{wrong}, but not one of:\n{string.Join('\n', rows.Except(has))}"
+            );
+        if (rows.Where(isRequired).Except(has).FirstOrDefault() is { } missing)
+            return ($"a client lacks a {typeof(TRow).Name}", $"{missing}");
+        return null;
+    }
+
+    /// <summary>An honest client is refused only for a reason that the game or its own player has given.</summary>
+    private (string, string)? FindWrongRefusal(HonestDevice device, TestPlayer player)
+    {
+        var refusal = player.ClientCore.ServerRefusal;
+        var isRight = refusal?.Code switch
+        {
+            RefusalCode.Replaced or RefusalCode.RoomLocked or RefusalCode.RoomClosed => true,
+            RefusalCode.VersionMismatch => player.ClientCore.World.Version != test.Server!.Definition.Version,
+            RefusalCode.Removed => refusal.Text.EndsWith(Mischief.Reason, StringComparison.Ordinal),
+            RefusalCode.RoomNotFound => player.ClientCore.IsSpectator,
+            RefusalCode.Rejected => player.ClientCore.IsSpectator || IsMatch(device.Room),
+            RefusalCode.Overloaded => IsFull(device, player.ClientCore.IsSpectator),
+            _ => false,
+        };
+        return isRight ? null : ($"a client stays out with {refusal?.Code}", refusal?.Text ?? "");
+    }
+
+    private bool IsFull(HonestDevice device, bool isSpectator)
+    {
+        // A match has its own number of seats, and reserves them.
+        if (IsMatch(device.Room))
+            return true;
+        var world = test.World(device.WorldName);
+        var taken = world.Sessions.All.Count(session => session.IsSpectator == isSpectator);
+        return taken >= (isSpectator ? world.SpectatorsMax : MatrixGame.RoomSeats);
+    }
+
+    private (string, string)? FindDisagreement(HonestDevice device, TestPlayer player)
+    {
+        var world = test.World(device.WorldName);
+        var isSpectator = player.ClientCore.IsSpectator;
+        if (world.Sessions.Find(device.Id)?.Connection is null)
+            return ("a connected client has no session", "");
+        if (player.ClientCore.Cache.PendingCount > 0)
+            return ("a call is never answered", "");
+        if ((isSpectator && features.Has(Features.DelayedSpectators)) || IsStranded(world, device.Id))
+            return null;
+        return FindWrongRow(device, player, world) ?? (isSpectator ? null : FindWrongPosition(device, player, world));
+    }
+
+    private (string, string)? FindWrongRow(HonestDevice device, TestPlayer player, WorldAuthority world)
+    {
+        var (client, db) = (player.ClientCore.Cache.Db, world.Transactor.Db);
+        var confidants = ServerRows.In<Secrets.Confidant>(db).ToDictionary(one => one.Author, one => one.Reader);
+        var cards = ServerRows.In<Secrets.Card>(db).Where(card => device.IsOwn(card.Player));
+        var letters = ServerRows
+            .In<Secrets.Letter>(db)
+            .Where(letter => device.IsOwn(confidants.GetValueOrDefault(letter.Author)));
+        var homes = server.Owned<Economy.Purse>().Where(one => ServerRows.RoomOf(one.World) == device.Room);
+        return Whole<Economy.Purse>()
+            ?? Whole<Economy.Receipt>()
+            ?? Whole<Timers.Deposit>()
+            ?? Whole<Visits.Visitor>()
+            ?? Whole<Sparks.Flare>()
+            ?? Part<Economy.Pile>(pile => IsNear(pile.At))
+            ?? Part<Timers.Tree>(tree => IsNear(tree.At))
+            ?? Resting<Pawns.Hero>(hero => hero.Player)
+            ?? Resting<Pawns.Cart>(cart => cart.Driver)
+            ?? Part<Badges.Badge>(badge => IsViewer(badge.Player) || IsNeighbour(badge.Player))
+            ?? Seen(cards.Select(card => card with { Back = "" }), card => IsSeated(card.Player))
+            ?? Seen(letters, letter => IsSeated(confidants[letter.Author]))
+            ?? Seen(server.Shared<Bank.Wallet>(), wallet => IsSeated(wallet.Player))
+            ?? Seen(server.Shared<Bank.Jackpot>(), _ => true)
+            // A zone's copies of its neighbours' rows.
+            ?? Seen(homes.Select(one => one.Row), purse => IsNeighbour(purse.Player));
+
+        (string, string)? Whole<TRow>()
+            where TRow : class, IFlatTable<TRow> => Part<TRow>(_ => true);
+
+        (string, string)? Part<TRow>(Func<TRow, bool> isRequired)
+            where TRow : class, IFlatTable<TRow> => Seen(ServerRows.In<TRow>(db), isRequired);
+
+        (string, string)? Seen<TRow>(IEnumerable<TRow> allowed, Func<TRow, bool> isRequired)
+            where TRow : class, IFlatTable<TRow> => Compare(ServerRows.In<TRow>(client), allowed, isRequired);
+
+        // Bots never stand still.
+        (string, string)? Resting<TRow>(Func<TRow, PeerId> seatOf)
+            where TRow : class, IFlatTable<TRow> =>
+            Compare(
+                ServerRows.In<TRow>(client).Where(row => BotSeats.Find(db, seatOf(row)) is null),
+                ServerRows.In<TRow>(db),
+                row => IsViewer(seatOf(row))
+            );
+
+        bool IsSeated(PeerId seat) =>
+            !player.ClientCore.IsSpectator
+            && (seat == device.Id || player.ClientCore.Seats.Joined.Any(joined => joined.Id == seat));
+
+        // Further seats share the first one's sight.
+        bool IsViewer(PeerId seat) => seat == device.Id && IsSeated(seat);
+
+        bool IsNeighbour(PeerId other) => player.ClientCore.FindNeighbour(other) is not null;
+
+        bool IsNear(Position at) =>
+            !player.ClientCore.IsSpectator
+            && (!features.Has(Features.Motion) || player.Position.DistanceTo(at) < Economy.PileRange - RangeMargin);
+    }
+
+    private (string, string)? FindWrongPosition(HonestDevice device, TestPlayer player, WorldAuthority world)
+    {
+        if (!features.Has(Features.Motion))
+            return null;
+        var own = test.PositionOf(device.Id, device.WorldName);
+        if (own is not { } here || player.Position.DistanceTo(here) > PositionErrorMax)
+            return ("a client is not where its server has it", $"at {player.Position} instead of {own}");
+        foreach (var (name, home) in server.Worlds.Where(one => ServerRows.RoomOf(one.Name) == device.Room))
+        {
+            var others = home.Sessions.All.Where(one => one is { IsSpectator: false, Connection: not null });
+            foreach (var other in others.Select(session => session.Peer).Where(other => !device.IsOwn(other)))
+            {
+                var there = test.PositionOf(other, name).GetValueOrDefault();
+                var seen = player.PositionOf(other);
+                if (seen is null && IsInSight(here, other, there) && !IsStranded(home, other))
+                    return ("a client does not see a player near it", $"{other} at {there}, from {here}");
+                if (seen?.DistanceTo(there) > PositionErrorMax)
+                    return ("a client sees a player in the wrong place", $"{other} at {seen} instead of {there}");
+            }
+        }
+
+        return FindGhost(player, world);
+    }
+
+    private (string, string)? FindGhost(TestPlayer player, WorldAuthority world) =>
+        player.ClientCore.Neighbours.FirstOrDefault(one => world.Transactor.Simulation.Avatars.Find(one.Peer).IsEmpty)
+            is { } gone
+        && !features.Has(Features.Rollback)
+            ? ("a client sees a player who has gone", $"{gone.Peer}")
+            : null;
+
+    private bool IsInSight(Position here, PeerId other, Position there) =>
+        features.Has(Features.Fog)
+            ? !MatrixGame.IsCloaked(other) && here.DistanceTo(there) < (MatrixGame.Sight / 2) - RangeMargin
+            : here.DistanceTo(there) < MatrixGame.Sight - RangeMargin;
+}

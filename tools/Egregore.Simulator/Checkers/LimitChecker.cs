@@ -1,0 +1,66 @@
+using Egregore.Simulator.Devices;
+using Egregore.Wire;
+
+namespace Egregore.Simulator.Checkers;
+
+/// <summary>
+/// Checks <see cref="Property.Limits"/>. It meters what the attackers' address causes, as clients see it, against the
+/// limits that the documentation gives.
+/// </summary>
+internal sealed class LimitChecker(Machine machine, RunLog log)
+{
+    /// <summary>A bad line delivers at once what the server has sent over this long.</summary>
+    private const double BunchingSeconds = 3;
+
+    private const int RelayedBytesPerSecond = 2 * 1024;
+    private const int RelayedBurstBytes = 64 * 1024;
+    private const double ChatShareOfAddress = 0.4;
+    private const int OverrunsPerSecond = 1;
+    private const int OverrunBurst = 3;
+
+    private readonly Dictionary<(int Start, string Limit, string Account), double> _paidAtSeconds = [];
+
+    /// <summary>The keys of the address that is metered.</summary>
+    public HashSet<PeerId> Attackers { get; } = [];
+
+    private Authority.AuthorityOptions Options => machine.World.Options.Server;
+
+    /// <summary>The server has passed on a player's message.</summary>
+    public void OnForwarded(Device receiver, in EnvelopeView envelope)
+    {
+        if (!Attackers.Contains(envelope.Sender))
+            return;
+        var bytes = envelope.Payload.Length;
+        if (envelope.Header.Kind != Kind.Chat)
+        {
+            Charge("bytes relayed to a player", $"{receiver.Id}", bytes, RelayedBytesPerSecond, RelayedBurstBytes);
+            return;
+        }
+
+        var pair = $"{envelope.Sender} to {receiver.Name} in '{receiver.Room}'";
+        Charge("chat messages of a key", pair, 1, ProtocolLimits.ChatPerSecond, ProtocolLimits.ChatBurst);
+        // One message to everybody may exceed the burst.
+        var rate = ChatShareOfAddress * Options.ChatBytesPerSecond;
+        Charge("bytes of chat in a world", receiver.WorldName, bytes, rate, (2 * rate) + (Stage.DeviceCount * bytes));
+    }
+
+    /// <summary>The server has answered a call that has run.</summary>
+    public void OnCallRun(HostileDevice caller, CallResult result)
+    {
+        var account = $"{caller.Name} in '{caller.Room}'";
+        Charge("calls of a key", account, 1, Options.CallsPerSecond, 2 * Options.CallsPerSecond);
+        if (result.Text.Contains("step budget", StringComparison.Ordinal))
+            Charge("calls that exceed the step budget", account, 1, OverrunsPerSecond, OverrunBurst);
+    }
+
+    private void Charge(string limit, string account, double cost, double perSecond, double burst)
+    {
+        log.Count(limit);
+        var key = (machine.Starts, limit, account);
+        var nowSeconds = machine.World.Clock.NowUs / 1e6;
+        var paidAt = _paidAtSeconds[key] =
+            Math.Max(nowSeconds, _paidAtSeconds.GetValueOrDefault(key)) + (cost / perSecond);
+        if (paidAt - nowSeconds > (burst / perSecond) + BunchingSeconds)
+            log.Fail(new(Property.Limits, $"too many {limit}", $"{account}: the limit is {perSecond} a second"));
+    }
+}

@@ -1,0 +1,43 @@
+using Egregore.Testing;
+using Egregore.World;
+
+namespace Egregore.Simulator.Checkers;
+
+/// <summary>Checks <see cref="Property.Replay"/>.</summary>
+internal static class ReplayChecker
+{
+    /// <summary>Recovery must give the rows that the server had, once they were durable.</summary>
+    public static Failure? CheckRecovery(SortedSet<string> before, ServerRows server)
+    {
+        before.SymmetricExceptWith(server.DurableRows());
+        return before.Count == 0 ? null : new(Property.Replay, "a restart changes rows", string.Join('\n', before));
+    }
+
+    /// <summary>Running each journal's reducers again must give the changes that it has recorded.</summary>
+    public static Failure? CheckJournals(TestWorld test)
+    {
+        foreach (var name in test.Stored)
+        {
+            var report = JournalReplay.Run(test.World(name).Definition, test.Journal(name));
+            if (!report.IsEqual)
+                return new(
+                    Property.Replay,
+                    "a journal replays differently",
+                    $"'{name}': {report.Mismatches.FirstOrDefault()}"
+                );
+        }
+
+        return null;
+    }
+
+    /// <summary>A rollback room's replay must play to its end.</summary>
+    public static Failure? CheckMatch(TestWorld test, byte[] file, RunLog log)
+    {
+        if (file.Length == 0)
+            return null;
+        log.Count("replays played");
+        var replay = test.LoadReplay(file);
+        replay.Advance((replay.EndMs - replay.StartMs) / 1_000.0);
+        return null;
+    }
+}

@@ -1,0 +1,44 @@
+using System.Text;
+using Egregore.Simulator.Devices;
+using Egregore.Wire;
+
+namespace Egregore.Simulator.Checkers;
+
+/// <summary>Checks <see cref="Property.Secrecy"/>.</summary>
+internal sealed class SecretChecker(Features features, RunLog log)
+{
+    private static readonly byte[] Mark = Encoding.ASCII.GetBytes(Secret.Mark);
+
+    /// <summary>The seats of a device share what they see.</summary>
+    public static bool IsSeatOf(PeerId device, PeerId player) =>
+        Enumerable.Range(0, MatrixGame.SeatsMax).Any(number => device.LocalSeat(number) == player);
+
+    /// <summary>Finds the marked values in any bytes.</summary>
+    public void Search(Device device, ReadOnlySpan<byte> bytes)
+    {
+        while (bytes.IndexOf(Mark) is >= 0 and var index)
+        {
+            bytes = bytes[(index + Mark.Length)..];
+            // The rest of the value may be in the next part of a long message.
+            var text = Encoding.ASCII.GetString(bytes[..Math.Min(bytes.Length, PeerId.TextLength)]);
+            if (!PeerId.TryParse(text, out var reader))
+                continue;
+            log.Count("secrets delivered");
+            if (!IsSeatOf(device.Id, reader))
+                log.Fail(
+                    new(Property.Secrecy, "a client has received a secret", $"{device.Name} has one for {reader}")
+                );
+        }
+    }
+
+    public void CheckNeighbours(Device device, ReadOnlySpan<byte> payload)
+    {
+        if (!features.Has(Features.Fog) || Neighbours.TryRead(payload, out var neighbours) != VerifyError.None)
+            return;
+        foreach (var peer in neighbours!.Peers.Select(one => one.Peer))
+        {
+            if (MatrixGame.IsCloaked(peer) && !IsSeatOf(device.Id, peer))
+                log.Fail(new(Property.Secrecy, "a client sees through the fog", $"{device.Name} was told of {peer}"));
+        }
+    }
+}

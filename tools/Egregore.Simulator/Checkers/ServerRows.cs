@@ -1,0 +1,78 @@
+using Egregore.Authority;
+using Egregore.Testing;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Zones;
+
+namespace Egregore.Simulator.Checkers;
+
+/// <summary>Reads the server's state for the checkers. It opens every world that has a journal.</summary>
+internal sealed class ServerRows(TestWorld test)
+{
+    public IEnumerable<(string Name, WorldAuthority World)> Worlds =>
+        test.Stored.Select(name => (name, test.World(name)));
+
+    public bool HasRefusedHandoffs =>
+        Worlds.Any(one => one.World.Transactor.Zone?.Players.Moved.Rows.Any(player => player.Refused > 0) == true);
+
+    /// <summary>The main world and its zones count as one room, whose name is empty.</summary>
+    public static string RoomOf(string world) => ZoneId.TryParse(world, out _) ? "" : world;
+
+    /// <summary>A world's rows of a table, with its copies from other zones. Empty if the game has no such table.</summary>
+    public static IReadOnlyList<TRow> In<TRow>(Database db)
+        where TRow : class, IFlatTable<TRow> => TableOf<TRow>(db) is null ? [] : db.Rows<TRow>();
+
+    /// <summary>The rows of a table that worlds count as their own.</summary>
+    public List<(string World, TRow Row)> Owned<TRow>()
+        where TRow : class, IFlatTable<TRow> =>
+        [
+            .. from one in Worlds
+            let db = one.World.Transactor.Db
+            from row in In<TRow>(db)
+            where db.IsLocal?.Invoke(TableOf<TRow>(db)!, row) ?? true
+            select (one.Name, row),
+        ];
+
+    /// <summary>The rows of a shared table. Empty if the game has no such table.</summary>
+    public IReadOnlyList<TRow> Shared<TRow>()
+        where TRow : class, IFlatTable<TRow> => test.Server!.Shared?.Has<TRow>() == true ? test.Rows<TRow>() : [];
+
+    /// <summary>The encoded rows of the game's durable tables that only calls change.</summary>
+    public SortedSet<string> DurableRows() =>
+        new(
+            [
+                .. Encoded<Economy.Purse>(),
+                .. Encoded<Economy.Pile>(),
+                .. Encoded<Economy.Receipt>(),
+                .. Encoded<Timers.Deposit>(),
+                .. Encoded<Timers.Tree>(),
+                .. Encoded<Secrets.Card>(),
+                .. Shared<Bank.Wallet>().Select(row => $"{row}"),
+            ],
+            StringComparer.Ordinal
+        );
+
+    public Failure? FindClosedWorld() =>
+        test
+            .Stored.Where(name => test.Server!.TryOpen(name) is null)
+            .Select(name => new Failure(Property.Liveness, "a world does not open again", $"'{name}'"))
+            .FirstOrDefault();
+
+    public Failure? FindPlayerInTransit() =>
+        Worlds
+            .Where(one => one.World.Transactor.Zone?.Players.InTransit.Any() == true)
+            .Select(one => new Failure(Property.Liveness, "a handoff never ends", $"from '{one.Name}'"))
+            .FirstOrDefault();
+
+    public Failure? FindUnstoredTransaction() =>
+        Worlds
+            .Where(one => one.World.Transactor.DurableTransaction < one.World.Transactor.Transaction)
+            .Select(one => new Failure(Property.Liveness, "a transaction is never stored", $"in '{one.Name}'"))
+            .FirstOrDefault();
+
+    private static Table? TableOf<TRow>(Database db) =>
+        db.Tables.ToArray().FirstOrDefault(table => table.GetType().GenericTypeArguments[0] == typeof(TRow));
+
+    private IEnumerable<string> Encoded<TRow>()
+        where TRow : class, IFlatTable<TRow> => Owned<TRow>().Select(one => $"'{one.World}' {one.Row}");
+}

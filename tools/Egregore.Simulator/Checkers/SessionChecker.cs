@@ -1,0 +1,37 @@
+using Egregore.Authority;
+
+namespace Egregore.Simulator.Checkers;
+
+/// <summary>Checks that hooks, which have no caller, are neither lost nor doubled either.</summary>
+internal static class SessionChecker
+{
+    public static Failure? Check(ServerRows server)
+    {
+        var worlds = server.Worlds.ToDictionary(one => one.Name, one => one.World);
+        foreach (var (name, visitor) in server.Owned<Visits.Visitor>())
+        {
+            if (FindProblem(worlds[name], visitor) is { } problem)
+                return new(Property.Durability, problem, $"{visitor} in '{name}'");
+        }
+
+        return server
+            .Owned<Referee.Ending>()
+            .Where(one => one.Row.Runs > 1)
+            .Select(one => new Failure(Property.Durability, "a match has ended twice", $"'{one.World}'"))
+            .FirstOrDefault();
+    }
+
+    private static string? FindProblem(WorldAuthority world, Visits.Visitor visitor)
+    {
+        var player = visitor.Player;
+        var isComputer = world.Sessions.FindBody(player)?.Bot is not null;
+        var mayHaveBeenBot = world.Bots is not null && Robots.KeepsSeatOf(player);
+        if (isComputer || mayHaveBeenBot)
+            return null;
+        var hasSeat = world.Transactor.Sessions.Find(player) is not null && !world.Room.IsSpectator(player);
+        if (visitor.Joins != (hasSeat ? 1 : 0))
+            return "OnJoin and OnLeave do not match the sessions";
+        var isConnected = hasSeat && world.Sessions.Find(player)?.Connection is not null;
+        return isConnected && visitor.Drops != 0 ? "OnDrop and OnReturn do not match the connections" : null;
+    }
+}

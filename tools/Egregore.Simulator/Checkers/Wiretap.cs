@@ -1,0 +1,22 @@
+using Egregore.Simulator.Devices;
+using Egregore.Wire;
+
+namespace Egregore.Simulator.Checkers;
+
+/// <summary>Shows the checkers every message that a device receives: on its socket, as a datagram, or over a link.</summary>
+internal sealed record Wiretap(SecretChecker Secrets, LimitChecker Limits)
+{
+    /// <param name="device">The receiver.</param>
+    /// <param name="from">The other end of a direct link; none for the server.</param>
+    /// <param name="message">One envelope.</param>
+    public void Hear(Device device, PeerId from, ReadOnlySpan<byte> message)
+    {
+        Secrets.Search(device, message);
+        if (!from.IsNone || EnvelopeCodec.TryRead(message, out var envelope) != VerifyError.None)
+            return;
+        if (envelope.HasSender)
+            Limits.OnForwarded(device, envelope);
+        else if (envelope.Header.Kind == Kind.Neighbours)
+            Secrets.CheckNeighbours(device, envelope.Payload);
+    }
+}

@@ -1,0 +1,215 @@
+using System.Runtime.InteropServices;
+using Egregore.Simulator.Checkers;
+using Egregore.Testing;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Journal;
+
+namespace Egregore.Simulator.Devices;
+
+/// <summary>A player with the production client core.</summary>
+internal sealed class HonestDevice(string name, EcdsaP256 key, Features features, DeviceContext context)
+    : Device(name, key, context)
+{
+    private Dictionary<uint, Ledger.Entry> _calls = [];
+
+    /// <summary>Its newest client; null before its first join.</summary>
+    public TestPlayer? Player { get; private set; }
+
+    public override bool IsIn => Player is { Client.HasEnded: false, Refusal: null };
+
+    public bool IsPlaying => Player is { IsConnected: true, ClientCore.IsSpectator: false };
+
+    public override string WorldName => Player?.Client.WorldName ?? "";
+
+    public override TestNetwork Network
+    {
+        get;
+        set
+        {
+            field = value;
+            Player?.Network = value;
+        }
+    } = new();
+
+    private TestPlayer Client => Player!;
+
+    public override void Leave(bool mayReturn)
+    {
+        Tell(mayReturn ? "close the page" : "leave");
+        if (mayReturn)
+            Client.Drop();
+        else
+            Client.Leave();
+    }
+
+    public override void Cut(DeterministicRandom random)
+    {
+        var (player, ms) = (Client, random.Pick([50, 500, 2_000, 5_000]));
+        Tell($"offline for {ms} ms");
+        player.IsOffline = true;
+        World.Clock.After(ms, () => player.IsOffline = false);
+    }
+
+    public override void Move(DeterministicRandom random)
+    {
+        if (Client.ClientCore.IsSpectator)
+            return;
+        var (x, y) = (random.Pick([-127, 0, 0, 127, 127]), random.Pick([-127, 0, 0, 0, 127]));
+        var seat = AnySeat(random);
+        Tell($"move {x} {y}{(seat is null ? "" : $" with seat {seat.Number}")}");
+        Hold(seat, x, y);
+    }
+
+    public override void AddSeat(int number)
+    {
+        if (Client.ClientCore.IsSpectator || Client.ClientCore.Seats.Find(number) is not null)
+            return;
+        Tell($"add seat {number}");
+        Client.ClientCore.Seats.Add("Seat", number);
+    }
+
+    public override void RemoveSeat(int number)
+    {
+        if (Client.ClientCore.Seats.Find(number) is not { } seat)
+            return;
+        Tell($"remove seat {number}");
+        seat.Leave();
+    }
+
+    public override void Predict(PredictionLevel level)
+    {
+        Tell($"predict {level}");
+        Client.Prediction.Fixed = level;
+    }
+
+    public override void RequestReplay(uint seconds)
+    {
+        Tell($"request a replay of {seconds} s");
+        Client.ClientCore.RequestReplay(seconds);
+    }
+
+    public override void LookAt(Position place)
+    {
+        if (!Client.ClientCore.IsSpectator)
+            return;
+        Tell($"look at {place}");
+        Client.LookAt(place);
+    }
+
+    public override void Consent(bool linksWithStrangers)
+    {
+        Tell($"link with strangers: {linksWithStrangers}");
+        Client.LinkWithStrangers = linksWithStrangers;
+    }
+
+    public override void Say()
+    {
+        Tell("chat");
+        Client.Say("hello");
+    }
+
+    /// <summary>Starts a room from its save slot, and joins it. Returns false if that is not possible.</summary>
+    public bool TryLoadSave()
+    {
+        try
+        {
+            if (Client.Saves.Count == 0)
+                return false;
+            Tell("load the save");
+            var room = Client.BeginLoad(slot: 0, out var loading);
+            World.AdvanceUntil(() => loading.IsDone || !World.Server!.IsRunning(room));
+            if (loading is not { IsDone: true, Error: null })
+                return false;
+            Context.Log.Count("saves loaded");
+            Join(room, isSpectator: false, new DeterministicRandom(0));
+            return true;
+        }
+        catch (JournalStoreException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Tells the ledger of the other players' calls that this client has seen.</summary>
+    public void ReportObservations()
+    {
+        // Under rollback, rows may arrive before they are durable.
+        if (Player is null || features.Has(Features.Rollback))
+            return;
+        var others = Player.Rows<Economy.Receipt>().Where(receipt => !IsOwn(receipt.Player));
+        foreach (var token in others.Select(receipt => receipt.Token))
+            Context.Ledger.Observe(token);
+        foreach (var thanks in Player.Events<Economy.Thanks>())
+            Context.Ledger.Observe(thanks.Token);
+    }
+
+    public bool IsOwn(PeerId player) => SecretChecker.IsSeatOf(Id, player);
+
+    /// <summary>Gets a good line, and stands still. A page of an old release reloads.</summary>
+    public void Calm()
+    {
+        HasSettled = true;
+        Network = new();
+        if (Player?.ClientCore.ServerRefusal?.Code == RefusalCode.VersionMismatch)
+            Join(Room, Client.ClientCore.IsSpectator, new DeterministicRandom(0));
+        if (!IsIn || Client.ClientCore.IsSpectator || !features.Has(Features.Motion))
+            return;
+        Client.Stop();
+        foreach (var seat in Client.ClientCore.Seats.Joined)
+            Hold(seat, 0, 0);
+    }
+
+    /// <summary>Makes a call that no rule rejects.</summary>
+    public void Probe()
+    {
+        var token = Context.Ledger.NewToken();
+        var call = Economy.Calls.Sign(token);
+        Tell($"probe #{token}");
+        Send(call, Context.Ledger.AddProbe(token, Room, $"{Name}: probe #{token}", () => IsIn), seat: null);
+    }
+
+    protected override void Connect(bool isSpectator, DeterministicRandom random)
+    {
+        ReportObservations();
+        Player?.Drop();
+        var player = Player = World.Add("Guest", Room, Network, Key, entry: new(isSpectator));
+        var calls = _calls = [];
+        var core = player.ClientCore;
+        player.Client.Arriving = (from, message) => Context.Wiretap.Hear(this, from, message);
+        core.Cache.Settled += result =>
+        {
+            if (calls.Remove(result.Request, out var entry))
+                Context.Ledger.Settle(entry, result.Code, result.Text);
+        };
+        core.Cache.PredictionFailed += (_, exception) => Context.Log.Fail(Failure.Of(exception));
+        core.ReplayReceived += file => Context.Log.Fail(ReplayChecker.CheckMatch(World, file, Context.Log));
+    }
+
+    protected override void Send(ReducerCall call, Ledger.Entry entry, DeterministicRandom random) =>
+        Send(call, entry, AnySeat(random));
+
+    private void Send(ReducerCall call, Ledger.Entry entry, Peer.LocalSeat? seat)
+    {
+        _calls[Client.ClientCore.Call(call, Client.Client.NowMs, seat)] = entry;
+        Client.Client.Flush();
+    }
+
+    private Peer.LocalSeat? AnySeat(DeterministicRandom random) =>
+        Client.ClientCore.Seats.Joined is { Count: > 0 } seats && random.Chance(1, 2) ? random.Pick(seats) : null;
+
+    private void Hold(Peer.LocalSeat? seat, int x, int y)
+    {
+        var destination = Position.At(Client.Position.X + (x / 4.0), Client.Position.Y + (y / 4.0));
+        var input = features.Has(Features.ClickToMove)
+            ? BytesOf(x == 0 && y == 0 ? default : ClickToMoveInput.To(destination))
+            : BytesOf(new TopDownInput((sbyte)x, (sbyte)y));
+        if (seat is null)
+            Client.Move(input);
+        else
+            seat.Move(input, Client.Client.NowMs);
+    }
+
+    private static byte[] BytesOf<TInput>(TInput input)
+        where TInput : unmanaged => [.. MemoryMarshal.AsBytes([input])];
+}

@@ -1,0 +1,194 @@
+using Egregore.Authority;
+using Egregore.Authority.Zones;
+using Egregore.Testing;
+using Egregore.World.Journal;
+using Microsoft.Extensions.Logging;
+
+namespace Egregore.Simulator;
+
+/// <summary>The server's machine, with the faults of its process, its disk and the network between its zones.</summary>
+internal sealed class Machine
+{
+    private const int GroupsInFlightMax = 2;
+
+    private readonly Dictionary<string, ulong> _requestedSnapshots = [];
+    private readonly RunLog _log;
+    private readonly DeterministicRandom _random;
+    private int _release = 1;
+
+    public Machine(ulong seed, Features features, RunLog log)
+    {
+        _log = log;
+        _random = new DeterministicRandom(~seed);
+        var options = new TestWorldOptions
+        {
+            Server = OptionsOf(features),
+            ChecksDeterminism = features.Has(Features.Rollback) && _random.Chance(1, 4),
+        };
+        World = new TestWorld(() => new MatrixGame { Features = features, Release = _release }, seed, options)
+        {
+            ExpectsExceptions = true,
+            Disk = Write,
+            ZoneLine = Carry,
+            WorldFaulted = OnWorldFaulted,
+        };
+        World.Logger.Logged = OnLogged;
+        OnStarted();
+    }
+
+    public TestWorld World { get; }
+
+    /// <summary>How often the server or one of its worlds has started anew, which refills rate limits.</summary>
+    public int Starts { get; private set; }
+
+    /// <summary>The percentage of writes that fail.</summary>
+    public int FailingWritesPercent { get; set; }
+
+    /// <summary>The number of writes until one world loses its node; 0 for never.</summary>
+    public int WritesUntilFailover { get; set; }
+
+    /// <summary>The percentage of the messages between zones that are late or lost.</summary>
+    public int ZoneFaultsPercent { get; set; }
+
+    private VirtualServer Server => World.Server!;
+
+    public void SetCommitTime(double ms) => Server.JournalScheduler.DelayMs = ms;
+
+    public void SetSharedCommitTime(double ms) => Server.SharedScheduler.DelayMs = ms;
+
+    public void SetLoad(int percent) => Server.Scheduler.LoadPercent = percent;
+
+    /// <summary>Like a real server, it asks only where the journal has grown since the last snapshot.</summary>
+    public void RequestSnapshots()
+    {
+        foreach (var name in World.Stored.Where(Server.IsRunning))
+        {
+            var journal = World.World(name).Transactor.Journal;
+            var newest = Math.Max(_requestedSnapshots.GetValueOrDefault(name), World.Journal(name).Snapshots()[0]);
+            if (journal.NextGroup <= newest)
+                continue;
+            _requestedSnapshots[name] = journal.NextGroup + GroupsInFlightMax;
+            journal.RequestSnapshot();
+        }
+    }
+
+    /// <param name="kill">Whether transactions that are not durable yet are lost.</param>
+    /// <param name="downSeconds">How long the server stays down.</param>
+    /// <param name="isDeploy">Whether the game's second release starts.</param>
+    public void Restart(bool kill, double downSeconds, bool isDeploy = false)
+    {
+        World.StopServer(kill);
+        RepairDisk();
+        World.Advance(downSeconds);
+        _release = isDeploy ? 2 : _release;
+        World.StartServer();
+        OnStarted();
+    }
+
+    public void Repair()
+    {
+        RepairDisk();
+        ZoneFaultsPercent = 0;
+        SetCommitTime(1);
+        SetSharedCommitTime(1);
+        SetLoad(0);
+    }
+
+    public void RepairDisk()
+    {
+        World.IsDiskFull = false;
+        FailingWritesPercent = 0;
+        WritesUntilFailover = 0;
+    }
+
+    private static AuthorityOptions OptionsOf(Features features)
+    {
+        var options = new AuthorityOptions
+        {
+            DirectLinks = features.Has(Features.DirectLinks),
+            LingerSeconds = 2,
+            ZoneLoad = new() { BusySeconds = 1, CalmSeconds = 1 },
+        };
+        return features.Has(Features.TightBudgets)
+            ? options with
+            {
+                RowBytesPerSecond = 4_096,
+                ChatBytesPerSecond = 4_096,
+            }
+            : options;
+    }
+
+    private void OnStarted()
+    {
+        // Virtual connections take no slots, and an address that holds all slots has no limits.
+        Server.Services.Slots.Take(World.NextAddress());
+        Starts++;
+    }
+
+    private void Write(string journal, Action write)
+    {
+        if (_random.Chance(FailingWritesPercent, 100))
+        {
+            _log.Count("failed writes");
+            throw new JournalStoreException("the disk has failed", damaged: false, full: true, new IOException());
+        }
+
+        var failsOver = journal != VirtualServer.SharedJournal && WritesUntilFailover > 0 && --WritesUntilFailover == 0;
+        if (!failsOver || _random.Chance(1, 2))
+            write();
+        if (failsOver)
+            throw new JournalStoreException("another node has taken the world") { IsTaken = true };
+    }
+
+    /// <summary>A sender that has given up cannot know whether its message arrives.</summary>
+    private void Carry(Action<ZoneCallback> deliver, ZoneCallback done)
+    {
+        if (!_random.Chance(ZoneFaultsPercent, 100))
+        {
+            deliver(done);
+            return;
+        }
+
+        _log.Count("faults between zones");
+        var delayMs = _random.Next(1_500);
+        switch (_random.Next(4))
+        {
+            case 0:
+                World.Clock.After(delayMs, () => deliver(done));
+                break;
+            case 1:
+                World.Clock.After(delayMs, () => done(null, "the request was lost"));
+                break;
+            case 2:
+                done(null, "the request has timed out");
+                World.Clock.After(delayMs, () => deliver((_, _) => { }));
+                break;
+            default:
+                deliver((_, _) => World.Clock.After(delayMs, () => done(null, "the reply was lost")));
+                break;
+        }
+    }
+
+    /// <summary>A world may stop on purpose if its storage fails. It opens again when somebody needs it.</summary>
+    private void OnWorldFaulted(string world, Exception exception)
+    {
+        if (exception is JournalStoreException { IsTaken: true })
+        {
+            _log.Count("worlds stopped by their storage");
+            World.Server?.Forget(world);
+            Starts++;
+        }
+        else
+        {
+            _log.Fail(Failure.Of(exception));
+        }
+    }
+
+    /// <summary>The engine logs its own exceptions where it takes them for those of a game or a module.</summary>
+    private void OnLogged(LogLevel level, Exception? exception)
+    {
+        var isExpected = exception is null or StepBudgetException or PlantedException or JournalStoreException;
+        if (level >= LogLevel.Error && !isExpected)
+            _log.Fail(Failure.Of(exception!));
+    }
+}

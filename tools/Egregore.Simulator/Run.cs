@@ -1,0 +1,88 @@
+using Egregore.Simulator.Checkers;
+
+namespace Egregore.Simulator;
+
+/// <summary>Plays a script on the production server and client cores, and checks every <see cref="Property"/>.</summary>
+internal sealed class Run
+{
+    // Longer than any timeout, grace period or timer that a script can have started.
+    private const double SettleSecondsMax = 60;
+    private const double CheckEverySeconds = 0.25;
+
+    private readonly Stage _stage;
+    private readonly RunLog _log;
+
+    private Run(Script script, RunLog log)
+    {
+        _stage = new Stage(script.Seed, script.Features, log);
+        _log = log;
+    }
+
+    /// <summary>The same script always gives the same log.</summary>
+    public static RunLog Play(Script script)
+    {
+        var log = new RunLog();
+        foreach (var feature in Matrix.Each.Where(feature => script.Features.Has(feature)))
+            log.Count($"runs with {feature}");
+        try
+        {
+            new Run(script, log).Play(script.Steps);
+        }
+#pragma warning disable CA1031 // Any exception is a result.
+        catch (Exception exception)
+#pragma warning restore CA1031
+        {
+            log.Fail(Failure.Of(exception));
+        }
+
+        return log;
+    }
+
+    private void Play(Step[] steps)
+    {
+        foreach (var step in steps.TakeWhile(_ => _log.Failure is null))
+            step.Action.Play(new Turn(_stage, _stage.Devices[step.Device], new DeterministicRandom(step.Seed)));
+        if (_log.Failure is null)
+            Finish();
+    }
+
+    private void Finish()
+    {
+        var server = new ServerRows(_stage.World);
+        var agreement = new AgreementChecker(_stage.World, _stage.Features, server);
+        _log.Tell("(the faults stop)");
+        _stage.EndFaults();
+
+        Eventually(() => server.FindClosedWorld() ?? server.FindPlayerInTransit() ?? TimerChecker.Check(server));
+        foreach (var device in _stage.HonestDevices)
+            Eventually(() => agreement.Check(device));
+        if (_log.Failure is not null)
+            return;
+        _log.Tell("(everybody plays)");
+        _stage.PlayOnce();
+        Eventually(_stage.Ledger.FindUnansweredProbe);
+        Eventually(() =>
+            SessionChecker.Check(server) ?? server.FindPlayerInTransit() ?? server.FindUnstoredTransaction()
+        );
+        if (server.HasRefusedHandoffs)
+            _log.Count("runs with a refused handoff");
+        _log.Fail(_stage.Ledger.Check(server));
+        if (_log.Failure is not null)
+            return;
+        _log.Tell("(the last kill)");
+        var before = server.DurableRows();
+        _stage.Machine.Restart(kill: true, downSeconds: 0);
+        _log.Fail(ReplayChecker.CheckRecovery(before, server) ?? ReplayChecker.CheckJournals(_stage.World));
+    }
+
+    /// <summary>Lets time pass until a check holds. Rules keep running, so it need not hold at every instant.</summary>
+    private void Eventually(Func<Failure?> check)
+    {
+        for (var seconds = 0.0; _log.Failure is null && check() is { } failure; seconds += CheckEverySeconds)
+        {
+            if (seconds >= SettleSecondsMax)
+                _log.Fail(failure);
+            _stage.World.Advance(CheckEverySeconds);
+        }
+    }
+}

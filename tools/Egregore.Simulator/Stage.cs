@@ -1,0 +1,93 @@
+using Egregore.Simulator.Checkers;
+using Egregore.Simulator.Devices;
+using Egregore.Testing;
+
+namespace Egregore.Simulator;
+
+/// <summary>The server and the devices of one run, with the checkers that watch them while it goes on.</summary>
+internal sealed class Stage
+{
+    public const int DeviceCount = 8;
+
+    private const int HonestKeys = 4;
+    private const string HostileAddress = "198.19.0.1";
+
+    public Stage(ulong seed, Features features, RunLog log)
+    {
+        Features = features;
+        Log = log;
+        Machine = new Machine(seed, features, log);
+        Ledger = new Ledger(log);
+        var wiretap = new Wiretap(new SecretChecker(features, log), new LimitChecker(Machine, log));
+        var context = new DeviceContext(World, Ledger, wiretap, log);
+
+        var honest = Enumerable.Range(0, HonestKeys).Select(i => NewHonest($"{(char)('A' + i)}", NewKey())).ToArray();
+        // A second tab lets one player be in two rooms, or take over its own session.
+        HonestDevices = [.. honest, NewHonest("A2", honest[0].Key)];
+        HostileDevices = [.. "XYZ".Select(name => new HostileDevice($"{name}", NewKey(), HostileAddress, context))];
+        wiretap.Limits.Attackers.UnionWith(HostileDevices.Select(device => device.Id));
+        Devices = [.. HonestDevices, .. HostileDevices];
+        Newcomer = NewHonest("N", NewKey());
+
+        HonestDevice NewHonest(string name, Wire.EcdsaP256 key) => new(name, key, features, context);
+
+        Wire.EcdsaP256 NewKey() => World.Random.NextKey();
+    }
+
+    public Features Features { get; }
+
+    public RunLog Log { get; }
+
+    public Machine Machine { get; }
+
+    public TestWorld World => Machine.World;
+
+    public Ledger Ledger { get; }
+
+    public IReadOnlyList<Device> Devices { get; }
+
+    public IReadOnlyList<HonestDevice> HonestDevices { get; }
+
+    /// <summary>They share one address.</summary>
+    public IReadOnlyList<HostileDevice> HostileDevices { get; }
+
+    private HonestDevice Newcomer { get; }
+
+    public void Wait(double seconds)
+    {
+        Log.Tell(FormattableString.Invariant($"wait {seconds} s"));
+        World.Advance(seconds);
+        foreach (var device in HonestDevices)
+            device.ReportObservations();
+    }
+
+    /// <summary>Repairs the machine and all lines. Attackers go away, and players stand still.</summary>
+    public void EndFaults()
+    {
+        Machine.Repair();
+        foreach (var device in HostileDevices)
+            device.Disconnect();
+        foreach (var device in HonestDevices)
+            device.Calm();
+    }
+
+    /// <summary>Every connected player makes a call that has to succeed, and so does one who has never been here.</summary>
+    public void PlayOnce()
+    {
+        // All seats of a rollback game's main world may be taken.
+        Newcomer.Join(Features.Has(Features.Rollback) ? "fresh" : "", isSpectator: false, new DeterministicRandom(0));
+        foreach (var device in HonestDevices.Where(device => device.IsPlaying).Append(Newcomer))
+            device.Probe();
+    }
+
+    /// <summary>A player's name in the story.</summary>
+    public string NameOf(PeerId player)
+    {
+        var names =
+            from device in Devices
+            from seat in Enumerable.Range(0, MatrixGame.SeatsMax)
+            where device.Id.LocalSeat(seat) == player
+            select seat == 0 ? device.Name : $"{device.Name}/{seat}";
+        return names.FirstOrDefault() ?? player.ToString()[..6];
+    }
+}
