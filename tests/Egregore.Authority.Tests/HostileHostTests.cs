@@ -3,6 +3,10 @@ using Egregore.Authority.Tests.Movement;
 using Egregore.Authority.Tests.Rollback;
 using Egregore.Testing;
 using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Client;
+using Egregore.World.Journal;
+using Egregore.World.Replication;
 
 namespace Egregore.Authority.Tests;
 
@@ -10,7 +14,7 @@ namespace Egregore.Authority.Tests;
 /// A player who hosts can send a guest anything. It may spoil the match, but the guest's core must neither throw nor
 /// hang, so that the guest can still vote or leave.
 /// </summary>
-public sealed class HostileHostTests
+public sealed partial class HostileHostTests
 {
     private static readonly long[] Extremes =
     [
@@ -35,6 +39,48 @@ public sealed class HostileHostTests
     [Fact]
     [Trait("Suite", "Soak")]
     public void A_guest_survives_many_more_of_them() => Soak.ForSeeds(2_000, Attack);
+
+    [Theory]
+    [InlineData(0, 2 << 20)]
+    [InlineData(100_000, 0)]
+    public void A_short_delta_cannot_create_large_rows(int templateBytes, int tailBytes)
+    {
+        const int Rows = 1_000;
+        var delta = new PartWriter();
+        new DeltaHeader(IsReset: true, Ack: 0, Transaction: 1, SmoothTimeMs: 0).Write(delta);
+        delta.Varint((ulong)SectionParts.Layout);
+        delta.Text("unknown");
+        new RowLayout(new byte[templateBytes], [], 0).Write(delta);
+        delta.Varint(0);
+        delta.Varint(Rows);
+        for (var row = 0; row < Rows; row++)
+        {
+            // The next handle, and a tail without any run.
+            delta.Signed(1);
+            delta.Byte(1);
+            delta.Varint(row < 10 ? (ulong)tailBytes : 0);
+            delta.Varint(0);
+        }
+
+        var cache = new ClientCache(WorldDefinition.Of(new Blank()), default);
+        Assert.Equal(RefusalCode.Malformed, cache.Receive(Kind.Delta, delta.Written.Span));
+    }
+
+    [Fact]
+    public void An_honest_server_pads_rows_of_zeros_so_that_they_arrive()
+    {
+        var world = new TestWorld<Blank>();
+        var ada = world.Join("Ada");
+        foreach (var length in (int[])[300_000, 1, 900_000])
+        {
+            ada.Call(Blank.Calls.Clear(length));
+            Assert.Equal(new byte[length], Assert.Single(ada.Rows<Blank.Canvas>()).Pixels.ToArray());
+        }
+
+        ada.Call(Blank.Calls.Clear(0));
+        ada.Call(Blank.Calls.Stock(5_000));
+        Assert.Equal(5_000, world.Join("Bob").Rows<Blank.Store>().Count);
+    }
 
     private static void Attack(int seed)
     {
@@ -125,5 +171,28 @@ public sealed class HostileHostTests
         }
 
         return bytes[..message.Length];
+    }
+
+    public sealed partial class Blank : Game
+    {
+        public record struct Box(long A, long B, long C, long D, long E, long F);
+
+        public record struct Rack(Box A, Box B, Box C, Box D, Box E, Box F);
+
+        [Table(BytesMax = 1_000_000)]
+        public partial record Canvas([Key] int Id, ReadOnlyMemory<byte> Pixels);
+
+        [Table]
+        public partial record Store([Key] int Id, Rack A, Rack B, Rack C, Rack D);
+
+        [Reducer]
+        private void Clear(ReducerContext ctx, int length) => Canvases.Put(new(0, new byte[length]));
+
+        [Reducer]
+        private void Stock(ReducerContext ctx, int count)
+        {
+            for (var id = 0; id < count; id++)
+                Stores.Put(new(id, default, default, default, default));
+        }
     }
 }

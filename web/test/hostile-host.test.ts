@@ -1,17 +1,19 @@
 // A player who hosts can send anything. The thin client may reject a message by throwing, but it must go on running.
 import { readFileSync } from 'node:fs';
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Connection } from '../src/client/connection';
 import type { Core, CoreHost, Identity } from '../src/client/core';
-import type { GameDescription } from '../src/client/description';
+import type { Field, GameDescription, NestedTable } from '../src/client/description';
+import { RowFormat, type Row } from '../src/client/rows';
 import { fromBase64, toUtf8, viewOf } from '../src/edge/bytes';
 import { cryptoVerify } from '../src/edge/crypto';
 import { RtcLinks } from '../src/edge/rtc';
 import { loadAlias } from '../src/modules/hosts/alias';
 import { PipeLine } from '../src/modules/hosts/line';
 import type { PipeListener } from '../src/modules/hosts/types';
+import { RowCache } from '../src/thin/cache';
 import { ThinCore } from '../src/thin/core';
-import { Reader, readRecord } from '../src/thin/delta';
+import { HAS_LAYOUT } from '../src/thin/delta';
 import { Inputs } from '../src/thin/inputs';
 import { Kind, RefusalCode } from '../src/wire/egregore_generated';
 import { envelope, Envelope, Handoff, Refusal } from '../src/wire/messages';
@@ -55,10 +57,63 @@ it('does not loop for ever on a tick that is too large to count', () => {
   expect(inputs.recent.length).toBeLessThanOrEqual(game.tickRateHz);
 });
 
-it('does not allocate gigabytes for one row', () => {
-  const row = { values: [], tail: new Uint8Array(), staleLanes: 0 };
-  readRecord(new Reader(Uint8Array.of(1, 0xff, 0xff, 0xff, 0xff, 0x07, 0)), row);
-  expect(row.tail.length).toBe(2 << 20);
+const varint = (value: number): number[] => (value < 0x80 ? [value] : [value | 0x80, ...varint(value >> 7)]);
+
+/** A first delta with that many rows of one table, all with the same record. */
+function deltaOf(templateBytes: number, rows: number, record: number[]): Uint8Array {
+  const layout = [HAS_LAYOUT, 1, 0, 0x78, ...varint(templateBytes), ...new Uint8Array(templateBytes), 0, 0];
+  return Uint8Array.from([
+    1,
+    0,
+    1,
+    0,
+    ...layout,
+    0,
+    ...varint(rows),
+    ...Array(rows)
+      .fill([2, ...record])
+      .flat(),
+  ]);
+}
+
+it.each([
+  ['tails of zeros', deltaOf(0, 20, [1, ...varint(2 << 20), 0])],
+  ['a large template', deltaOf(50_000, 1_000, [0])],
+])('does not let a short delta fill the memory with %s', (_, delta) => {
+  expect(() => new RowCache(game, {} as CoreHost).onDelta(delta)).toThrow('too large');
+});
+
+it('reads a tail of zeros that the server has padded', () => {
+  const runs = Array(1_000).fill([...varint(257), 1, 0]);
+  const cache = new RowCache(game, {} as CoreHost);
+  cache.onDelta(deltaOf(0, 1, [1, ...varint(257_256), ...runs.flat(), 0]));
+  expect(cache.sections.get(0)!.rows.get(1)!.tail.length).toBe(257_256);
+});
+
+describe('a recursive record', () => {
+  const fields: Field[] = [];
+  const node = { table: fields, form: 'record', id: 1 } as NestedTable;
+  fields.push(...['left', 'right'].map((name, id) => ({ name, id, type: node, default: 'null' })));
+  const format = new RowFormat(fields);
+  const tree = (depth: number, forks: boolean): Row => {
+    const child = depth > 1 ? tree(depth - 1, forks) : null;
+    return { left: child, right: forks ? child : null };
+  };
+  const roundTrip = (row: Row) => format.read(format.write(format.valuesOf(row)));
+
+  it('does not decode into more objects than it has bytes', () => {
+    // Two vtables, and then a chain of tables in which both fields lead to the next one.
+    const words = [16, 0x000c0008, 0x00080004, 0x00040004];
+    for (let level = 0; level < 20; level++) words.push(4 * words.length - 4, 8, 4);
+    words.push(4 * words.length - 12);
+    expect(() => format.read(new Uint8Array(Uint32Array.from(words).buffer))).toThrow('too large');
+    expect(roundTrip(tree(10, true))).toEqual(tree(10, true));
+  });
+
+  it('nests as deeply as the server allows, and no deeper', () => {
+    expect(roundTrip(tree(64, false))).toEqual(tree(64, false));
+    expect(() => roundTrip(tree(65, false))).toThrow('too large');
+  });
 });
 
 it('stays with its host when that hands it off to another address', async () => {

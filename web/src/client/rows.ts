@@ -8,8 +8,17 @@ export type Row = Record<string, unknown>;
 /** The codecs of the nested tables within one root. */
 type Nested = Map<unknown, Codec>;
 
-/** How many more bytes and items the current read may return. Overlapping vectors could otherwise fill the memory. */
+/** As in FlatVerifier.cs. */
+const DEPTH_MAX = 64;
+/** A table has at least the offset of its vtable, and one that leads to it. */
+const TABLE_BYTES = 8;
+
+/**
+ * How many more bytes the current read may visit. Offsets can share their target, so without it a few bytes could
+ * decode into any number of objects.
+ */
 let budget = 0;
+let depth = 0;
 
 /**
  * Reads and writes FlatBuffers tables of one kind by their description: rows, arguments and messages. The flatbuffers
@@ -30,13 +39,14 @@ export class RowFormat {
     this.#vtableBytes = Math.max(4, ...this.#fields.map(({ slot }) => slot + 2));
   }
 
-  /** Throws a `RangeError` for an offset out of bounds, and for vectors that overlap. */
+  /** Throws a `RangeError` for an offset out of bounds, and for values that overlap or nest too deeply. */
   read(bytes: Uint8Array): Row {
     return this.readView(viewOf(bytes));
   }
 
   readView(view: DataView, at = 0): Row {
     budget = 2 * view.byteLength;
+    depth = 0;
     return this.readTable(view, at + view.getUint32(at, true));
   }
 
@@ -55,12 +65,14 @@ export class RowFormat {
   }
 
   readTable(view: DataView, table: number): Row {
+    if ((budget -= TABLE_BYTES) < 0 || ++depth > DEPTH_MAX) throw tooLarge();
     const vtable = table - view.getInt32(table, true);
     const row: Row = {};
     for (const { name, slot, empty, read } of this.#fields) {
       const offset = slot < view.getUint16(vtable, true) && view.getUint16(vtable + slot, true);
       row[name] = offset ? read(view, table + offset) : empty;
     }
+    depth--;
     return row;
   }
 
@@ -184,7 +196,7 @@ function listOf(item: FieldType, nested: Nested): Codec {
   const collect = (items: unknown[]) => (Keyed ? new Keyed(items) : items);
   return indirect(
     collect([]),
-    (view, at) => collect(Array.from({ length: lengthAt(view, at) }, (_, i) => read(view, at + 4 + i * size))),
+    (view, at) => collect(Array.from({ length: lengthAt(view, at, size) }, (_, i) => read(view, at + 4 + i * size))),
     (out, input, fieldName) => {
       if (!(Keyed ? input instanceof Keyed : Array.isArray(input)))
         throw mismatch(fieldName, Keyed ? `a ${Keyed.name}` : 'an array', input);
@@ -198,14 +210,16 @@ function listOf(item: FieldType, nested: Nested): Codec {
 
 /** Returns a copy, so that the result does not keep the whole message alive. */
 function readBytes(view: DataView, at: number): Uint8Array {
-  return new Uint8Array(view.buffer, view.byteOffset + at + 4, lengthAt(view, at)).slice();
+  return new Uint8Array(view.buffer, view.byteOffset + at + 4, lengthAt(view, at, 1)).slice();
 }
 
-function lengthAt(view: DataView, at: number): number {
+function lengthAt(view: DataView, at: number, size: number): number {
   const length = view.getUint32(at, true);
-  if (at + 4 + length > view.byteLength || (budget -= length) < 0) throw new RangeError('A vector is too long.');
+  if (at + 4 + length > view.byteLength || (budget -= length * size) < 0) throw tooLarge();
   return length;
 }
+
+const tooLarge = () => new RangeError('A value is too large.');
 
 function appendBytes(out: Output, input: unknown, fieldName: string): number {
   if (!(input instanceof Uint8Array)) throw mismatch(fieldName, 'a Uint8Array', input);

@@ -4,7 +4,7 @@ import { RowFormat, type Row } from '../client/rows';
 import { comparable, keyOf } from '../client/table';
 import { concat } from '../edge/bytes';
 import { RefusalCode } from '../wire/egregore_generated';
-import { HAS_LAYOUT, Reader, readRecord, Section, type Held } from './delta';
+import { EXPANSION_MAX, HAS_LAYOUT, Reader, readRecord, Section, type Held } from './delta';
 
 /** Matches `ClientCacheOptions` in C#. */
 const ROWS_MAX = 1_100_000;
@@ -23,6 +23,7 @@ export class RowCache {
   #parts: Uint8Array[] = [];
   #partBytes = 0;
   #smoothTimeMs = 0;
+  #creditBytes = 0;
 
   constructor(game: GameDescription, host: CoreHost) {
     this.#host = host;
@@ -54,6 +55,7 @@ export class RowCache {
     const reader = new Reader(payload);
     const [isReset, ack, transaction] = [reader.byte(), reader.varint(), reader.varint()];
     this.#smoothTimeMs = reader.varint();
+    reader.creditBytes = (isReset ? 0 : this.#creditBytes) + EXPANSION_MAX * payload.length;
     if (isReset) {
       this.sections.clear();
       for (const table of this.#tables) table.clear();
@@ -72,6 +74,7 @@ export class RowCache {
         else table?.put(row);
       }
     }
+    this.#creditBytes = reader.creditBytes;
     [this.transaction, this.#isStale] = [BigInt(transaction), false];
     for (const table of this.#tables) table.reportChanges();
     if (this.#tables.reduce((sum, { rows }) => sum + rows.size, 0) > ROWS_MAX) this.#giveUp();

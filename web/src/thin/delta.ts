@@ -9,6 +9,8 @@ export const HAS_STEP = 0x10;
 
 /** As in DeltaReader.cs. */
 const TAIL_BYTES_MAX = 2 << 20;
+/** `RowLayout.ExpansionMax`: the bytes of rows that one byte of a delta can create. */
+export const EXPANSION_MAX = 256;
 const NO_TAIL = new Uint8Array();
 
 /** By a lane's type: how it is stored, and its range. Type 0 is a velocity, which is not stored. */
@@ -20,6 +22,8 @@ const TYPES = [
 /** Each method throws a `RangeError` at the end of the bytes. */
 export class Reader {
   at = 0;
+  /** By how much the rows may still grow. */
+  creditBytes = 0;
   readonly bytes: Uint8Array;
 
   constructor(bytes: Uint8Array) {
@@ -42,6 +46,11 @@ export class Reader {
   signed(): number {
     const bits = this.varint();
     return (bits >>> 1) ^ -(bits & 1);
+  }
+
+  /** Call it before rows grow by that much. */
+  grow(bytes: number): void {
+    if (bytes > 0 && (this.creditBytes -= bytes) < 0) throw new RangeError('A delta is too large.');
   }
 
   raw(length: number): Uint8Array {
@@ -110,6 +119,7 @@ export class Section {
     for (let left = reader.varint(), handle = 0; left > 0; left--) {
       let row = this.rows.get((handle += reader.signed()));
       if (!row) {
+        reader.grow(this.#template.length + 4 * this.#lanes.length);
         row = { values: this.#lanes.map(() => 0), tail: NO_TAIL, staleLanes: 0, view: undefined, key: undefined };
         this.rows.set(handle, row);
       }
@@ -166,7 +176,9 @@ export function readRecord(reader: Reader, row: Held): void {
 }
 
 function readTail(reader: Reader, before: Uint8Array): Uint8Array {
-  const tail = new Uint8Array(Math.min(reader.varint(), TAIL_BYTES_MAX));
+  const length = Math.min(reader.varint(), TAIL_BYTES_MAX);
+  reader.grow(length - before.length);
+  const tail = new Uint8Array(length);
   tail.set(before.subarray(0, tail.length));
   for (let at = 0, gap; (gap = reader.varint());) {
     const run = reader.raw(reader.varint());

@@ -63,6 +63,9 @@ internal sealed class DeltaReader(Database db, int rowsMax)
     private readonly PartWriter _forwarded = new();
     private byte[] _row = new byte[256];
 
+    // By how much the rows may still grow; see RowLayout.ExpansionMax.
+    private long _creditBytes;
+
     /// <summary>The number of the last reliable delta; 0 until the server starts to count them.</summary>
     public uint Delta { get; private set; }
 
@@ -79,6 +82,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         db.Begin(changesMax: int.MaxValue);
         if (header.IsReset)
             Reset(skipsSimulated);
+        _creditBytes += (long)RowLayout.ExpansionMax * reader.Left;
         if (header.StartsCount || (Delta > 0 && header.Datagram == 0))
             Delta++;
         _forwarded.Clear();
@@ -135,6 +139,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
     {
         _sections.Clear();
         Delta = 0;
+        _creditBytes = 0;
         foreach (var table in db.Tables)
         {
             if (table.Definition.IsSystem || (skipsSimulated && table.Definition.IsSimulated))
@@ -226,11 +231,16 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         for (int left = reader.Count(), handle = 0; left > 0 && !reader.Failed; left--)
         {
             if (!section.Rows.TryGetValue(handle += reader.Signed(), out var row))
+            {
+                if (!TryGrow(section.Layout.FixedBytes))
+                    return false;
                 section.Rows.Add(handle, row = new Held(handle, new int[section.Layout.Lanes.Length]));
+            }
+
             section.Layout.Advance(row.Values, row.ClockMs, clockMs);
             (row.ClockMs, row.Number) = (clockMs, Delta);
             row.Updates?.Clear();
-            if (section.Rows.Count > rowsMax || !TryReadRecord(ref reader, row))
+            if (section.Rows.Count > rowsMax || !TryReadRecord(ref reader, section.Layout, row))
                 return false;
             OnRecord(section, row);
         }
@@ -244,17 +254,22 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         {
             var row = section.Rows.GetValueOrDefault(handle += reader.Signed());
             var baseline = FindBaseline(row, reader.Varint(), header);
+            if (baseline is null)
+            {
+                if (!TryReadRecord(ref reader, section.Layout, row: null))
+                    return false;
+                continue;
+            }
+
             var update = new Version(new int[section.Layout.Lanes.Length])
             {
                 ClockMs = clockMs,
                 Number = header.Datagram,
             };
-            baseline?.CopyTo(update.Values, section.Layout, clockMs);
-            update.Tail = baseline?.Tail ?? [];
-            if (!TryReadRecord(ref reader, update))
+            baseline.CopyTo(update.Values, section.Layout, clockMs);
+            update.Tail = baseline.Tail;
+            if (!TryReadRecord(ref reader, section.Layout, update))
                 return false;
-            if (baseline is null)
-                continue;
             var updates = row!.Updates ??= [];
             // The server's next baseline is this one, or in a datagram that it still follows.
             updates.RemoveRange(0, Math.Max(0, updates.IndexOf(baseline)));
@@ -318,36 +333,53 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         return (row.Row = section.Table!.ReadRow(_row.AsSpan(0, size))) is not null;
     }
 
-    private static bool TryReadRecord(ref PartReader reader, Version row)
+    private bool TryGrow(int bytes) => (_creditBytes -= Math.Max(0, bytes)) >= 0;
+
+    /// <summary>Without a row, it skips the record.</summary>
+    private bool TryReadRecord(ref PartReader reader, RowLayout layout, Version? row)
     {
         for (int lane = 0, mask = RowLayout.MoreMasks; mask >= RowLayout.MoreMasks; lane += 7)
         {
             mask = reader.Byte();
             for (int bits = mask & ~RowLayout.MoreMasks, i = lane; bits != 0; bits >>= 1, i++)
             {
-                if ((bits & 1) != 0 && i < row.Values.Length)
-                    row.Values[i] += reader.Signed();
-                else if ((bits & 1) != 0 && (i > row.Values.Length || !TryReadTail(ref reader, ref row.Tail)))
+                if ((bits & 1) == 0)
+                    continue;
+                if (i < layout.Lanes.Length)
+                {
+                    var difference = reader.Signed();
+                    row?.Values[i] += difference;
+                }
+                else if (i > layout.Lanes.Length || !TryReadTail(ref reader, row))
+                {
                     return false;
+                }
             }
         }
 
         return true;
     }
 
-    private static bool TryReadTail(ref PartReader reader, ref byte[] tail)
+    private bool TryReadTail(ref PartReader reader, Version? row)
     {
-        // Other versions may share the old one.
-        var before = tail;
-        tail = new byte[Math.Min(reader.Count(), 2 * WorldLimits.ValueBytesMax)];
-        Array.Copy(before, tail, Math.Min(before.Length, tail.Length));
+        var length = Math.Min(reader.Count(), 2 * WorldLimits.ValueBytesMax);
+        if (row is { Tail: var before })
+        {
+            if (!TryGrow(length - before.Length))
+                return false;
+            // Other versions may share the old one.
+            row.Tail = new byte[length];
+            Array.Copy(before, row.Tail, Math.Min(before.Length, length));
+        }
+
         for (long at = 0, gap; (gap = reader.Count()) > 0; )
         {
             var run = reader.Raw((uint)reader.Count());
             at += gap - 1 + run.Length;
-            if (at > tail.Length)
+            if (at > length)
                 return false;
-            run.CopyTo(tail.AsSpan((int)at - run.Length));
+            if (row is not null)
+                run.CopyTo(row.Tail.AsSpan((int)at - run.Length));
         }
 
         return true;

@@ -141,8 +141,10 @@ internal sealed class RowEncoder
         Predict(version, clockMs);
         _predicted.CopyTo(_values, 0);
         Predict(had, clockMs);
+        // A handle and one mask are too few bytes for a wide row, so it is sent with all masks and an empty tail.
+        var isWide = Layout.FixedBytes > 2 * RowLayout.ExpansionMax;
         // The tail has the bit after the last lane's.
-        var hasTail = had is null ? version.Tail.Length > 0 : had.Tail != version.Tail;
+        var hasTail = had is null ? version.Tail.Length > 0 || isWide : had.Tail != version.Tail;
         var last = _values.Length;
         while (!hasTail && last > 0 && (last == _values.Length || _values[last] == _predicted[last]))
             last--;
@@ -212,7 +214,8 @@ internal sealed class RowEncoder
         writer.Varint((ulong)after.Length);
         for (int end = 0, start = 0; start < after.Length; start++)
         {
-            if (after[start] == (start < before.Length ? before[start] : 0))
+            var isPadding = start - Math.Max(end, before.Length) >= RowLayout.ExpansionMax;
+            if (after[start] == (start < before.Length ? before[start] : 0) && !isPadding)
                 continue;
             writer.Varint((ulong)(start - end) + 1);
             // A new run costs two bytes, so it takes three unchanged ones to end this one.

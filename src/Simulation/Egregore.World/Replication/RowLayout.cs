@@ -36,6 +36,12 @@ internal sealed class RowLayout(byte[] template, Lane[] lanes, int smoothCount)
     /// <summary>In a mask: more masks follow. The other seven bits stand for lanes.</summary>
     public const int MoreMasks = 0x80;
 
+    /// <summary>
+    /// The bytes of rows that one byte of a delta can create. Zeros are not sent, so a few bytes could otherwise fill a
+    /// client's memory. <see cref="RowEncoder"/> pads its records to stay within this.
+    /// </summary>
+    public const int ExpansionMax = 256;
+
     private const int HasStep = 0x10;
 
     public Lane[] Lanes => lanes;
@@ -44,6 +50,9 @@ internal sealed class RowLayout(byte[] template, Lane[] lanes, int smoothCount)
 
     /// <summary>The size of a row without its tail; a multiple of 8.</summary>
     public int HeadBytes => template.Length;
+
+    /// <summary>What a client holds for a row without a tail.</summary>
+    public int FixedBytes => template.Length + (sizeof(int) * lanes.Length);
 
     /// <summary>Returns null if the bytes are malformed.</summary>
     public static RowLayout? Read(ref PartReader reader)
