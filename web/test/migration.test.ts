@@ -7,14 +7,23 @@ import { SOLO_FILE } from '../src/modules/hosts/hosting';
 import { HEAD_BYTES } from '../src/modules/hosts/peers';
 import { isSettled, Network, roles, type Device, type StartServer } from './virtual-friends';
 
-/** Stores each message as a file of 40 kB, and answers when that is safe. */
-const startNotebook: StartServer = (device, { onCommit, onFailed }) => {
+const banned = new WeakSet<Device>();
+
+/** Stores each message as a file of 40 kB, and answers when that is safe. It admits all who are not banned. */
+const startNotebook: StartServer = (device, { onCommit, onPlayers, onFailed }) => {
   const answers: (() => void)[] = [];
+  const seen = new Set<Device>();
+  const admit = () => {
+    for (const other of device.network.devices) seen.add(other);
+    onPlayers?.([...seen].filter((other) => !banned.has(other)).map(({ id }) => id));
+  };
+  device.every(100, admit);
   return {
     connect: (_, listener) => ({
       send: (bytes) =>
         device.after(0, () => {
           if (fromUtf8(bytes) === 'crash') return onFailed(new Error('crash'));
+          admit();
           const number = answers.push(() => listener.message(bytes, false));
           onCommit({ number, timeMs: device.network.nowMs, writes: [[fromUtf8(bytes), new Uint8Array(40_000)]] });
         }),
@@ -45,6 +54,32 @@ function lie(device: Device, change: (status: Status) => Partial<Status>): void 
 
 const claim = (device: Device) =>
   lie(device, ({ epochs }) => ({ host: device.id, hearsHost: true, epochs: [1, ...epochs] }));
+
+/** Makes it wait that long before each acknowledgement of that kind of piece. */
+function delayAcks(device: Device, host: Device, delayMs: number, type?: FrameType): void {
+  const { network, room } = device;
+  const receive = room.message.bind(room);
+  let dueMs = 0;
+  room.message = (peer, frame, isDatagram) => {
+    if (peer !== host.id || (frame[0] !== FrameType.Piece && frame[0] !== FrameType.LastPiece))
+      return receive(peer, frame, isDatagram);
+    dueMs = Math.max(dueMs, network.nowMs) + ((type ?? frame[0]) === frame[0] ? delayMs : 0);
+    device.after(dueMs - network.nowMs, () => receive(peer, frame, isDatagram));
+  };
+}
+
+/** The share of one call a second that the host answers within that second. */
+async function promptShare(device: Device, seconds: number): Promise<number> {
+  let answered = 0;
+  for (let i = 0; i < seconds; i++) answered += +(await write(device, 'goal', 1_000));
+  return answered / seconds;
+}
+
+/** Collects the pieces of the room that reach it from now on. */
+function spyOnPieces(device: Device): () => unknown[] {
+  const message = vi.spyOn(device.room, 'message');
+  return () => message.mock.calls.filter(([, [type]]) => type === FrameType.Piece || type === FrameType.LastPiece);
+}
 
 const notesOn = (device: Device) => [...device.disk.keys()].filter((key) => key !== SOLO_FILE);
 
@@ -241,6 +276,115 @@ describe.each([1, 2, 3])('a room among friends, with seed %i', (seed) => {
 
     expect(await write(guest, 'goal', 5_000)).toBe(true);
     expect(host.state.successor).toBe(guest.id);
+  });
+
+  it('replaces a successor that acknowledges one piece now and then', async () => {
+    const [, host, successor, guest] = await open(3);
+    delayAcks(successor, host, 2_500);
+
+    expect(await write(guest, 'goal', 5_000)).toBe(true);
+    expect(host.state.successor).toBe(guest.id);
+  });
+
+  it.each([1_500, 2_900])('gives up on its only guest if that takes %i ms for each commit', async (delayMs) => {
+    const [, host, guest] = await open(2);
+    delayAcks(guest, host, delayMs, FrameType.LastPiece);
+
+    expect(await promptShare(host, 200)).toBeGreaterThan(0.8);
+  });
+
+  it('does not keep appointing a guest who withdraws before each deadline', async () => {
+    const [, host, guest] = await open(2);
+    guest.tamper = (frame) => (frame[0] === FrameType.PieceAck ? null : frame);
+    guest.every(400, () => [false, true].forEach((isAvailable) => guest.room.setAvailable(isAvailable)));
+
+    expect(await promptShare(host, 200)).toBeGreaterThan(0.8);
+  });
+
+  it('keeps a successor on a slow line, also when the room is large', async () => {
+    const [network, host, guest] = await open(2);
+    delayAcks(guest, host, 100);
+    const pipe = host.room.connect({ message() {}, closed() {} })!;
+    for (let i = 0; i < 50; i++) pipe.send(toUtf8(`${i}`), false);
+
+    for (let i = 0; i < 200; i++) {
+      await network.run(100);
+      expect(host.state.successor).toBe(guest.id);
+    }
+  });
+
+  it('sends nothing of the room to a guest whom the game has not admitted', async () => {
+    const network = new Network(seed, startNotebook);
+    const [host, stranger] = [network.add(), network.add()];
+    banned.add(stranger);
+    const pieces = spyOnPieces(stranger);
+
+    expect(await write(host, 'hands', 10_000)).toBe(true);
+    expect([host.state.successor, pieces().length]).toEqual([null, 0]);
+  });
+
+  it('replaces a banned successor before the next commit', async () => {
+    const [network, host, successor, guest] = await open(3);
+    const pieces = spyOnPieces(successor);
+    banned.add(successor);
+    expect(await write(host, 'hands')).toBe(true);
+    host.kill();
+    await network.run(10_000);
+
+    expect([pieces().length, guest.state.host]).toEqual([0, guest.id]);
+  });
+
+  it('goes on without asking when its only guest is banned, and leaves', async () => {
+    const [network, host, guest] = await open(2);
+    banned.add(guest);
+    await network.run(200);
+    guest.leave();
+
+    expect(await write(host, 'goal')).toBe(true);
+  });
+
+  it('does not follow a banned guest who claims the room', async () => {
+    const [network, host, cheat] = await open(2);
+    banned.add(cheat);
+    await network.run(200);
+    claim(cheat);
+    await network.run(15_000);
+    expect(host.state).toMatchObject({ phase: 'alone', host: host.id });
+  });
+
+  it('ends the room rather than follow a banned guest after the host', async () => {
+    const [network, host, cheat, guest] = await open(3);
+    guest.room.setAvailable(false);
+    banned.add(cheat);
+    await network.run(5_000);
+    claim(cheat);
+    host.kill();
+    await network.run(65_000);
+    expect(guest.state).toMatchObject({ phase: 'lost', host: host.id });
+  });
+
+  it('votes out a host that lists no players', async () => {
+    const [network, host, ...guests] = await open(4);
+    lie(host, () => ({ players: [] }));
+    guests[0].room.setAvailable(false);
+    await network.run(5_000);
+    for (const guest of guests) guest.room.vote(true);
+    await network.runUntil(() => isSettled(guests));
+
+    expect(await write(guests[0], 'new game')).toBe(true);
+  });
+
+  it('keeps an invited friend waiting for a lone host whose page is suspended', async () => {
+    const network = new Network(seed, startNotebook);
+    const host = network.add();
+    await write(host, 'score');
+    host.freeze(300_000);
+    const friend = network.add();
+    await network.run(299_000);
+    expect(friend.state.phase).toBe('searching');
+
+    await network.runUntil(() => isSettled(network.devices));
+    expect(await write(friend, 'goal')).toBe(true);
   });
 
   it('survives damaged frames from a guest and from the host', async () => {

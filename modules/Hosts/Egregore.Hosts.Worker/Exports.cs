@@ -63,6 +63,7 @@ internal static partial class Exports
             Options = new AuthorityOptions { Seed = s_seed },
             IsNew = isNew,
             Save = save,
+            OnPlayers = static players => Imports.Players([.. players.Select(player => player.ToString())]),
             Log = new TextLog(OnLog),
         };
         Servers[server] = new DeviceServer(setup);

@@ -14,6 +14,9 @@ internal static partial class Imports
     [JSImport("closed", Module)]
     public static partial void Closed(int pipe);
 
+    [JSImport("players", Module)]
+    public static partial void Players(string[] players);
+
     /// <summary>Adds a write to the next <see cref="Commit"/>.</summary>
     [JSImport("write", Module)]
     public static partial void Write(string key, byte[]? bytes);

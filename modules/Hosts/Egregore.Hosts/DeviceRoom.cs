@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using System.Runtime.InteropServices;
 using Egregore.Authority;
 using Egregore.Authority.Effects;
 using Egregore.Authority.Identity;
@@ -30,6 +31,8 @@ internal sealed class DeviceRoom : IZoneTransport
     private readonly DeviceStorage _storage;
     private readonly VirtualScheduler _scheduler;
     private readonly DeviceSaves? _saves;
+    private readonly List<PeerId> _players = [];
+    private PeerId[] _takenPlayers = [];
     private Exception? _failure;
 
     /// <exception cref="InvalidDataException">The save cannot be read.</exception>
@@ -103,6 +106,19 @@ internal sealed class DeviceRoom : IZoneTransport
         RunLoops();
         _saves?.CopyChanges();
         return _storage.TakeCommit(World, _owner);
+    }
+
+    /// <summary>The admitted players; null if they have not changed since the last call.</summary>
+    public PeerId[]? TakePlayers()
+    {
+        _players.Clear();
+        foreach (var session in World.Transactor.Sessions.All)
+        {
+            if (!session.HasEnded && !World.Room.IsSpectator(session.Peer))
+                _players.Add(session.Peer);
+        }
+
+        return CollectionsMarshal.AsSpan(_players).SequenceEqual(_takenPlayers) ? null : _takenPlayers = [.. _players];
     }
 
     public void Stop()

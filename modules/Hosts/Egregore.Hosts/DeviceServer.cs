@@ -16,6 +16,13 @@ internal sealed partial class DeviceServer(DeviceSetup setup)
 {
     private const int WaitMsMax = 1_000;
 
+    private const string OtherVersion =
+        "Your progress is from another version of the game, and has not been changed. Go online, and get the newest "
+        + "version.";
+
+    private const string Damaged =
+        "The stored room is damaged. Create a new room. If that fails too, delete the game's data on this device.";
+
     private readonly DeviceFiles _files = new(setup.Files);
     private readonly List<DevicePipe> _pipes = [];
     private DeviceRoom? _room;
@@ -74,11 +81,7 @@ internal sealed partial class DeviceServer(DeviceSetup setup)
         catch (Exception cause) when (cause is JournalStoreException or SchemaRefusedException or FormatException)
         {
             LogUnreadable(setup.Log, cause.Message);
-            throw new EgregoreEnvironmentException(
-                "The stored room is damaged, or from another version of the game. Create a new room. If that fails "
-                    + "too, delete the game's data on this device.",
-                cause
-            );
+            throw new EgregoreEnvironmentException(cause is SchemaRefusedException ? OtherVersion : Damaged, cause);
         }
     }
 
@@ -97,7 +100,10 @@ internal sealed partial class DeviceServer(DeviceSetup setup)
                 _pipes.RemoveAt(i--);
         }
 
-        if (room.Run(isPaused) is { } commit && !_hasStopped)
+        var commit = room.Run(isPaused);
+        if (!_hasStopped && room.TakePlayers() is { } players)
+            setup.OnPlayers(players);
+        if (!_hasStopped && commit is not null)
             setup.OnCommit(commit);
         if (_stored is not null || (room.IsOpen && _pipes.Exists(static pipe => pipe.HasWork)))
             return 0;

@@ -35,6 +35,12 @@ internal sealed record DeviceSetup(
     /// <summary>A save file, from which a new room starts.</summary>
     public byte[]? Save { get; init; }
 
+    /// <summary>
+    /// Gets the players whom the game has admitted, whenever they change, and before the commit of that run. A player
+    /// who has dropped counts until its grace period ends. Spectators do not count.
+    /// </summary>
+    public Action<IReadOnlyList<PeerId>> OnPlayers { get; init; } = static _ => { };
+
     public ILogger Log { get; init; } = NullLogger.Instance;
 }
 

@@ -187,6 +187,40 @@ public sealed partial class DeviceServerTests
     }
 
     [Fact]
+    public void A_room_of_another_version_stays_as_it_is_and_nobody_is_told_to_delete_it()
+    {
+        var device = Open();
+        device.Owner.Call(Camp.Calls.Write("one"));
+        device.Start(device.Owner.Id, setup => setup with { NewGame = () => new Older.Camp() });
+        Assert.Contains("get the newest version", device.Failure!.Message);
+        Assert.DoesNotContain("delete", device.Failure.Message);
+
+        device.Start(device.Owner.Id);
+        Assert.Equal("one", Assert.Single(device.Rows<Camp.Note>()).Text);
+    }
+
+    [Fact]
+    public void The_admitted_players_are_reported_before_each_commit_that_changes_them()
+    {
+        var device = new TestDevice(() => new Club());
+        var (ada, bob) = (device.Owner, device.World.Join("Bob", TestDevice.Room));
+        List<IReadOnlyList<PeerId>> reports = [];
+        device.Start(ada.Id, setup => setup with { OnPlayers = reports.Add });
+        Assert.Equivalent(new[] { ada.Id, bob.Id }, Assert.Single(reports), strict: true);
+
+        device.World.Spectate("Sam", TestDevice.Room);
+        device.World.Add("Mallory", TestDevice.Room, null, device.World.Random.NextKey());
+        bob.IsOffline = true;
+        device.World.Advance(seconds: 2);
+        Assert.Single(reports);
+
+        device.IsStalled = true;
+        ada.BeginCall(Club.Calls.Ban(bob.Id));
+        device.World.Advance(seconds: 1);
+        Assert.Equal([ada.Id], reports[^1]);
+    }
+
+    [Fact]
     public void The_clock_never_starts_before_the_last_commit()
     {
         var device = Open();
@@ -276,6 +310,34 @@ public sealed partial class DeviceServerTests
         }
 
         public void Closed() => Closes++;
+    }
+
+    public static partial class Older
+    {
+        public sealed partial class Camp : Game
+        {
+            [Table]
+            public partial record Note([Key] int Id, int Text);
+        }
+    }
+
+    public sealed partial class Club : Game
+    {
+        [Table]
+        public partial record Member([Key] PeerId Player);
+
+        public override int SpectatorsMax => 1;
+
+        protected override void OnJoin(ReducerContext ctx)
+        {
+            if (Members.Count == 2)
+                ctx.Kick(ctx.Sender, "The club is full.");
+            else
+                Members.Put(new(ctx.Sender));
+        }
+
+        [Reducer]
+        private void Ban(ReducerContext ctx, PeerId player) => ctx.Ban(player, minutes: 10, "Go away.");
     }
 
     public sealed partial class Camp : Game

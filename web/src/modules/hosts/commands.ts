@@ -1,10 +1,10 @@
 // The messages between the page (server.ts) and its worker. Each `postMessage` carries an array of them.
 import type { ErrorCode } from '../../../npm/api';
 import type { GameDescription } from '../../client/description';
-import type { Commit, ServerSetup } from './types';
+import type { Commit, ServerEvents, ServerSetup } from './types';
 
 export type ServerCommand =
-  | { type: 'start'; setup: Omit<ServerSetup, 'onCommit' | 'onFailed'> }
+  | { type: 'start'; setup: Omit<ServerSetup, keyof ServerEvents> }
   | { type: 'connect'; pipe: number; player: string }
   | { type: 'send'; pipe: number; bytes: Uint8Array; isDatagram: boolean }
   | { type: 'close'; pipe: number }
@@ -19,6 +19,7 @@ export type ServerReport =
   | { type: 'message'; pipe: number; bytes: Uint8Array; isDatagram: boolean }
   | { type: 'closed'; pipe: number }
   | { type: 'commit'; commit: Commit }
+  | { type: 'players'; players: string[] }
   | { type: 'drained'; player: string }
   | { type: 'failed'; code: ErrorCode; text: string };
 

@@ -11,8 +11,14 @@ const COPY_BYTES_MAX = 64 * 1024 * 1024;
 const PIECES_MAX = COPY_BYTES_MAX / PIECE_BYTES;
 /** What a file costs beyond its key and its bytes, so that empty files are bounded too. */
 const FILE_BYTES = 256;
-/** Every call waits for the successor, so one that acknowledges nothing for this long is replaced. */
-const ACK_MS_MAX = 3_000;
+
+// Every call waits for the successor. A piece is overdue once it would have been acknowledged over this slow line.
+const ROUND_TRIP_MS = 500;
+const BYTES_PER_MS = 128;
+/** The time with an overdue piece adds up, and a successor is replaced at this sum. */
+const LATE_MS_MAX = 2_500;
+/** Each millisecond without an overdue piece takes this much off the sum. */
+const RECOVERY = 0.05;
 
 /** The host's end. */
 export class CopySender {
@@ -23,18 +29,32 @@ export class CopySender {
   stored: number | null = null;
   readonly #peers: Peers;
   /** The unacknowledged pieces. A commit's last one has its number. */
-  readonly #pieces: { bytes: Uint8Array; commit: number | null }[] = [];
+  readonly #pieces: { bytes: Uint8Array; commit: number | null; dueMs: number }[] = [];
   #inFlight = 0;
-  #waitingSinceMs = 0;
+  #lateMs = 0;
+  #updatedMs: number;
 
   constructor(peers: Peers, peer: string, epoch: number) {
     [this.#peers, this.peer, this.epoch] = [peers, peer, epoch];
+    this.#updatedMs = peers.nowMs;
     peers.send(peer, FrameType.Appoint, epoch);
   }
 
+  /** Whether it has kept the room waiting lately. */
+  get isBehind(): boolean {
+    return this.#lateMs > 0;
+  }
+
   get isStalled(): boolean {
-    const isLate = this.#inFlight > 0 && this.#peers.nowMs - this.#waitingSinceMs > ACK_MS_MAX;
-    return isLate || this.#pieces.length > PIECES_MAX;
+    return this.#lateMs > LATE_MS_MAX || this.#pieces.length > PIECES_MAX;
+  }
+
+  /** Accounts for the time since the last call. */
+  update(): void {
+    const { nowMs } = this.#peers;
+    const isOverdue = nowMs > (this.#pieces[0]?.dueMs ?? Infinity);
+    this.#lateMs = Math.max(0, this.#lateMs + (nowMs - this.#updatedMs) * (isOverdue ? 1 : -RECOVERY));
+    this.#updatedMs = nowMs;
   }
 
   add({ number, timeMs, writes }: Commit): void {
@@ -42,11 +62,13 @@ export class CopySender {
       timeMs,
       writes: writes.map(([key, bytes]) => (bytes ? { key, bytes } : { key, isDeleted: true })),
     });
+    let dueMs = Math.max(this.#peers.nowMs + ROUND_TRIP_MS, this.#pieces.at(-1)?.dueMs ?? 0);
     for (let at = 0; at < all.length; at += PIECE_BYTES) {
       const end = at + PIECE_BYTES;
-      this.#pieces.push({ bytes: all.subarray(at, end), commit: end < all.length ? null : number });
+      const bytes = all.subarray(at, end);
+      dueMs += bytes.length / BYTES_PER_MS;
+      this.#pieces.push({ bytes, commit: end < all.length ? null : number, dueMs });
     }
-    if (this.#inFlight === 0) this.#waitingSinceMs = this.#peers.nowMs;
     this.#fillWindow();
   }
 
@@ -54,7 +76,6 @@ export class CopySender {
     if (this.#inFlight === 0) return;
     this.#inFlight--;
     this.stored = this.#pieces.shift()!.commit ?? this.stored;
-    this.#waitingSinceMs = this.#peers.nowMs;
     this.#fillWindow();
   }
 

@@ -1,3 +1,4 @@
+import { Backoff } from './backoff';
 import { CopySender } from './copy';
 import { FrameType } from './friends_generated';
 import { EPOCHS_MAX, isHosting, SILENCE_MS, type Peer, type Peers } from './peers';
@@ -5,8 +6,6 @@ import type { Commit, Files, Pipe, Server, ServerSetup } from './types';
 
 /** Guests who still follow the host this long after it has lost its successor have not gone with that one. */
 const SETTLE_MS = SILENCE_MS + 1_000;
-/** A guest that has stalled the room is not appointed again for this long. */
-const PASSED_OVER_MS = 10_000;
 
 /** A host stores this file while it has no successor. It is not part of the room. */
 export const SOLO_FILE = 'solo';
@@ -41,11 +40,17 @@ export class Hosting implements Inheritance {
   clockOffsetMs: number;
   /** Whether it acknowledges calls without a successor. */
   isSolo = false;
+  /** The players whom the game has admitted. Only they get a copy of the room. */
+  players: string[] = [];
+  /** The players when it last lost a successor. Its server goes on dropping them while it is cut off. */
+  playersAtLoss: string[] = [];
   readonly #device: RoomDevice;
   readonly #peers: Peers;
   readonly #guests = new Map<string, { number: number; pipe: Pipe }>();
-  readonly #passedOverUntilMs = new Map<string, number>();
+  readonly #backoff = new Backoff();
   #copy: CopySender | null = null;
+  /** The last successor, if the game has removed it. It still has a copy, until it says otherwise. */
+  #removed: string | null = null;
   /** If the successor has taken over, the guests need time to choose between the two. */
   #appointFromMs = 0;
   /** From when it may go on without a successor, if it still has guests. */
@@ -64,8 +69,13 @@ export class Hosting implements Inheritance {
     this.#beginEpoch(device.random());
     const image = this.#image();
     device.store(image, () => {});
-    const onCommit = (commit: Commit) => this.#onCommit(commit);
-    this.server = device.startServer({ files: this.files, timeMs: image.timeMs, onCommit, onFailed });
+    this.server = device.startServer({
+      files: this.files,
+      timeMs: image.timeMs,
+      onCommit: (commit) => this.#onCommit(commit),
+      onPlayers: (players) => this.#onPlayers(players),
+      onFailed,
+    });
   }
 
   /** Null while none has caught up. */
@@ -83,14 +93,15 @@ export class Hosting implements Inheritance {
     return !this.#followers().some(({ hearsHost }) => hearsHost);
   }
 
-  /** Replaces a successor that is gone. */
+  /** Replaces a successor that is gone or slow. */
   update(): void {
     const { nowMs } = this.#peers;
-    const hasResigned = this.#checkSuccessor();
+    const hasResigned = this.#checkSuccessor() || this.#peers.findLive(this.#removed)?.canHost === false;
     if (this.#copy || nowMs < this.#appointFromMs) return;
-    for (const [id, untilMs] of this.#passedOverUntilMs) if (nowMs > untilMs) this.#passedOverUntilMs.delete(id);
     const settled = this.#followers().filter(({ isSettled }) => isSettled);
-    const next = settled.find(({ id, canHost }) => canHost && !this.#passedOverUntilMs.has(id));
+    const next = settled.find(
+      ({ id, canHost }) => canHost && this.players.includes(id) && !this.#backoff.holds(id, nowMs),
+    );
     if (next) this.#appoint(next.id);
     else if (hasResigned || (settled.length > 0 && nowMs >= this.#soloFromMs)) this.goSolo();
   }
@@ -128,18 +139,33 @@ export class Hosting implements Inheritance {
 
   /** Returns whether the successor has just given up its copy, so that it will not take over. */
   #checkSuccessor(): boolean {
-    const [copy, { nowMs }] = [this.#copy, this.#peers];
+    const copy = this.#copy;
     if (!copy) return false;
+    copy.update();
     const follower = this.#followers().find(({ id }) => id === copy.peer);
-    if (follower?.canHost && (this.successor || follower.isSettled)) {
-      if (!copy.isStalled) return false;
-      this.#passedOverUntilMs.set(copy.peer, nowMs + PASSED_OVER_MS);
-    }
-    const peer = this.#peers.findLive(copy.peer);
-    const hasResigned = !!this.successor && peer?.canHost === false;
-    [this.#copy, this.#soloFromMs] = [null, nowMs + SETTLE_MS];
-    if (peer && isHosting(peer)) this.#appointFromMs = this.#soloFromMs;
+    if (follower?.canHost && (this.successor || follower.isSettled) && !copy.isStalled) return false;
+    const hasResigned = !!this.successor && this.#peers.findLive(copy.peer)?.canHost === false;
+    // Every other end of an appointment keeps the room waiting.
+    if (!hasResigned || copy.isBehind) this.#backoff.add(copy.peer, this.#peers.nowMs);
+    this.#dismiss(copy);
     return hasResigned;
+  }
+
+  #dismiss(copy: CopySender): void {
+    this.#copy = null;
+    this.#soloFromMs = this.#peers.nowMs + SETTLE_MS;
+    this.playersAtLoss = this.players;
+    const peer = this.#peers.findLive(copy.peer);
+    if (peer && isHosting(peer)) this.#appointFromMs = this.#soloFromMs;
+  }
+
+  /** The next commit must not reach a successor whom the game has removed. */
+  #onPlayers(players: string[]): void {
+    this.players = players;
+    if (!this.#copy || players.includes(this.#copy.peer)) return;
+    this.#removed = this.successor;
+    this.#backoff.add(this.#copy.peer, this.#peers.nowMs);
+    this.#dismiss(this.#copy);
   }
 
   #setSolo(isSolo: boolean): void {
@@ -150,6 +176,7 @@ export class Hosting implements Inheritance {
 
   #appoint(peer: string): void {
     this.#setSolo(false);
+    this.#removed = null;
     this.#copy = new CopySender(this.#peers, peer, this.#device.random());
     this.#copy.add(this.#image());
   }

@@ -10,7 +10,7 @@ export const SILENCE_MS = 2_000;
 const HEARTBEAT_MS = 200;
 /** A longer gap between two ticks means that this device was frozen. The others are not to blame for that time. */
 const TICK_MS_MAX = 400;
-const STATUS_BYTES_MAX = 512;
+const STATUS_BYTES_MAX = 2_048;
 /** This includes the devices whose links have closed. */
 const PEERS_MAX = 64;
 

@@ -86,6 +86,9 @@ export async function bootProgram(options: ProgramOptions): Promise<Program> {
     closed(pipe: number) {
       reports.push((server) => server.close(pipe)?.closed());
     },
+    players(players: string[]) {
+      reports.push((server) => server.setup.onPlayers?.(players));
+    },
     write(key: string, bytes: Uint8Array | null) {
       writes.push([key, bytes]);
     },

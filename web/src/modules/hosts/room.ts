@@ -14,7 +14,6 @@ const ANY_HOST_MS = 6_000;
 const ALONE_MS = 7_000;
 const LOST_MS = 60_000;
 
-const SEARCH_MS_MAX = 20_000;
 /**
  * The successor may take over on a guest's word that the host is lost. So for this long after it hears the host again,
  * that guest still follows the successor, and does not become a successor itself.
@@ -50,6 +49,8 @@ export class FriendsRoom implements MeetingListener {
   /** The successor of the current epoch, even if the host has given up on it since. */
   #heir: string | null = null;
   #epochs: number[] = [];
+  /** The players whom the game has admitted, as the host has last said. */
+  #players: Peer['players'] = [];
   #copy: Copy | null = null;
   /** The room as this device last hosted it. If it had a successor, only its player can decide to go on. */
   #kept: Inheritance | null = null;
@@ -164,9 +165,19 @@ export class FriendsRoom implements MeetingListener {
     return this.#peers.nowMs - this.#unheardMs < DOUBT_MS;
   }
 
-  /** A copy is out of date once the host has begun an epoch without it. */
+  get #isPlayer(): boolean {
+    return this.#players.includes(this.#setup.self);
+  }
+
+  /** A copy is void once the host has begun an epoch without it, or the game has removed this player. */
   get #currentCopy(): Copy | null {
-    return this.#copy?.state === 'complete' && descends(this.#copy.epochs, this.#epochs) ? this.#copy : null;
+    const isComplete = this.#copy?.state === 'complete';
+    return isComplete && this.#isPlayer && descends(this.#copy!.epochs, this.#epochs) ? this.#copy : null;
+  }
+
+  /** The devices whose word counts in the choice of another host. A host cannot block a vote by listing nobody. */
+  get #trusted(): Peer[] {
+    return this.#peers.live.filter(({ id }) => !this.#isPlayer || this.#players.includes(id));
   }
 
   #dial(host: string, number: number): Pipe {
@@ -200,8 +211,11 @@ export class FriendsRoom implements MeetingListener {
   }
 
   #updateAsHost(hosting: Hosting): void {
+    // A guest must learn that it is a player before it is appointed.
+    this.#announce();
     hosting.update();
-    const heir = hosting.isDeserted && this.#mostFollowed(({ epochs }) => descends(epochs, hosting.epochs));
+    const players = this.#peers.live.filter(({ id }) => hosting.playersAtLoss.includes(id));
+    const heir = hosting.isDeserted && this.#mostFollowed(players, ({ epochs }) => descends(epochs, hosting.epochs));
     if (heir) this.#follow(heir);
     else if (!this.#canHost && hosting.successor) this.#endHosting();
   }
@@ -223,22 +237,23 @@ export class FriendsRoom implements MeetingListener {
   }
 
   #nextHost(isVoteCarried: boolean): Peer | undefined {
-    if (!this.#host) return this.#mostFollowed(() => true);
+    if (!this.#host) return this.#mostFollowed(this.#peers.live, () => true);
+    const trusted = this.#trusted;
     const elected =
-      isVoteCarried && this.#mostFollowed((peer) => peer.against === this.#host && peer.host !== this.#host);
+      isVoteCarried && this.#mostFollowed(trusted, (peer) => peer.against === this.#host && peer.host !== this.#host);
     if (elected) return elected;
     const continuesRoom = ({ epochs }: Peer) => descends(epochs, this.#epochs);
-    const heir = this.#peers.findLive(this.#heir);
+    const heir = trusted.find(({ id }) => id === this.#heir);
     if (this.#isInDoubt && heir && isHosting(heir) && continuesRoom(heir)) return heir;
-    return this.#peers.nowMs - this.#heardMs > ANY_HOST_MS ? this.#mostFollowed(continuesRoom) : undefined;
+    return this.#peers.nowMs - this.#heardMs > ANY_HOST_MS ? this.#mostFollowed(trusted, continuesRoom) : undefined;
   }
 
   /** The host that most of these devices follow, if this one hears it too. */
-  #mostFollowed(counts: (peer: Peer) => boolean): Peer | undefined {
-    const followers = this.#peers.live.filter((peer) => peer.hearsHost && counts(peer));
+  #mostFollowed(devices: Peer[], counts: (peer: Peer) => boolean): Peer | undefined {
+    const followers = devices.filter((peer) => peer.hearsHost && counts(peer));
     const support = ({ host }: Peer) => followers.filter((peer) => peer.host === host).length;
     const most = Math.max(...followers.map(support));
-    return followers.find((peer) => isHosting(peer) && support(peer) === most);
+    return this.#peers.live.find((peer) => isHosting(peer) && counts(peer) && support(peer) === most);
   }
 
   /** A successor that has lost the host asks the other guests, since its own network may be what has failed. */
@@ -264,9 +279,7 @@ export class FriendsRoom implements MeetingListener {
   /** The voter with a copy takes over. A hostile host may have given one to several, or to none. */
   #takeOverIfElected(): void {
     const [copy, { self }] = [this.#currentCopy, this.#setup];
-    const rivals = this.#peers.live.filter(
-      ({ id, against, canHost }) => against === this.#host && canHost && id < self,
-    );
+    const rivals = this.#trusted.filter(({ id, against, canHost }) => against === this.#host && canHost && id < self);
     if (copy && !rivals.some(({ hasCopy }) => hasCopy)) this.#beginHosting(copy);
     else if (this.#canHost && rivals.length === 0 && this.#peers.nowMs - this.#undecidedMs > VOTE_MS_MAX)
       this.#beginHosting(unrelated());
@@ -290,7 +303,8 @@ export class FriendsRoom implements MeetingListener {
     this.#learn(host);
   }
 
-  #learn({ successor, epochs }: Peer | Hosting): void {
+  #learn({ successor, epochs, players }: Peer | Hosting): void {
+    this.#players = players;
     if (epochs[0] !== this.#epochs[0]) this.#heir = successor;
     [this.#successor, this.#epochs, this.#heardMs] = [successor, epochs, this.#peers.nowMs];
   }
@@ -343,6 +357,7 @@ export class FriendsRoom implements MeetingListener {
       canHost: this.#canHost,
       hasCopy: !!this.#currentCopy,
       against: this.#against,
+      players: this.#peers.all.map(({ id }) => id).filter((id) => this.#hosting?.players.includes(id)),
     });
     return { phase: this.#phase(), host, successor, ...votes };
   }
@@ -352,8 +367,8 @@ export class FriendsRoom implements MeetingListener {
     if (this.#hearsHost) return 'live';
     const waitedMs = this.#peers.nowMs - this.#heardMs;
     if ((this.#currentCopy ?? this.#kept) && waitedMs > ALONE_MS) return 'alone';
-    if (waitedMs > (this.#host ? LOST_MS : SEARCH_MS_MAX)) return 'lost';
-    return this.#host ? 'migrating' : 'searching';
+    if (!this.#host) return 'searching';
+    return waitedMs > LOST_MS ? 'lost' : 'migrating';
   }
 }
 

@@ -2,7 +2,7 @@
 import type { PausableClock } from './clock';
 import { batching, type Command, type Report, type ServerCommand, type ServerReport } from './commands';
 import { page } from './page';
-import type { Pipe, PipeListener, Server, ServerSetup } from './types';
+import type { Pipe, PipeListener, Server, ServerEvents, ServerSetup } from './types';
 import script from './worker?worker&url';
 
 /** What one player may have on its way to the worker. Beyond that, its datagrams are lost, and its pipe closes. */
@@ -98,12 +98,12 @@ export class WorkerServer implements Server {
   readonly started = this.#started.promise;
   readonly #number = ++lastNumber;
   readonly #worker: ServerWorker;
-  readonly #events: Pick<ServerSetup, 'onCommit' | 'onFailed'>;
+  readonly #events: ServerEvents;
   readonly #listeners = new Map<number, PipeListener>();
   readonly #queuedBytes = new Map<string, number>();
 
-  constructor(worker: ServerWorker, { onCommit, onFailed, ...setup }: ServerSetup) {
-    [this.#worker, this.#events] = [worker, { onCommit, onFailed }];
+  constructor(worker: ServerWorker, { onCommit, onPlayers, onFailed, ...setup }: ServerSetup) {
+    [this.#worker, this.#events] = [worker, { onCommit, onPlayers, onFailed }];
     worker.servers.set(this.#number, this);
     this.#post({ type: 'start', setup: { ...setup, files: new Map(setup.files) } });
   }
@@ -162,6 +162,8 @@ export class WorkerServer implements Server {
         return void this.#listeners.delete(report.pipe);
       case 'commit':
         return this.#events.onCommit(report.commit);
+      case 'players':
+        return this.#events.onPlayers?.(report.players);
       case 'drained':
         return void this.#queuedBytes.set(report.player, this.#queuedBytes.get(report.player)! - PORTION_BYTES);
       case 'failed':

@@ -41,9 +41,13 @@ export interface ServerSetup {
   save?: Uint8Array;
   /** The calls in a commit are answered only after {@link Server.stored}. */
   onCommit(commit: Commit): void;
+  /** The players whom the game has admitted have changed. It comes before the commit that stores the change. */
+  onPlayers?(players: string[]): void;
   /** The server did not start, or has stopped for good. */
   onFailed(error: Error): void;
 }
+
+export type ServerEvents = Pick<ServerSetup, 'onCommit' | 'onPlayers' | 'onFailed'>;
 
 /** The server's core with one room. It can be used at once: calls wait until it has started. */
 export interface Server {
@@ -75,11 +79,11 @@ export interface Meeting {
 /** What a player knows about the host of a room among friends. */
 export interface HostState {
   /**
-   * - `searching`: this device has not found the host yet.
+   * - `searching`: this device has not found the host yet. It waits for as long as its player does.
    * - `live`: the room has a host.
    * - `migrating`: the host is gone, and its successor has not taken over yet.
    * - `alone`: this device has the room, but has lost the others. It waits for them, or for `continueAlone`.
-   * - `lost`: no host was found in time. This is final.
+   * - `lost`: the host is gone, and nobody has taken over in time. This is final.
    */
   phase: 'searching' | 'live' | 'migrating' | 'alone' | 'lost';
   host: string | null;

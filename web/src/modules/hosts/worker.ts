@@ -51,6 +51,7 @@ class Runner {
       ...setup,
       onWake: () => this.#wake(),
       onCommit: (commit) => this.#report({ type: 'commit', commit }),
+      onPlayers: (players) => this.#report({ type: 'players', players }),
       onFailed: ({ code = 'room-unavailable', message }: Error & { code?: ErrorCode }) =>
         this.#report({ type: 'failed', code, text: message }),
     });
