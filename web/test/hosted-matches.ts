@@ -12,8 +12,20 @@ import { isSettled, Network, roles, START_MS, type Device, type StartServer } fr
 const FAILURES_PER_MATCH = 3;
 const FRAME_MS = 100;
 const CALL_MS = 430;
+const START_COINS = 100;
+/** A guest that has failed three times as the successor is passed over for 90 seconds. */
+const SETTLE_MS_MAX = 120_000;
 
-/** Throws for the first match that loses or doubles a call. */
+/** A transfer of coins from the device's player to another. */
+interface Call {
+  device: Device;
+  receiver: string;
+  coins: number;
+  outcome: string;
+  isBeforeSplit: boolean;
+}
+
+/** Throws for the first match that loses or doubles a call or a coin. */
 export async function playMatches(folder: string, firstSeed: number, matches: number) {
   const game = JSON.parse(readFileSync(`${folder}/_egregore/game.json`, 'utf8')) as GameDescription;
   const loader = pathToFileURL(`${folder}/_egregore/host/dotnet.js`).href;
@@ -22,7 +34,7 @@ export async function playMatches(folder: string, firstSeed: number, matches: nu
   const totals = { calls: 0, migrations: 0, splits: 0 };
   for (let seed = firstSeed; seed < firstSeed + matches; seed++) {
     const match = new Match(game, program, seed);
-    await match.play(seed % 4 === 0).catch((cause: unknown) => {
+    await match.play((['split', 'ban'] as const)[seed % 4]).catch((cause: unknown) => {
       throw new Error(`Seed ${seed} fails after: ${match.history.join(', ')}.`, { cause });
     });
     totals.calls += match.calls.filter(({ outcome }) => outcome === 'acknowledged').length;
@@ -34,13 +46,14 @@ export async function playMatches(folder: string, firstSeed: number, matches: nu
 
 class Match {
   readonly history: string[] = [];
-  readonly calls: { device: Device; outcome: string; isBeforeSplit: boolean }[] = [];
+  readonly calls: Call[] = [];
   rooms: Device[][];
   servers = 0;
   readonly #game: GameDescription;
   readonly #network: Network;
   readonly #worlds = new Map<Device, World>();
   readonly #everyDevice: Device[] = [];
+  #banned: Device | undefined;
   #isCalling = true;
 
   constructor(game: GameDescription, program: Program, seed: number) {
@@ -52,7 +65,7 @@ class Match {
     performance.now = () => this.#network.nowMs - START_MS;
   }
 
-  async play(endsInSplit: boolean): Promise<void> {
+  async play(ending: 'split' | 'ban' | undefined): Promise<void> {
     const network = this.#network;
     for (let players = network.between(2, 5); players > 0; players--) this.#join();
     await this.#settle();
@@ -60,7 +73,8 @@ class Match {
       await this.#fail();
       await this.#settle();
     }
-    if (endsInSplit) await this.#split();
+    if (ending === 'split') await this.#split();
+    else if (ending === 'ban') await this.#ban();
     this.#isCalling = false;
     await network.runUntil(() =>
       this.calls.every(({ device, outcome }) => outcome || !network.devices.includes(device)),
@@ -106,12 +120,30 @@ class Match {
     await network.run(5_000);
   }
 
+  /** The game bans the successor, whose page stays linked. Then the host fails. */
+  async #ban(): Promise<void> {
+    const network = this.#network;
+    const [host, successor] = roles(network.devices);
+    this.history.push('ban successor');
+    this.#banned = successor;
+    let isBanned = false;
+    void this.#worlds.get(host)!.reducers['ban']!(successor.id).then(() => (isBanned = true));
+    await network.runUntil(() => isBanned);
+    this.#join();
+    network.devices.splice(network.devices.indexOf(successor), 1);
+    await this.#settle();
+    host.kill();
+    await this.#settle();
+    assert.notEqual(successor.state.host, successor.id, 'A banned player hosts the room.');
+  }
+
   /** Runs until each room has a successor, and a new call of each player has been answered. */
   async #settle(): Promise<void> {
     const [network, first] = [this.#network, this.calls.length];
     const plays = (device: Device) => this.calls.slice(first).some((call) => call.device === device && call.outcome);
-    await network.runUntil(() => this.rooms.every(isSettled) && network.devices.every(plays));
+    await network.runUntil(() => this.rooms.every(isSettled) && network.devices.every(plays), SETTLE_MS_MAX);
     await network.run(400);
+    for (const device of network.devices) this.#checkCoins(device);
   }
 
   #check(room: Device[]): void {
@@ -120,26 +152,45 @@ class Match {
       const runs = new Map([...this.#worlds.get(device)!.tables['marks']!].map(({ id, runs }) => [id, runs]));
       for (const [id, call] of this.calls.entries()) {
         assert.equal(runs.get(id) ?? 1, 1, `Call ${id} ran twice.`);
-        assert(['', 'acknowledged'].includes(call.outcome), `Call ${id} failed: ${call.outcome}`);
-        if (call.outcome && (call.isBeforeSplit || room.includes(call.device)))
+        const isAcknowledged = call.outcome === 'acknowledged';
+        assert(isAcknowledged || !call.outcome || call.device === this.#banned, `Call ${id} failed: ${call.outcome}`);
+        if (isAcknowledged && (call.isBeforeSplit || room.includes(call.device)))
           assert(runs.has(id), `Call ${id} is lost.`);
       }
+      this.#checkCoins(device);
     }
     assert.deepEqual(
-      this.#everyDevice.flatMap(({ failures }) => failures),
+      this.#everyDevice.flatMap((device) => (device === this.#banned ? [] : device.failures)),
       [],
     );
   }
 
+  /** As that device sees the room, no coin is made or destroyed, and each purse is what the recorded calls make it. */
+  #checkCoins(device: Device): void {
+    const { marks, purses } = this.#worlds.get(device)!.tables;
+    const gains = new Map([...purses!].map(({ player, coins }) => [player, (coins as number) - START_COINS]));
+    const total = [...gains.values()].reduce((sum, gain) => sum + gain, 0);
+    assert.equal(total, 0, `The purses have ${total} coins too many.`);
+    for (const { id } of marks!) {
+      const { device: giver, receiver, coins } = this.calls[id as number]!;
+      gains.set(giver.id, (gains.get(giver.id) ?? 0) + coins);
+      gains.set(receiver, (gains.get(receiver) ?? 0) - coins);
+    }
+    for (const [player, gain] of gains) assert.equal(gain, 0, `No call accounts for ${gain} coins of ${player}.`);
+  }
+
   #join(returning?: Device): void {
-    const device = this.#network.add(returning);
+    const network = this.#network;
+    const device = network.add(returning);
     this.#everyDevice.push(device);
     void enter(this.#game, device).then((world) => {
       this.#worlds.set(device, world);
       device.every(CALL_MS, () => {
         if (!this.#isCalling) return;
-        const call = { device, outcome: '', isBeforeSplit: false };
-        world.reducers['count']!(this.calls.push(call) - 1).then(
+        // The receiver may be away, or on the other side of a split.
+        const receiver = this.#everyDevice[network.between(0, this.#everyDevice.length - 1)]!.id;
+        const call = { device, receiver, coins: network.between(1, 9), outcome: '', isBeforeSplit: false };
+        world.reducers['give']!(this.calls.push(call) - 1, receiver, call.coins).then(
           () => Object.assign(call, { outcome: 'acknowledged', isBeforeSplit: this.rooms.length === 1 }),
           (error: Error) => (call.outcome = error.message),
         );

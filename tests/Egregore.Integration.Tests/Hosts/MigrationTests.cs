@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace Egregore.Hosts.Tests;
 
-/// <summary>Runs web/test/hosted-matches.ts, which checks every call of every match.</summary>
+/// <summary>Runs web/test/hosted-matches.ts, which checks every call and coin of every match.</summary>
 public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
 {
     private readonly DirectoryInfo _site = Directory.CreateTempSubdirectory("egregore-tally-");
