@@ -32,6 +32,8 @@ export interface HostedRoom {
   /** Why there is no session, as a sentence; empty if the host itself has given the reason. */
   explain(): string;
   warn(text: string): void;
+  /** The world has ended, or the join has failed. */
+  onEnd(code: ErrorCode): void;
 }
 
 /** Whether a join names a host other than the server, or follows an invitation. */

@@ -424,6 +424,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
     progress,
     isAwaited: () => joined?.progress === progress && (joined.isLeft = progress.isFollowed),
     onEnd: (code) => {
+      hosted?.onEnd(code);
       if (code === 'left' || code === 'room-closed' || code === 'room-locked' || code === 'removed') {
         invited = null;
         for (const kind of [MATCH, PRIVATE, CREATED, LOADED]) tabValue(kind, '');

@@ -1,10 +1,11 @@
-import type { EgregoreError, Host } from '../../../npm/api';
+import type { EgregoreError, ErrorCode, Host } from '../../../npm/api';
 import type { Login } from '../../client/connection';
 import type { HostedRoom } from '../../client/hosts';
 import { runInPage, type Program } from '../../client/loop';
 import type { JoinOptions, World } from '../../client/main';
+import type { Progress } from '../../client/progress';
 import { call } from '../../client/table';
-import { linkTo, setFragment } from './address';
+import { dropInvitation, linkTo, setFragment } from './address';
 import { PausableClock } from './clock';
 import { PipeLine } from './line';
 import { page } from './page';
@@ -16,16 +17,22 @@ import type { Venue, VenueListener } from './venues';
 type End = Parameters<HostedRoom['attach']>[1];
 
 const WAITING = {
-  searching: 'Looking for the host…',
   migrating: 'The host is gone. Another player is taking over…',
   alone: 'Waiting for the other players…',
 };
+
+/** After searching this long, the player is told why, and can give up. */
+const LONG_SEARCH_MS = 10_000;
+
+/** After these ends, the player has no reason to return to the room. */
+const FINAL: ErrorCode[] = ['left', 'cancelled', 'removed', 'room-closed'];
 
 /** One world's stay in a room that a player hosts. It connects the client to a venue, and maintains `world.host`. */
 export class Hosted implements HostedRoom {
   readonly #clock = new PausableClock();
   readonly now = this.#clock.now;
-  readonly alias = { ...page, iceServers: () => this.#venue.iceServers?.() ?? [] };
+  readonly #startMs = this.now();
+  readonly #progress: Progress;
   readonly #ui: NonNullable<JoinOptions['hostUi']>;
   readonly #secret: string | null;
   readonly #listeners = new Set<() => void>();
@@ -45,8 +52,9 @@ export class Hosted implements HostedRoom {
   #closed: Promise<void> | undefined;
 
   /** A room on the device has no secret. */
-  constructor(secret: string | null, ui: JoinOptions['hostUi'] = 'all') {
+  constructor(secret: string | null, progress: Progress, ui: JoinOptions['hostUi'] = 'all') {
     [this.#secret, this.#ui] = [secret, ui];
+    this.#progress = progress;
     this.#host = {
       kind: secret ? 'friends' : 'device',
       phase: 'searching',
@@ -84,6 +92,15 @@ export class Hosted implements HostedRoom {
     return this.#venue.room;
   }
 
+  get alias(): HostedRoom['alias'] {
+    return { ...page, iceServers: () => this.#venue.iceServers?.() ?? [] };
+  }
+
+  /** Aborts when the room closes. */
+  get ended(): AbortSignal {
+    return this.#ended.signal;
+  }
+
   async open(openVenue: (listener: VenueListener) => Promise<Venue>): Promise<void> {
     this.#venue = await openVenue({
       onChange: (state) => this.#follow(state),
@@ -114,6 +131,10 @@ export class Hosted implements HostedRoom {
       ...program,
       step: () => {
         if (this.#failure) return this.#end(...this.#failure);
+        if (this.#host.phase === 'searching' && this.now() - this.#startMs > LONG_SEARCH_MS) {
+          this.#progress.tell(this.explain());
+          this.#panel?.offerToStop(dropInvitation);
+        }
         // A new host owes nothing to the client's back-off from the old one.
         if (this.#line?.readyState !== WebSocket.OPEN && this.#dialedHost !== this.#host.player) program.wake();
         program.step();
@@ -133,6 +154,7 @@ export class Hosted implements HostedRoom {
 
   explain(): string {
     const { phase, player } = this.#host;
+    if (phase === 'searching') return `Waiting for the host… ${this.#venue.explain!()}`;
     if (phase !== 'live' && phase !== 'lost') return WAITING[phase];
     return player === this.#dialedHost && !this.#line?.isLost ? '' : 'Connecting to the host…';
   }
@@ -144,6 +166,13 @@ export class Hosted implements HostedRoom {
     this.#change({});
   };
 
+  /** While the room may go on elsewhere, the address keeps the invitation, so that a reload starts no second room. */
+  onEnd(code: ErrorCode): void {
+    const { phase, player, successor } = this.#host;
+    const isOver = (FINAL.includes(code) && phase !== 'lost') || (player === page.self && !successor);
+    if (isOver && this.#secret && parseSecret(location.hash) === this.#secret) setFragment('');
+  }
+
   /** Resolves when another room can open. */
   close(): Promise<void> {
     return (this.#closed ??= this.#close());
@@ -154,9 +183,8 @@ export class Hosted implements HostedRoom {
     this.#panel?.remove();
     this.#panel = undefined;
     this.#listeners.clear();
-    if (this.#secret && parseSecret(location.hash) === this.#secret) setFragment('');
     this.#setPaused(false);
-    await this.#venue.close();
+    await this.#venue?.close();
   }
 
   #follow({ host: player, ...state }: HostState): void {
@@ -164,10 +192,8 @@ export class Hosted implements HostedRoom {
     this.#change({ ...state, player });
     if (state.phase === 'live') this.#onLive();
     else if (state.phase === 'lost') {
-      const reason = this.#venue.explain!();
-      this.#failure ??= this.#dialedHost
-        ? ['room-closed', 'The room is closed', `The host is gone, and nobody has taken over. ${reason}`]
-        : ['room-not-found', 'The room was not found', reason];
+      const text = `The host is gone, and nobody has taken over. ${this.#venue.explain!()}`;
+      this.#failure ??= ['room-closed', 'The room is closed', text];
     } else if (state.phase === 'alone' && !this.#dialedHost) {
       // A page with its own interface has no `world.host` yet, with which it could ask.
       this.#panel?.open();

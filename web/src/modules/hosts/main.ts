@@ -42,7 +42,7 @@ async function open(options: JoinOptions, progress: Progress): Promise<Hosted> {
   if (!invited) check(options);
   page.hidesAddress ||= !!options.hideAddress;
   const secret = invited ?? (options.host === 'friends' ? newSecret() : null);
-  const hosted = new Hosted(secret, options.hostUi);
+  const hosted = new Hosted(secret, progress, options.hostUi);
   progress.begin(invited ? 'Looking for the host…' : 'Starting the room on this device…');
   await hosted.open((listener) =>
     secret ? amongFriends(secret, !invited, options, listener) : onDevice(options, listener),

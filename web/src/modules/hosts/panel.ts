@@ -17,6 +17,7 @@ export class Panel {
   readonly #ui: HostOptions['hostUi'];
   readonly #style = h('style', { textContent: css });
   readonly #button = button('', () => this.open(), { className: 'egregore-host-button', hidden: true });
+  readonly #stop = h('button', { type: 'button', className: 'egregore-host-button stop', textContent: 'Stop waiting' });
   readonly #title = h('h2');
   readonly #alert = h('p', { role: 'alert' });
   readonly #invitation = h('div');
@@ -68,8 +69,15 @@ export class Panel {
     if (this.#host.kind === 'device') this.#host.pause();
   }
 
+  /** Shows a button until the host is found. */
+  offerToStop(stop: () => void): void {
+    if (this.#ui === 'none' || this.#stop.isConnected) return;
+    this.#stop.onclick = stop;
+    document.body.append(this.#stop);
+  }
+
   remove(): void {
-    for (const element of [this.#style, this.#button, this.#dialog]) element.remove();
+    for (const element of [this.#style, this.#button, this.#stop, this.#dialog]) element.remove();
   }
 
   #show(): void {
@@ -94,6 +102,7 @@ export class Panel {
     if (!news || isAlone) this.#seen = '';
     const isNeeded = this.#ui === 'all' || (this.#ui === 'dialogs' && news && news !== this.#seen);
     this.#button.hidden = !isNeeded || phase === 'searching';
+    if (phase !== 'searching') this.#stop.remove();
     this.#button.classList.toggle('news', !!news);
     write(this.#title, (this.#dialog.ariaLabel = title));
     write(this.#alert, alert ?? '');

@@ -2,7 +2,7 @@
 import type { HostKind } from '../../../npm/api';
 import type { StartChoice } from '../../../public/modules/ui';
 import { button, h } from '../../ui/dom';
-import { setFragment } from './address';
+import { dropInvitation, setFragment } from './address';
 import { FRAGMENT, parseSecret } from './secret';
 
 /** Adds them to widgets/start.ts. Returns a function to call whenever that has reset its own controls. */
@@ -35,11 +35,12 @@ export function offerHosts(
     play.form!.querySelector('.egregore-links')?.remove();
   }
   if (hosts.includes('friends')) lobby.after(choices);
+  const ignore = button('Ignore the invitation', dropInvitation);
+  choices.after(ignore);
 
   const adapt = () => {
     const isInvited = location.hash.startsWith(FRAGMENT);
-    // If the join fails, the address loses the invitation. The player can then try this code again.
-    if (isInvited) code.value = parseSecret(location.hash) ?? '';
+    ignore.hidden = !isInvited;
     choices.hidden = isInvited || (hasServer && new URLSearchParams(location.search).has('room'));
     if (hasServer && !isInvited) return;
     // Without the lobby, the main button joins the default host.
