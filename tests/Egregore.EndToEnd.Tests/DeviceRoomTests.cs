@@ -42,6 +42,10 @@ public sealed class DeviceRoomTests(BrowserFixture browser) : IClassFixture<Brow
         var second = await page.Context.NewPageAsync();
         await second.GotoAsync(page.Url);
         Assert.Equal("storage-unavailable", await JoinAsync(second));
+        await RunAsync(page, "world.leave()");
+        await ada.UntilAsync("!(await navigator.locks.query()).held.some(({ name }) => name.endsWith('/device'))");
+        Assert.Equal("live", await JoinAsync(second));
+        Assert.Equal("king 1", await RunAsync(second, $"{Card} + ' ' + (await api.listSaves({Device})).length"));
         await second.CloseAsync();
 
         Assert.Equal("Day 3", await RunAsync(page, $"(await api.listSaves({Device})).map(({{ title }}) => title)"));

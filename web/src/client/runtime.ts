@@ -1,6 +1,6 @@
 import { startError } from '../edge/away';
 import { transmit } from '../edge/carry';
-import { ownStore, playerKey, sign } from '../edge/crypto';
+import { playerKey, sign, storeOf } from '../edge/crypto';
 import { sessionAddress } from '../edge/session';
 import type { Runtime } from '../runtime/main';
 import { importBundle } from './bundles';
@@ -43,7 +43,7 @@ async function boot(game: GameDescription): Promise<Runtime> {
     carry: (...message) => transmit(...message),
     playerKey,
     sign,
-    ...ownStore,
+    ...storeOf(),
     options: dotnet,
   });
 }

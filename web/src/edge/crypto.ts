@@ -88,15 +88,16 @@ function storeKeys(mode: 'add' | 'put'): Promise<boolean> {
 }
 
 /** The storage key for a value of this identity, so that two tabs do not overwrite each other's. */
-export function ownKey(key: string): string {
-  return name === 'tab:1' ? key : `${key}@${name}`;
+export function ownKey(key: string, number?: number): string {
+  const owner = number && name.startsWith('tab:') ? `tab:${number}` : name;
+  return owner === 'tab:1' ? key : `${key}@${owner}`;
 }
 
-/** The stored values of this identity. */
-export const ownStore = {
-  read: (key: string) => readValue(ownKey(key)),
-  write: (key: string, value: unknown, method?: 'add') => writeValue(ownKey(key), value, method),
-};
+/** The stored values of this identity, or of the browser's player with that number. A named identity has its own. */
+export const storeOf = (number?: number) => ({
+  read: (key: string) => readValue(ownKey(key, number)),
+  write: (key: string, value: unknown, method?: 'add') => writeValue(ownKey(key, number), value, method),
+});
 
 /** 65 bytes: the uncompressed point (SEC 1 section 2.3.3). */
 export function cryptoPublicKey(): Uint8Array {

@@ -1,7 +1,7 @@
 import type { Account } from '../../npm/api';
 import { startError } from './away';
 import { toBase64Url } from './bytes';
-import { cryptoPublicKey, cryptoReplaceKey, ownStore } from './crypto';
+import { cryptoPublicKey, cryptoReplaceKey, storeOf } from './crypto';
 import { EgregoreError, type ErrorCode } from './errors';
 import { post, sessionAddress, sessionTicket } from './session';
 
@@ -25,7 +25,7 @@ export const device = {
   address: (path: string): string => sessionAddress(path, ''),
   error: (code: ErrorCode, message: string): Error => new EgregoreError(code, message),
   replaceKey: cryptoReplaceKey,
-  store: ownStore,
+  storeOf,
 };
 
 export type Device = typeof device;

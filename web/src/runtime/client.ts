@@ -1,6 +1,6 @@
 // /egregore-client.js: what C#'s GameClient imports in an application that starts .NET itself, such as Blazor.
 import { toBase64, type ByteView } from '../edge/bytes';
-import { cryptoStart, ownStore, sign } from '../edge/crypto';
+import { cryptoStart, sign, storeOf } from '../edge/crypto';
 import { kernelsFetch } from '../edge/kernel';
 import { rtcConfigure as configure } from '../edge/rtc';
 import { storeOnDegraded } from '../edge/store';
@@ -9,7 +9,7 @@ import { storeImports } from './store';
 export { cryptoPublicKey, cryptoVerify } from '../edge/crypto';
 export { kernelCall, kernelLoad, kernelOpen, kernelRun } from '../edge/kernel';
 export { rtcClose, rtcDrain, rtcOffer, rtcSend, rtcSignal } from '../edge/rtc';
-export const { storeLoad, storeTake, storeSave } = storeImports(() => ownStore);
+export const { storeLoad, storeTake, storeSave } = storeImports(() => storeOf());
 
 let identity: Promise<string> | undefined;
 

@@ -16,7 +16,9 @@ type OnProblem = (text: string | null) => void;
 
 /** Opens one of the game's stores for this tab alone. Rejects with `storage-unavailable` if another tab has it. */
 export async function openDisk(name: string, onProblem: OnProblem = console.warn): Promise<Disk> {
-  return open(name, '', onProblem, await lock(databaseOf(name)));
+  const unlock = await lock(databaseOf(name));
+  if (!unlock) throw page.error('storage-unavailable', TAKEN);
+  return open(name, '', onProblem, unlock);
 }
 
 /** Opens the files with a prefix, without the lock. That suits only files that do not depend on others. */
@@ -122,15 +124,15 @@ function problemOf(error: unknown): string {
 }
 
 /**
- * Resolves to a function that unlocks. After a reload, the previous page may hold the lock for seconds. So the holder
- * is asked: an open page answers, and a closing one releases it.
+ * Resolves to a function that unlocks, or to null if another tab has the lock. After a reload, the previous page may
+ * hold it for seconds. So the holder is asked: an open page answers, and a closing one releases it.
  */
-function lock(name: string): Promise<() => void> {
+export function lock(name: string): Promise<(() => void) | null> {
   const channel = new BroadcastChannel(name);
   const taken = new AbortController();
   const timer = setTimeout(() => taken.abort(), SILENT_MS);
   channel.onmessage = ({ data }) => data === 'taken' && taken.abort();
-  return new Promise((resolve, reject) => {
+  return new Promise((resolve) => {
     const hold = () => {
       clearTimeout(timer);
       channel.onmessage = ({ data }) => data === 'free?' && channel.postMessage('taken');
@@ -139,8 +141,7 @@ function lock(name: string): Promise<() => void> {
     navigator.locks.request(name, { signal: taken.signal }, hold).catch(() => {
       channel.close();
       // A frame without locks has no storage either.
-      if (taken.signal.aborted) reject(page.error('storage-unavailable', TAKEN));
-      else resolve(() => {});
+      resolve(taken.signal.aborted ? null : () => {});
     });
     channel.postMessage('free?');
   });

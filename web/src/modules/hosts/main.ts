@@ -8,18 +8,18 @@ import { setFragment } from './address';
 import { loadAlias } from './alias';
 import { Hosted } from './hosted';
 import { page } from './page';
+import { claimPlayer, FIRST_PLAYER } from './players';
 import { listSaves, readSave } from './saves';
 import { FRAGMENT, newSecret, parseSecret } from './secret';
 import { amongFriends, onDevice } from './venues';
 
 /** A page is in one room at a time, and the next one may need the same files. */
 let previous: Promise<Hosted | void> = Promise.resolve();
-let alias: ReturnType<typeof loadAlias> | undefined;
 
 export function connect(device: Device): HostsScript {
   const use = async (game: GameDescription) => {
-    const { address, error, store } = device;
-    Object.assign(page, { address, error, game }, await (alias ??= loadAlias(store)));
+    const { address, error, storeOf } = device;
+    Object.assign(page, { address, error, game, owner: (await loadAlias(storeOf(FIRST_PLAYER))).self });
   };
   return {
     open(game, options, progress) {
@@ -27,7 +27,7 @@ export function connect(device: Device): HostsScript {
         await hosted?.close();
         await use(game);
         progress.signal.throwIfAborted();
-        return open(options, progress);
+        return open(device, options, progress);
       });
       previous = opening.catch(() => {});
       return opening;
@@ -37,16 +37,23 @@ export function connect(device: Device): HostsScript {
   };
 }
 
-async function open(options: JoinOptions, progress: Progress): Promise<Hosted> {
+async function open(device: Device, options: JoinOptions, progress: Progress): Promise<Hosted> {
   const invited = options.host === 'device' ? null : invitationOf(options);
   if (!invited) check(options);
   page.hidesAddress ||= !!options.hideAddress;
   const secret = invited ?? (options.host === 'friends' ? newSecret() : null);
   const hosted = new Hosted(secret, progress, options.hostUi);
   progress.begin(invited ? 'Looking for the host…' : 'Starting the room on this device…');
-  await hosted.open((listener) =>
-    secret ? amongFriends(secret, !invited, options, listener) : onDevice(options, listener),
-  );
+  try {
+    const player = secret ? await claimPlayer(secret, hosted.ended) : FIRST_PLAYER;
+    Object.assign(page, await loadAlias(device.storeOf(player)));
+    await hosted.open((listener) =>
+      secret ? amongFriends(secret, !invited, options, listener) : onDevice(options, listener),
+    );
+  } catch (error) {
+    await hosted.close();
+    throw error;
+  }
   progress.signal.addEventListener('abort', () => void hosted.close());
   if (progress.signal.aborted) await hosted.close();
   progress.signal.throwIfAborted();

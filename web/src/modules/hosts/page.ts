@@ -4,6 +4,8 @@ import type { Device } from '../../edge/device';
 
 export interface Page extends Pick<Device, 'address' | 'error'>, Omit<Alias, 'iceServers'> {
   game: GameDescription;
+  /** The player whose rooms and saves this device has. Only a second tab in a room among friends is another. */
+  owner: string;
   hidesAddress: boolean;
 }
 

@@ -8,7 +8,7 @@ import type { Files } from './types';
 /** The name of the disk with the device's rooms, shared tables and saves. */
 export const DEVICE = 'device';
 
-export const savesFolder = () => `saves/${page.self}/`;
+export const savesFolder = (player = page.owner) => `saves/${player}/`;
 
 export async function listSaves(): Promise<SavedRoom[]> {
   return [...(await readFolder(savesFolder()))]
