@@ -1,10 +1,23 @@
-// The service worker of a game that players can host. It stores all FILES of one BUILD, and uses them only when the
-// network fails, so a player who is online never gets an old version. HostFiles.cs puts those constants first.
+// The service worker of a game that players can host. It stores all FILES of one BUILD. HostFiles.cs puts those
+// constants first.
+//
+// Pages get one release at a time. While the network has another build, every file comes from there. Otherwise the code
+// comes from the store, so that an update cannot reach a page halfway. web/src/modules/hosts/offline.ts lets only the
+// stored release change the device's saves.
 
 /** A portal has many games on one origin. */
 const PREFIX = `egregore ${registration.scope} `;
 const CACHE = PREFIX + VERSION;
 const DESCRIPTION = '_egregore/game.json';
+
+/** The cache has this entry while the network has another build. It outlasts this worker, which stops when idle. */
+const OUTDATED = '_egregore/outdated';
+
+/** A page adds this entry to have the next one start from the store, even if that is outdated. */
+const HELD = '_egregore/held';
+
+/** The files whose contents make up a build. Pictures and sounds can change within one. */
+const CODE = /^_egregore\/|\.(html|m?js|css|json)$/;
 
 /** After this long without an answer, the stored file is used. */
 const WAIT_MS = 8_000;
@@ -15,6 +28,8 @@ const OFFLINE_MS = 30_000;
 const root = new URL(registration.scope);
 const addressOf = (file) => new URL(file.split('/').map(encodeURIComponent).join('/'), root);
 let offlineUntilMs = 0;
+/** For a disk that is too full for that entry. */
+let isOutdated = false;
 
 addEventListener('install', (event) => event.waitUntil(store().then(() => skipWaiting())));
 addEventListener('activate', (event) => event.waitUntil(removeOlder().then(() => clients.claim())));
@@ -58,13 +73,39 @@ async function removeOlder() {
 }
 
 async function answer(request, file) {
-  const stored = await caches.match(addressOf(file), { cacheName: CACHE, ignoreVary: true });
-  if (!stored) return fetch(request);
+  const cache = await caches.open(CACHE);
   const isPage = request.mode === 'navigate';
-  if (!isPage && Date.now() < offlineUntilMs) return stored;
+  if (isPage) await chooseRelease(cache);
+  const stored = await cache.match(addressOf(file), { ignoreVary: true });
+  if (!stored || isOutdated || (await cache.match(addressOf(OUTDATED)))) return fetch(request);
+  if (Date.now() < offlineUntilMs) return stored;
+  if (file !== DESCRIPTION) return CODE.test(file) && !isPage ? stored : ((await tryFetch(request)) ?? stored);
+  const description = await tryFetch(request);
+  if (await isOtherBuild(description)) await setOutdated(cache, true);
+  return description ?? stored;
+}
+
+async function chooseRelease(cache) {
+  const isHeld = await cache.delete(addressOf(HELD));
+  const description = isHeld ? undefined : await tryFetch(new Request(addressOf(DESCRIPTION), { cache: 'no-cache' }));
+  offlineUntilMs = description ? 0 : Date.now() + OFFLINE_MS;
+  await setOutdated(cache, await isOtherBuild(description));
+}
+
+async function isOtherBuild(description) {
+  const game = await description?.clone().json().catch(console.warn);
+  return game?.hash !== undefined && game.hash !== BUILD;
+}
+
+async function setOutdated(cache, value) {
+  isOutdated = value;
+  const entry = addressOf(OUTDATED);
+  await (value ? cache.put(entry, new Response()).catch(console.warn) : cache.delete(entry));
+}
+
+/** Resolves to undefined if the network or the server is down. */
+async function tryFetch(request) {
   const late = new Promise((resolve) => setTimeout(resolve, WAIT_MS));
   const response = await Promise.race([fetch(request), late]).catch(() => undefined);
-  const isOnline = response !== undefined && response.status < 500;
-  if (isPage) offlineUntilMs = isOnline ? 0 : Date.now() + OFFLINE_MS;
-  return isOnline ? response : stored;
+  return response?.status < 500 ? response : undefined;
 }

@@ -1,10 +1,11 @@
 // The two places in which a page can have a room without a server.
+import type { GameDescription } from '../../client/description';
 import type { JoinOptions } from '../../client/main';
 import { sleep } from '../../edge/clock';
 import { tabValue } from '../../edge/store';
 import { openDisk, openFolder, type Disk } from './disk';
 import { openFriends } from './friends';
-import { keepOffline } from './offline';
+import { holdStoredRelease, isOnlyRelease, keepOffline } from './offline';
 import { page } from './page';
 import { DEVICE, readSave, savesFolder } from './saves';
 import { loadServer, startServer, type WorkerServer } from './server';
@@ -14,6 +15,7 @@ import type { Commit, HostState, Pipe, PipeListener, Server, ServerSetup } from 
 const STARTED_FROM = 'egregore.started-from';
 /** After its player has left, the device's server runs this long, to store that. */
 const LINGER_MS = 500;
+const OTHER_RELEASE = 'The game has been updated, and this page is not the version that is stored on this device.';
 
 /** Where a room runs. */
 export interface Venue {
@@ -47,6 +49,10 @@ export async function onDevice(options: JoinOptions, listener: VenueListener): P
   const isNew = !!source && (visit?.type === 'navigate' || tabValue(STARTED_FROM) !== source);
   const save = isNew && options.load !== undefined ? await readSave(options.load) : undefined;
   await loadServer();
+  if (!(await mayWrite(page.game))) {
+    await holdStoredRelease(page.address('/'));
+    throw page.error('load-failed', `${OTHER_RELEASE} Your progress is unchanged. Reload the page to play.`);
+  }
   const disk = await openDisk(DEVICE, listener.onStorageProblem);
   const server: WorkerServer = startServer({
     room: room ?? '',
@@ -84,17 +90,26 @@ export async function amongFriends(
   const room = roomNamed('friends');
   let save = isNew && load !== undefined ? await readSave(load) : undefined;
   let server: WorkerServer | undefined;
-  let slots: Promise<Disk> | undefined;
+  let slots: Promise<Disk | void> | undefined;
+  const { game } = page;
+  const ownFolder = savesFolder(page.self);
   if (isNew) await loadServer();
+
+  async function openSlots(): Promise<Disk | void> {
+    if (await mayWrite(game)) return openFolder(DEVICE, savesFolder(), listener.onStorageProblem);
+    listener.onStorageProblem(`${OTHER_RELEASE} Saves are lost until you reload the page.`);
+  }
 
   /** The player's saves go to the device as well, and their calls are answered only when they are there. */
   function startSaving(setup: Omit<ServerSetup, 'room' | 'owner'>): Server {
     let saved: Promise<unknown> = Promise.resolve();
     const onCommit = (commit: Commit) => {
-      const writes = commit.writes.filter(([key]) => key.startsWith(savesFolder()));
+      const writes: Commit['writes'] = commit.writes
+        .filter(([key]) => key.startsWith(ownFolder))
+        .map(([key, bytes]) => [key.replace(ownFolder, savesFolder()), bytes]);
       if (writes.length > 0) {
-        slots ??= openFolder(DEVICE, savesFolder(), listener.onStorageProblem);
-        saved = slots.then((disk) => disk.write({ ...commit, writes }));
+        slots ??= openSlots();
+        saved = slots.then((disk) => disk?.write({ ...commit, writes }));
       }
       setup.onCommit(commit);
     };
@@ -124,6 +139,11 @@ export async function amongFriends(
       await (await slots)?.close();
     },
   };
+}
+
+/** Only the release that would start without a network may change the device's rooms and saves. */
+async function mayWrite({ hash, isDevelopment }: GameDescription): Promise<boolean> {
+  return isDevelopment || isOnlyRelease(page.address('/'), hash);
 }
 
 /** Identifies what a new room starts from. Empty if the options ask for no new room. */
