@@ -208,7 +208,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
     }
 
     /// <summary>The engine's own modules bound their work themselves, and may call much of a game's code.</summary>
-    private StepScope BeginScope() => _hasBudget ? Transactor.Db.Meter.Begin() : default;
+    private StepScope BeginScope() => _hasBudget ? Transactor.Db.Meter.Begin() : Transactor.Db.Meter.BeginBackstop();
 
     public void Guard<T>(string member, T argument, Action<WorldModule, T> call)
     {

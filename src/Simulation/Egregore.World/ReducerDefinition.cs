@@ -111,8 +111,26 @@ public abstract class ReducerDefinition
         return Internal();
     }
 
-    /// <summary>Decodes the arguments. Returns null if the bytes are not this reducer's argument table.</summary>
-    internal abstract object? ReadArguments(ReadOnlySpan<byte> bytes);
+    /// <summary>Decodes arguments that a world has accepted, or that its own code has encoded.</summary>
+    /// <param name="bytes">The encoded arguments.</param>
+    /// <param name="meter">Needed on a client. On a world's thread, the open scope has one.</param>
+    /// <returns>Null if <see cref="Decode"/> returns it, or exceeds the budget.</returns>
+    internal object? ReadArguments(ReadOnlySpan<byte> bytes, StepMeter? meter = null)
+    {
+        try
+        {
+            using var scope = meter is null ? StepMeter.BeginNested() : meter.BeginRecord();
+            return Decode(bytes);
+        }
+        catch (StepBudgetException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Runs the game's constructors, within the caller's scope.</summary>
+    /// <returns>Null if the bytes are not this reducer's argument table.</returns>
+    internal abstract object? Decode(ReadOnlySpan<byte> bytes);
 
     /// <summary>Encodes valid arguments anew, so that a caller cannot pad what other players are sent.</summary>
     internal virtual ReadOnlySpan<byte> Reencode(ReadOnlySpan<byte> arguments) => arguments;
@@ -164,19 +182,20 @@ public sealed class ReducerDefinition<TArgs> : ReducerDefinition
     /// <inheritdoc/>
     public override TableSchema Arguments => TArgs.Schema;
 
-    internal override object? ReadArguments(ReadOnlySpan<byte> bytes) =>
+    internal override object? Decode(ReadOnlySpan<byte> bytes) =>
         TArgs.TryRead(bytes, out var arguments) == VerifyError.None ? arguments : null;
 
     internal override ReadOnlySpan<byte> Reencode(ReadOnlySpan<byte> arguments)
     {
         try
         {
-            var own = ((TArgs)ReadArguments(arguments)!).ToArray();
+            using var scope = StepMeter.BeginNested();
+            var own = ((TArgs)Decode(arguments)!).ToArray();
             return own.Length < arguments.Length ? own : arguments;
         }
-        catch (ArgumentException)
+        catch (Exception e) when (e is ArgumentException or StepBudgetException)
         {
-            // Their records share bytes, and would be too large each by itself.
+            // Their records share bytes, and would be too large each by itself, or their getters run away.
             return arguments;
         }
     }
@@ -202,7 +221,7 @@ internal sealed class LifecycleReducer : ReducerDefinition
 
     public override TableSchema? Arguments => null;
 
-    internal override object? ReadArguments(ReadOnlySpan<byte> bytes) => bytes.IsEmpty ? Nothing : null;
+    internal override object? Decode(ReadOnlySpan<byte> bytes) => bytes.IsEmpty ? Nothing : null;
 
     private protected override byte[]? Invoke(ReducerContext context, object arguments)
     {

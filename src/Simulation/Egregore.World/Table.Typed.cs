@@ -346,11 +346,11 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
 
     internal override bool TryPutBytes(ReadOnlySpan<byte> row)
     {
-        if (TRow.TryRead(row, out var value) != VerifyError.None)
+        if (ReadRow(row) is not { } value)
         {
             return false;
         }
-        var key = _key(value!);
+        var key = _key(value);
         ApplyRow(key, value);
         return true;
     }
@@ -358,11 +358,11 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     internal override bool TryRestore(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row)
     {
         const int stackBytes = 256;
-        if (TRow.TryRead(row, out var value) != VerifyError.None)
+        if (ReadRow(row) is not { } value)
         {
             return false;
         }
-        var own = _key(value!);
+        var own = _key(value);
         var size = Typed.Codec.SizeBytes(own);
         var bytes = size <= stackBytes ? stackalloc byte[stackBytes] : new byte[size];
         if (!key.SequenceEqual(bytes[..Typed.Codec.Write(own, bytes)]))
@@ -407,8 +407,18 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     internal override PeerId? PlayerOf(object row) =>
         Owner is { } ownerOf && ownerOf((TRow)row) is { IsNone: false } owner ? owner : null;
 
-    internal override object? ReadRow(ReadOnlySpan<byte> row) =>
-        TRow.TryRead(row, out var value) == VerifyError.None ? value : null;
+    internal override TRow? ReadRow(ReadOnlySpan<byte> row)
+    {
+        try
+        {
+            using var scope = Database.Meter.BeginRecord();
+            return TRow.TryRead(row, out var value) == VerifyError.None ? value : null;
+        }
+        catch (StepBudgetException)
+        {
+            return null;
+        }
+    }
 
     internal override int CountOfPlayer(PeerId owner) =>
         RowsOfPlayer(owner) is var rows && rows is OrderedMap<TKey, TRow> indexed ? indexed.Count : rows.Count();
@@ -522,9 +532,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         var before = Lookup(key);
         if (before is not null || after is not null)
         {
-            Source?.Write(before, after);
-            SetRow(key, before, after);
-            Database.Log(new RowChange(this, before, after));
+            Store(key, before, after);
         }
     }
 
@@ -573,7 +581,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     /// <summary>A constructor may clamp a value, but the next read must not change it again.</summary>
     private void CheckSettled(TRow row)
     {
-        if (ReadRow(row.ToArray()) is not TRow again || !FlatValues.HaveSameBytes(row, again))
+        if (ReadRow(row.ToArray()) is not { } again || !FlatValues.HaveSameBytes(row, again))
         {
             throw new InvalidOperationException(
                 $"{Typed.Name}: a constructor or an initializer changes a field each time that the row is read. "
@@ -603,14 +611,27 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         var row = (TRow)after;
         // A client takes the server's verdict.
         if (isChecked)
-        {
             Validate((TRow)before, row);
-            // A computed property may throw, and must not leave the indexes half changed.
-            foreach (var index in AllIndexes)
-                index.Probe(row);
-        }
-
         SetRow(_key(row), (TRow)before, row);
+    }
+
+    internal override void Probe(object? before, object after)
+    {
+        if (!Typed.HasCustomCode)
+            return;
+        using var scope = Database.Meter.BeginRecord(StepMeter.ShortDivisor);
+        var row = (TRow)after;
+        _ = _key(row).GetHashCode();
+        _ = before?.Equals(row);
+        Database.Scratch.Clear();
+        row.Write(Database.Scratch.GetSpan(row.SizeMax));
+        foreach (var index in AllIndexes)
+            index.Probe(row);
+        foreach (var ranking in Typed.Rankings)
+        {
+            ranking.Score(row);
+            ranking.Group?.Invoke(row);
+        }
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -629,6 +650,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         }
         else
         {
+            Probe(before, after);
             Validate(before, after);
         }
         if (Database.Guard is { } guard && !IsDiscarded)
@@ -636,6 +658,22 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
             guard(this, before ?? after!);
             guard(this, after ?? before!);
         }
+        if (Typed.HasCustomCode)
+            StoreInOwnScope(key, before, after);
+        else
+            Store(key, before, after);
+    }
+
+    /// <summary>The reducer's budget must not end between the change of a row and its entry in the undo log.</summary>
+    private void StoreInOwnScope(TKey key, TRow? before, TRow? after)
+    {
+        using var scope = Database.Meter.BeginRecord();
+        Store(key, before, after);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void Store(TKey key, TRow? before, TRow? after)
+    {
         Source?.Write(before, after);
         SetRow(key, before, after);
         Database.Log(new RowChange(this, before, after));

@@ -79,6 +79,12 @@ public abstract class Table
     /// <summary>Returns to a snapshot.</summary>
     internal abstract void Restore(object snapshot);
 
+    /// <summary>
+    /// Runs the game's code that storing and publishing a row would run, and changes nothing. It may throw here, but
+    /// later that would leave the indexes half changed, or fault the world.
+    /// </summary>
+    internal abstract void Probe(object? before, object after);
+
     /// <summary>Stores the result of a row's step, outside of a transaction. If it throws, nothing changes.</summary>
     internal abstract void Replace(object before, object after, bool isChecked);
 

@@ -267,6 +267,20 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         : _hasPlayerIndex || typeof(TKey) == typeof(PeerId) ? Mirroring.Players
         : Mirroring.None;
 
+    /// <summary>Whether indexing, comparing or encoding a row runs the game's own code.</summary>
+    internal bool HasCustomCode { get; private set; }
+
+    /// <summary>
+    /// Declares that indexing, comparing or encoding a row runs the game's own code, such as a computed property, which
+    /// then gets a budget for each row. Call it before <see cref="Index"/> and <c>Cell</c>.
+    /// </summary>
+    public TableDefinition<TRow, TKey> WithCustomCode()
+    {
+        Open();
+        HasCustomCode = true;
+        return this;
+    }
+
     /// <summary>
     /// Adds a secondary index (not unique): <c>ctx.Db.Table(items).Where("owner", id)</c>.
     /// </summary>
@@ -293,7 +307,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         _indexNames.Add(name);
         Selectors += $"index {source};";
         _hasPlayerIndex |= typeof(TIndex) == typeof(PeerId);
-        _indexes.Add(() => new TableIndex<TRow, TKey, TIndex>(name, selector, keyCodec, Codec));
+        _indexes.Add(() => new TableIndex<TRow, TKey, TIndex>(name, Metered(selector), keyCodec, Codec));
         return this;
     }
 
@@ -305,7 +319,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     {
         Open();
         Selectors += $"cell {source};";
-        CellOf = selector;
+        CellOf = Metered(selector);
         return this;
     }
 
@@ -315,7 +329,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         [CallerArgumentExpression(nameof(selector))] string source = ""
     )
     {
-        PositionOf = selector;
+        PositionOf = Metered(selector);
         return Cell(row => Egregore.Cell.Of(selector(row), IsFlat), source);
     }
 
@@ -609,6 +623,17 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
             indexes[i] = _indexes[i]();
         }
         return new Table<TRow, TKey>(this, database, indexes);
+    }
+
+    private Func<TRow, T> Metered<T>(Func<TRow, T> selector)
+    {
+        return HasCustomCode ? Select : selector;
+
+        T Select(TRow row)
+        {
+            using var scope = StepMeter.BeginNested(StepMeter.ShortDivisor);
+            return selector(row);
+        }
     }
 
     private void Open()

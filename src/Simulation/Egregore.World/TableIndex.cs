@@ -11,7 +11,7 @@ internal abstract class TableIndex<TRow, TKey>(string name)
 
     public abstract void Change(TKey key, TRow? before, TRow? after);
 
-    /// <summary>Computes a row's indexed value, only to see whether that throws.</summary>
+    /// <summary>Looks up a row's indexed value, only to see whether that throws.</summary>
     public abstract void Probe(TRow row);
 
     /// <summary>A row's indexed value, encoded.</summary>
@@ -38,7 +38,7 @@ internal sealed class TableIndex<TRow, TKey, TIndex>(
 
     public OrderedMap<TKey, TRow> Rows(TIndex value) => _buckets.TryGetValue(value, out var bucket) ? bucket : _none;
 
-    public override void Probe(TRow row) => Selector(row);
+    public override void Probe(TRow row) => Rows(Selector(row));
 
     public override byte[] ValueOf(TRow row) => Codec.ToArray(Selector(row));
 

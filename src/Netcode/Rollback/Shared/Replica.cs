@@ -254,7 +254,7 @@ public sealed class Replica : ISimulationHost
     {
         if (_simulation.Db.Definition.FindReducer(call.Reducer) is not { IsPredicted: true } reducer)
             return;
-        if (reducer.ReadArguments(call.Arguments.Span) is { } arguments)
+        if (reducer.ReadArguments(call.Arguments.Span, _simulation.Db.Meter) is { } arguments)
             _calls.Add(new OwnCall(call.Request, _self.LocalSeat(call.Seat), tick, reducer, arguments));
         Invalidate(Math.Max(tick, ConfirmedTick + 1));
     }
@@ -485,7 +485,7 @@ public sealed class Replica : ISimulationHost
     private void Run(string name, ReadOnlySpan<byte> arguments, PeerId sender)
     {
         if (_simulation.Db.Definition.FindReducer(name) is { } reducer)
-            Run(reducer, reducer.ReadArguments(arguments), sender);
+            Run(reducer, reducer.ReadArguments(arguments, _simulation.Db.Meter), sender);
     }
 
     private void Run(ReducerDefinition reducer, object? arguments, PeerId sender)

@@ -220,7 +220,9 @@ internal static partial class GameEmitter
                 : $".OwnedBy(static row => {table.Owner})";
             code.Line(
                 $"var _tableOf{table.Property} = world.Table<{table.CSharp}, {table.KeyType}>("
-                    + $"{CodeWriter.Quote(table.Name)}, {table.KeyCode}){indexes}"
+                    + $"{CodeWriter.Quote(table.Name)}, {table.KeyCode})"
+                    + (table.HasCustomCode ? ".WithCustomCode()" : "")
+                    + indexes
                     + $"{(table.Cell.Length > 0 ? $".Cell(static row => row.{table.Cell})" : "")}"
                     + (
                         table.HasAutoKey

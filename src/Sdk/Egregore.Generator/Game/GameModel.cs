@@ -142,6 +142,9 @@ internal sealed record TableModel(
     /// <summary>The arguments of <c>WorldBuilder.Table</c> that select and encode a key, as code.</summary>
     public string KeyCode { get; init; } = "";
 
+    /// <summary>Whether indexing, comparing or encoding a row runs the game's own code.</summary>
+    public bool HasCustomCode { get; init; }
+
     /// <summary>Whether its key is automatic.</summary>
     public bool HasAutoKey { get; init; }
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 using static Egregore.Generator.Game.Symbols;
 
 namespace Egregore.Generator.Game;
@@ -82,6 +83,7 @@ internal sealed class TableReader(DeclarationContext context)
                 Version = MigrationReader.VersionOf(context, record, attribute),
                 EarlierNames = MigrationReader.EarlierNamesOf(record),
                 KeyCode = key?.Code ?? "",
+                HasCustomCode = members.Any(IsCustomKey) || context.Graph.Within(record).Any(HasCustomValue),
                 HasAutoKey = fields.Any(IsAuto),
                 FirstPlayer = fields.FirstOrDefault(field => field.Type.ToDisplayString() == PlayerType)?.Name,
                 Smoothing = Smoothing.Of(context, fields),
@@ -92,6 +94,32 @@ internal sealed class TableReader(DeclarationContext context)
             }
         );
     }
+
+    /// <summary>Whether the table is ordered by a computed property, or by a type with its own equality.</summary>
+    private static bool IsCustomKey(ISymbol member)
+    {
+        var isHashed = (Find(member, "Key") ?? Find(member, "Index")) is not null;
+        if (member is IPropertySymbol)
+            return isHashed || (Find(member, "Cell") ?? Find(member, "Ranked")) is not null;
+        return isHashed
+            && TypeOf(member) is { SpecialType: SpecialType.None, TypeKind: not TypeKind.Enum } type
+            && !KeyTypes.IsBuiltIn(type);
+    }
+
+    /// <summary>Whether a type has a hand-written <c>Equals</c>, or a hand-written getter for a stored value.</summary>
+    private static bool HasCustomValue(ITypeSymbol type) =>
+        type is INamedTypeSymbol { DeclaringSyntaxReferences.IsEmpty: false } own
+        && (
+            own.GetMembers(nameof(Equals)).Any(method => !method.IsImplicitlyDeclared)
+            || RecordShape
+                .StateOf(own)
+                .OfType<IPropertySymbol>()
+                .SelectMany(property => property.GetMethod?.DeclaringSyntaxReferences ?? [])
+                .Select(getter => getter.GetSyntax())
+                .Any(getter =>
+                    getter is not (ParameterSyntax or AccessorDeclarationSyntax { Body: null, ExpressionBody: null })
+                )
+        );
 
     private static bool HasForeignKey(IParameterSymbol field) =>
         field.GetAttributes().Any(attribute => attribute.AttributeClass?.Name is "Key" or "KeyAttribute");

@@ -136,6 +136,7 @@ internal sealed class WorldLoop : IDisposable
         var started = _time.GetTimestamp();
         try
         {
+            using var backstop = _transactor.Db.Meter.BeginBackstop();
             if (_stop)
             {
                 Finish();

@@ -57,13 +57,18 @@ internal sealed class RoomState
         if (options.IsEmpty && reducer.Arguments is not null)
             options = ReducerDefinition.NoArguments.ToArray();
         var bytesMax = WorldLimits.ArgumentBytesMax;
-        var problem =
-            options.Length > bytesMax ? $"A room's options take at most {bytesMax} bytes."
-            : reducer.ReadArguments(options.Span) is { } read ? reducer.Validate(read)
-            : $"These are not the room options of {_game.Name}.";
-        return problem is null
-            ? _transactor.Run(new ReducerCall(Game.CreateName, options), creator, nowMs)
-            : new CallOutcome(RefusalCode.BadArguments, problem, 0);
+        if (options.Length > bytesMax)
+            return new CallOutcome(RefusalCode.BadArguments, $"A room's options take at most {bytesMax} bytes.", 0);
+        var decoding = _transactor.Decode(reducer, options.Span, out var read);
+        return decoding.Code switch
+        {
+            RefusalCode.None => _transactor.Run(reducer, read!, options.Span, creator, nowMs),
+            RefusalCode.BadArguments when read is null => decoding with
+            {
+                Text = $"These are not the room options of {_game.Name}.",
+            },
+            _ => decoding,
+        };
     }
 
     /// <summary>

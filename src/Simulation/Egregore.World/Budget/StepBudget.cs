@@ -32,6 +32,19 @@ public sealed record StepBudget
     /// </summary>
     public override string ToString() => nameof(StepBudget);
 
+    /// <summary>Ten times this budget, and at least ten times the default. The depth stays the same.</summary>
+    internal StepBudget ForBackstop()
+    {
+        const long Factor = 10;
+        var least = new StepBudget();
+        return this with
+        {
+            StepsMax = (int)Math.Min(int.MaxValue, Factor * Math.Max(StepsMax, least.StepsMax)),
+            BytesMax = Factor * Math.Max(BytesMax, least.BytesMax),
+            TimeMsMax = (int)Math.Min(int.MaxValue, Factor * Math.Max(TimeMsMax, least.TimeMsMax)),
+        };
+    }
+
     /// <exception cref="ArgumentException">A limit is out of range.</exception>
     internal StepBudget Validated()
     {

@@ -190,7 +190,7 @@ public static class StepCounter
     /// Begins a static constructor, which has no budget: it runs once for all worlds, and an exception would make its
     /// type unusable in all of them.
     /// </summary>
-    public static void Suspend() => Frame.Push(null, 0, null);
+    public static void Suspend() => Frame.Push(ScopeKind.Unlimited, null, 0, null);
 
     /// <summary>Ends a static constructor.</summary>
     public static void Resume() => Frame.Pop();

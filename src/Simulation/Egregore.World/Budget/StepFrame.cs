@@ -1,8 +1,22 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
 
 namespace Egregore.World;
+
+/// <summary>What a <see cref="StepFrame"/> limits.</summary>
+internal enum ScopeKind
+{
+    /// <summary>Nothing: a static constructor, or a thread that runs no world.</summary>
+    Unlimited,
+
+    /// <summary>One run of a game's code, including the scopes that it opens.</summary>
+    Call,
+
+    /// <summary>All of a game's code that the engine reaches outside of a call.</summary>
+    Backstop,
+}
 
 /// <summary>What one scope has used of its budget. Each thread reuses a stack of these.</summary>
 /// <remarks>
@@ -31,6 +45,11 @@ internal sealed class StepFrame(StepFrame? outer)
     private static int CheckSteps => OperatingSystem.IsBrowser() ? 4_096 : 256;
 
     public StepFrame? Outer => outer;
+
+    public ScopeKind Kind { get; private set; }
+
+    /// <summary>The meter that has opened the scope; null if it has no limits.</summary>
+    public StepMeter? Meter { get; private set; }
 
     /// <summary>The scope's budget; null if it has no limits.</summary>
     public StepBudget? Budget { get; private set; }
@@ -61,28 +80,47 @@ internal sealed class StepFrame(StepFrame? outer)
 
     /// <summary>Opens a scope inside this one.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public StepFrame Push(StepBudget? budget, int stepsMax, TimeProvider? clock)
+    public StepFrame Push(ScopeKind kind, StepMeter? meter, int stepsMax, TimeProvider? clock)
     {
         var frame = _inner ??= new StepFrame(this);
-        (frame.Budget, frame._stepsMax, frame._clock) = (budget, stepsMax, clock);
+        frame.Kind = kind;
+        frame.Meter = meter;
+        frame.Budget = kind == ScopeKind.Backstop ? meter!.BackstopBudget : meter?.Budget;
+        (frame._stepsMax, frame._clock) = (stepsMax, clock);
         (frame._outerFuel, frame._outerDepth) = (StepCounter.Fuel, StepCounter.Depth);
         (frame._counted, frame._startBytes, frame._startTimestamp) = (0, NotRead, NotRead);
         StepCounter.Fuel = frame._granted = Math.Min(FirstCheckSteps, stepsMax);
-        if (Budget is null)
+        if (Kind != ScopeKind.Call)
         {
             StepCounter.Depth = 0;
         }
         return StepCounter.Frame = frame;
     }
 
-    /// <summary>Closes this scope. Its steps count in the outer one too.</summary>
+    /// <summary>Closes this scope, and throws if it has exceeded its budget.</summary>
+    public void End()
+    {
+        var overrun = Overrun;
+        Pop();
+        // A library may have swallowed or wrapped it, and a finally block may have thrown something else.
+        if (overrun is not null)
+        {
+            ExceptionDispatchInfo.Throw(overrun);
+        }
+    }
+
+    /// <summary>Closes this scope. What it has used counts in an outer call too, but not in a backstop.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Pop()
     {
-        var steps = Budget is null || outer!.Budget is null ? 0 : Steps;
+        var steps = Kind != ScopeKind.Unlimited && outer!.Kind == ScopeKind.Call ? Steps : 0;
+        if (outer!.Kind == ScopeKind.Backstop)
+        {
+            (outer._startBytes, outer._startTimestamp) = (NotRead, NotRead);
+        }
         StepCounter.Fuel = (int)Math.Max(int.MinValue / 2, _outerFuel - steps);
         StepCounter.Depth = _outerDepth;
-        StepCounter.Frame = outer!;
+        StepCounter.Frame = outer;
         (Overrun, IsAborted, Operators) = (null, false, 0);
     }
 
@@ -96,7 +134,8 @@ internal sealed class StepFrame(StepFrame? outer)
         var steps = Steps;
         if (steps > _stepsMax || IsAborted)
         {
-            Exceed(site, $"took more than {_stepsMax:N0} steps", nameof(budget.StepsMax));
+            var where = Kind == ScopeKind.Backstop ? " outside any reducer" : "";
+            Exceed(site, $"took more than {_stepsMax:N0} steps{where}", nameof(budget.StepsMax));
         }
         _counted = steps;
         StepCounter.Fuel = _granted = (int)Math.Min(CheckSteps, _stepsMax - steps);

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.ExceptionServices;
+using System.Runtime.CompilerServices;
 
 namespace Egregore.World;
 
@@ -9,7 +9,8 @@ namespace Egregore.World;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StepMeter
 {
-    private const int ShortDivisor = 100;
+    /// <summary>Code that runs for each row, player or tick gets this fraction of the steps.</summary>
+    internal const int ShortDivisor = 100;
 
     internal StepMeter(StepBudget budget) => Budget = budget;
 
@@ -21,13 +22,33 @@ public sealed class StepMeter
 
     internal StepBudget Budget { get; set; }
 
-    /// <summary>What that scope costs a <see cref="StepThrottle"/>; 0 unless it exceeded the budget.</summary>
+    internal StepBudget BackstopBudget => field ??= Budget.ForBackstop();
+
+    /// <summary>What the last scope costs a <see cref="StepThrottle"/>; 0 unless it exceeded the budget.</summary>
     internal long LastPenaltyMs { get; private set; }
 
     private long NowMs => Clock is null ? 0 : (long)Clock.GetElapsedTime(0).TotalMilliseconds;
 
     /// <summary>Begins a call with the whole budget. Dispose the scope on the same thread.</summary>
-    public StepScope Begin() => new(this, StepCounter.Frame.Push(Budget, Budget.StepsMax, Clock), null);
+    public StepScope Begin() => new(this, PushCall(divisor: 1, Clock), null);
+
+    /// <summary>
+    /// Begins engine code that may reach any of a game's code, such as a getter or an exception's message. All of it
+    /// that has no scope of its own shares one generous budget, so that none can block the thread.
+    /// </summary>
+    internal StepScope BeginBackstop() =>
+        new(null, StepCounter.Frame.Push(ScopeKind.Backstop, this, BackstopBudget.StepsMax, Clock), null);
+
+    /// <summary>Like <see cref="BeginRecord"/>, with the open scope's meter. Without one, it has no limit.</summary>
+    internal static StepScope BeginNested(int divisor = 1) =>
+        StepCounter.Frame.Meter is { } meter ? meter.BeginRecord(divisor) : default;
+
+    /// <summary>
+    /// Begins code of a record, such as its constructor, which the engine repeats at will. It has steps of its own, and
+    /// a time limit only within a call, so what has passed once passes again. It leaves <see cref="LastSteps"/> alone.
+    /// </summary>
+    internal StepScope BeginRecord(int divisor = 1) =>
+        new(null, PushCall(divisor, StepCounter.Frame.Kind == ScopeKind.Call ? Clock : null), null);
 
     /// <summary>Whether the build has added the step budget to a type's assembly.</summary>
     [UnconditionalSuppressMessage(
@@ -46,7 +67,7 @@ public sealed class StepMeter
     internal StepScope Begin(StepThrottle throttle, int divisor = 1) =>
         throttle.Cause is { } cause && Clock is not null && throttle.IsClosed(NowMs)
             ? throw new StepBudgetException($"It was skipped after repeated failures: {cause.Message}")
-            : new(this, StepCounter.Frame.Push(Budget, Budget.StepsMax / divisor, Clock), throttle);
+            : new(this, PushCall(divisor, Clock), throttle);
 
     [StackTraceHidden]
     internal void End(StepFrame frame, StepThrottle? throttle)
@@ -54,19 +75,17 @@ public sealed class StepMeter
         var overrun = frame.Overrun;
         LastSteps = frame.Steps;
         LastPenaltyMs = overrun is null ? 0 : (long)Math.Ceiling(frame.ElapsedMs * StepThrottle.TimeFactor);
-        frame.Pop();
-        if (overrun is null)
-        {
-            return;
-        }
-        if (throttle is not null)
+        if (overrun is not null && throttle is not null)
         {
             throttle.Cause = overrun;
             throttle.Charge(NowMs, LastPenaltyMs);
         }
-        // A library may have swallowed or wrapped it, and a finally block may have thrown something else.
-        ExceptionDispatchInfo.Throw(overrun);
+        frame.End();
     }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private StepFrame PushCall(int divisor, TimeProvider? clock) =>
+        StepCounter.Frame.Push(ScopeKind.Call, this, Budget.StepsMax / divisor, clock);
 }
 
 /// <summary>One run of game code. The default value stands for code that needs no budget.</summary>
@@ -74,16 +93,25 @@ public sealed class StepMeter
 public readonly ref struct StepScope
 {
     private readonly StepMeter? _meter;
-    private readonly StepFrame _frame;
+    private readonly StepFrame? _frame;
     private readonly StepThrottle? _throttle;
 
-    internal StepScope(StepMeter meter, StepFrame frame, StepThrottle? throttle) =>
+    /// <param name="meter">Records what the scope has used; null if nobody is charged for it.</param>
+    /// <param name="frame">The open scope.</param>
+    /// <param name="throttle">Is charged for an overrun.</param>
+    internal StepScope(StepMeter? meter, StepFrame frame, StepThrottle? throttle) =>
         (_meter, _frame, _throttle) = (meter, frame, throttle);
 
     /// <summary>Ends the scope.</summary>
     /// <exception cref="StepBudgetException">The code has exceeded its budget.</exception>
     [StackTraceHidden]
-    public void Dispose() => _meter?.End(_frame, _throttle);
+    public void Dispose()
+    {
+        if (_meter is null)
+            _frame?.End();
+        else
+            _meter.End(_frame!, _throttle);
+    }
 }
 
 /// <summary>

@@ -253,17 +253,32 @@ public sealed class ClientCache
     )
     {
         var definition = Db.Definition.FindReducer(call.Reducer);
-        var arguments = definition?.ReadArguments(call.Arguments.Span);
-        if (definition is null || arguments is null)
+        if (definition is null || !Accepts(definition, call.Arguments.Span, out var arguments))
         {
             throw new ArgumentException($"No reducer {call.Reducer} accepts these arguments.", nameof(call));
         }
         return Begin(definition, arguments, call.Arguments, worldTimeMs, tick, seen, seat);
     }
 
+    /// <summary>Arguments whose constructors exceed the budget stay null, and are left to the server.</summary>
+    private bool Accepts(ReducerDefinition reducer, ReadOnlySpan<byte> bytes, out object? arguments)
+    {
+        try
+        {
+            using var scope = Db.Meter.Begin();
+            arguments = reducer.Decode(bytes);
+            return arguments is not null;
+        }
+        catch (StepBudgetException)
+        {
+            arguments = null;
+            return true;
+        }
+    }
+
     private CallRequest? Begin(
         ReducerDefinition definition,
-        object arguments,
+        object? arguments,
         ReadOnlyMemory<byte> bytes,
         long worldTimeMs,
         uint tick,

@@ -169,7 +169,12 @@ internal sealed class RowSteps(Simulation simulation)
         {
             object next;
             using (_db.Meter.BeginShort(throttle))
+            {
                 next = table.Definition.Control!.Step(_context, row, input);
+                if (next != row)
+                    table.Probe(row, next);
+            }
+
             // A row without a seat stops at its zone's border, and one whose seat has just left is only a copy.
             if (next == row || _db.IsLocal?.Invoke(table, next) == false)
                 return row;

@@ -50,14 +50,14 @@ public sealed class ClientCalls
             return true;
         var reducer = FindReducer(view.ReducerUtf8);
         // These refusals depend only on the request, so they are sent at once and are not remembered.
-        if (Check(reducer, view.Arguments, view.Size, out var arguments) is var (code, text))
+        if (Check(reducer, Math.Max(view.Arguments.Length, view.Size)) is var (code, text))
             Refuse(session, view.Request, code, text);
         else if (state.Throttle.IsClosed(_transactor.HostTimeMs))
             Decline(session, view.Request, RefusalCode.RateLimited, TooManySteps);
         else if (reducer is { Result: not null, BytesMax: > WorldLimits.ArgumentBytesMax } && !TryLoad(state, 0))
             Decline(session, view.Request, RefusalCode.RateLimited, TooManyBytes);
         else
-            return TryRun(state, view, reducer!, arguments!);
+            return TryRun(state, view, reducer!);
         return true;
     }
 
@@ -89,9 +89,12 @@ public sealed class ClientCalls
     internal CallOutcome RunAsPlayer(ReducerCall call, PeerId sender, long nowMs)
     {
         var reducer = _transactor.Definition.FindReducer(call.Reducer);
-        return Check(reducer, call.Arguments.Span, announcedBytes: 0, out var arguments) is var (code, text)
-            ? new(code, text, 0)
-            : _transactor.Run(reducer!, arguments!, call.Arguments.Span, sender, nowMs);
+        if (Check(reducer, call.Arguments.Length) is var (code, text))
+            return new(code, text, 0);
+        var decoding = _transactor.Decode(reducer!, call.Arguments.Span, out var arguments);
+        return decoding.Code == RefusalCode.None
+            ? _transactor.Run(reducer!, arguments!, call.Arguments.Span, sender, nowMs)
+            : decoding;
     }
 
     internal void OnDurable(in PendingAnswer pending)
@@ -105,8 +108,16 @@ public sealed class ClientCalls
     internal void OnUndone(in PendingAnswer pending, string reason) =>
         Refuse(pending.Session.Id, pending.Answer.Request, RefusalCode.StorageUnavailable, reason);
 
-    private bool TryRun(SessionState state, in CallRequestView view, ReducerDefinition reducer, object arguments)
+    private bool TryRun(SessionState state, in CallRequestView view, ReducerDefinition reducer)
     {
+        var decoding = _transactor.Decode(reducer, view.Arguments, out var arguments);
+        Charge(state);
+        if (decoding.Code != RefusalCode.None)
+        {
+            Refuse(state.Id, view.Request, decoding.Code, decoding.Text);
+            return true;
+        }
+
         var previous = state.Request;
         Invariant.Check(view.Request > previous && !state.HasEnded);
         var outcome = _transactor.Execute(
@@ -195,27 +206,17 @@ public sealed class ClientCalls
             : null;
     }
 
-    /// <summary>Decodes a call's arguments. Returns why it may not run, or null.</summary>
-    private (RefusalCode, string)? Check(
-        ReducerDefinition? reducer,
-        ReadOnlySpan<byte> bytes,
-        uint announcedBytes,
-        out object? arguments
-    )
+    /// <summary>Returns why a call may not run, or null. It runs none of the game's code.</summary>
+    private (RefusalCode, string)? Check(ReducerDefinition? reducer, long sizeBytes)
     {
-        arguments = null;
         if (reducer is null || reducer.IsInternal)
             return (RefusalCode.UnknownReducer, "no such reducer");
-        if (Math.Max(bytes.Length, announcedBytes) is var size && size > reducer.BytesMax)
+        if (sizeBytes > reducer.BytesMax)
         {
-            var excess = WorldLimits.Excess(size, reducer.BytesMax, "Reducer");
+            var excess = WorldLimits.Excess(sizeBytes, reducer.BytesMax, "Reducer");
             return (RefusalCode.TooLarge, $"The arguments of {reducer.Name} take {excess}");
         }
-        if (_transactor.Journal.IsBehind)
-            return (RefusalCode.Overloaded, "the journal cannot keep up");
-        arguments = reducer.ReadArguments(bytes);
-        var problem = arguments is null ? $"the arguments do not match {reducer.Name}" : reducer.Validate(arguments);
-        return string.IsNullOrEmpty(problem) ? null : (RefusalCode.BadArguments, problem);
+        return _transactor.Journal.IsBehind ? (RefusalCode.Overloaded, "the journal cannot keep up") : null;
     }
 
     private void Refuse(ulong session, uint request, RefusalCode code, string text) =>

@@ -140,6 +140,31 @@ public sealed class Transactor
     }
 
     /// <summary>
+    /// Decodes and validates a player's arguments. That runs the game's constructors and getters, so it has a budget,
+    /// and fails as a reducer does.
+    /// </summary>
+    internal CallOutcome Decode(ReducerDefinition reducer, ReadOnlySpan<byte> bytes, out object? arguments)
+    {
+        PenaltyMs = 0;
+        arguments = null;
+        try
+        {
+            using var scope = Db.Meter.Begin();
+            arguments = reducer.Decode(bytes);
+            var problem = arguments is null
+                ? $"the arguments do not match {reducer.Name}"
+                : reducer.Validate(arguments);
+            return string.IsNullOrEmpty(problem)
+                ? new(RefusalCode.None, "", 0)
+                : new(RefusalCode.BadArguments, problem, 0);
+        }
+        catch (Exception exception) when (exception is not OutOfMemoryException)
+        {
+            return Fail(new(RecordKind.Action, reducer), exception);
+        }
+    }
+
+    /// <summary>
     /// Runs a hook again after a restart, to refill the non-durable tables. All its other effects are discarded,
     /// because the journal has them from its first run.
     /// </summary>
