@@ -47,6 +47,26 @@ public sealed partial class ControlledRowTests
         Assert.Empty(world.Log);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_car_whose_driver_has_left_rolls_to_a_stop(bool isRollback)
+    {
+        var world = NewWorld(isRollback);
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        ada.Call(Calls.Board());
+        ada.Move(Right);
+        world.Advance(seconds: 1);
+
+        ada.Leave();
+        world.Advance(seconds: 4);
+
+        var car = Assert.Single(world.Rows<Car>());
+        Assert.Equal((ada.Id, Vector2.Zero), (car.Driver, car.Velocity));
+        Assert.Equal(Vector2.Zero, bob.Sees<Car>(1)!.Velocity);
+        Assert.Empty(world.Log);
+    }
+
     [Fact]
     public void A_predicted_row_is_drawn_at_once_and_evenly()
     {

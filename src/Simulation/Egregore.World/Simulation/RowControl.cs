@@ -21,6 +21,12 @@ internal abstract class RowControl
     /// <summary>Appends a seat's rows, in the order of their keys.</summary>
     public abstract void List(Table table, PeerId seat, List<ControlledRow> rows);
 
+    /// <summary>
+    /// Appends the rows without a seat, and those whose seat is not in the world, in the order of their keys. A row
+    /// whose key is its seat stands for the player, and waits for its return.
+    /// </summary>
+    public abstract void ListUnseated(Table table, Avatars seats, List<ControlledRow> rows);
+
     /// <summary>Runs the game's step. It returns the same object if nothing has changed.</summary>
     public abstract object Step(ReducerContext ctx, object row, ReadOnlySpan<byte> input);
 
@@ -84,6 +90,21 @@ internal sealed class RowControl<TRow, TKey, TInput>(
         else if (((Table<TRow, PeerId>)table).Find(seat) is { } row)
         {
             rows.Add(new(table, row));
+        }
+    }
+
+    public override void ListUnseated(Table table, Avatars seats, List<ControlledRow> rows)
+    {
+        if (index is null)
+        {
+            List(table, seat: default, rows);
+            return;
+        }
+
+        foreach (var row in (Table<TRow, TKey>)table)
+        {
+            if (seats.Get(seatOf(row)) is null)
+                rows.Add(new(table, row));
         }
     }
 

@@ -102,10 +102,15 @@ internal sealed class RowSteps(Simulation simulation)
         return hasChanged;
     }
 
-    /// <summary>Steps the rows that no seat controls, such as a car that rolls out, with an input of zeros.</summary>
+    /// <summary>
+    /// Steps the rows that have no seat, or whose seat has left, with an input of zeros. So a car rolls to a stop.
+    /// </summary>
     public void StepUnseated(long tick)
     {
-        var rows = Of(default);
+        var rows = _listed;
+        rows.Reset();
+        foreach (var table in _tables)
+            table.Definition.Control!.ListUnseated(table, simulation.Avatars, rows);
         if (_db.IsLocal is not null)
             rows.RemoveAll(static one => !one.Table.Database.IsLocal!(one.Table, one.Row));
         Step(rows, default, tick, stackalloc byte[Motion.InputSizeBytes]);
