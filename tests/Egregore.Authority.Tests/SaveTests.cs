@@ -1,5 +1,7 @@
+using Egregore.Authority.Sessions;
 using Egregore.Games;
 using Egregore.Testing;
+using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Authority.Tests;
@@ -52,6 +54,74 @@ public sealed partial class SaveTests
         Assert.DoesNotContain("bang 1", NotesOf(ada));
         _world.Advance(seconds: 2);
         Assert.Equal(["bang 1"], NotesOf(ada).Skip(3));
+    }
+
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public void A_loaded_room_has_the_non_durable_rows_that_a_restart_would_leave(bool isRollback, int goals)
+    {
+        var world = new TestWorld(() => new Derby { IsRollback = isRollback });
+        var ada = world.Join("Ada", "a", options: new Derby.Rules(Minutes: 7));
+        ada.Call(Derby.Calls.ScoreAndSave());
+
+        ada = ada.Load(0);
+        AssertRows();
+        Assert.Equal(new Derby.Board(0, goals), ada.Sees<Derby.Board>(0));
+        Assert.Equal(goals, Assert.Single(world.Rows<Derby.Resumed>(ada.Room)).Goals);
+        world.Restart();
+        world.Advance(seconds: 1);
+        AssertRows();
+
+        void AssertRows()
+        {
+            Assert.Equal([new Derby.Board(0, goals)], world.Rows<Derby.Board>(ada.Room));
+            Assert.Equal([new Derby.Watch(0, 7)], world.Rows<Derby.Watch>(ada.Room));
+        }
+    }
+
+    [Fact]
+    public void An_operators_save_keeps_its_score_although_the_new_room_restarts_before_anybody_joins()
+    {
+        var world = new TestWorld<Football>();
+        world.Join("Ada", "a");
+        world.AdvanceUntil(() => world.Rows<Scoring.Score>("a").Any(one => one.Blue + one.Red > 0), secondsMax: 300);
+        var score = Assert.Single(world.Rows<Scoring.Score>("a"));
+        Assert.Equal(VerifyError.None, SaveFile.TryRead(Execute("a", new() { SaveBytesMax = 1 << 20 }), out var file));
+
+        var room = world.Server!.NewName(RoomSetup.PrivatePrefix);
+        var image = SaveImage.Open(file!, WorldDefinition.Of(new Football()));
+        Execute(room, image.WriteTo(world.Journal(room), device: default, world.NowMs));
+        world.Restart();
+
+        var loaded = world.Join("Bob", room).Sees<Scoring.Score>(0)!;
+        Assert.Equal((score.Blue, score.Red), (loaded.Blue, loaded.Red));
+
+        ReadOnlySpan<byte> Execute(string name, RoomOrder order)
+        {
+            RoomAnswer? answer = null;
+            world.World(name).Execute(order, done => answer = done);
+            world.AdvanceUntil(() => answer is not null);
+            Assert.Equal("", answer!.Text);
+            return answer.Save.Span;
+        }
+    }
+
+    [Fact]
+    public void A_saved_match_whose_table_has_changed_is_left_out_with_a_warning()
+    {
+        var isRollback = true;
+        var world = new TestWorld(() => new Derby { IsRollback = isRollback });
+        var ada = world.Join("Ada", "a");
+        ada.Call(Derby.Calls.ScoreAndSave());
+        ada.Leave();
+        isRollback = false;
+        world.Restart();
+
+        ada = ada.Load(0);
+
+        Assert.Equal([new Derby.Board(0, 0)], world.Rows<Derby.Board>(ada.Room));
+        Assert.Contains(world.GameLog, line => line.Contains("rows of boards are left out", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -271,5 +341,43 @@ public sealed partial class SaveTests
         public partial record Purse([Key] int Id, string Gold);
 
         public override string Name => "bank";
+    }
+
+    public sealed partial class Derby : Game
+    {
+        public sealed partial record Rules(int Minutes = 1);
+
+        [Table(Durable = false)]
+        public partial record Board([Key] int Id, int Goals);
+
+        [Table(Durable = false, Private = true)]
+        public partial record Watch([Key] int Id, int Minutes);
+
+        [Table]
+        public partial record Resumed([Key] int Id, int Goals);
+
+        public bool IsRollback { get; init; }
+
+        public override int SaveSlots => 1;
+
+        protected override Netcode Netcode => IsRollback ? Netcode.Rollback : Netcode.Replicated;
+
+        protected override IMotion Motion => new TopDown();
+
+        protected override void OnLoad(ReducerContext ctx, SavedRoom save) =>
+            Resumeds.Put(new Resumed(0, Boards.Find(0)?.Goals ?? -1));
+
+        private void OnCreate(ReducerContext ctx, Rules rules)
+        {
+            Boards.Insert(new Board(0, 0));
+            Watches.Insert(new Watch(0, rules.Minutes));
+        }
+
+        [Reducer]
+        private void ScoreAndSave(ReducerContext ctx)
+        {
+            Boards.Put(new Board(0, 1));
+            ctx.Save(0);
+        }
     }
 }

@@ -126,10 +126,10 @@ public abstract partial class GameSystem
     protected virtual void OnMatchEnd(ReducerContext ctx, MatchOutcome outcome) { }
 
     /// <summary>
-    /// Runs as a reducer in place of <c>OnCreate</c> when a room starts from a save, before anybody joins. The saved
-    /// rows are already loaded, and scheduled calls keep their remaining time. <c>ctx.Sender</c> is the player who
-    /// loads it, or no player for an operator. A rejection refuses the load. The room can change shared rows only after
-    /// <see cref="Saves.AllowSharedChanges"/>.
+    /// Runs as a reducer when a room starts from a save, before anybody joins. The saved rows are already loaded,
+    /// <c>OnCreate</c> has only <see cref="ReducerContext.IsRebuild">rebuilt</see> the others, and scheduled calls keep
+    /// their remaining time. <c>ctx.Sender</c> is the player who loads it, or no player for an operator. A rejection
+    /// refuses the load. The room can change shared rows only after <see cref="Saves.AllowSharedChanges"/>.
     /// </summary>
     protected virtual void OnLoad(ReducerContext ctx, SavedRoom save) { }
 

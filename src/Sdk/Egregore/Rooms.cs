@@ -8,6 +8,7 @@ public static class Rooms
 {
     internal const string LockTableName = "kept_match";
     internal const string TableName = "kept_room";
+    internal const string CreationTableName = "$creation";
 
     private const string LockReducerName = "keep_match";
     private const string CloseName = "$close";
@@ -45,7 +46,7 @@ public static class Rooms
     {
         world.Table<KeptMatch, int>(LockTableName, match => match.Id).Hidden();
         world.Table<KeptRoom, int>(TableName, room => room.Id).Hidden();
-        world.SystemTable("$creation", static (RoomCreation _) => 0);
+        world.SystemTable(CreationTableName, static (RoomCreation _) => 0);
         world.Reducer<KeptMatch>(LockReducerName, (ctx, match) => Put(ctx, (RoomLock)match.State)).Internal();
         world.Lifecycle<KeptRoom>(CloseName, (ctx, room) =>
         {

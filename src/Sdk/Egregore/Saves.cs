@@ -1,6 +1,7 @@
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
+using Egregore.World.Rollback;
 
 namespace Egregore;
 
@@ -27,8 +28,8 @@ public static class Saves
     private const int PartBytes = 15_000;
 
     /// <summary>
-    /// Saves the room's durable tables and scheduled calls, as they are at this line, and replaces what the slot held.
-    /// It is part of the reducer's transaction, and takes time in proportion to the room's size.
+    /// Saves the rows and scheduled calls that would survive a restart, as they are at this line, and replaces what the
+    /// slot held. It is part of the reducer's transaction, and takes time in proportion to the room's size.
     /// </summary>
     /// <param name="ctx">The reducer's context.</param>
     /// <param name="slot">The zero-based slot number, less than the game's <c>SaveSlots</c>.</param>
@@ -89,6 +90,8 @@ public static class Saves
                     .Put(row with { Reducer = call.Reducer, Arguments = call.Arguments });
             }
 
+            foreach (var table in load.Save.Match)
+                Restore(ctx, table);
             Rooms.Change(ctx, room => room with { IsCreated = true, IsCopy = true });
             onLoad(ctx, SavedRoom.Of(load.Save));
             return null;
@@ -118,7 +121,15 @@ public static class Saves
         var image = new PartWriter();
         while (job.Next(out var part))
             image.Raw(part.Span);
-        return (file with { Game = room.Definition.Name, SavedAt = worldTimeMs, Image = image.Written }).ToArray();
+        var match = room.Tables.ToArray().Where(table => IsOfMatch(table.Definition) && IsSaved(table.Definition));
+        file = file with
+        {
+            Game = room.Definition.Name,
+            SavedAt = worldTimeMs,
+            Image = image.Written,
+            Match = [.. match.Select(Encode)],
+        };
+        return file.ToArray();
     }
 
     /// <summary>Reassembles the saves of one player, in the order of their slots.</summary>
@@ -136,8 +147,51 @@ public static class Saves
             })
             .OfType<SaveFile>();
 
+    /// <summary>Whether it survives a restart only as a part of a rollback room's match.</summary>
+    private static bool IsOfMatch(TableDefinition table) => table is { IsSimulated: true, IsDurable: false };
+
+    private static SavedTable Encode(Table table)
+    {
+        var rows = new PartWriter();
+        foreach (var row in table.Objects)
+            PublicState.WriteRow(rows, new RowChange(table, null, row));
+        return new SavedTable
+        {
+            Name = table.Definition.Name,
+            SchemaHash = table.Definition.Schema.Hash,
+            Rows = rows.Written,
+        };
+    }
+
+    /// <summary>Replaces the rows that <c>OnCreate</c> has rebuilt.</summary>
+    private static void Restore(ReducerContext ctx, SavedTable saved)
+    {
+        var table = ctx.Db.FindLocal(saved.Name);
+        if (table is null || !IsOfMatch(table.Definition) || table.Definition.Schema.Hash != saved.SchemaHash)
+        {
+            ctx.Log.Warning($"The saved rows of {saved.Name} are left out, because that table has changed.");
+            return;
+        }
+
+        var changesBefore = ctx.Db.Changes.Count;
+        table.DeleteAll();
+        for (var changes = new ChangeReader(saved.Rows.Span); changes.MoveNext(); )
+        {
+            if (!table.TryPutBytes(changes.Row))
+                throw ctx.Reject($"This save has a damaged row in {saved.Name}.");
+        }
+
+        ctx.Db.AllowChanges(ctx.Db.Changes.Count - changesBefore);
+        ctx.Db.Simulation?.Recorder?.OnLoaded();
+    }
+
     private static bool IsSaved(TableDefinition table) =>
-        table.Name is "$keys" or StoredNames.TableName or StoredPositions.TableName or BotSeats.TableName
+        table.Name
+            is "$keys"
+                or Rooms.CreationTableName
+                or StoredNames.TableName
+                or StoredPositions.TableName
+                or BotSeats.TableName
         || (!table.IsSystem && !IsOfEngine(table.GetType().GenericTypeArguments[0]));
 
     private static bool IsOfEngine(Type row) =>

@@ -41,7 +41,8 @@ internal sealed class MatchJournal(Transactor transactor, TickRecorder recorder,
     {
         var needsKeyframe = isLast && _parts.Rows.LastOrDefault() is { Keyframe.IsEmpty: true };
         // A room that nobody has entered stays blank.
-        if (!(recorder.HasChanges || needsKeyframe) || (_parts.Count == 0 && transactor.Simulation.Avatars.Count == 0))
+        var isBlank = _parts.Count == 0 && transactor.Simulation.Avatars.Count == 0 && !recorder.IsLoaded;
+        if (!(recorder.HasChanges || needsKeyframe) || isBlank)
             return;
         var isCovered = recorder.Covers(_storedTick);
         var hasKeyframe = isLast || !isCovered || recorder.Tick - _keyframeTick >= KeyframeSeconds * _rateHz;

@@ -156,6 +156,11 @@ internal sealed class TickRecorder : ISimulationHost
             slot.ChangedTick = tick;
     }
 
+    /// <summary>Whether the match continues a saved one.</summary>
+    public bool IsLoaded { get; private set; }
+
+    public void OnLoaded() => IsLoaded = true;
+
     /// <summary>Marks the step as one that clients cannot reproduce.</summary>
     public void OnStepFailed() => _isStepSimulated = false;
 
