@@ -55,6 +55,36 @@ public sealed partial class PageTypesTests
         Assert.Null(game.Reducers.Single(call => call.Name == "pass").Result);
     }
 
+    [Fact]
+    public void Flags_are_always_a_number_in_a_page()
+    {
+        var game = GameDescription.Of(new Spells(), WorldDefinition.Of(new Spells()), "", [], [], [], "");
+        var fields = game.Tables.Single(table => table.Name == "targets").Fields;
+
+        Assert.Equal([("ubyte", null), ("ubyte", "2"), ("ubyte", "null")], fields.Skip(1).Select(TypeAndDefault));
+        Assert.Contains(
+            "/** Flags: None = 0, Burning = 1, Frozen = 2. */\n    type Status = number;",
+            PageTypes.Write(new Spells()),
+            StringComparison.Ordinal
+        );
+
+        static (object, string?) TypeAndDefault(FieldDescription field) => (field.Type, field.Default);
+    }
+
+    public sealed partial class Spells : Game
+    {
+        [Flags]
+        public enum Status : byte
+        {
+            None = 0,
+            Burning = 1,
+            Frozen = 2,
+        }
+
+        [Table]
+        public partial record Target([Key] int Id, Status Status, Status Shield = Status.Frozen, Status? Next = null);
+    }
+
     public sealed partial class Dice : Game
     {
         [Reducer]

@@ -102,7 +102,7 @@ function enumeration(values: Record<string, number | string>, base: Scalar): Fix
       .map(([name, value]) => [String(value), name] as const)
       .reverse(),
   );
-  // Flags that are set together have no name of their own: they stay a number.
+  // A value that this version of the game does not declare stays a number.
   const named = (value: unknown) => names.get(String(value)) ?? value;
   return {
     ...number,

@@ -41,7 +41,11 @@ internal sealed record OptionalType(Type Clr, ApiType Value) : ApiType(Clr);
 internal abstract record NamedType(Type Clr, string Name) : ApiType(Clr);
 
 internal sealed record EnumType(Type Clr, string Name, ScalarType Base, (string Name, decimal Value)[] Members)
-    : NamedType(Clr, Name);
+    : NamedType(Clr, Name)
+{
+    /// <summary>A combination of flags has no name, so pages have all its values as numbers.</summary>
+    public bool IsFlags => Clr.IsDefined(typeof(FlagsAttribute), inherit: false);
+}
 
 /// <summary>A record, a struct, a tuple, a union, or the arguments or result of a method.</summary>
 internal sealed record StructType(Type Clr, string Name) : NamedType(Clr, Name)

@@ -153,10 +153,16 @@ internal sealed record GameDescription(
                 one.SchemaName,
                 one.Id,
                 TypeOf(one.Type, described),
-                one.Default
+                DefaultOf(one)
             )),
         ];
     }
+
+    /// <summary>The schema has the default of an enum as a name.</summary>
+    private static string? DefaultOf(ApiField field) =>
+        field.Type is EnumType { IsFlags: true } flags && Enum.TryParse(flags.Clr, field.Default, out var value)
+            ? ((Enum)value).ToString("D")
+            : field.Default;
 
     /// <summary>A <c>FieldType</c> of web/src/client/description.ts.</summary>
     private static object TypeOf(ApiType type, List<ApiType> described)
@@ -170,6 +176,7 @@ internal sealed record GameDescription(
                 [new("X", "length", 0), new("Y", "length", 4), new("Z", "length", 8)],
                 12
             ),
+            EnumType { IsFlags: true } flags => TypeOf(flags.Base, described),
             EnumType values => new EnumDescription(
                 values.Members.ToDictionary(one => one.Name, one => Exact(one.Value)),
                 TypeOf(values.Base, described)

@@ -189,12 +189,11 @@ public static class PageTypes
     {
         switch (type)
         {
+            case EnumType { IsFlags: true } flags:
+                var bits = flags.Members.Select(one => FormattableString.Invariant($"{one.Name} = {one.Value}"));
+                return $"    /** Flags: {string.Join(", ", bits)}. */\n" + Alias([TypeOf(flags.Base)]);
             case EnumType values:
-                var names = values.Clr.GetEnumNames().Select(name => $"'{name}'");
-                // A combination of flags has no name.
-                return Alias(
-                    values.Clr.IsDefined(typeof(FlagsAttribute), false) ? names.Append(TypeOf(values.Base)) : names
-                );
+                return Alias(values.Clr.GetEnumNames().Select(name => $"'{name}'"));
             case StructType { IsUnion: true } union:
                 return Alias(union.Cases.Select(one => $"({{ readonly $type: '{one.Clr.Name}' }} & {TypeOf(one)})"));
             // Methods' tables, tuples and entries have no name in a page.
