@@ -126,7 +126,7 @@ public sealed partial class Database
     internal PartWriter Scratch => field ??= new();
 
     /// <summary>Opens the tables to queries: nothing can be written outside of a transaction.</summary>
-    internal ReducerContext Reading => _reading ??= new ReducerContext(this);
+    internal ReducerContext Reading => _reading ??= new ReducerContext(this) { IsPrediction = true };
 
     /// <summary>The simulation whose players and time visibility rules read; null for tables alone.</summary>
     internal Simulation? Simulation { get; set; }

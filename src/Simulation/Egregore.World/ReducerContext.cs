@@ -82,7 +82,7 @@ public sealed partial class ReducerContext
     public bool IsPrediction
     {
         get => Secret(field, "ctx.IsPrediction");
-        private set;
+        internal set;
     }
 
     /// <summary>

@@ -88,14 +88,17 @@ internal sealed class BrowserAssembly
     public static List<BrowserAssembly> CollectForClient(Assembly game, string[] clients) =>
         [.. StripRules(game, clients).Values];
 
-    /// <summary>Strips the game together with each library that uses the engine, directly or through another.</summary>
-    private static Dictionary<Assembly, BrowserAssembly> StripRules(Assembly game, params string[] clients)
+    private static Dictionary<Assembly, BrowserAssembly> StripRules(Assembly game, params string[] clients) =>
+        Strip(CollectRules(game), isGame: true, clients);
+
+    /// <summary>The game's assembly, and each library that uses the engine, directly or through another.</summary>
+    public static List<Assembly> CollectRules(Assembly game)
     {
         var libraries = CollectOriginals(game).FindAll(one => !IsOfEngine(one.GetName()));
         List<Assembly> rules = [game];
         while (libraries.Except(rules).FirstOrDefault(HasRules) is { } next)
             rules.Add(next);
-        return Strip(rules, isGame: true, clients);
+        return rules;
 
         bool HasRules(Assembly library) =>
             UsesEngine(library)

@@ -5,8 +5,7 @@ namespace Egregore.Server.Pages;
 
 /// <summary>Follows the calls that browsers can make from a game's class, and finds those that would fail.</summary>
 /// <remarks>
-/// It reads the stripped assemblies, so it sees neither effects nor reducers that only the server runs. It enters the
-/// game's libraries, but not the engine or .NET. Any use of a type counts as a call of its virtual methods.
+/// A call fails if the <see cref="ServerCodeStripper"/> removes its target, or if browsers lack that part of .NET.
 /// </remarks>
 internal sealed partial class BrowserCheck
 {
@@ -20,23 +19,32 @@ internal sealed partial class BrowserCheck
         + "Json : JsonSerializerContext;` and pass Json.Default.Item. To add a number or a text to a JsonArray, cast "
         + "it to JsonNode";
 
-    private readonly Dictionary<MethodDefinition, MethodDefinition?> _callers = [];
-    private readonly Queue<MethodDefinition> _pending = new();
-    private readonly HashSet<TypeDefinition> _types = [];
+    private const string StrippedAdvice =
+        "Put that behind `if (!ctx.IsPrediction)`, move it into a reducer that `ctx.OnServer` starts, or remove "
+        + "[ServerOnly]";
+
+    private const string OnlyOnServer = "only the server has";
+
     private readonly HashSet<string> _reported = [];
-    private readonly HashSet<string> _own;
+    private readonly HashSet<string> _modules;
+    private readonly ClientCode _code;
 
     public BrowserCheck(Type game)
     {
-        var files = BrowserAssembly.Collect(game.Assembly, static _ => true);
-        using var framework = new BrowserFramework(files);
-        _own = [.. files.Where(file => !file.IsEngine).Select(file => file.AssemblyName)];
-        var type = framework.Find(files[0].AssemblyName)!.GetType(game.FullName!.Replace('+', '/'));
-        UseArgument(type, caller: null);
-        while (_pending.TryDequeue(out var method))
-            Read(method);
-        foreach (var entry in _callers.Keys.Where(IsQueryOrPredicted))
-            FindServerCode(entry);
+        var all = BrowserAssembly.CollectOriginals(game.Assembly);
+        var rules = BrowserAssembly.CollectRules(game.Assembly);
+        var others = all.Except(rules).ToLookup(one => BrowserAssembly.IsOfEngine(one.GetName()));
+        using var resolver = new ServerCodeStripper.Resolver(Path.GetDirectoryName(game.Assembly.Location)!);
+        ModuleDefinition[] modules = [.. rules.Select(one => resolver.Read(File.ReadAllBytes(one.Location)))];
+        _modules = NamesOf(others[true]);
+        _code = new ClientCode(NamesOf(rules), NamesOf(others[false]), new ServerCodeStripper(modules, isGame: true));
+        foreach (var (method, instruction) in _code.Walk(modules[0].GetType(game.FullName!.Replace('+', '/'))))
+            Check(method, instruction.Operand);
+        foreach (var method in _code.Stripped)
+            Report(NameOf(method), _code.CallersOf(method), OnlyOnServer, StrippedAdvice);
+
+        static HashSet<string> NamesOf(IEnumerable<System.Reflection.Assembly> assemblies) =>
+            [.. assemblies.Select(one => one.GetName().Name!)];
     }
 
     /// <summary>The first calls that would fail: how the game reaches each, and what to do.</summary>
@@ -45,69 +53,49 @@ internal sealed partial class BrowserCheck
     /// <summary>Whether the code finds members by reflection, so that trimming its libraries could break it.</summary>
     public bool Reflects { get; private set; }
 
-    private void Read(MethodDefinition method)
+    private void Check(MethodDefinition caller, object? operand)
     {
-        if (method.IsPInvokeImpl)
-            Report(method, _callers[method], "is native code", ServerAdvice);
-        if (!method.HasBody || method.Name == nameof(Module.CreateWorld))
-            return;
-        foreach (var member in method.Body.Instructions.Select(one => one.Operand).OfType<MemberReference>())
+        switch (operand)
         {
-            if (member is TypeReference || member.DeclaringType is not { } type)
-                continue;
-            Use(type, method);
-            var generics = new[] { member, type }.OfType<IGenericInstance>();
-            foreach (var argument in generics.SelectMany(one => one.GenericArguments))
-                UseArgument(argument, method);
-            if (member is not MethodReference called)
-                continue;
-            if (IsOwn(type))
-                Enqueue(called.Resolve(), method);
-            else
-                Check(called, method);
+            case string text when ServerCodeStripper.IsServerResource(text):
+                if (caller.Module.Resources.Any(resource => resource.Name == text))
+                    Report($"the resource {text}", caller, OnlyOnServer, ServerAdvice, "reads");
+                break;
+            // Without its class's initializer, the field would silently be empty.
+            case FieldReference field when IsStrippable(field.DeclaringType):
+                if (ServerCodeStripper.IsServerOnly(field.DeclaringType.Resolve()))
+                    Report($"{field.DeclaringType.Name}.{field.Name}", caller, OnlyOnServer, StrippedAdvice, "uses");
+                break;
+            case MethodReference called when _code.IsOwn(called.DeclaringType):
+                if (called.Resolve() is { IsPInvokeImpl: true })
+                    Report(NameOf(called), caller, "is native code", ServerAdvice);
+                break;
+            case MethodReference called when IsStrippable(called.DeclaringType):
+                if (called.Resolve() is { } method && ServerCodeStripper.IsSecret(method))
+                    Report(NameOf(called), caller, OnlyOnServer, ServerAdvice);
+                break;
+            case MethodReference called:
+                CheckFramework(called, caller);
+                break;
         }
     }
 
-    private static bool IsQueryOrPredicted(MethodDefinition method) =>
-        method.CustomAttributes.Any(one =>
-            one.AttributeType.Name is nameof(QueryAttribute) or nameof(StepAttribute)
-            || (
-                one.AttributeType.Name == nameof(ReducerAttribute)
-                && one.Properties.Any(set => set is { Name: nameof(ReducerAttribute.Predicted), Argument.Value: true })
-            )
-        );
+    /// <summary>Whether the game, a library or one of the engine's modules declares a type.</summary>
+    private bool IsStrippable(TypeReference type) =>
+        _code.IsOwn(type) || (type is not ArrayType && _modules.Contains(type.Scope.Name));
 
-    /// <summary>Finds calls of a library's server-only code. The analyzer finds those within a project.</summary>
-    private void FindServerCode(MethodDefinition entry)
-    {
-        List<MethodDefinition> reached = [entry];
-        for (var i = 0; i < reached.Count; i++)
-        {
-            var operands = reached[i].Body.Instructions.Select(one => one.Operand).ToArray();
-            var isStub =
-                operands[0] is string text && text.EndsWith(ServerCodeStripper.StubMessage, StringComparison.Ordinal);
-            if (isStub && reached[i].Module != entry.Module)
-                Report(reached[i], entry, "only the server has", "Move the call into a reducer that is not predicted");
-            var calls = operands.OfType<MethodReference>().ToArray();
-            if (calls.Any(one => one.Name == $"get_{nameof(ReducerContext.IsPrediction)}"))
-                continue;
-            var own = calls.Where(one => IsOwn(one.DeclaringType)).Select(one => one.Resolve());
-            reached.AddRange(own.Where(one => one is { HasBody: true }).Except(reached).ToArray());
-        }
-    }
-
-    private void Check(MethodReference called, MethodDefinition caller)
+    private void CheckFramework(MethodReference called, MethodDefinition caller)
     {
         var name = $"{called.DeclaringType.GetElementType().FullName}.{called.Name}";
         Reflects |= !called.IsGenericInstance && Reflection().IsMatch(name);
         if (name.StartsWith("System.Reflection.Emit.", StringComparison.Ordinal) && HasFallback(caller.Module))
             return;
         if (Unavailable().IsMatch(name))
-            Report(called, caller, "browsers do not have", ServerAdvice);
+            Report(NameOf(called), caller, "browsers do not have", ServerAdvice);
         else if (name.StartsWith("System.Text.Json.", StringComparison.Ordinal) && Has("RequiresUnreferencedCode"))
-            Report(called, caller, "needs reflection", JsonAdvice);
-        else if (!Everywhere().IsMatch(name) && Has("UnsupportedOSPlatform", "browser"))
-            Report(called, caller, "browsers do not have", ServerAdvice);
+            Report(NameOf(called), caller, "needs reflection", JsonAdvice);
+        else if (!Everywhere().IsMatch(name) && IsOfFramework(called) && Has("UnsupportedOSPlatform", "browser"))
+            Report(NameOf(called), caller, "browsers do not have", ServerAdvice);
 
         bool Has(string attribute, string? argument = null) =>
             called.Resolve() is { } method
@@ -118,50 +106,34 @@ internal sealed partial class BrowserCheck
                 .Any(one => argument is null || one.ConstructorArguments[0].Value as string == argument);
     }
 
+    private static bool IsOfFramework(MethodReference method) =>
+        method.DeclaringType.Scope is { } scope && BrowserFramework.PathOf(scope.Name) is not null;
+
     /// <summary>Whether a library asks the runtime before it generates code.</summary>
     private static bool HasFallback(ModuleDefinition library) =>
         library.HasTypeReference("System.Runtime.CompilerServices.RuntimeFeature");
 
-    private bool IsOwn(TypeReference type) =>
-        type.GetElementType() is { IsGenericParameter: false, IsFunctionPointer: false } element
-        && (element.IsDefinition || _own.Contains(element.Scope.Name));
+    private void Report(string name, MethodDefinition caller, string reason, string advice, string verb = "calls") =>
+        Report(name, _code.CallersOf(caller).Append(caller), reason, advice, verb);
 
-    private void Use(TypeReference reference, MethodDefinition? caller)
+    private void Report(
+        string name,
+        IEnumerable<MethodDefinition> callers,
+        string reason,
+        string advice,
+        string verb = "calls"
+    )
     {
-        if (!IsOwn(reference) || reference.Resolve() is not { } type || !_types.Add(type))
+        if (Problems.Count == ProblemsMax || !_reported.Add(name))
             return;
-        foreach (var method in type.Methods.Where(one => one.IsVirtual || one.HasOverrides || one.Name == ".cctor"))
-            Enqueue(method, caller);
-    }
-
-    /// <summary>Generic code can also call <c>new T()</c>.</summary>
-    private void UseArgument(TypeReference type, MethodDefinition? caller)
-    {
-        Use(type, caller);
-        if (IsOwn(type) && type.Resolve() is { Methods: var methods })
-            Enqueue(methods.FirstOrDefault(one => one is { Name: ".ctor", HasParameters: false }), caller);
-    }
-
-    private void Enqueue(MethodDefinition? method, MethodDefinition? caller)
-    {
-        if (method is not null && _callers.TryAdd(method, caller))
-            _pending.Enqueue(method);
-    }
-
-    private void Report(MethodReference called, MethodDefinition? caller, string reason, string advice)
-    {
-        if (Problems.Count == ProblemsMax || !_reported.Add(NameOf(called)))
-            return;
-        var path = new Stack<string>();
-        for (; caller is not null; caller = _callers[caller])
-        {
-            // The compiler's and the generator's methods mean nothing to the reader.
-            if (caller.Name != "Register" && !NameOf(caller).Contains('<', StringComparison.Ordinal))
-                path.Push(NameOf(caller));
-        }
-
-        var callers = string.Join(" > ", path.Distinct());
-        Problems.Add($"Browsers run {callers}. It calls {NameOf(called)}, which {reason}. {advice}.");
+        // The compiler's and the generator's methods mean nothing to the reader.
+        var named = callers
+            .Where(one => one.Name != "Register")
+            .Select(NameOf)
+            .Where(one => !one.Contains('<', StringComparison.Ordinal));
+        var path = string.Join(" > ", named.Distinct());
+        var subject = path.Length == 0 ? name : $"{path}. It {verb} {name}";
+        Problems.Add($"Browsers run {subject}, which {reason}. {advice}.");
     }
 
     private static string NameOf(MethodReference method) =>

@@ -12,14 +12,12 @@ namespace Egregore.Server.Pages;
 /// </remarks>
 internal sealed class ServerCodeStripper
 {
-    /// <summary>The end of what a method throws whose body was removed.</summary>
-    public const string StubMessage = " runs only on the server.";
-
     private const string RegisterEffects = "RegisterEffects";
 
     private readonly ModuleDefinition[] _modules;
     private readonly HashSet<string> _names;
     private readonly bool _isGame;
+    private readonly bool _mayRollBack;
     private readonly TypeDefinition[] _types;
 
     /// <summary>Effects, <c>[ServerOnly]</c> code and <c>Main</c>. Their bodies never stay.</summary>
@@ -32,10 +30,11 @@ internal sealed class ServerCodeStripper
     /// <summary>The members that are not candidates. Each stays if its type does.</summary>
     private ILookup<TypeDefinition?, IMemberDefinition>? _others;
 
-    private ServerCodeStripper(ModuleDefinition[] modules, bool isGame)
+    public ServerCodeStripper(ModuleDefinition[] modules, bool isGame)
     {
         (_modules, _isGame, _types) = (modules, isGame, [.. modules.SelectMany(module => module.GetTypes())]);
         _names = [.. modules.Select(module => module.Assembly.Name.Name)];
+        _mayRollBack = !isGame || modules[0].GetTypes().Where(IsGame).Any(MayRollBack);
         var methods = _types.SelectMany(type => type.Methods).Where(method => method.HasBody).ToArray();
         _secret = [.. methods.Where(IsSecret)];
         _rules = [.. methods.Where(method => !_secret.Contains(method) && IsServerRule(method))];
@@ -86,6 +85,29 @@ internal sealed class ServerCodeStripper
         return Write(module);
     }
 
+    /// <summary>Whether its body stays only if code other than the registration calls it.</summary>
+    public bool IsRule(MethodDefinition method) => _rules.Contains(method);
+
+    /// <summary>Whether the engine, which is handed a method, is known to call it on the server alone.</summary>
+    /// <remarks>What is not listed here counts as a client's code, so the build fails if that is stripped.</remarks>
+    public bool IsStartedByServer(MethodDefinition method)
+    {
+        if (IsSimulated(method))
+            return !_mayRollBack;
+        if (IsReducer(method))
+            return !IsReducer(method, nameof(ReducerAttribute.Predicted));
+        var isHook = TakesContext(method) && (method.IsVirtual || method.Name is "OnCreate" or "OnMatch");
+        var property = method.DeclaringType.Properties.FirstOrDefault(one => one.GetMethod == method);
+        return (isHook && !Has<StepAttribute>(method))
+            || method.Name is RegisterEffects or nameof(Module.CreateWorld) or "TeamOf" or "get_Visibility"
+            || Has<VisibilityAttribute>(method)
+            || Has<RoomListingAttribute>(method)
+            || Has<MigrationAttribute>(method)
+            || (property is not null && (Has<PriorityAttribute>(property) || Has<DataAttribute>(property)));
+    }
+
+    public static bool IsServerResource(string name) => name.StartsWith("server/", StringComparison.Ordinal);
+
     private static byte[] Write(ModuleDefinition module)
     {
         // ReadyToRun code is not written.
@@ -127,7 +149,7 @@ internal sealed class ServerCodeStripper
         foreach (var module in _modules)
         {
             RemoveWhere(module.Types, type => !live.Contains(type));
-            RemoveWhere(module.Resources, resource => resource.Name.StartsWith("server/", StringComparison.Ordinal));
+            RemoveWhere(module.Resources, resource => IsServerResource(resource.Name));
             (module.EntryPoint, module.Kind) = (null, ModuleKind.Dll);
         }
 
@@ -210,7 +232,7 @@ internal sealed class ServerCodeStripper
                     : _overrides[called.Name]
             );
 
-    private static bool IsSecret(MethodDefinition method) =>
+    public static bool IsSecret(MethodDefinition method) =>
         method == method.Module.EntryPoint
         || HasServerOnly(method)
         || IsServerOnly(method.DeclaringType)
@@ -219,12 +241,14 @@ internal sealed class ServerCodeStripper
             (one.GetMethod == method || one.SetMethod == method) && HasServerOnly(one)
         );
 
+    private static bool TakesContext(MethodDefinition method) =>
+        method.Parameters.FirstOrDefault()?.ParameterType.FullName == typeof(ReducerContext).FullName;
+
     private bool IsServerRule(MethodDefinition method) =>
-        method.Parameters.FirstOrDefault()?.ParameterType.FullName == typeof(ReducerContext).FullName
+        TakesContext(method)
         && (IsGenerated(method.DeclaringType) || HasOnlyHooks(method.DeclaringType))
         && !IsRegistration(method)
-        && !IsReducer(method, nameof(ReducerAttribute.Predicted))
-        && !(IsSimulated(method) && (!_isGame || _modules[0].GetTypes().Where(IsGame).Any(MayRollBack)))
+        && !WithOverridden(method).Any(RunsOnClients)
         // A predicted reducer of another assembly could call any other virtual or visible method.
         && (
             method.IsVirtual
@@ -236,10 +260,28 @@ internal sealed class ServerCodeStripper
                 : !IsUsedFromOutside(method)
         );
 
+    private bool RunsOnClients(MethodDefinition rule) =>
+        IsReducer(rule, nameof(ReducerAttribute.Predicted))
+        || Has<StepAttribute>(rule)
+        || (IsSimulated(rule) && _mayRollBack);
+
+    /// <summary>A method and those that it overrides, whose attributes hold for it too.</summary>
+    private IEnumerable<MethodDefinition> WithOverridden(MethodDefinition method)
+    {
+        yield return method;
+        var type = method.DeclaringType;
+        while (method.IsVirtual && type.BaseType is { } parent && IsOwn(parent))
+        {
+            type = parent.Resolve();
+            foreach (var overridden in type.Methods.Where(one => one.IsVirtual && one.Name == method.Name))
+                yield return overridden;
+        }
+    }
+
     /// <summary>Whether the clients of a rollback room run it.</summary>
     private static bool IsSimulated(MethodDefinition method) =>
         method is { IsVirtual: true, Name: "OnTick" or "OnEnter" or "OnExit" }
-        || method.CustomAttributes.Any(attribute => attribute.AttributeType.FullName == typeof(BotAttribute).FullName)
+        || Has<BotAttribute>(method)
         || (
             method.Parameters.Count == 3
             && method
@@ -300,16 +342,16 @@ internal sealed class ServerCodeStripper
     private static bool IsGenerated(TypeDefinition type) =>
         type.NestedTypes.Any(nested => nested.Name == "Calls") && type.Methods.Any(method => method.Name == "Register");
 
-    private static bool IsRegistration(MethodDefinition method) =>
+    public static bool IsRegistration(MethodDefinition method) =>
         method.Name.StartsWith("<Register>", StringComparison.Ordinal) || method.Name == "Register";
 
-    private static bool IsServerOnly(TypeDefinition? type) =>
+    public static bool IsServerOnly(TypeDefinition? type) =>
         type is not null && (HasServerOnly(type) || IsServerOnly(type.DeclaringType));
 
-    private static bool HasServerOnly(ICustomAttributeProvider owner) =>
-        owner.CustomAttributes.Any(attribute =>
-            attribute.AttributeType.FullName == typeof(ServerOnlyAttribute).FullName
-        );
+    private static bool HasServerOnly(ICustomAttributeProvider owner) => Has<ServerOnlyAttribute>(owner);
+
+    private static bool Has<TAttribute>(ICustomAttributeProvider owner) =>
+        owner.CustomAttributes.Any(attribute => attribute.AttributeType.FullName == typeof(TAttribute).FullName);
 
     private bool IsOwn(TypeReference type) =>
         type is not (ArrayType or GenericParameter)
@@ -358,7 +400,7 @@ internal sealed class ServerCodeStripper
             method.Module,
             types.CoreLibrary
         );
-        code.Emit(OpCodes.Ldstr, $"{method.DeclaringType.Name}.{method.Name}{StubMessage}");
+        code.Emit(OpCodes.Ldstr, $"{method.DeclaringType.Name}.{method.Name} runs only on the server.");
         code.Emit(
             OpCodes.Newobj,
             new MethodReference(".ctor", types.Void, exception) { HasThis = true, Parameters = { new(types.String) } }
@@ -367,7 +409,7 @@ internal sealed class ServerCodeStripper
     }
 
     /// <summary>Resolves a reference to one of the copies if there is one, and otherwise to a file.</summary>
-    private sealed class Resolver : DefaultAssemblyResolver
+    public sealed class Resolver : DefaultAssemblyResolver
     {
         private readonly Dictionary<string, AssemblyDefinition> _copies = [];
 

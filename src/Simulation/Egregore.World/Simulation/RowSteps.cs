@@ -84,7 +84,7 @@ internal sealed class RowSteps(Simulation simulation)
         if (rows.Count == 0)
             return false;
         var timeMs = _clock.TimeOf(tick);
-        _context.Begin(seat, timeMs, 0, 0, 0, simulation.Avatars, prediction: false);
+        _context.Begin(seat, timeMs, 0, 0, 0, simulation.Avatars, simulation.IsPrediction || simulation.IsReplica);
         using var reading = new ReadingScope(ReducerContext.Enter(_context));
         var (throttle, hasChanged) = (simulation.Avatars.Get(seat)?.Throttle ?? _throttle, false);
         _db.UsedSecret = null;
