@@ -73,6 +73,64 @@ public abstract class BotTests(Netcode netcode)
         Assert.Equal(2, _world.Rows<Runner>().Count);
     }
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void A_player_gets_its_seat_in_a_full_match_back_from_its_bot(bool isLockedByGame, bool backfills)
+    {
+        var bob = StartMatch(new() { Backfill = backfills, AllowInvites = backfills });
+        if (isLockedByGame)
+            _ada.Call(Calls.Lock());
+        bob.Drop();
+        _world.Advance(seconds: 35);
+        var stranger = _world.FindMatch("Cay");
+        _world.Advance(seconds: 5);
+        _world.Restart();
+        _world.AdvanceUntil(() => _ada.IsConnected);
+        AssertPlayed(bob.Id);
+
+        var back = bob.Reload();
+
+        _world.AdvanceUntil(() => !_world.BotPlays(back.Id, back.Room));
+        Assert.Equal(2, _world.Rows<Runner>(back.Room).Count);
+        Assert.Null(stranger.Room);
+    }
+
+    [Fact]
+    public void A_client_that_was_offline_for_longer_than_the_grace_period_returns_to_a_locked_match()
+    {
+        var bob = StartMatch(new());
+        _ada.Call(Calls.Lock());
+        bob.IsOffline = true;
+        _world.Advance(seconds: 60);
+        Assert.True(_ada.Call(Calls.IsBot(bob.Id)));
+
+        bob.IsOffline = false;
+
+        _world.AdvanceUntil(() => bob.IsConnected && !_world.BotPlays(bob.Id, bob.Room));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_lock_keeps_out_a_player_who_was_kicked_or_whose_bot_was_removed(bool isKicked)
+    {
+        var bob = StartMatch(new());
+        _ada.Call(Calls.Lock());
+        if (isKicked)
+            _ada.Call(Calls.Expel(bob.Id));
+        else
+            bob.Leave();
+        _world.Advance(seconds: 1);
+        Assert.True(_world.BotPlays(bob.Id, bob.Room));
+        if (!isKicked)
+            _ada.Call(Calls.Remove(bob.Id));
+
+        Assert.Contains("locked", Assert.Throws<InvalidOperationException>(bob.Reload).Message);
+    }
+
     [Fact]
     public void A_stand_in_ends_with_the_grace_period_and_a_bot_with_a_kick()
     {
@@ -164,6 +222,22 @@ public abstract class BotTests(Netcode netcode)
         _ada = _world.Join("Ada");
     }
 
+    /// <summary>Seats Ada in a casual match for two, and returns her rival.</summary>
+    private TestPlayer StartMatch(MatchRules rules)
+    {
+        _world = new TestWorld(() =>
+            new Paddock
+            {
+                Mode = netcode,
+                Variant = Quirk.KeepsLeavers,
+                Rules = rules,
+            }
+        );
+        var search = _world.FindMatch("Bob");
+        _ada = _world.FindMatch("Ada").Wait();
+        return search.Wait();
+    }
+
     private void AssertPlayed(PeerId seat)
     {
         _world.Advance(seconds: 1.5);
@@ -237,6 +311,8 @@ internal sealed partial class Paddock : Game
 
     public Quirk Variant { get; init; }
 
+    public MatchRules Rules { get; init; } = new() { Rated = true };
+
     public override int PlayersMax => 2;
 
     public override int SaveSlots => 1;
@@ -245,7 +321,7 @@ internal sealed partial class Paddock : Game
 
     protected override IMotion Motion => new TopDown { Width = 40, Height = 40 };
 
-    protected override MatchRules OnMatch(ReducerContext ctx) => new() { Rated = true, Players = 2 };
+    protected override MatchRules OnMatch(ReducerContext ctx) => Rules;
 
     protected override void OnJoin(ReducerContext ctx)
     {
@@ -288,6 +364,12 @@ internal sealed partial class Paddock : Game
 
     [Reducer]
     private void Expel(ReducerContext ctx, PeerId seat) => ctx.Kick(seat, "Out.");
+
+    [Reducer]
+    private void Lock(ReducerContext ctx) => ctx.LockRoom();
+
+    [Reducer]
+    private bool IsBot(ReducerContext ctx, PeerId seat) => ctx.IsBot(seat);
 
     [Reducer]
     private void Store(ReducerContext ctx) => ctx.Save(slot: 0);

@@ -26,6 +26,7 @@ public static class BotSeats
     internal const string TableName = "kept_bots";
     internal const string StandInName = "$stand_in";
     internal const string HandBackName = "$hand_back";
+    internal const string ReleaseName = "$release_seat";
     internal const string RemoveName = "$remove_bot";
 
     /// <summary>Seats a bot, and runs <c>OnJoin</c> for it at once. It stays across restarts and saves.</summary>
@@ -47,7 +48,7 @@ public static class BotSeats
         var motion = (IMotion)ctx.Db.Definition.Motion!;
         var state = new byte[motion.StateSizeBytes];
         motion.Start(seat, state);
-        Put(ctx, seat, name, isStandIn: false);
+        Rows(ctx.Db).Put(NewRow(ctx, seat, name));
         ctx.AddSeat(seat, state);
         ctx.RunAs(seat, rule.OnJoin!);
         return seat;
@@ -69,7 +70,7 @@ public static class BotSeats
 
     /// <summary>
     /// In <c>OnLeave</c>: turns the leaver's seat into a bot, with the same id and position. If the player joins again,
-    /// it gets the seat back, and <c>OnJoin</c> finds its rows.
+    /// it gets the seat back, and <c>OnJoin</c> finds its rows. A lock keeps it out only if it was kicked.
     /// </summary>
     /// <returns>False if the seat ends: it is a bot's that is being removed, or the world has 64 bots.</returns>
     /// <example><code>if (!ctx.KeepAsBot()) Heroes.Delete(ctx.Sender);</code></example>
@@ -82,7 +83,7 @@ public static class BotSeats
             throw new InvalidOperationException("Call ctx.KeepAsBot only in OnLeave. Elsewhere, use ctx.AddBot.");
         if (ctx.Bots().Length >= CountMax)
             return false;
-        Put(ctx, ctx.Sender, GameSystem.NameOf(ctx.Sender), isStandIn: false);
+        Rows(ctx.Db).Put(NewRow(ctx, ctx.Sender, GameSystem.NameOf(ctx.Sender)) with { IsHeld = true });
         return true;
     }
 
@@ -99,6 +100,10 @@ public static class BotSeats
         rows.Sort(static (left, right) => left.Order.CompareTo(right.Order));
         return [.. rows.ConvertAll(static row => Presence.IdOf(row.Id))];
     }
+
+    /// <summary>The players who have left, and for whom bots hold their seats.</summary>
+    internal static PeerId[] HeldSeats(Database db) =>
+        db.Definition.Bot is null ? [] : [.. from row in Rows(db).Rows where row.IsHeld select Presence.IdOf(row.Id)];
 
     internal static Table<KeptBot, PeerId> Rows(Database db) => db.Table<KeptBot, PeerId>();
 
@@ -124,7 +129,8 @@ public static class BotSeats
         if (Role.IsClient)
             return;
         (rule.OnJoin, rule.OnLeave) = (hooks.OnJoin, hooks.OnLeave);
-        world.Lifecycle(StandInName, ctx => Put(ctx, ctx.Sender, GameSystem.NameOf(ctx.Sender), isStandIn: true));
+        world.Lifecycle(StandInName, StandIn);
+        world.Lifecycle(ReleaseName, ctx => Rows(ctx.Db).Put(Find(ctx.Db, ctx.Sender)! with { IsHeld = false }));
         world.Lifecycle(HandBackName, HandBack);
         world.Lifecycle(RemoveName, ctx => ctx.RemoveBot(ctx.Sender));
     }
@@ -166,18 +172,18 @@ public static class BotSeats
             "The game has no bots: add '[Bot] TInput Think(ReducerContext ctx, PeerId seat)' with its motion's input."
         );
 
-    private static void Put(ReducerContext ctx, PeerId seat, string name, bool isStandIn)
+    private static void StandIn(ReducerContext ctx) =>
+        Rows(ctx.Db).Put(NewRow(ctx, ctx.Sender, GameSystem.NameOf(ctx.Sender)) with { IsStandIn = true });
+
+    private static KeptBot NewRow(ReducerContext ctx, PeerId seat, string name)
     {
         var rows = Rows(ctx.Db);
-        rows.Put(
-            new KeptBot
-            {
-                Player = seat.ToString(),
-                Id = Presence.RefOf(seat),
-                Name = name,
-                Order = rows.Count == 0 ? 0 : rows.Rows.Max(static row => row.Order) + 1,
-                IsStandIn = isStandIn,
-            }
-        );
+        return new KeptBot
+        {
+            Player = seat.ToString(),
+            Id = Presence.RefOf(seat),
+            Name = name,
+            Order = rows.Count == 0 ? 0 : rows.Rows.Max(static row => row.Order) + 1,
+        };
     }
 }

@@ -352,7 +352,8 @@ internal sealed class Admission(
             return (RefusalCode.Removed, kick);
         if (hello.IsSpectator)
             return SpectatorRefusal(peer, address, mayCreate: !isMatch && hello.Session == 0);
-        if (_room.Lock == RoomLock.Locked && !IsSeated(peer) && !_room.Reservations.Contains(peer))
+        var hasSeat = IsSeated(peer) || _room.Reservations.Contains(peer) || world.Bots?.HoldsSeatOf(peer) == true;
+        if (_room.Lock == RoomLock.Locked && !hasSeat)
         {
             if (isMatch || _transactor.Sessions.All.Any(other => !other.HasEnded && !_room.IsSpectator(other.Peer)))
                 return (RefusalCode.RoomLocked, "This room is locked and does not accept new players.");

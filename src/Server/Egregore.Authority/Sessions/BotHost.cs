@@ -21,6 +21,9 @@ internal sealed class BotHost
 
     // The seats that have had a row since the last update, each with its body unless it has a session.
     private readonly OrderedDictionary<PeerId, Session?> _seats = [];
+
+    // Kicked players whose OnLeave may not be durable yet. Each still has a session in the journal.
+    private readonly List<PeerId> _kicked = [];
     private long? _returnUntilMs;
 
     public BotHost(WorldAuthority world, MotionHost motion)
@@ -31,10 +34,12 @@ internal sealed class BotHost
         _simulation.Bots!.Failed = exception => world.Log.RuleFailed("the [Bot] method", exception);
         foreach (var row in _rows.Rows.OrderBy(row => row.Order))
             _seats.Add(Presence.IdOf(row.Id), null);
-        _transactor.Db.RowChanged += (_, _, after) =>
+        _transactor.Db.RowChanged += (_, before, after) =>
         {
             if (after is KeptBot row)
                 _seats.TryAdd(Presence.IdOf(row.Id), null);
+            if (before is KeptBot { IsHeld: true } || after is KeptBot { IsHeld: true })
+                world.Seats?.Invalidate();
         };
     }
 
@@ -49,6 +54,12 @@ internal sealed class BotHost
         if (avatar.RunsBot)
             _motion.Ticks.EndCatchUp(session);
     }
+
+    /// <summary>Whether a bot plays the seat of a player who has left, and who may take it back.</summary>
+    public bool HoldsSeatOf(PeerId player) => _rows.Find(player) is { IsHeld: true } && !_kicked.Contains(player);
+
+    /// <summary>A kicked player has no claim to its seat, even if its <c>OnLeave</c> keeps a bot there.</summary>
+    public void OnKicked(PeerId player) => _kicked.Add(player);
 
     /// <summary>Stores and removes the body that has played for a player who is about to join.</summary>
     public void HandBack(PeerId player)
@@ -88,6 +99,17 @@ internal sealed class BotHost
             if (!FollowRow(_seats.GetAt(i).Key))
                 _seats.RemoveAt(i--);
         }
+
+        if (_kicked.Count > 0)
+            _kicked.RemoveAll(TryRelease);
+    }
+
+    /// <summary>Returns false until the end of a kicked player's session is durable.</summary>
+    private bool TryRelease(PeerId player)
+    {
+        if (_rows.Find(player) is { IsHeld: true })
+            Run(BotSeats.ReleaseName, player);
+        return !_transactor.Sessions.All.Any(session => session.Peer == player && session.HasEnded);
     }
 
     private bool Accepts(Avatar avatar) =>

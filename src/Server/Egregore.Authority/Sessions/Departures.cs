@@ -186,6 +186,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
             var isConnected = session?.Connection is not null;
             if (!End(player, RefusalCode.Removed, reason, nowMs))
                 continue;
+            world.Bots?.OnKicked(player);
             if (!isConnected)
                 _pendingKickReasons[player] = reason;
             if (_pendingKickReasons.Count > options.SessionsMax)

@@ -62,6 +62,8 @@ internal static class OrderHandler
                 && members.All(member => Sanctions.FindBan(transactor, Matches.IdOf(member)) is null);
         if (!fits)
             return new CallOutcome(RefusalCode.Overloaded, "the match has no seats for these players", 0);
+        // A player who takes its seat back from a bot is still on its team.
+        taken.UnionWith(BotSeats.HeldSeats(transactor.Db));
         placement = placement with
         {
             Members = [.. members],

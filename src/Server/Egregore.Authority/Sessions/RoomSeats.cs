@@ -206,7 +206,9 @@ internal sealed class RoomSeats(
             .. players.Select(session => (session.Peer, session.Address)),
             .. _recovered.Select(session => (session.Peer, "")),
         ];
-        if (state.Lock == RoomLock.Filled && players.Length == 1 && seats.Length == 1 && Capacity > 1)
+        var held = BotSeats.HeldSeats(transactor.Db);
+        var isAlone = players.Length == 1 && seats.Length == 1 && held.Length == 0;
+        if (state.Lock == RoomLock.Filled && isAlone && Capacity > 1)
             Rooms.SetLock(transactor, RoomLock.Open, nowMs);
         _state = State;
         if (_isPublic && !_hasStopped)
@@ -226,7 +228,11 @@ internal sealed class RoomSeats(
         var connected = players.Count(session => session.Connection is not null);
         // Players who have all dropped have probably given up waiting.
         var isOpen = _state is { Lock: RoomLock.Open, IsClosed: false } && connected + _state.Reserved > 0;
-        _occupancy = new Occupancy(seated, [.. seats.Select(seat => seat.Address)], members)
+        _occupancy = new Occupancy(
+            seated,
+            [.. seats.Select(seat => seat.Address)],
+            members is null ? null : [.. members, .. held]
+        )
         {
             Spare = _isPublic ? SpareSeats(players, nowMs) : [],
             Reserved = _state.Reserved,
