@@ -32,6 +32,8 @@ public partial class Football : Game
     protected override IReadOnlyList<GameSystem> Systems =>
         [new Seating(), new Bots(), new Powers(), new RatedPlay(), new Movement(), new Scoring()];
 
+    protected override IReadOnlyList<object> RatedOptions => [new Mode(Rated: true)];
+
     private MatchRules OnMatch(ReducerContext ctx, Mode mode)
     {
         var rules = new MatchRules { Skill = RatedPlay.CareerOf(ctx.Sender).Rating.Mu };

@@ -186,6 +186,27 @@ public sealed class MatchmakerTests : IMatchHost
     }
 
     [Fact]
+    public void An_address_that_has_used_up_its_searches_gets_no_rated_queue_of_its_own()
+    {
+        var rules = new MatchRules { Players = 2, Rated = true };
+        for (var i = 0; i < 20; i++)
+            Add(rules, size: 1, skill: 0, "flood");
+        _queue.Round([]);
+        _matches.Clear();
+
+        Add(rules, size: 1, skill: 0);
+        Add(rules, size: 1, skill: 0, "flood");
+        Add(rules, size: 1, skill: 0, "flood");
+        _queue.Round([]);
+        Assert.Empty(_matches);
+        Assert.Contains("this address", _queue.ReasonFor(new PeerId(1, 122)));
+
+        _clock.Run(_clock.NowUs + 7_000_000);
+        _queue.Round([]);
+        Assert.Contains(Assert.Single(_matches), member => member.Low == 120);
+    }
+
+    [Fact]
     public void A_crowd_fills_its_own_matches_which_open_to_others_in_time()
     {
         var rules = new MatchRules

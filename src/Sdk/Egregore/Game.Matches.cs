@@ -13,6 +13,14 @@ public abstract partial class Game
     private Func<ReducerContext, object, MatchRules>? _onMatch;
 
     /// <summary>
+    /// The room options with which players can search for a <see cref="MatchRules.Rated">rated</see> match, as records
+    /// of the type that <c>OnCreate</c> takes. Each is a queue. Other options are rejected, since two players could
+    /// choose some that nobody else does, and so each other. Default: only the record's defaults.
+    /// </summary>
+    /// <example><code>RatedOptions => [new Mode(TeamSize: 1), new Mode(TeamSize: 2)];</code></example>
+    protected virtual IReadOnlyList<object> RatedOptions => [];
+
+    /// <summary>
     /// Runs as a reducer in the main world when a player begins to search for a match; <c>ctx.Sender</c> is the player.
     /// It can read shared tables, and a rejection reaches the player. By default, a player gets the fullest match that
     /// has a free seat, or else a new one at once.
@@ -64,7 +72,16 @@ public abstract partial class Game
             var encoded = OptionsRecord?.Encode(options) ?? [];
             if (encoded.Length > MatchOptionsBytesMax)
                 throw ctx.Reject($"Match options must not exceed {MatchOptionsBytesMax} bytes.");
-            return (_onMatch is null ? OnMatch(ctx) : _onMatch(ctx, options)).ToTerms(encoded, PlayersMax).ToArray();
+            var rules = _onMatch is null ? OnMatch(ctx) : _onMatch(ctx, options);
+            if (rules.Rated && !RatedQueues(create).Any(queue => queue.AsSpan().SequenceEqual(encoded)))
+                throw ctx.Reject($"{Name} has no rated matches with these options. They are not in its RatedOptions.");
+            return rules.ToTerms(encoded, PlayersMax).ToArray();
         });
     }
+
+    /// <summary>The encoded options of each rated queue.</summary>
+    private IEnumerable<byte[]> RatedQueues(ReducerDefinition create) =>
+        RatedOptions is { Count: > 0 } listed
+            ? listed.Select(EncodeOptions)
+            : [OptionsRecord?.Encode(create.ReadArguments(ReducerDefinition.NoArguments)!) ?? []];
 }

@@ -115,7 +115,7 @@ public abstract partial class GameSystem
 
     /// <summary>
     /// Runs as a reducer in a match when a player has not taken its reserved seat within the server's
-    /// 20 seconds. The seat is free again.
+    /// 20 seconds. The seat is free again, except in a rated match, which that player forfeits.
     /// </summary>
     protected virtual void OnNoShow(ReducerContext ctx, PeerId player) { }
 

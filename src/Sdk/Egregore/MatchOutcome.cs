@@ -4,7 +4,7 @@ namespace Egregore;
 /// <param name="Player">Its id.</param>
 /// <param name="Team">Its zero-based team number.</param>
 /// <param name="Rank">1 for the winners. Sides that tie have the same rank, and a player who forfeits is last.</param>
-/// <param name="HasForfeited">Whether it was kicked, or stayed away for the grace period.</param>
+/// <param name="HasForfeited">Whether it never came, was kicked, or stayed away for the grace period.</param>
 public readonly record struct PlayerResult(PeerId Player, int Team, int Rank, bool HasForfeited);
 
 /// <summary>How a <see cref="RatedMatches">rated match</see> has ended.</summary>
@@ -14,7 +14,7 @@ public sealed class MatchOutcome
 
     internal MatchOutcome(MatchMember[][] sides) => _sides = sides;
 
-    /// <summary>The results of all players with which the match has started, including the leavers.</summary>
+    /// <summary>The results of all players that matchmaking has placed, including leavers and no-shows.</summary>
     public IReadOnlyList<PlayerResult> Players => [.. _sides.SelectMany(side => side).Select(ResultOf)];
 
     /// <summary>

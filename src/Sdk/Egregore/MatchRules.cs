@@ -53,7 +53,8 @@ public sealed record MatchRules
 
     /// <summary>
     /// Whether it is a <see cref="RatedMatches">rated match</see>, whose players and teams are fixed. It cannot be used
-    /// with <see cref="Backfill"/> or <see cref="AllowInvites"/>.
+    /// with <see cref="Backfill"/> or <see cref="AllowInvites"/>, or with options that the game's <c>RatedOptions</c>
+    /// lacks. A party needs <see cref="Teams"/>.
     /// </summary>
     public bool Rated { get; init; }
 

@@ -17,7 +17,12 @@ public static class Matches
     /// other rooms.
     /// </summary>
     public static IReadOnlyList<MatchedPlayer> MatchedPlayers(this ReducerContext ctx) =>
-        [.. Members(ctx.Db).Rows.OrderBy(member => member.Order).Select(member => PlayerOf(ctx.Db, member))];
+        [
+            .. from member in Members(ctx.Db).Rows
+            where !member.IsNoShow
+            orderby member.Order
+            select PlayerOf(ctx.Db, member),
+        ];
 
     /// <summary>
     /// The team that matchmaking has chosen for a player, from 0; null if the player was not matched into this room.
@@ -58,7 +63,7 @@ public static class Matches
     /// <summary>Gives the sender its reserved seat, if it has one.</summary>
     internal static void Arrive(ReducerContext ctx)
     {
-        if (Members(ctx.Db).Find(ctx.Sender) is { HasForfeited: true })
+        if (Members(ctx.Db).Find(ctx.Sender) is { } member && RatedMatches.IsOut(member))
             throw ctx.Reject("You have left this match, and forfeited it.");
         if (Reservations(ctx.Db).Find(ctx.Sender) is not { } seat)
             return;
@@ -99,10 +104,11 @@ public static class Matches
     // The game's hook runs in a separate transaction, so that its failure cannot keep the seat taken.
     private static byte[]? Expire(ReducerContext ctx, MatchMember member)
     {
-        if (RatedMatches.IsUndecided(ctx.Db))
-            ctx.CloseRoom("A player did not come, so the match does not count.");
         Reservations(ctx.Db).Delete(IdOf(member));
-        Members(ctx.Db).Delete(IdOf(member));
+        if (RatedMatches.IsUndecided(ctx.Db))
+            Members(ctx.Db).Put(member with { IsNoShow = true });
+        else
+            Members(ctx.Db).Delete(IdOf(member));
         ctx.Schedule(new(NoShowName, member.ToArray()), ctx.WorldTimeMs);
         return null;
     }

@@ -357,6 +357,8 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Bots?.Update();
         if (!Loop.IsFinishing)
             return;
+        // No further sweep will store the latest departures and forfeits.
+        Departures.Attendance.Update(nowMs);
         Effects?.Settle(nowMs);
         RunTicks(nowMs);
         StorePositions();

@@ -13,6 +13,7 @@ namespace Egregore.Authority.Matchmaking;
 /// <remarks>
 /// Keys cost nothing, so one address could put a player who never comes into every match. Its searches therefore enter
 /// the common pools at a limited rate. The others are isolated in pools of that address, and so are their matches.
+/// Rated searches wait instead, because an address could use up its rate on purpose, to meet its own keys.
 /// </remarks>
 internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, IMatchHost host)
 {
@@ -229,8 +230,8 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
     private string? PartyFor(MatchRequest request, MatchTerms terms, string pool, out SearchParty party)
     {
         party = new SearchParty(terms, pool, request.Party?.Size ?? request.Seats);
-        if (request.Seats > 1 && terms is { Rated: true, Teams: 1 })
-            return "Players on one device cannot be rivals in a rated match.";
+        if (party.Size > 1 && terms is { Rated: true, Teams: 1 })
+            return "Players in one party or on one device cannot be rivals in a rated match.";
         if (party.Size > terms.PlayersMax / terms.Teams)
             return $"A party in this match has at most {terms.PlayersMax / terms.Teams} players.";
         if (request.Party is not { } wanted)
@@ -265,6 +266,8 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
     /// <summary>The address in whose pools a party is isolated; null for the common pools.</summary>
     private static string? IsolationOf(IEnumerable<MatchSearch> searches) =>
         searches.FirstOrDefault(search => !search.IsMixed)?.Request.Address;
+
+    private static bool IsThrottled(SearchParty party) => party.Terms.Rated && IsolationOf(party.Members) is not null;
 
     /// <summary>Ends searches, and returns the parties that are ready, by pool and isolation.</summary>
     private Dictionary<(string, string?), List<Candidate>> Sweep(long nowMs)
@@ -304,7 +307,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
 
     private static Candidate? CandidateOf(SearchParty party, long nowMs)
     {
-        if (party.IsBeingPlaced || party.Seats < party.Size || party.Retry?.AtMs > nowMs)
+        if (party.IsBeingPlaced || party.Seats < party.Size || party.Retry?.AtMs > nowMs || IsThrottled(party))
             return null;
         var (skill, sinceMs) = (0.0, 0L);
         foreach (var member in party.Members)
@@ -322,6 +325,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         party.Size > 1 && searching < party.Size
             ? $"Only {searching} of the party's {party.Size} players are searching."
         : party.Retry is { } retry ? $"No room could be opened: {retry.Why}."
+        : IsThrottled(party) ? "Many players at this address have searched lately, so this search waits for its turn."
         : null;
 
     private static MatchResult TimedOut(SearchParty party)

@@ -13,7 +13,7 @@ public sealed record MatchmakingOptions
 
     /// <summary>
     /// How many searches from one address may be matched with other addresses each minute. It allows bursts of two
-    /// minutes' worth. Above it, that address's players are matched with each other.
+    /// minutes' worth. Above it, that address's players are matched with each other, and its rated searches wait.
     /// </summary>
     [Range(1, 60_000)]
     public int MixedSearchesPerMinute { get; init; } = 10;

@@ -209,7 +209,10 @@ internal sealed class Admission(
                 _transactor.Simulation.Avatars.Remove(peer);
             if (old is not null && _transactor.Sessions.PeerOf(old.Id) is null)
                 world.Departures.Remove(old);
-            if (opening.Code == RefusalCode.StorageUnavailable && world.Shared?.IsHealthy == true)
+            var mayRetry = world.Shared?.IsHealthy == true;
+            if (opening.Code == RefusalCode.StorageUnavailable && !mayRetry)
+                world.Departures.Attendance.Excuse(peer);
+            if (opening.Code == RefusalCode.StorageUnavailable && mayRetry)
                 _waiting.Enqueue((connection, greeting, HelloStage.Named));
             else if (opening.Beyond is { } zone && world.Zone!.TryRedirectJoin(peer, zone))
                 _waiting.Enqueue((connection, greeting, HelloStage.New));

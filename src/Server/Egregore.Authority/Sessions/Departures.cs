@@ -24,6 +24,8 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
     // The transaction that has closed the room; 0: none.
     private ulong _closedBy;
 
+    public RatedAttendance Attendance { get; } = new(world.Transactor, world.Sessions);
+
     /// <summary>Removes and returns the reason why a disconnected player was kicked; null if it was not.</summary>
     public string? TakeKickReason(PeerId peer) => _pendingKickReasons.Remove(peer, out var reason) ? reason : null;
 
@@ -32,8 +34,10 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         world.Log.ReportThrottling(connection);
         // A player whose connection has timed out has been standing there all along.
         var lingers = world.NowMs - connection.LastReceivedMs <= options.SilenceSeconds * 1000L;
-        if (connection.Session is { } session && session.Connection == connection)
-            Drop(session, world.NowMs, lingers);
+        if (connection.Session is not { } session || session.Connection != connection)
+            return;
+        Attendance.OnLost(session, connection, world.NowMs);
+        Drop(session, world.NowMs, lingers);
     }
 
     /// <summary>
@@ -53,6 +57,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         if (!session.IsOpen)
             return;
         var connection = session.Connection;
+        Attendance.OnGoodbye(session);
         // A player who leaves a rated match has the grace period to change its mind.
         if (mayReturn || RatedMatches.IsUndecided(_transactor.Db))
             Drop(session, nowMs);
@@ -137,8 +142,13 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         var nowMs = world.NowMs;
         foreach (var session in _sessions.All)
         {
-            if (session is { Connection: not null, IsMoving: false } && _transactor.Sessions.PeerOf(session.Id) is null)
-                End(session, RefusalCode.StorageUnavailable, WorldLoop.CannotStore, CloseStatus.TryAgainLater, nowMs);
+            if (
+                session is not { Connection: not null, IsMoving: false }
+                || _transactor.Sessions.PeerOf(session.Id) is not null
+            )
+                continue;
+            Attendance.Excuse(session.Peer);
+            End(session, RefusalCode.StorageUnavailable, WorldLoop.CannotStore, CloseStatus.TryAgainLater, nowMs);
         }
     }
 
@@ -165,7 +175,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         }
 
         ReportPresence(nowMs);
-        RatedMatches.ForfeitAbsent(_transactor, nowMs);
+        Attendance.Update(nowMs);
     }
 
     /// <summary>Removes a player on behalf of the host. Call it between two transactions.</summary>
