@@ -142,10 +142,8 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         var nowMs = world.NowMs;
         foreach (var session in _sessions.All)
         {
-            if (
-                session is not { Connection: not null, IsMoving: false }
-                || _transactor.Sessions.PeerOf(session.Id) is not null
-            )
+            var isConnected = session is { Connection: not null, IsMoving: false };
+            if (!isConnected || _transactor.Sessions.PeerOf(session.Id) is not null)
                 continue;
             Attendance.Excuse(session.Peer);
             End(session, RefusalCode.StorageUnavailable, WorldLoop.CannotStore, CloseStatus.TryAgainLater, nowMs);
