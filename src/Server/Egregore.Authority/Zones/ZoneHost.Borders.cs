@@ -27,7 +27,8 @@ internal sealed partial class ZoneHost
             if (neighbour.Watch is null || _map.Outside(next, cell) > cells)
                 continue;
             var bytes = new byte[EnvelopeCodec.SizeMax(payload.Length)];
-            neighbour.Queue(new ZoneRelay { Envelope = bytes[..EnvelopeCodec.Write(bytes, Kind.Module, 0, payload)] });
+            var length = EnvelopeCodec.Write(bytes, Kind.Module, 0, payload);
+            neighbour.Queue(new ZoneRelay { Envelope = bytes.AsMemory(0, length) });
         }
     }
 
