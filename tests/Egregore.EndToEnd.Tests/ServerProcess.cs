@@ -90,6 +90,13 @@ internal sealed class ServerProcess : IDisposable
         return printed.Task.WaitAsync(Patience.Time);
     }
 
+    /// <summary>Waits until it has ended by itself, and returns its exit code.</summary>
+    public async Task<int> WaitForExitAsync()
+    {
+        await _process.WaitForExitAsync().WaitAsync(Patience.Time);
+        return _process.ExitCode;
+    }
+
     /// <summary>Sends SIGKILL, so no handler runs and nothing is flushed.</summary>
     public async Task KillAsync()
     {

@@ -304,7 +304,7 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
         {
             // This is a bug. Without a clock no lease expires, so the process ends, and restarts from its journal.
             LogFault(_log, e);
-            Environment.ExitCode = 70;
+            Environment.ExitCode = ExitCodes.Fault;
             _lifetime.StopApplication();
         }
     }

@@ -41,7 +41,7 @@ public static class EgregoreCli
                 return ReportUsage([missing], root, args);
             if (parsed.Errors.Count > 0)
                 return ReportUsage(parsed.Errors.Select(error => error.Message), root, args);
-            return await parsed.InvokeAsync(
+            var exitCode = await parsed.InvokeAsync(
                 new InvocationConfiguration
                 {
                     EnableDefaultExceptionHandler = false,
@@ -50,6 +50,8 @@ public static class EgregoreCli
                     ProcessTerminationTimeout = TimeSpan.FromSeconds(30),
                 }
             );
+            // A server that stops by itself sets this, and the value that Main returns would replace it.
+            return exitCode == ExitCodes.Success ? Environment.ExitCode : exitCode;
         }
         catch (Exception e) when (e is EgregoreEnvironmentException or DllNotFoundException)
         {

@@ -126,6 +126,7 @@ public static class EgregoreServices
         services.TryAddSingleton(modules);
         foreach (var module in modules)
             module.ConfigureServices(services);
+        services.AddHostedService<ServiceFailures>();
         services.AddHostedService<ReputationPersistence>();
         services.AddConsole();
         services.TryAddSingleton<MainWorld>();

@@ -17,6 +17,12 @@ public static class ExitCodes
     /// </summary>
     public const int Environment = 69;
 
+    /// <summary>
+    /// A server has stopped by itself, and should be restarted (EX_SOFTWARE of sysexits.h). It sets
+    /// <see cref="System.Environment.ExitCode"/>, so a program whose <c>Main</c> returns a number must return that one.
+    /// </summary>
+    public const int Fault = 70;
+
     /// <summary>Stopped by Ctrl+C.</summary>
     public const int Cancelled = 130;
 }

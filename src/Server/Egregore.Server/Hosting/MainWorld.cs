@@ -33,7 +33,7 @@ internal sealed class MainWorld(IServiceProvider services, IHostApplicationLifet
             lifetime.ApplicationStopping.Register(world.Loop.BeginStop);
             world.Faulted += _ =>
             {
-                Environment.ExitCode = 70;
+                Environment.ExitCode = ExitCodes.Fault;
                 lifetime.StopApplication();
             };
             world.Loop.Start();

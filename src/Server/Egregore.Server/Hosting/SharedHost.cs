@@ -41,7 +41,7 @@ internal sealed class SharedHost : IDisposable
         {
             // A draining server is not to be restarted.
             if (!drain.IsDraining)
-                Environment.ExitCode = 70;
+                Environment.ExitCode = ExitCodes.Fault;
             lifetime.StopApplication();
         };
     }
