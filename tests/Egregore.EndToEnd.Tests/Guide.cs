@@ -107,7 +107,7 @@ internal static class Guide
                     .Replace("listening-port=3478", $"listening-port={port}", StringComparison.Ordinal)
                     .Replace("SECRET", secret, StringComparison.Ordinal)
                     .Replace("denied-peer-ip=127.0.0.0-127.255.255.255\n", "", StringComparison.Ordinal)
-                    + "listening-ip=127.0.0.1\nrelay-ip=127.0.0.1\nallow-loopback-peers\n"
+                    + "listening-ip=127.0.0.1\nrelay-ip=127.0.0.1\nrelay-ip=::1\nallow-loopback-peers\n"
             );
             return $"-c {folder}/turnserver.conf --log-file stdout --pidfile {folder}/pid --userdb {folder}/db";
         });

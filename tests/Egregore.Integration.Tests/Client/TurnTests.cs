@@ -1,6 +1,8 @@
+using System.Diagnostics;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.RegularExpressions;
 using Egregore.EndToEnd.Tests;
 using Egregore.Server.Tests.Support;
 using Egregore.WebRtc;
@@ -12,6 +14,21 @@ namespace Egregore.Client.Tests;
 [Trait("Suite", "Full")]
 public sealed class TurnTests
 {
+    [Fact]
+    public async Task A_guest_gets_no_TCP_relay_and_reaches_no_internal_address()
+    {
+        using var turn = await Guide.StartTurnAsync("north");
+        string[] ipv4 = ["10.0.0.1", "100.64.0.1", "168.63.129.16", "169.254.169.254", "192.0.0.1", "198.18.0.1"];
+        string[] ipv6 = ["::ffff:10.0.0.1", "64:ff9b::a00:1", "2001::1", "2002:a00:1::1", "fd00::1", "fe80::1"];
+
+        // The relay's own address is on loopback, so nothing leaves this machine.
+        foreach (var peer in (string[])["203.0.113.1", "2001:db8::1"])
+            Assert.Equal((peer, "granted"), (peer, await AskForRelayAsync(turn, peer)));
+        foreach (var peer in ipv4.Concat(ipv6))
+            Assert.Equal((peer, "403"), (peer, await AskForRelayAsync(turn, peer)));
+        Assert.Equal("442", await AskForRelayAsync(turn, "203.0.113.1", "-T"));
+    }
+
     [Fact]
     public async Task Logins_expire_and_are_renewed_while_a_player_with_a_hidden_address_plays()
     {
@@ -73,5 +90,29 @@ public sealed class TurnTests
         connection.SetLocalDescription(connection.CreateOffer());
         await done.Task.WaitAsync(TimeSpan.FromSeconds(20));
         return connection.LocalDescription!.Sdp.Contains("typ relay", StringComparison.Ordinal);
+    }
+
+    /// <summary>Asks with coturn's own client. Returns the server's error code, or "granted".</summary>
+    private static async Task<string> AskForRelayAsync(ServiceProcess turn, string peer, string flags = "")
+    {
+        var arguments =
+            $"-oL turnutils_uclient -v -c -n 0 -W north -u guest -p {turn.Port} -e {peer} {flags} 127.0.0.1";
+        using var client = Process.Start(new ProcessStartInfo("stdbuf", arguments) { RedirectStandardOutput = true })!;
+        try
+        {
+            while (await client.StandardOutput.ReadLineAsync().WaitAsync(Patience.Time) is { } line)
+            {
+                if (Regex.Match(line, @"error (\d+)") is { Success: true } error)
+                    return error.Groups[1].Value;
+                if (Regex.IsMatch(line, "success: 0x|tcp connect"))
+                    return "granted";
+            }
+
+            return "no answer";
+        }
+        finally
+        {
+            client.Kill();
+        }
     }
 }
