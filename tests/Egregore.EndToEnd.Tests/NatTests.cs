@@ -2,18 +2,23 @@ using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Players in two homes, and a server without any option behind a reverse proxy.</summary>
+/// <summary>Players in two homes, and a server behind a reverse proxy.</summary>
 [Trait("Suite", "Full")]
 public sealed class NatTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const string Address = $"http://{NatNetwork.PublicAddress}";
 
     [Fact]
-    public async Task Pages_and_a_native_client_behind_two_nats_link_directly_and_use_datagrams_after_a_plain_serve()
+    public async Task Pages_and_a_native_client_behind_two_nats_link_directly_and_use_datagrams()
     {
         var game = ServerProcess.Game("CoinRush");
         using var network = new NatNetwork();
-        using var server = await ServerProcess.StartInsideAsync(network.OnPublicHost, game);
+        using var server = await ServerProcess.StartInsideAsync(
+            network.OnPublicHost,
+            game,
+            "--udp-host",
+            NatNetwork.PublicAddress
+        );
         network.Run([.. network.OnPublicHost, "caddy", "reverse-proxy", "--from", ":80", "--to", server.Address]);
         await using var first = await LaunchAsync(network, home: 1);
         await using var second = await LaunchAsync(network, home: 2);

@@ -39,8 +39,8 @@ public sealed record ServerOptions : AuthorityOptions
 
     /// <summary>
     /// Whether the server opens its UDP port. Inputs and snapshots then travel as datagrams, and the port answers STUN,
-    /// so that players behind NATs can link directly. It listens on all interfaces, unless <see cref="Url"/> names one
-    /// that is not loopback.
+    /// so that players behind NATs can link directly. It listens on the address of <see cref="Url"/>. If that is
+    /// loopback, <see cref="UdpHost"/> and <see cref="LanPort"/> open it on all interfaces.
     /// </summary>
     public bool Udp { get; init; } = true;
 
@@ -53,8 +53,8 @@ public sealed record ServerOptions : AuthorityOptions
     public int? UdpPort { get; init; }
 
     /// <summary>
-    /// The public IP address or DNS name of the UDP port. Set it if the WebSocket's host is another machine, such as a
-    /// load balancer or a CDN.
+    /// The public IP address or DNS name of the UDP port. Set it behind a reverse proxy, and if the WebSocket's host is
+    /// another machine, such as a load balancer or a CDN.
     /// </summary>
     /// <value>the host of the player's WebSocket</value>
     public string UdpHost { get; init; } = "";

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Egregore.Server.Tests.Support;
 using Egregore.Wire;
@@ -25,7 +26,8 @@ public sealed class UdpPortTests
             (local.Welcome.StunPort, local.Welcome.TakesDatagrams, remote.Welcome.TakesDatagrams)
         );
         // Another test may hold that UDP port.
-        Assert.Equal(log.Lines.IsEmpty, remote.Welcome.StunPort == server.Server.Address.Port);
+        var isTaken = log.Lines.Any(line => line.Contains("cannot be opened", StringComparison.Ordinal));
+        Assert.Equal(isTaken, remote.Welcome.StunPort != server.Server.Address.Port);
         await AssertAnswersAsync(remote.Welcome.StunPort);
     }
 
@@ -65,6 +67,33 @@ public sealed class UdpPortTests
         Assert.Equal((0, isOn), (remote.Welcome.StunPort, remote.Welcome.TakesDatagrams));
     }
 
+    [Theory]
+    [InlineData("127.0.0.1", null)]
+    [InlineData("127.0.0.1", 0)]
+    [InlineData("localhost", 0)]
+    public async Task A_server_on_loopback_opens_the_port_on_no_other_interface(string host, int? port)
+    {
+        var log = new TestLog();
+        await using var server = await StartAsync(
+            options => options with { Url = $"http://{host}:0", UdpPort = port },
+            log
+        );
+        await using var remote = await TestClient.JoinAsync(server, address: Remote);
+
+        Assert.All(AddressesOf(remote.Welcome.StunPort), address => Assert.True(IPAddress.IsLoopback(address)));
+        Assert.Contains(log.Lines, line => line.Contains("--udp-host", StringComparison.Ordinal));
+        await AssertAnswersAsync(remote.Welcome.StunPort);
+    }
+
+    [Fact]
+    public async Task A_public_name_opens_the_port_of_a_server_behind_a_proxy()
+    {
+        await using var server = await StartAsync(options => options with { UdpHost = "192.0.2.1", UdpPort = 0 });
+        await using var remote = await TestClient.JoinAsync(server, address: Remote);
+
+        Assert.Empty(Security.LanCertificate.Addresses().Except(AddressesOf(remote.Welcome.StunPort)));
+    }
+
     [Fact]
     public async Task An_invalid_offer_is_declined_and_the_session_continues()
     {
@@ -79,6 +108,13 @@ public sealed class UdpPortTests
 
     private static Task<TestServer> StartAsync(Func<ServerOptions, ServerOptions> change, TestLog? log = null) =>
         TestServer.StartAsync(options => change(options with { DirectLinks = true }), log: log);
+
+    private static IEnumerable<IPAddress> AddressesOf(int port) =>
+        IPGlobalProperties
+            .GetIPGlobalProperties()
+            .GetActiveUdpListeners()
+            .Where(listener => listener.Port == port)
+            .Select(listener => listener.Address);
 
     private static async Task AssertAnswersAsync(int port)
     {

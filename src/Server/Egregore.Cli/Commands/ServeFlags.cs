@@ -31,7 +31,7 @@ internal static class ServeFlags
         new("--no-direct-links", "DirectLinks", "Send all movement through the server", "false"),
         new("--seed", "Seed", "The seed for a new world's procedural terrain"),
         new("--udp-port", "UdpPort", "The UDP port for datagrams and STUN"),
-        new("--udp-host", "UdpHost", "The public address or name of the UDP port, if it is not the WebSocket's host"),
+        new("--udp-host", "UdpHost", "The public address or name of the UDP port; needed behind a reverse proxy"),
         new("--no-udp", "Udp", "Open no UDP port: inputs use the WebSocket, and STUN is not answered", "false"),
         List("--ice", "IceServers", "A STUN or TURN server, stun:HOST[:PORT] or turn:HOST[:PORT]") with
         {

@@ -45,6 +45,7 @@ run_server() {
   cd -P "${release:-$home/current}/server"
   export HOME=$state DOTNET_ROOT=${PWD%/*}/dotnet Egregore__Url=http://127.0.0.1:$port Egregore__DataFolder=$state/data
   export Egregore__HostNames__0; Egregore__HostNames__0=$(cat ../domain)
+  export Egregore__UdpHost=$Egregore__HostNames__0
   while IFS= read -r line || [ -n "$line" ]; do
     if [[ $line =~ ^[A-Za-z_][A-Za-z0-9_]*= ]]; then
       export "${line%$'\r'}"

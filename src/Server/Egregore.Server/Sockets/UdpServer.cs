@@ -16,7 +16,8 @@ namespace Egregore.Server.Sockets;
 /// </summary>
 /// <remarks>
 /// A configured port opens at the start. The default one opens for the first player from another machine: a server for
-/// local development then has no public port, and raises no firewall dialog.
+/// local development then has no public port, and raises no firewall dialog. The port follows the server's address, so
+/// no request can open it on another interface.
 /// </remarks>
 internal sealed partial class UdpServer : IDisposable
 {
@@ -29,11 +30,13 @@ internal sealed partial class UdpServer : IDisposable
     private readonly bool _lacksStun;
     private readonly bool _announcesStun;
     private readonly bool _hasTicks;
+    private readonly IPAddress[]? _addresses;
     private readonly NameCache _names;
     private readonly AddressRate _failureLines;
     private RtcCertificate? _certificate;
     private RtcHost? _host;
     private bool _hasTried;
+    private int _hasWarned;
 
     /// <exception cref="EgregoreEnvironmentException">The configured port cannot be opened.</exception>
     public UdpServer(
@@ -50,6 +53,7 @@ internal sealed partial class UdpServer : IDisposable
             log,
             definition.Motion is not (null or Still)
         );
+        _addresses = AddressesOf(options);
         _failureLines = new AddressRate(perSecond: 0.1, burstSeconds: 30, time);
         _lacksStun = !options.IceServers.Any(url => url.StartsWith("stun", StringComparison.Ordinal));
         _announcesStun = _lacksStun && LinkHost.PolicyOf(game, definition, options) == LinkPolicy.Direct;
@@ -101,14 +105,32 @@ internal sealed partial class UdpServer : IDisposable
     private static bool IsLoopback(IPAddress address) =>
         IPAddress.IsLoopback(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);
 
+    /// <summary>The addresses to listen on; null for all.</summary>
+    private static IPAddress[]? AddressesOf(ServerOptions options)
+    {
+        var url = new Uri(options.Url);
+        var isHostLocal =
+            options.UdpHost is "" or "localhost"
+            || (IPAddress.TryParse(options.UdpHost, out var named) && IsLoopback(named));
+        // A reverse proxy forwards no UDP, so the operator has to name the port's public address.
+        if (url.IsLoopback && (options.LanPort is not null || !isHostLocal))
+            return null;
+        if (!IPAddress.TryParse(url.Host, out var own))
+            return [IPAddress.Loopback, IPAddress.IPv6Loopback];
+        return own.Equals(IPAddress.Any) || own.Equals(IPAddress.IPv6Any) ? null : [own];
+    }
+
     /// <summary>A connection that a successor has forwarded arrives at the private port.</summary>
     private int DefaultPortOf(HttpContext context) =>
         context.RequestServices.GetService<Succession>()?.Port == context.Connection.LocalPort
             ? new Uri(_options.Url).Port
             : context.Connection.LocalPort;
 
+    /// <summary>Call it for a player from another machine.</summary>
     private void OpenDefault(int port)
     {
+        if (_addresses is [var first, ..] && IsLoopback(first) && Interlocked.Exchange(ref _hasWarned, 1) == 0)
+            LogOnLoopback(_log);
         lock (_lock)
         {
             if (_hasTried || TryOpenNear(port) is not { } problem)
@@ -133,19 +155,13 @@ internal sealed partial class UdpServer : IDisposable
         _hasTried = true;
         // Not at the first offer, whose thread receives inputs: this loads BouncyCastle.
         _certificate ??= _hasTicks ? RtcCertificate.Generate() : null;
-        // A server on loopback has a reverse proxy in front, which forwards no UDP.
-        var isSpecific =
-            IPAddress.TryParse(new Uri(_options.Url).Host, out var own)
-            && !IsLoopback(own)
-            && !own.Equals(IPAddress.Any)
-            && !own.Equals(IPAddress.IPv6Any);
         try
         {
             _host = new RtcHost(
                 new RtcHostOptions
                 {
                     Port = port,
-                    Addresses = isSpecific ? [own!] : null,
+                    Addresses = _addresses,
                     IncludeLoopback = true,
                     // Each WebSocket has one channel at most.
                     ConnectionsMax = int.MaxValue,
@@ -203,6 +219,13 @@ internal sealed partial class UdpServer : IDisposable
             + "if a firewall blocks it, choose one with --udp-port"
     )]
     private static partial void LogOtherPort(ILogger log, int wanted, string problem, int port);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "players on other machines cannot reach the UDP port, because the server listens on loopback. "
+            + "Behind a reverse proxy, pass the server's public name with --udp-host, or else pass --no-udp"
+    )]
+    private static partial void LogOnLoopback(ILogger log);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "an exception occurred while handling a datagram")]
     private static partial void LogFault(ILogger log, Exception exception);
