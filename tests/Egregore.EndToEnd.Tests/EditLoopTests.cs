@@ -95,6 +95,7 @@ public sealed class EditLoopTests(BrowserFixture browser) : IClassFixture<Browse
         await ada.UntilAsync($"/do not fit.*purses/is.test({Panel})");
         await ada.ScreenshotAsync("schema-refused");
         await HasMarksAsync("1:100,2:200,3:100");
+        ada.Page.Dialog += (_, prompt) => _ = prompt.AcceptAsync(PlayersLink(dev));
         await ada.Page.GetByRole(AriaRole.Button, new() { Name = "Start with empty data" }).ClickAsync();
         await ada.UntilAsync($"{World}?.purses.get({World}.self)?.isRich === false && {World}.marks.size === 0");
         Assert.True(File.Exists(Path.Combine(maker.Game, "data/before-reset/world.db")));
@@ -122,7 +123,7 @@ public sealed class EditLoopTests(BrowserFixture browser) : IClassFixture<Browse
         using var dev = await StartAsync(maker);
         await dev.WaitForOutputAsync("Watching");
         await using var all = await browser.VisitAsync(
-            $"{maker.Address}/_egregore/dev/players.html?players=3&room=one"
+            PlayersLink(dev).Replace("#", "?players=3&room=one#", StringComparison.Ordinal)
         );
         const string Worlds = "Array.from(frames, (frame) => frame.egregoreDev?.world)";
         await all.UntilAsync(
@@ -160,6 +161,8 @@ public sealed class EditLoopTests(BrowserFixture browser) : IClassFixture<Browse
         var refusal = await Assert.ThrowsAsync<WebSocketException>(() => socket.ConnectAsync(address, default));
         Assert.Contains("403", refusal.Message, StringComparison.Ordinal);
     }
+
+    private static string PlayersLink(MakerCommand dev) => Regex.Match(dev.Output, @"http\S+players\.html\S+").Value;
 
     private static async Task<MakerCommand> StartAsync(Maker maker)
     {

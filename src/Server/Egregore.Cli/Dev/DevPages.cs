@@ -1,9 +1,11 @@
 using System.Diagnostics;
+using System.Net;
 using System.Net.WebSockets;
 using System.Text;
 using System.Text.Json;
 using System.Threading.Channels;
 using Egregore.Server;
+using Egregore.Server.Access;
 using Egregore.Server.Security;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -24,12 +26,17 @@ internal sealed record PageRequest(bool Reset = false, int Bots = 0, string? Roo
 /// The pages' side of <c>egregore dev</c>. It adds a script to the game's pages, and sends that script the state of the
 /// build over a WebSocket. It outlasts each server. Thread-safe.
 /// </summary>
+/// <remarks>
+/// A page's requests need an API key of the role <see cref="ApiRoles.Host"/>. Errors quote source code, so a page on
+/// another machine needs that key to read them too.
+/// </remarks>
 /// <param name="folder">The project's folder.</param>
 internal sealed class DevPages(string folder) : IStartupFilter, ILoggerProvider, ILogger
 {
     public const string PlayersPath = Prefix + "/players.html";
 
     private const string Prefix = "/_egregore/dev";
+    private const string Withheld = "The details are in the terminal of egregore dev.";
     private const int RequestBytesMax = 1_024;
     private const int RequestsMax = 8;
 
@@ -153,6 +160,19 @@ internal sealed class DevPages(string folder) : IStartupFilter, ILoggerProvider,
         await response.WriteAsync(html);
     }
 
+    private static Access AccessOf(HttpContext context)
+    {
+        var services = context.RequestServices;
+        var key = services.GetRequiredService<ApiKeyring>().Find(context.Request.Query["key"]);
+        if (key?.Roles.HasFlag(ApiRoles.Host) == true)
+            return Access.Requests;
+        var isThisMachine =
+            context.Connection.RemoteIpAddress is { } remote
+            && IPAddress.IsLoopback(remote)
+            && LocalPlay.IsLocal(services.GetRequiredService<ServerOptions>(), context);
+        return isThisMachine ? Access.Errors : Access.Builds;
+    }
+
     private void Change(Func<State, State> change)
     {
         lock (_gate)
@@ -165,7 +185,7 @@ internal sealed class DevPages(string folder) : IStartupFilter, ILoggerProvider,
 
     private async Task ServeAsync(HttpContext context)
     {
-        // Other sites must not read the maker's source code, or reset its data.
+        // Other sites in the maker's browser must not read its source code. A program can send any origin, or none.
         var (request, response) = (context.Request, context.Response);
         var isOwn = request.Headers.Origin is [] || OriginPolicy.IsSameOrigin(request.Headers.Origin!, request.Host);
         if (!isOwn || context.RequestServices.GetRequiredService<OriginPolicy>().HostRefusal(context) is not null)
@@ -179,7 +199,12 @@ internal sealed class DevPages(string folder) : IStartupFilter, ILoggerProvider,
             using var socket = await context.WebSockets.AcceptWebSocketAsync();
             var lifetime = context.RequestServices.GetRequiredService<IHostApplicationLifetime>();
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(lifetime.ApplicationStopping);
-            Task[] both = [SendStatesAsync(socket, stop.Token), ReceiveRequestsAsync(socket, stop.Token)];
+            var access = AccessOf(context);
+            Task[] both =
+            [
+                SendStatesAsync(socket, access, stop.Token),
+                ReceiveRequestsAsync(socket, access, stop.Token),
+            ];
             await Task.WhenAny(both);
             await stop.CancelAsync();
             await Task.WhenAll(both).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -202,32 +227,43 @@ internal sealed class DevPages(string folder) : IStartupFilter, ILoggerProvider,
         );
     }
 
-    private async Task SendStatesAsync(WebSocket socket, CancellationToken cancel)
+    private async Task SendStatesAsync(WebSocket socket, Access access, CancellationToken cancel)
     {
         while (true)
         {
             var changed = _changed.Task;
-            var json = JsonSerializer.SerializeToUtf8Bytes(_state, JsonSerializerOptions.Web);
+            var json = JsonSerializer.SerializeToUtf8Bytes(_state.For(access), JsonSerializerOptions.Web);
             await socket.SendAsync(json, WebSocketMessageType.Text, endOfMessage: true, cancel);
             await changed.WaitAsync(cancel);
         }
     }
 
-    /// <summary>Ends with an exception when the page closes its socket, or sends anything but a request.</summary>
-    private async Task ReceiveRequestsAsync(WebSocket socket, CancellationToken cancel)
+    /// <summary>Ends when the page closes its socket, or sends anything but a request that it may make.</summary>
+    private async Task ReceiveRequestsAsync(WebSocket socket, Access access, CancellationToken cancel)
     {
         var buffer = new byte[RequestBytesMax];
         while (true)
         {
             var received = await socket.ReceiveAsync(buffer.AsMemory(), cancel);
-            if (
-                JsonSerializer.Deserialize<PageRequest>(buffer.AsSpan(0, received.Count), JsonSerializerOptions.Web) is
-                { } request
-            )
-            {
-                _requests.Writer.TryWrite(request);
-            }
+            var json = buffer.AsSpan(0, received.Count);
+            var request = JsonSerializer.Deserialize<PageRequest>(json, JsonSerializerOptions.Web);
+            if (request is null || access != Access.Requests)
+                return;
+            _requests.Writer.TryWrite(request);
         }
+    }
+
+    /// <summary>What a page may do. Each level includes the earlier ones.</summary>
+    private enum Access
+    {
+        /// <summary>It follows the builds.</summary>
+        Builds,
+
+        /// <summary>It reads errors with their source lines.</summary>
+        Errors,
+
+        /// <summary>It resets the data, and asks for bots.</summary>
+        Requests,
     }
 
     /// <param name="Version">Pages that have loaded with another one reload.</param>
@@ -236,5 +272,23 @@ internal sealed class DevPages(string folder) : IStartupFilter, ILoggerProvider,
     /// <param name="Exception">The first exception in the running rules.</param>
     /// <param name="Notice">What is going on, or what has happened to the rows.</param>
     /// <param name="Bots">The number of bots.</param>
-    private sealed record State(Guid Version, int Rules, Problem? Problem, Problem? Exception, string Notice, int Bots);
+    private sealed record State(Guid Version, int Rules, Problem? Problem, Problem? Exception, string Notice, int Bots)
+    {
+        /// <summary>Whether the page that receives it may send requests.</summary>
+        public bool HasKey { get; private init; }
+
+        public State For(Access access) =>
+            access == Access.Builds
+                ? this with
+                {
+                    Problem = Withhold(Problem),
+                    Exception = Withhold(Exception),
+                }
+                : this with
+                {
+                    HasKey = access == Access.Requests,
+                };
+
+        private static Problem? Withhold(Problem? problem) => problem is null ? null : problem with { Text = Withheld };
+    }
 }

@@ -43,7 +43,8 @@ internal sealed class DevServer(GameProject project, DevPages pages, string[] ar
         var (game, options, consolePath) = Configure(_running);
         await StartAsync(game, options, cancel);
         var address = ServeCommand.Announce(_server!, game, options, consolePath);
-        Console.WriteLine($"Several players side by side: {address}{DevPages.PlayersPath}");
+        var key = consolePath.IndexOf('#', StringComparison.Ordinal) is >= 0 and var at ? consolePath[at..] : "";
+        Console.WriteLine($"Several players side by side, for you only: {address}{DevPages.PlayersPath}{key}");
     }
 
     /// <summary>Replaces the running build. If the new one cannot start, the old one continues.</summary>

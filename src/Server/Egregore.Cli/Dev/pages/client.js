@@ -5,6 +5,7 @@
   const RETRY_MS = 50;
   const RETRY_MS_MAX = 2000;
   const NOTICE_MS = 10_000;
+  const KEY = 'egregore.dev.key';
   const STYLE = `
     section { position: fixed; inset: auto 0 0; z-index: 2147483647; box-sizing: border-box; max-height: 70vh;
       max-width: 60rem; margin: auto; padding: 1rem 1.25rem; overflow: auto; border-top: 4px solid #ff6b6b;
@@ -24,9 +25,11 @@
   let [socket, shown, failures] = [null, '', 0];
   /** The server's last state, and the first failure of the current rules in this page. */
   let [latest, failure] = [{}, null];
+  /** Whether the server has accepted the operator's key, and the request that waits for that. */
+  let [hasKey, waiting] = [false, null];
 
   /** The engine sets `world`, and `prepareReload`, which lets the reloaded page skip its title screen. */
-  const dev = (window.egregoreDev = { rules: Number(RULES), send: (request) => socket.send(JSON.stringify(request)) });
+  const dev = (window.egregoreDev = { rules: Number(RULES), send });
 
   dev.fail = (text) => {
     failure ??= { title: 'The rules have failed in this browser.', text };
@@ -50,9 +53,24 @@
     Object.defineProperty(window, 'sessionStorage', { value: frameElement.playerStorage });
 
   addEventListener('keydown', ({ key }) => key === 'Escape' && host.remove());
+  if (location.hash.startsWith('#key=')) storeKey(location.hash);
   connect();
 
+  function storeKey(link) {
+    localStorage.setItem(KEY, link.replace(/.*#key=/, '').trim());
+  }
+
+  function send(request) {
+    if (hasKey) return socket.send(JSON.stringify(request));
+    const link = prompt("This needs the operator's key. Paste it, or a link with #key= that egregore dev has printed.");
+    if (!link) return;
+    storeKey(link);
+    waiting = request;
+    socket.close();
+  }
+
   function connect() {
+    address.searchParams.set('key', localStorage.getItem(KEY) ?? '');
     socket = new WebSocket(address);
     socket.onmessage = ({ data }) => follow(JSON.parse(data));
     socket.onclose = () => setTimeout(connect, Math.min(RETRY_MS * Math.max(1, ++failures - 40), RETRY_MS_MAX));
@@ -60,6 +78,10 @@
 
   function follow(state) {
     failures = 0;
+    hasKey = state.hasKey;
+    const request = waiting;
+    waiting = null;
+    if (request) send(request);
     if (dev.onState) return dev.onState(state, show);
     const hasNewRules = state.rules !== dev.rules;
     dev.rules = state.rules;
