@@ -250,6 +250,23 @@ public sealed partial class SharedTableTests
     }
 
     [Fact]
+    public void Such_a_room_restarts_by_itself_and_its_stopped_instance_stores_nothing_more()
+    {
+        _world = new TestWorld<Market> { WorldFaulted = (_, _) => { } };
+        var ada = _world.Join("Ada", "a");
+        FailNextWrite("a", isStored: false);
+        ada.Call(Market.Calls.Move(ada.Id, 10, 7));
+
+        var faulty = _world.World("a");
+        faulty.Requests.Post(() => throw new InvalidOperationException("a bug"), _ => { });
+        _world.AdvanceUntil(() => faulty.HasFaulted);
+        // As a module may do while it stops.
+        faulty.Transactor.Run(Market.Calls.Move(ada.Id, 10, 7), ada.Id, _world.NowMs);
+
+        Assert.Equal(new Market.Totals(90, 7, 10, 7), ada.Call(Market.Calls.Audit()));
+    }
+
+    [Fact]
     public void No_shared_row_changes_while_a_rooms_journal_may_hold_a_group_that_was_undone()
     {
         var ada = _world.Join("Ada", "a");

@@ -31,6 +31,7 @@ internal sealed class Machine
             Disk = Write,
             ZoneLine = Carry,
             WorldFaulted = OnWorldFaulted,
+            WorldEnded = world => World!.Server?.Forget(world),
         };
         World.Logger.Logged = OnLogged;
         OnStarted();
@@ -169,13 +170,12 @@ internal sealed class Machine
         }
     }
 
-    /// <summary>A world may stop on purpose if its storage fails. It opens again when somebody needs it.</summary>
+    /// <summary>A world may stop on purpose if its storage fails. It then restarts, or moves to another node.</summary>
     private void OnWorldFaulted(string world, Exception exception)
     {
-        if (exception is JournalStoreException { IsTaken: true })
+        if (exception is JournalStoreException)
         {
             _log.Count("worlds stopped by their storage");
-            World.Server?.Forget(world);
             Starts++;
         }
         else

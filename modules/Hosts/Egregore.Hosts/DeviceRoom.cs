@@ -72,7 +72,7 @@ internal sealed class DeviceRoom : IZoneTransport
             FormerHost = _storage.LastHost == _owner ? null : _storage.LastHost,
         };
         World = new WorldAuthority(world, CreateServices(setup, options, definition));
-        World.Faulted += exception => _failure = exception;
+        World.Faulted += fault => _failure = fault.Exception;
         World.Loop.Start();
         IsOpen = load is null;
         if (load is not null)

@@ -130,6 +130,9 @@ public partial class TestWorld
     /// <summary>Gets the name of a world that has faulted, in place of the test.</summary>
     internal Action<string, Exception>? WorldFaulted { get; init; }
 
+    /// <summary>Gets the name of a world that does not restart, because it was taken or cannot recover.</summary>
+    internal Action<string>? WorldEnded { get; init; }
+
     internal TestLogger Logger { get; } = new();
 
     internal TestLogger GameLogger { get; } = new() { Level = LogLevel.Information };

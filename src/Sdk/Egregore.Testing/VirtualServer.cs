@@ -1,5 +1,6 @@
 using Egregore.Authority;
 using Egregore.Authority.Effects;
+using Egregore.Authority.Faults;
 using Egregore.Authority.Identity;
 using Egregore.Authority.Loop;
 using Egregore.Authority.Sessions;
@@ -22,7 +23,7 @@ internal sealed partial class VirtualServer : IZoneTransport
     private const double ZoneLatencyMs = 0.5;
 
     private readonly TestWorld _test;
-    private readonly SortedDictionary<string, WorldAuthority> _worlds = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, WorldSupervisor> _worlds = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, Occupancy> _seats = new(StringComparer.Ordinal);
     private readonly long _startedMs;
 
@@ -83,8 +84,8 @@ internal sealed partial class VirtualServer : IZoneTransport
     /// <summary>The game's tables and reducers.</summary>
     public WorldDefinition Definition { get; }
 
-    /// <summary>The worlds that are open.</summary>
-    public IEnumerable<WorldAuthority> Running => _worlds.Values;
+    /// <summary>The worlds that are open, and are not restarting.</summary>
+    public IEnumerable<WorldAuthority> Running => _worlds.Values.Select(one => one.World).OfType<WorldAuthority>();
 
     /// <summary>Null if the game has no shared tables.</summary>
     public SharedData? Shared { get; }
@@ -102,15 +103,25 @@ internal sealed partial class VirtualServer : IZoneTransport
 
     /// <summary>The worlds that a real server would restart automatically, to finish their effects.</summary>
     public string[] WorldsWithEffects =>
-        [.. _worlds.Where(one => one.Value.Effects?.HasPending == true).Select(one => one.Key)];
+        [.. _worlds.Where(one => one.Value.Latest.Effects?.HasPending == true).Select(one => one.Key)];
 
-    /// <summary>Opens a world if it is not running yet.</summary>
+    /// <summary>Opens a world unless it is open. While it restarts, this is its newest instance.</summary>
     /// <param name="name">The name of a room or a zone; empty for the main world.</param>
     /// <exception cref="ArgumentException">The game has no rooms.</exception>
     public WorldAuthority World(string name)
     {
-        if (_worlds.TryGetValue(name, out var world))
-            return world;
+        if (_worlds.TryGetValue(name, out var supervisor))
+            return supervisor.Latest;
+        var faults = new FaultHistory();
+        var first = Open(name, faults, _startedMs);
+        _worlds[name] = supervisor = new WorldSupervisor(first, () => Open(name, faults, _test.NowMs), _test.Clock);
+        supervisor.Ended += () => _test.WorldEnded?.Invoke(name);
+        supervisor.Start();
+        return first;
+    }
+
+    private WorldAuthority Open(string name, FaultHistory faults, long reachableSinceMs)
+    {
         var (game, options) = (_test.NewGame(), _test.Options.Server);
         var isRoom = name.Length > 0 && !ZoneId.TryParse(name, out _);
         if (isRoom && game.PlayersMax == 0)
@@ -129,20 +140,21 @@ internal sealed partial class VirtualServer : IZoneTransport
         {
             Shared = Shared is null ? null : (Shared, name),
             Room = isRoom ? RoomSetup.Of(name, seats => _seats[name] = seats) : null,
-            ReachableSinceMs = name.Length > 0 ? _startedMs : null,
+            ReachableSinceMs = name.Length > 0 ? reachableSinceMs : null,
+            Faults = faults,
         };
-        _worlds[name] = world = new WorldAuthority(setup, Services);
-        world.Faulted += exception => _test.Fail(name, exception);
-        world.Loop.Start();
+        var world = new WorldAuthority(setup, Services);
+        world.Faulted += fault => _test.Fail(name, fault.Exception);
         return world;
     }
 
-    /// <summary>Like <see cref="World"/>; null if its storage fails.</summary>
+    /// <summary>Like <see cref="World"/>; null if its storage fails, or it is restarting.</summary>
     public WorldAuthority? TryOpen(string name)
     {
         try
         {
-            return World(name);
+            World(name);
+            return _worlds[name].World;
         }
         catch (JournalStoreException)
         {
@@ -150,9 +162,9 @@ internal sealed partial class VirtualServer : IZoneTransport
         }
     }
 
-    public bool IsRunning(string name) => _worlds.ContainsKey(name);
+    public bool IsRunning(string name) => _worlds.GetValueOrDefault(name)?.World is not null;
 
-    /// <summary>Drops a world that has faulted, so that it opens again from its journal.</summary>
+    /// <summary>Drops a world that has ended, so that it opens again as on another node.</summary>
     public void Forget(string name)
     {
         if (_worlds.Remove(name, out var world))
@@ -178,10 +190,10 @@ internal sealed partial class VirtualServer : IZoneTransport
     /// <summary>Stops gracefully: it notifies the players, and stores the remaining transactions.</summary>
     public void Stop()
     {
-        foreach (var world in _worlds.Values)
-            world.Loop.BeginStop();
-        foreach (var world in _worlds.Values)
-            world.Dispose();
+        foreach (var supervisor in _worlds.Values)
+            supervisor.BeginStop();
+        foreach (var supervisor in _worlds.Values)
+            supervisor.Dispose();
         Shared?.Dispose();
     }
 
@@ -191,9 +203,11 @@ internal sealed partial class VirtualServer : IZoneTransport
         Scheduler.Kill();
         JournalScheduler.Kill();
         SharedScheduler.Kill();
+        foreach (var supervisor in _worlds.Values)
+            supervisor.BeginStop();
         foreach (
             var connection in _worlds
-                .Values.SelectMany(world => world.Sessions.Connections)
+                .Values.SelectMany(world => world.Latest.Sessions.Connections)
                 .Cast<VirtualConnection>()
                 .ToArray()
         )

@@ -1,4 +1,5 @@
 using Egregore.Authority.Effects;
+using Egregore.Authority.Faults;
 using Egregore.Authority.Identity;
 using Egregore.Authority.Links;
 using Egregore.Authority.Loop;
@@ -81,6 +82,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         SendRateHz = Math.Min(setup.Options.TickRateHz, options.TickRateHz);
         SpectatorsMax = setup.Room is null && setup.Definition.ZoneCells > 0 ? 0 : Game.SpectatorsMax;
         (_opensOnDemand, _carried) = (setup.ReachableSinceMs is not null, services.Carried);
+        Faults = setup.Faults;
         Log = new WorldLog(setup.Log, _time);
         (Meter, Suspects) = (new WorldMeter(this, services.Activity), new Suspects(Log));
         Sessions = new SessionTable(options, setup.Room is null ? services.Departed : new(options.SessionsMax));
@@ -162,7 +164,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
             if (!OperatingSystem.IsBrowser() && setup.Room is null && Definition.ZoneCells > 0 && Motion is not null)
                 Zone = new ZoneHost(this, zone, options, services, setup.Log);
             Shedder = Zone?.Load.Shedder ?? new LoadShedder(options.ZoneLoad, dilatesTime: false);
-            Router = new MessageRouter(options, Definition, Sessions, _queue, services, Zone?.Ghosts, Links);
+            Router = new MessageRouter(options, Definition, Sessions, _queue, services, Zone?.Ghosts, Links, Log);
             Modules.Start(this, services);
             if (!OperatingSystem.IsBrowser() && setup.HostReports is { } hostReports)
             {
@@ -185,11 +187,14 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     }
 
     /// <summary>
-    /// Raised with the exception that ended the loop unexpectedly. For the main world, this ends the process.
+    /// Raised when the loop has ended unexpectedly. This instance stores nothing more, and its
+    /// <see cref="WorldSupervisor"/> replaces it.
     /// </summary>
-    public event Action<Exception>? Faulted;
+    public event Action<WorldFault>? Faulted;
 
     public bool HasFaulted { get; private set; }
+
+    public FaultHistory Faults { get; }
 
     public Game Game { get; }
 
@@ -333,6 +338,8 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     /// <summary>For a host whose clock is paused: runs the calls and sends the rows that wait for a tick.</summary>
     public void ServeWithoutTick()
     {
+        if (Loop.HasThrown)
+            return;
         foreach (var session in Sessions.All)
             Motion?.Ticks.DropCalls(session, runsThem: true);
         Transactor.Replicator.Flush();
@@ -471,14 +478,16 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
 
     void ILoopWork.Faulted(Exception exception)
     {
-        // The journal holds what was acknowledged, and players reconnect to the next host of the world.
+        // The journal holds what was acknowledged, and players reconnect to the next instance of the world.
         HasFaulted = true;
-        if (exception is JournalStoreException { IsTaken: true })
-            Log.LogTaken(Name, exception.Message);
+        var fault = WorldFault.Of(exception);
+        if (exception is JournalStoreException)
+            Log.LogStorageStop(Name, exception.Message);
         else
-            Log.LogFault(exception);
-        ShutDown("the world is moving to another host");
-        Faulted?.Invoke(exception);
+            Log.LogFault(Name, fault.Message?.ToString() ?? "no client's message", fault.Exception);
+        StopPart(() => Shared?.OnFaulted());
+        ShutDown(fault.IsTaken ? "the world is moving to another host" : "the world is restarting");
+        Faulted?.Invoke(fault);
     }
 
     /// <summary>Opens the journal, and links the world to the shared tables if the game has any.</summary>
@@ -617,17 +626,32 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
 
     private void ShutDown(string reason)
     {
-        Zone?.Stop();
-        Seats?.Stop();
-        Effects?.Stop();
-        Requests.Stop(reason);
-        foreach (var connection in Sessions.Connections)
-            connection.Close(RefusalCode.Stopping, reason, CloseStatus.GoingAway);
+        StopPart(() => Zone?.Stop());
+        StopPart(() => Seats?.Stop());
+        StopPart(() => Effects?.Stop());
+        StopPart(() => Requests.Stop(reason));
+        StopPart(() => Router.Stop(reason));
         // Nobody hears these refusals any more, so clients repeat their calls on the next host.
-        Waiting.Stop(reason);
-        Modules.Stop();
-        Transactor.Scheduler.AbandonPostponed();
-        Shared?.Stop();
+        StopPart(() => Waiting.Stop(reason));
+        StopPart(Modules.Stop);
+        StopPart(Transactor.Scheduler.AbandonPostponed);
+        StopPart(() => Shared?.Stop());
+        Statistics?.Stop();
+    }
+
+    /// <summary>After a fault, any part may be broken. The others still have to release what they hold.</summary>
+    private void StopPart(Action stop)
+    {
+        try
+        {
+            stop();
+        }
+#pragma warning disable CA1031
+        catch (Exception exception)
+#pragma warning restore CA1031
+        {
+            Log.LogShutdownFailed(Name, exception);
+        }
     }
 
     private void Refresh()

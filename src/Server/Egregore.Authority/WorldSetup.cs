@@ -1,3 +1,4 @@
+using Egregore.Authority.Faults;
 using Egregore.Authority.Loop;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Shared;
@@ -27,6 +28,9 @@ internal sealed record WorldSetup(
     /// none.
     /// </summary>
     public (SharedData Data, string Name)? Shared { get; init; }
+
+    /// <summary>The faults of its earlier instances. Its host passes the same history at each restart.</summary>
+    public FaultHistory Faults { get; init; } = new();
 
     /// <summary>Null for the main world and for zones.</summary>
     public RoomSetup? Room { get; init; }

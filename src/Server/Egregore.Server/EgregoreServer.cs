@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using Egregore.Authority;
+using Egregore.Authority.Faults;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
 using Egregore.Server.Api;
@@ -239,7 +239,7 @@ public sealed class EgregoreServer : IAsyncDisposable
             ProbePorts(options, inherited: []);
         else
             services.GetRequiredService<SharedHost>().JoinSharing();
-        services.GetRequiredService<WorldAuthority>();
+        services.GetRequiredService<WorldSupervisor>();
     }
 
     /// <summary>Lets <c>systemctl start</c> wait for the server, and fail if it is refused. See sd_notify(3).</summary>

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Net;
 using Egregore.Authority;
+using Egregore.Authority.Faults;
 using Egregore.Authority.Identity;
 using Egregore.Authority.Matchmaking;
 using Egregore.Authority.Sessions;
@@ -108,7 +109,8 @@ public static class EgregoreServices
         services.TryAddSingleton<PageFiles>();
         services.TryAddSingleton<SharedHost>();
         services.TryAddSingleton(WorldStorage.OpenWorld);
-        services.TryAddSingleton(s => s.GetRequiredService<WorldAuthority>().Statistics!);
+        // Each restart of the main world has statistics of its own.
+        services.TryAddTransient(s => s.GetRequiredService<WorldSupervisor>().Latest.Statistics!);
         services.TryAddSingleton(_ => AuthorityServices.SlotsFor(options));
         services.TryAddSingleton<IZoneTransport, ZoneTransport>();
         services.AddGameServices();

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Net.WebSockets;
 using Egregore.Authority;
+using Egregore.Authority.Faults;
 using Egregore.Authority.Routing;
 using Egregore.EndToEnd.Tests;
 using Egregore.Server.Rooms;
@@ -91,7 +92,7 @@ public sealed class ProxyTests
         await using var server = await TestServer.StartAsync();
         await using var attacker = await TestClient.JoinAsync(server, address: Attacker);
         await using var home = await TestClient.JoinAsync(server, address: Home);
-        var sessions = server.Server.Services.GetRequiredService<WorldAuthority>().Sessions;
+        var sessions = server.Server.Services.GetRequiredService<WorldSupervisor>().Latest.Sessions;
         var queue = new CommandQueue(100, server.Server.Services.GetRequiredService<AuthorityServices>().Budgets);
         Assert.Equal(50, Enumerable.Range(0, 200).Count(_ => TryQueueCall(attacker)));
         Assert.True(TryQueueCall(home));

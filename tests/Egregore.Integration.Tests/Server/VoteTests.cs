@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
-using Egregore.Authority;
+using Egregore.Authority.Faults;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Immunity;
@@ -152,7 +152,7 @@ public sealed class VoteTests
     private static void Convict(TestServer server, PeerId peer, int times)
     {
         var services = server.Server.Services;
-        var session = services.GetRequiredService<WorldAuthority>().Sessions.Find(peer)!;
+        var session = services.GetRequiredService<WorldSupervisor>().Latest.Sessions.Find(peer)!;
         for (var i = 0; i < times; i++)
         {
             server.Time.Advance(TimeSpan.FromSeconds(3));

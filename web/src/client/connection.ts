@@ -182,7 +182,9 @@ export class Connection {
 
   #fail(refusal: Refusal | null): void {
     const wasLive = this.state === 'live';
-    if (wasLive && clockNow() - this.#dialedMs > STEADY_MS) this.#retryMs = RETRY_MS_FIRST;
+    // A world that restarts backs off by itself. A second back-off here would only prolong the player's pause.
+    const isRestart = refusal?.code === RefusalCode.Stopping;
+    if (wasLive && (isRestart || clockNow() - this.#dialedMs > STEADY_MS)) this.#retryMs = RETRY_MS_FIRST;
     if (wasLive) this.#downSinceMs = clockNow();
     this.drop();
     // A server that has announced its stop is not expected to answer.

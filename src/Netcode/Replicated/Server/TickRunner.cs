@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
+using Egregore.Authority.Faults;
 using Egregore.Authority.Loop;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
@@ -446,18 +447,27 @@ internal sealed class TickRunner
             }
 
             if (runsThem)
-            {
-                Rewind.Begin(call.Session, call.Request);
-                _world.Commands.RunHeldCall(call.Session, call.Request, call.IsExcess);
-                Rewind.End();
-                call.Seat.Inputs!.VerifyCall(tick, call.Request);
-                RollbackHost.OnCall(call.Session);
-            }
-
+                Run(call, tick);
             ArrayPool<byte>.Shared.Return(call.Request.Array!);
         }
 
         _calls.RemoveRange(kept, _calls.Count - kept);
+    }
+
+    private void Run(in HeldCall call, long tick)
+    {
+        try
+        {
+            Rewind.Begin(call.Session, call.Request);
+            _world.Commands.RunHeldCall(call.Session, call.Request, call.IsExcess);
+            Rewind.End();
+            call.Seat.Inputs!.VerifyCall(tick, call.Request);
+            RollbackHost.OnCall(call.Session);
+        }
+        catch (Exception e) when (MessageFaultException.ShouldWrap(e))
+        {
+            throw new MessageFaultException(FaultedMessage.Of(call.Session, Kind.Call, call.Request), e);
+        }
     }
 
     private bool MayRun(in HeldCall call, long tick)

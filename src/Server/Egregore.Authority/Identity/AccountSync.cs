@@ -1,3 +1,4 @@
+using Egregore.Authority.Faults;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Modules;
@@ -46,12 +47,13 @@ internal sealed class AccountSync(WorldAuthority world, AccountDirectory? accoun
     /// Any thread.
     /// </summary>
     /// <param name="device">Its player becomes <c>ctx.Sender</c>. If none, the server is the caller.</param>
+    /// <param name="address">The device's address; empty if unknown.</param>
     /// <param name="call">The reducer and its arguments.</param>
     /// <param name="done">Called once, when the call is refused or durable.</param>
-    public void CallAs(PeerId device, ReducerCall call, Action<CallOutcome> done)
+    public void CallAs(PeerId device, string address, ReducerCall call, Action<CallOutcome> done)
     {
         if (accounts is null || device.IsNone)
-            world.Requests.Run(nowMs => world.Transactor.Run(call, device, nowMs), done);
+            world.Requests.Run(nowMs => RunAs(device, nowMs), done);
         else
             accounts.Find(device, login => world.Requests.Run(nowMs => Run(login, nowMs), done));
 
@@ -62,7 +64,21 @@ internal sealed class AccountSync(WorldAuthority world, AccountDirectory? accoun
             if (RefusalOf(login, login.Player, nowMs) is var (code, text))
                 return new CallOutcome(code, text, 0);
             Store(login, nowMs);
-            return world.Transactor.Run(call, login.Player, nowMs);
+            return RunAs(login.Player, nowMs);
+        }
+
+        CallOutcome RunAs(PeerId player, long nowMs)
+        {
+            if (world.Admission.FindFaultRefusal(player, address, nowMs) is { } keptOut)
+                return new CallOutcome(RefusalCode.Removed, keptOut, 0);
+            try
+            {
+                return world.Transactor.Run(call, player, nowMs);
+            }
+            catch (Exception e) when (!player.IsNone && MessageFaultException.ShouldWrap(e))
+            {
+                throw new MessageFaultException(new(player, address, Kind.Call) { Reducer = call.Reducer }, e);
+            }
         }
     }
 

@@ -1,3 +1,4 @@
+using Egregore.Authority.Faults;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Shared;
@@ -13,6 +14,8 @@ namespace Egregore.Authority.Loop;
 /// </summary>
 internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, AddressBudgets budgets, TimeProvider time)
 {
+    private const string Dropped = "the server failed while it ran this call, so the call was dropped";
+
     private readonly Transactor _transactor = world.Transactor;
     private long _receivedMs;
 
@@ -25,6 +28,10 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
             try
             {
                 Run(command, nowMs);
+            }
+            catch (Exception e) when (MessageFaultException.ShouldWrap(e))
+            {
+                throw new MessageFaultException(FaultedMessage.Of(command), e);
             }
             finally
             {
@@ -117,7 +124,7 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
         switch (command.Type)
         {
             case CommandType.Hello:
-                world.Admission.Open(command.Connection, command.VerifiedHello!);
+                world.Admission.OnHello(command.Connection, command.VerifiedHello!);
                 break;
             case CommandType.Closed:
                 world.Departures.OnClosed(command.Connection);
@@ -195,10 +202,18 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
     {
         if (!isExcess && world.Zone?.IsLeaving(session) == true)
             return true;
-        if (CallRefusal(session, payload, isExcess) is not var (code, text))
-            return _transactor.Calls.Submit(session.Id, payload, nowMs);
-        Decline(session, payload, code, text);
-        return true;
+        try
+        {
+            if (CallRefusal(session, payload, isExcess) is not var (code, text))
+                return _transactor.Calls.Submit(session.Id, payload, nowMs);
+            Decline(session, payload, code, text);
+            return true;
+        }
+        // It may have been postponed, or have come in pieces.
+        catch (Exception e) when (MessageFaultException.ShouldWrap(e))
+        {
+            throw new MessageFaultException(FaultedMessage.Of(session, Kind.Call, payload), e);
+        }
     }
 
     private void Decline(Session session, ReadOnlySpan<byte> payload, RefusalCode code, string text)
@@ -212,6 +227,7 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
         isExcess ? (RefusalCode.RateLimited, "too many reducer calls")
         : world.Room.ClosedBecause is { } reason ? (RefusalCode.RoomClosed, reason)
         : CallRequestView.TryRead(payload, out var call) != VerifyError.None ? null
+        : world.Faults.IsDropped(session.Id, call.Request) ? (RefusalCode.Internal, Dropped)
         : session.FindSeat(call.Seat) is null ? (RefusalCode.Rejected, "This seat is not in the game.")
         : session.IsSpectator
         && world.Definition.FindReducer(call.Reducer) is { IsInternal: false, IsForSpectators: false } reducer

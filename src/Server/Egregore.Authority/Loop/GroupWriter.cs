@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Egregore.World.Journal;
 
 namespace Egregore.Authority.Loop;
@@ -28,6 +29,7 @@ internal sealed class GroupWriter : IDisposable
     private long _writingSinceMs;
     private volatile SnapshotJob? _snapshot;
     private string? _snapshotFailure;
+    private volatile ExceptionDispatchInfo? _fault;
 
     /// <param name="scheduler">The journal's scheduler.</param>
     /// <param name="store">Used on that thread only from now on, until <see cref="Dispose"/>.</param>
@@ -44,8 +46,7 @@ internal sealed class GroupWriter : IDisposable
 
     /// <param name="Group">The group.</param>
     /// <param name="Commit">The result of the write.</param>
-    /// <param name="Taken">Set if another host has taken the world over.</param>
-    public sealed record Outcome(JournalGroup Group, GroupCommit Commit, JournalStoreException? Taken);
+    public sealed record Outcome(JournalGroup Group, GroupCommit Commit);
 
     /// <summary>Whether the next group can be handed over. For the world's thread.</summary>
     public bool IsIdle => !_inFlight;
@@ -72,12 +73,14 @@ internal sealed class GroupWriter : IDisposable
 
     public void Write(JournalGroup group)
     {
-        (_inFlight, _current, _startedAt, _started) = (true, group, _time.GetUtcNow(), _time.GetTimestamp());
+        (_current, _startedAt, _started) = (group, _time.GetUtcNow(), _time.GetTimestamp());
         Volatile.Write(ref _sharedSinceMs, _startedAt.ToUnixTimeMilliseconds());
         if (!_store.TryBeginAppend(group.Number, group.Bytes, _onSharedCommit))
         {
             OnSharedCommit(isStored: false);
         }
+        // Last, so that nobody waits for a write that has thrown.
+        _inFlight = true;
     }
 
     /// <summary>Writes a snapshot, a part at a time between groups.</summary>
@@ -98,6 +101,12 @@ internal sealed class GroupWriter : IDisposable
         _inFlight = false;
         return true;
     }
+
+    /// <summary>
+    /// Throws on the world's thread what must end its loop: a bug on the journal's thread, or a takeover by another
+    /// host. Call it after <see cref="TryTakeOutcome"/>.
+    /// </summary>
+    public void ThrowIfFaulted() => _fault?.Throw();
 
     /// <summary>Why a snapshot has failed since the last call; null if none has.</summary>
     public string? TakeSnapshotFailure() => Interlocked.Exchange(ref _snapshotFailure, null);
@@ -154,6 +163,13 @@ internal sealed class GroupWriter : IDisposable
                 _statistics = _statistics with { Failures = _statistics.Failures + 1 };
             }
         }
+#pragma warning disable CA1031 // The world's loop throws it again.
+        catch (Exception exception)
+#pragma warning restore CA1031
+        {
+            _fault = ExceptionDispatchInfo.Capture(exception);
+            _done();
+        }
         _snapshot = null;
     }
 
@@ -164,13 +180,17 @@ internal sealed class GroupWriter : IDisposable
             _store.Append(group.Number, group.Bytes.Span);
             Complete(group, failure: null);
         }
-        catch (JournalStoreException exception)
+#pragma warning disable CA1031 // The world's loop throws it again.
+        catch (Exception exception)
+#pragma warning restore CA1031
         {
+            if (exception is not JournalStoreException { IsTaken: false })
+                _fault = ExceptionDispatchInfo.Capture(exception);
             Complete(group, exception);
         }
     }
 
-    private void Complete(JournalGroup group, JournalStoreException? failure)
+    private void Complete(JournalGroup group, Exception? failure)
     {
         var elapsed = _time.GetElapsedTime(_started);
         lock (_statisticsLock)
@@ -187,7 +207,7 @@ internal sealed class GroupWriter : IDisposable
             };
         }
         var commit = new GroupCommit(_startedAt, elapsed, failure?.Message);
-        Volatile.Write(ref _outcome, new Outcome(group, commit, failure is { IsTaken: true } ? failure : null));
+        Volatile.Write(ref _outcome, new Outcome(group, commit));
         _done();
     }
 }

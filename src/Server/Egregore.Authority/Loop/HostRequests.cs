@@ -13,6 +13,7 @@ internal sealed class HostRequests(WorldAuthority world, int countMax)
     private readonly Transactor _transactor = world.Transactor;
     private readonly ConcurrentQueue<(Action Run, Action<string> Fail)> _requests = new();
     private readonly Queue<(ulong Transaction, CallOutcome Outcome, Action<CallOutcome> Done)> _calls = new();
+    private Action<string>? _failRunning;
     private volatile bool _hasStopped;
 
     /// <summary>Queues work for the loop. Exactly one of the two actions is called. Any thread.</summary>
@@ -65,7 +66,11 @@ internal sealed class HostRequests(WorldAuthority world, int countMax)
     public void RunQueued()
     {
         for (var left = _requests.Count; left > 0 && _requests.TryDequeue(out var request); left--)
+        {
+            _failRunning = request.Fail;
             request.Run();
+            _failRunning = null;
+        }
     }
 
     /// <param name="failure">
@@ -88,6 +93,8 @@ internal sealed class HostRequests(WorldAuthority world, int countMax)
         _hasStopped = true;
         Settle(why);
         FailQueued();
+        // The world has faulted in it.
+        _failRunning?.Invoke(why);
     }
 
     private void Finish(CallOutcome outcome, Action<CallOutcome> done)

@@ -30,7 +30,7 @@ internal interface ILoopWork
 
     /// <summary>
     /// The last call after an exception: a bug, or another host has taken the world over
-    /// (<see cref="JournalStoreException.IsTaken"/>).
+    /// (<see cref="JournalStoreException.IsTaken"/>). No group is being written any more. It must not throw.
     /// </summary>
     void Faulted(Exception exception);
 }

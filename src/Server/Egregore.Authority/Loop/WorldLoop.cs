@@ -31,6 +31,7 @@ internal sealed class WorldLoop : IDisposable
     // A group that waits for the commit of its shared rows, and one whose failure waits for that.
     private (JournalGroup Group, SharedCommit? Commit)? _held;
     private GroupWriter.Outcome? _written;
+    private Exception? _fault;
     private long _snapshotDueBytes;
     private long _iterationSinceMs;
     private bool _isStarted;
@@ -64,7 +65,9 @@ internal sealed class WorldLoop : IDisposable
         _snapshotDueBytes = _options.SnapshotEveryBytes;
         Clock = new TickClock(_options.TickRateHz, time, _options.FollowsMotion);
         _ownedScheduler = schedulers.Owned;
-        _loop = schedulers.World.Add(Iterate, () => IsFinishing ? Timeout.Infinite : Clock.WaitMs);
+        _loop = schedulers.World.Add(Iterate, () =>
+            IsFinishing || _fault is not null ? Timeout.Infinite : Clock.WaitMs
+        );
         _writer = new GroupWriter(schedulers.Journal, store, _time, Wake);
     }
 
@@ -95,6 +98,9 @@ internal sealed class WorldLoop : IDisposable
 
     /// <summary>Whether the loop has begun its last iterations. The world's thread only.</summary>
     internal bool IsFinishing { get; private set; }
+
+    /// <summary>Whether an iteration has thrown. The world's thread only.</summary>
+    internal bool HasThrown => _fault is not null;
 
     public void Start()
     {
@@ -132,6 +138,17 @@ internal sealed class WorldLoop : IDisposable
 
     private void Iterate()
     {
+        if (_fault is null)
+            Work();
+        // The next instance of the world must read its journal after this one's last write. The writer wakes the loop.
+        if (_fault is null || !(_writer.IsIdle || _writer.TryTakeOutcome(out _)))
+            return;
+        _work.Faulted(_fault);
+        _loop.Leave();
+    }
+
+    private void Work()
+    {
         Volatile.Write(ref _iterationSinceMs, _time.NowMs());
         var started = _time.GetTimestamp();
         try
@@ -163,8 +180,7 @@ internal sealed class WorldLoop : IDisposable
         catch (Exception exception)
 #pragma warning restore CA1031
         {
-            _work.Faulted(exception);
-            _loop.Leave();
+            _fault = exception;
         }
         finally
         {
@@ -200,14 +216,9 @@ internal sealed class WorldLoop : IDisposable
     private void AdvanceJournal()
     {
         if (_writer.TryTakeOutcome(out var outcome))
-        {
-            if (outcome.Taken is not null)
-            {
-                // No call is answered: clients repeat them on the new host.
-                throw outcome.Taken;
-            }
             _written = outcome;
-        }
+        // No call is answered: clients repeat them to the next instance of the world.
+        _writer.ThrowIfFaulted();
         // Whether a failed group can be undone depends on whether its shared changes have failed too.
         var shared = (SharedLink?)_transactor.Db.Shared;
         if (

@@ -69,7 +69,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         }
 
         var call = new ReducerCall(Game.MatchName, new MatchWish { Options = request.Options }.ToArray());
-        main.Accounts.CallAs(device, call, outcome =>
+        main.Accounts.CallAs(device, request.Address, call, outcome =>
         {
             if (
                 outcome.Code == RefusalCode.None

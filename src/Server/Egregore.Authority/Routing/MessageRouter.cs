@@ -19,7 +19,8 @@ internal sealed partial class MessageRouter(
     CommandQueue commands,
     AuthorityServices services,
     ZoneGhosts? ghosts,
-    LinkHost links
+    LinkHost links,
+    WorldLog log
 ) : IConnectionHost
 {
     private const int RefusalIntervalMs = 100;
@@ -34,6 +35,7 @@ internal sealed partial class MessageRouter(
     private readonly LinkHost _links = links;
     private readonly bool _hasMeshModules = links.HasMeshModules;
     private readonly string _gameId = GameId(game);
+    private volatile string? _stopReason;
 
     /// <summary>The server's clock, in milliseconds since the Unix epoch.</summary>
     public long NowMs => _services.Time.NowMs();
@@ -46,7 +48,20 @@ internal sealed partial class MessageRouter(
 
     public bool NeedsImmediateReads => false;
 
-    public void OnOpened(Connection connection) => _sessions.Add(connection);
+    public void OnOpened(Connection connection)
+    {
+        _sessions.Add(connection);
+        if (_stopReason is { } reason)
+            connection.Close(RefusalCode.Stopping, reason, CloseStatus.GoingAway);
+    }
+
+    /// <summary>Closes all connections, and those that were just being opened.</summary>
+    public void Stop(string reason)
+    {
+        _stopReason = reason;
+        foreach (var connection in _sessions.Connections)
+            connection.Close(RefusalCode.Stopping, reason, CloseStatus.GoingAway);
+    }
 
     // The world's loop flushes its own replies.
     public void OnReadCompleted(Connection connection) { }
@@ -201,7 +216,21 @@ internal sealed partial class MessageRouter(
         if (connection.VerifiedDevice is { } verified)
             OnRedeemed(connection, hello!, IdentityResult.Ok, verified);
         else
-            _services.Tickets.Redeem(hello!.Ticket, (result, device) => OnRedeemed(connection, hello, result, device));
+            _services.Tickets.Redeem(hello!.Ticket, Continue);
+
+        // In a cluster, this runs on a thread of the pool, where an exception would end the process.
+        void Continue(IdentityResult result, PeerId device)
+        {
+            try
+            {
+                OnRedeemed(connection, hello, result, device);
+            }
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                log.LogHelloFailed(e);
+                connection.Close(RefusalCode.Malformed, "internal error", CloseStatus.InternalError);
+            }
+        }
     }
 
     private void OnRedeemed(Connection connection, Hello hello, IdentityResult result, PeerId device)

@@ -1,3 +1,4 @@
+using Egregore.Authority.Faults;
 using Egregore.Authority.Identity;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Telemetry;
@@ -45,10 +46,28 @@ internal sealed class Admission(
 
     private uint _storedNames;
 
+    /// <summary>Handles a device's hello. A player who is kept out gets no further, since any step may fault.</summary>
+    public void OnHello(Connection connection, VerifiedHello greeting)
+    {
+        if (FindFaultRefusal(greeting.Peer, connection.Address, world.NowMs) is { } keptOut)
+            connection.Refuse(RefusalCode.Removed, keptOut);
+        else
+            Open(connection, greeting);
+    }
+
     public void RetryWaiting()
     {
         for (var left = _waiting.Count; left > 0 && _waiting.TryDequeue(out var hello); left--)
-            Open(hello.Connection, hello.VerifiedHello, hello.Stage);
+        {
+            try
+            {
+                Open(hello.Connection, hello.VerifiedHello, hello.Stage);
+            }
+            catch (Exception e) when (MessageFaultException.ShouldWrap(e))
+            {
+                throw new MessageFaultException(FaultedMessage.Of(hello.Connection, hello.VerifiedHello), e);
+            }
+        }
     }
 
     /// <param name="connection">The new connection.</param>
@@ -146,6 +165,10 @@ internal sealed class Admission(
 
         return null;
     }
+
+    /// <summary>The message for a player who is kept out because of this world's faults; otherwise null.</summary>
+    public string? FindFaultRefusal(PeerId player, string address, long nowMs) =>
+        world.Faults.FindRefusal(player, address, hasSession: _transactor.Sessions.Find(player) is not null, nowMs);
 
     public void RenewTurnLogins(long nowMs)
     {

@@ -15,7 +15,7 @@ internal static class OrderHandler
     public static void Execute(this WorldAuthority world, RoomOrder order, Action<RoomAnswer> done)
     {
         if (!order.Load.IsEmpty)
-            world.Accounts.CallAs(new(order.DeviceHigh, order.DeviceLow), new(Saves.LoadName, order.Load), Answer);
+            world.Accounts.CallAs(new(order.DeviceHigh, order.DeviceLow), "", new(Saves.LoadName, order.Load), Answer);
         else if (order.SaveBytesMax > 0)
             world.Requests.Run(nowMs => Save(world, order.SaveBytesMax, nowMs), Answer);
         else

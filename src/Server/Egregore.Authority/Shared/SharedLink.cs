@@ -56,6 +56,7 @@ internal sealed class SharedLink : ISharedTables
     private bool _mayLag;
     private int _blocks;
 
+    private bool _hasFaulted;
     private bool _isExpectingNews;
     private volatile bool _hasNews;
 
@@ -100,7 +101,8 @@ internal sealed class SharedLink : ISharedTables
     public bool HasMissed => _isOpen && _rows.Cache.HasMissed;
 
     /// <summary>Whether a transaction that was refused as unavailable has only to wait.</summary>
-    public bool IsHealthy => _shared.Sync.WriteProblem is null && _failedGroup != _transactor.Journal.NextGroup;
+    public bool IsHealthy =>
+        !_hasFaulted && _shared.Sync.WriteProblem is null && _failedGroup != _transactor.Journal.NextGroup;
 
     /// <summary>Whether transactions that had to wait should run again now.</summary>
     public bool TakeNews()
@@ -253,10 +255,7 @@ internal sealed class SharedLink : ISharedTables
             throw new JournalStoreException(
                 "its changes cannot be stored, and a change of shared rows cannot be undone. It stops, and gets the "
                     + "missing records from the shared tables when it opens again"
-            )
-            {
-                IsTaken = true,
-            };
+            );
         }
 
         _pending.Clear();
@@ -307,6 +306,13 @@ internal sealed class SharedLink : ISharedTables
                 _rows.Db.RefusesOnDemandTables = false;
             }
         }
+    }
+
+    /// <summary>Releases the shared rows, and refuses later changes, which would store the world's records.</summary>
+    public void OnFaulted()
+    {
+        _hasFaulted = true;
+        End();
     }
 
     /// <summary>Call it when the world has stopped.</summary>

@@ -148,13 +148,20 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
     public partial void LogNotCarried(string table, int rows, string part);
 
     [LoggerMessage(LogLevel.Warning, "world {World}: {Why}")]
-    public partial void LogTaken(string world, string why);
+    public partial void LogStorageStop(string world, string why);
 
     [LoggerMessage(LogLevel.Warning, "world {World} could not write a snapshot, so its journal keeps growing: {Why}")]
     public partial void LogNoSnapshot(string world, string why);
 
-    [LoggerMessage(LogLevel.Critical, "the world's loop ended")]
-    public partial void LogFault(Exception exception);
+    [LoggerMessage(LogLevel.Critical, "world {World} has faulted while it ran {Running}")]
+    public partial void LogFault(string world, string running, Exception exception);
+
+    [LoggerMessage(LogLevel.Error, "world {World} could not shut down one of its parts")]
+    public partial void LogShutdownFailed(string world, Exception exception);
+
+    /// <summary>Any thread.</summary>
+    [LoggerMessage(LogLevel.Error, "an exception occurred while handling a hello")]
+    public partial void LogHelloFailed(Exception exception);
 
     [LoggerMessage(LogLevel.Error, "reducer {Reducer} failed; its transaction was rolled back")]
     public partial void LogReducer(string reducer, Exception exception);

@@ -77,6 +77,9 @@ internal sealed class WorldStatistics
         return Volatile.Read(ref _next).Task.WaitAsync(cancel);
     }
 
+    /// <summary>Cancels all waits for a report, since this instance of the world makes no more.</summary>
+    public void Stop() => _next.TrySetCanceled();
+
     public void TickDone() => _tickLateMsMax = Math.Max(_tickLateMsMax, _authority.Loop.Clock.LateMs);
 
     public void Refresh(int commands, int relayedPercent, long nowMs)

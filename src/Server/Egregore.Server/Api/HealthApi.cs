@@ -33,8 +33,8 @@ internal static class HealthApi
         var status =
             watchdog.Check() is { } problem ? problem
             : drain.IsDraining ? "draining"
-            // Another node runs the main world; this node serves players of other worlds.
-            : statistics is null && !main.IsAlone ? "ok"
+            // The main world is restarting, or another node runs it. This node serves players of other worlds.
+            : statistics is null && (main.IsHere || !main.IsAlone) ? "ok"
             : statistics is not { HasBegun: true } ? "starting"
             : time.GetUtcNow().ToUnixTimeMilliseconds() - statistics.Latest.Stats.TimeMs > WorldHealth.StuckMs
                 ? "the world's loop is stalled"

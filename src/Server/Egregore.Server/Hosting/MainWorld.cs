@@ -1,4 +1,5 @@
 using Egregore.Authority;
+using Egregore.Authority.Faults;
 using Egregore.Server.Nodes;
 using Egregore.World.Journal;
 
@@ -8,48 +9,59 @@ namespace Egregore.Server.Hosting;
 /// Starts and stops the main world with its application or, in a cluster, when it is assigned to this node.
 /// Stopping begins before the web server stops, so that it need not wait for sessions.
 /// </summary>
-/// <remarks>It starts only once. A process that loses the main world ends, at once or after a drain.</remarks>
+/// <remarks>
+/// It restarts after a fault. A process that loses the main world for good ends, at once or after a drain.
+/// </remarks>
 internal sealed class MainWorld(IServiceProvider services, IHostApplicationLifetime lifetime, INodes? nodes = null)
     : IHostedService
 {
     private readonly Lock _gate = new();
-    private volatile WorldAuthority? _world;
+    private volatile WorldSupervisor? _supervisor;
 
-    /// <summary>The world; null: another node runs it, or none does yet.</summary>
-    public WorldAuthority? World => _world;
+    /// <summary>The world; null: it is restarting, another node runs it, or none does yet. Do not store it.</summary>
+    public WorldAuthority? World => _supervisor?.World;
+
+    /// <summary>Whether this process has the world, also while it restarts.</summary>
+    public bool IsHere => _supervisor is not null;
 
     /// <summary>Whether this is a single server, which runs all worlds itself.</summary>
     public bool IsAlone => nodes is null;
+
+    /// <inheritdoc cref="WorldSupervisor.CheckHealth"/>
+    public string? CheckHealth() => _supervisor?.CheckHealth();
 
     public void Start()
     {
         lock (_gate)
         {
-            if (_world is not null)
+            if (_supervisor is not null)
                 return;
             if (services.GetRequiredService<NodeDrain>().IsDraining)
                 throw new InvalidOperationException("this node is draining");
-            var world = services.GetRequiredService<WorldAuthority>();
-            lifetime.ApplicationStopping.Register(world.Loop.BeginStop);
-            world.Faulted += _ =>
+            var supervisor = services.GetRequiredService<WorldSupervisor>();
+            lifetime.ApplicationStopping.Register(supervisor.BeginStop);
+            supervisor.Ended += () =>
             {
                 Environment.ExitCode = ExitCodes.Fault;
                 lifetime.StopApplication();
             };
-            world.Loop.Start();
-            _world = world;
+            supervisor.Start();
+            _supervisor = supervisor;
         }
     }
+
+    /// <summary>Stops the world, and waits for it.</summary>
+    public void Stop() => _supervisor?.Stop();
 
     /// <summary>Stops the world, and releases its journal.</summary>
     public void Release()
     {
         lock (_gate)
         {
-            _world?.Dispose();
+            _supervisor?.Dispose();
             if (IsAlone)
                 services.GetRequiredService<IJournalStore>().Dispose();
-            _world = null;
+            _supervisor = null;
         }
     }
 
@@ -62,7 +74,7 @@ internal sealed class MainWorld(IServiceProvider services, IHostApplicationLifet
 
     public Task StopAsync(CancellationToken cancellationToken)
     {
-        _world?.Loop.Stop();
+        Stop();
         return Task.CompletedTask;
     }
 }

@@ -1,4 +1,5 @@
 using Egregore.Authority;
+using Egregore.Authority.Faults;
 using Egregore.Server.Pages;
 using Microsoft.Extensions.Configuration;
 
@@ -33,7 +34,7 @@ internal static class TrialStart
             builder.Services.AddEgregore(game, new() { DataFolder = folder.FullName, Configuration = configuration });
             await using var services = builder.Services.BuildServiceProvider();
             services.GetRequiredService<GameFiles>();
-            services.GetRequiredService<WorldAuthority>().Modules.Stop();
+            services.GetRequiredService<WorldSupervisor>().Latest.Modules.Stop();
         }
         finally
         {

@@ -1,4 +1,5 @@
 using Egregore.Authority;
+using Egregore.Authority.Faults;
 using Egregore.Authority.Shared;
 using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;
@@ -32,7 +33,8 @@ internal static class WorldStorage
         SharedSchema.Preview(SharedSchema.Define(game, options.Seed), tables, isInUse: true).Accepted();
     }
 
-    public static WorldAuthority OpenWorld(IServiceProvider services)
+    /// <summary>Opens the main world, without starting it.</summary>
+    public static WorldSupervisor OpenWorld(IServiceProvider services)
     {
         var options = services.GetRequiredService<ServerOptions>();
         var definition = services.GetRequiredService<WorldDefinition>();
@@ -52,20 +54,35 @@ internal static class WorldStorage
         }
 
         var modules = services.GetRequiredService<ServerModules>();
-        var threads = HostThreads.Dedicated();
-        try
+        var first = services.GetRequiredService<Game>();
+        var forWorlds = services.GetRequiredService<AuthorityServices>();
+        var faults = new FaultHistory();
+        return new WorldSupervisor(Open(first, definition), Reopen, forWorlds.Time);
+
+        WorldAuthority Reopen()
         {
-            var setup = new WorldSetup(services.GetRequiredService<Game>(), definition, options, store, threads, log)
-            {
-                Shared = shared.For(""),
-                HostReports = modules.Reports(services),
-            };
-            return new WorldAuthority(setup, services.GetRequiredService<AuthorityServices>());
+            var game = (Game)Activator.CreateInstance(first.GetType())!;
+            return Open(game, GameBounds.Define(game, options));
         }
-        catch
+
+        WorldAuthority Open(Game game, WorldDefinition rules)
         {
-            threads.Owned!.Dispose();
-            throw;
+            var threads = HostThreads.Dedicated();
+            try
+            {
+                var setup = new WorldSetup(game, rules, options, store, threads, log)
+                {
+                    Shared = shared.For(""),
+                    HostReports = modules.Reports(services),
+                    Faults = faults,
+                };
+                return new WorldAuthority(setup, forWorlds);
+            }
+            catch
+            {
+                threads.Owned!.Dispose();
+                throw;
+            }
         }
     }
 }

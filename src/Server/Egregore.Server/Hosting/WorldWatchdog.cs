@@ -1,4 +1,3 @@
-using Egregore.Authority;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Rooms;
 
@@ -12,14 +11,8 @@ internal sealed class WorldWatchdog(MainWorld main, GameRooms rooms, TimeProvide
     /// </summary>
     public string? Check()
     {
-        var problem = main.World?.Health.Check();
-        foreach (var world in rooms.Worlds())
-        {
-            if (world.Health.Check() is { } found)
-                problem ??= $"in a room or zone, {found}";
-        }
-
-        return problem;
+        var (ofMain, ofRoom) = (main.CheckHealth(), rooms.CheckHealth());
+        return ofMain ?? (ofRoom is null ? null : $"in a room or zone, {ofRoom}");
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

@@ -69,9 +69,8 @@ public sealed partial class HostedWorlds
             _rooms.Start(world);
     }
 
-    /// <summary>Whether players can enter it here. A room falls asleep when nobody is in it.</summary>
-    public bool IsRunning(string world) =>
-        !IsStopping && (world == Main ? _main.World is not null : _rooms.FindWorld(world) is not null);
+    /// <summary>Whether it runs or restarts here. A room falls asleep when nobody is in it.</summary>
+    public bool IsRunning(string world) => !IsStopping && (world == Main ? _main.IsHere : _rooms.IsAwake(world));
 
     /// <summary>Delivers a message to a zone, or a command to a room, and keeps that world awake.</summary>
     /// <returns>As <see cref="INodes.TellAsync"/>.</returns>
@@ -128,7 +127,7 @@ public sealed partial class HostedWorlds
         if (world != Main)
             _rooms.Stop(world);
         else if (IsStopping)
-            _main.World?.Loop.Stop();
+            _main.Stop();
     }
 
     /// <summary>The names of the rooms and zones that run here.</summary>
@@ -155,7 +154,7 @@ public sealed partial class HostedWorlds
             return null;
         // If the node dies first, the room expires as a match does.
         var room = GameRooms.NewMatchName() + "-warm-up";
-        waker.Wake(room, reachableSinceMs: 0, _ => { }).Dispose();
+        waker.Wake(room, reachableSinceMs: 0, new(), _ => { }).Dispose();
         return room;
     }
 

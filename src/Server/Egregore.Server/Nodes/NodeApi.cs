@@ -80,7 +80,7 @@ internal static class NodeApi
             {
                 if (main.World is null && context.GetEndpoint()?.Metadata.GetMetadata<MainWorldOnly>() is not null)
                 {
-                    if (nodes is null)
+                    if (nodes is null || main.IsHere)
                     {
                         await Elsewhere().ExecuteAsync(context);
                         return;
@@ -109,7 +109,7 @@ internal static class NodeApi
     /// <summary>The response to a client that wants to enter a world that does not run on this node.</summary>
     public static ProblemHttpResult Elsewhere() =>
         TypedResults.Problem(
-            "this world runs on another node; see /where",
+            "this world is restarting, or runs on another node; see /where",
             statusCode: StatusCodes.Status421MisdirectedRequest
         );
 

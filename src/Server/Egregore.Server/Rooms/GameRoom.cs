@@ -1,4 +1,5 @@
 using Egregore.Authority;
+using Egregore.Authority.Faults;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
@@ -27,6 +28,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     private const int WakeRetryMs = 60_000;
 
     private readonly Lock _gate = new();
+    private readonly FaultHistory _faults = new();
     private Awake? _awake;
     private volatile Occupancy? _seats;
     private int _visitors;
@@ -43,13 +45,13 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     /// <summary>The address whose room quota it counts against.</summary>
     public string Address { get; } = address;
 
-    /// <summary>Whether its world runs.</summary>
-    public bool IsAwake => World is not null;
+    /// <summary>Whether its world runs or restarts.</summary>
+    public bool IsAwake => Volatile.Read(ref _awake) is { Supervisor.HasEnded: false };
 
     /// <summary>Its world while it runs, or null.</summary>
-    public WorldAuthority? World => Volatile.Read(ref _awake) is { World: { HasFaulted: false } world } ? world : null;
+    public WorldAuthority? World => Volatile.Read(ref _awake)?.Supervisor.World;
 
-    /// <summary>Whether the last attempt to open its journal failed.</summary>
+    /// <summary>Whether the last attempt to open its journal failed, or its world could not recover.</summary>
     public bool IsUnavailable => _isUnavailable;
 
     /// <summary>Whether a player was in it before it last fell asleep.</summary>
@@ -99,6 +101,12 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
 
     private bool MayWake => waker.IsAlone && !waker.IsDraining;
 
+    /// <inheritdoc cref="WorldSupervisor.CheckHealth"/>
+    public string? CheckHealth(long nowMs) =>
+        _faults.CannotRecover(nowMs) ? WorldSupervisor.CannotRecover
+        : Volatile.Read(ref _awake) is { Supervisor: { HasEnded: false } supervisor } ? supervisor.CheckHealth()
+        : null;
+
     /// <summary>Wakes it if it sleeps, for a player who is about to enter.</summary>
     /// <exception cref="JournalStoreException">Its journal cannot be opened.</exception>
     /// <exception cref="SchemaRefusedException">This version of the game cannot migrate its rows.</exception>
@@ -106,7 +114,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     {
         lock (_gate)
         {
-            StopIfFaulted(nowMs);
+            StopIfEnded(nowMs);
             _emptySinceMs = nowMs;
             if (_awake is not null)
                 return;
@@ -114,7 +122,9 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
                 throw new EgregoreEnvironmentException("this server is draining");
             try
             {
-                _awake = waker.Wake(Name, _reachableSinceMs, seats => _seats = seats);
+                if (_faults.CannotRecover(nowMs))
+                    throw new EgregoreEnvironmentException(WorldSupervisor.CannotRecover);
+                _awake = waker.Wake(Name, _reachableSinceMs, _faults, seats => _seats = seats);
             }
             finally
             {
@@ -155,16 +165,16 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
 
     /// <summary>
     /// Wakes the room if necessary, and keeps it awake until <see cref="Leave"/>. Returns null if it has been deleted,
-    /// is unavailable, or if only <see cref="Wake"/> may wake it.
+    /// is unavailable or restarting, or if only <see cref="Wake"/> may wake it.
     /// </summary>
     public MessageRouter? Enter(long nowMs)
     {
         lock (_gate)
         {
-            if (_hasEnded || (!IsAwake && !MayWake) || !TryWake(nowMs))
+            if (_hasEnded || (!IsAwake && !MayWake) || !TryWake(nowMs) || World is not { } world)
                 return null;
             _visitors++;
-            return _awake!.World.Router;
+            return world.Router;
         }
     }
 
@@ -217,7 +227,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
         {
             if (_hasEnded && _awake is null)
                 return true;
-            StopIfFaulted(nowMs);
+            StopIfEnded(nowMs);
             // In a cluster, the database has the alarms, since any node may run the room next.
             if (MayWake && _awake is null && AlarmMs <= nowMs + WakeEarlyMs && !TryWake(nowMs))
                 AlarmMs = nowMs + WakeRetryMs;
@@ -228,12 +238,13 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
                 sleepAfterMs = 0;
             if (_visitors > 0 || Players > 0 || (IsAwake && Seats?.Reserved > 0) || emptyMs < sleepAfterMs)
                 return false;
-            if (World is { } world)
+            if (_awake is not null)
             {
-                if (waker.WakeTimeOf(world, nowMs) < nowMs + sleepAfterMs)
+                // A world that is restarting has no state to judge.
+                if (World is not { } world || waker.WakeTimeOf(world, nowMs) < nowMs + sleepAfterMs)
                     return false;
-                _wasUsed |= world.Sessions.WasUsed;
-                var journal = _awake!.Journal;
+                _wasUsed |= _awake.WasUsed;
+                var journal = _awake.Journal;
                 Stop();
                 if (world.Status.IsBlank)
                 {
@@ -262,6 +273,9 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
         }
     }
 
+    /// <summary>Asks its world to stop. Does not wait.</summary>
+    public void BeginStop() => Volatile.Read(ref _awake)?.Supervisor.BeginStop();
+
     /// <summary>Stops the room gracefully, because the server stops or the room moves.</summary>
     public void Stop()
     {
@@ -272,15 +286,16 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
         }
     }
 
-    private void StopIfFaulted(long nowMs)
+    private void StopIfEnded(long nowMs)
     {
         if (_awake is null || IsAwake)
             return;
         // Its players were disconnected just now, and get the whole time to resume.
         _reachableSinceMs = _emptySinceMs = nowMs;
-        _wasUsed |= _awake.Sessions.WasUsed;
-        Retention = RoomRetention.Of(_awake.World);
-        AlarmMs = _awake.World.Status.WakeAtMs is { } atMs ? Math.Max(atMs, nowMs + WakeRetryMs) : null;
+        _wasUsed |= _awake.WasUsed;
+        _isUnavailable = _faults.CannotRecover(nowMs);
+        Retention = RoomRetention.Of(_awake.Supervisor.Latest);
+        AlarmMs = _awake.Supervisor.Latest.Status.WakeAtMs is { } atMs ? Math.Max(atMs, nowMs + WakeRetryMs) : null;
         Stop();
     }
 
@@ -306,17 +321,20 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     private static partial void LogUnmarked(ILogger log, string why);
 
     /// <summary>The resources of a room while its world runs.</summary>
-    public sealed class Awake(WorldAuthority host, IJournalStore store) : IDisposable
+    public sealed class Awake(WorldSupervisor supervisor, IJournalStore store) : IDisposable
     {
-        public WorldAuthority World { get; } = host;
+        public WorldSupervisor Supervisor { get; } = supervisor;
 
         public IJournalStore Journal { get; } = store;
 
-        public SessionTable Sessions => World.Sessions;
+        public SessionTable Sessions => Supervisor.Latest.Sessions;
+
+        /// <summary>Whether a player has entered. After a fault, one may have entered an earlier instance.</summary>
+        public bool WasUsed => Sessions.WasUsed || Supervisor.HasRestarted;
 
         public void Dispose()
         {
-            World.Dispose();
+            Supervisor.Dispose();
             Journal.Dispose();
         }
     }

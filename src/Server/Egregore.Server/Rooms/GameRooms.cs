@@ -197,6 +197,26 @@ internal sealed partial class GameRooms(
             return _rooms.GetValueOrDefault(name)?.World;
     }
 
+    /// <summary>Whether a room's world runs or restarts.</summary>
+    public bool IsAwake(string name)
+    {
+        lock (_gate)
+            return _rooms.GetValueOrDefault(name)?.IsAwake == true;
+    }
+
+    /// <summary>Checks all rooms and zones, and describes the first problem; null if there is none.</summary>
+    public string? CheckHealth()
+    {
+        string? first = null;
+        foreach (var room in Snapshot())
+        {
+            var problem = room.CheckHealth(NowMs);
+            first ??= problem;
+        }
+
+        return first;
+    }
+
     /// <summary>Runs a room on this node, for a player who is about to enter.</summary>
     /// <exception cref="JournalStoreException">Its journal cannot be opened.</exception>
     public void Start(string name)
@@ -501,7 +521,7 @@ internal sealed partial class GameRooms(
         lock (_gate)
         {
             foreach (var room in _rooms.Values)
-                room.World?.Loop.BeginStop();
+                room.BeginStop();
         }
     }
 

@@ -228,6 +228,8 @@ internal static class RoomApi
             {
                 refusal =
                     found!.IsUnavailable ? RoomRefusal.Unavailable
+                    // It is restarting.
+                    : found.IsAwake ? RoomRefusal.Elsewhere
                     : rooms.IsAlone && !context.RequestServices.GetRequiredService<NodeDrain>().IsDraining
                         ? RoomRefusal.Unknown
                     : RoomRefusal.Elsewhere;

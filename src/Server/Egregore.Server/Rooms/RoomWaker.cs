@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Globalization;
 using Egregore.Authority;
+using Egregore.Authority.Faults;
 using Egregore.Authority.Loop;
 using Egregore.Authority.Sessions;
 using Egregore.Server.Hosting;
@@ -82,34 +83,42 @@ internal sealed partial class RoomWaker(
     /// <summary>Opens a room's journal and starts its world.</summary>
     /// <param name="room">Its name.</param>
     /// <param name="reachableSinceMs">Since when players could have resumed the sessions in its journal.</param>
+    /// <param name="faults">Its earlier faults.</param>
     /// <param name="seatsChanged">Gets each new snapshot of its seats. A zone has none.</param>
-    public GameRoom.Awake Wake(string room, long reachableSinceMs, Action<Occupancy> seatsChanged)
+    public GameRoom.Awake Wake(string room, long reachableSinceMs, FaultHistory faults, Action<Occupancy> seatsChanged)
     {
         var isZone = GameRooms.IsZone(room);
         var own = options with { World = room, DataFolder = FolderOf(room), SnapshotEveryBytes = SnapshotEveryBytes };
         if (!isZone)
             own = own with { SessionsMax = PlayersMax };
 
-        var (instance, definition) = NewGame(isZone ? "" : room);
         var store = OpenJournal(room);
         try
         {
-            var threads = _threads.Next();
-            var schedulers = new Schedulers(threads.World, threads.Journal);
-            var setup = new WorldSetup(instance, definition, own, store, schedulers, LogOf(room))
-            {
-                Shared = shared.For(room),
-                ReachableSinceMs = reachableSinceMs,
-                Room = isZone ? null : RoomSetup.Of(room, seatsChanged),
-            };
-            var world = new WorldAuthority(setup, services);
-            world.Loop.Start();
-            return new GameRoom.Awake(world, store);
+            var time = services.Time;
+            var supervisor = new WorldSupervisor(Open(reachableSinceMs), () => Open(time.NowMs()), time);
+            supervisor.Start();
+            return new GameRoom.Awake(supervisor, store);
         }
         catch
         {
             store.Dispose();
             throw;
+        }
+
+        WorldAuthority Open(long sinceMs)
+        {
+            var (instance, definition) = NewGame(isZone ? "" : room);
+            var threads = _threads.Next();
+            var schedulers = new Schedulers(threads.World, threads.Journal);
+            var setup = new WorldSetup(instance, definition, own, store, schedulers, LogOf(room))
+            {
+                Shared = shared.For(room),
+                ReachableSinceMs = sinceMs,
+                Room = isZone ? null : RoomSetup.Of(room, seatsChanged),
+                Faults = faults,
+            };
+            return new WorldAuthority(setup, services);
         }
     }
 

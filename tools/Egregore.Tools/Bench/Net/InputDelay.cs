@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
-using Egregore.Authority;
+using Egregore.Authority.Faults;
 using Egregore.Authority.Telemetry;
 using Egregore.Client;
 using Egregore.Server;
@@ -90,7 +90,7 @@ internal static class InputDelay
             Udp = usesUdp,
         };
         await using var server = await NetProgram.ServeAsync(options).ConfigureAwait(false);
-        var world = server.Services.GetRequiredService<WorldAuthority>();
+        var world = server.Services.GetRequiredService<WorldSupervisor>().Latest;
         var clock = new MotionClock(world.Definition.Motion!.TickRateHz);
         var newest = new Dictionary<ulong, long>();
         var arrivals = new ConcurrentQueue<Arrival>();
