@@ -45,6 +45,23 @@ public sealed class WorldFaultTests
     }
 
     [Fact]
+    public void A_guests_call_does_not_end_a_room_on_a_device()
+    {
+        var device = new TestDevice(() => new Brittle());
+        var bob = device.World.Join("Bob", TestDevice.Room);
+        device.Owner.Call(Brittle.Calls.Count(1));
+
+        var smash = bob.BeginCall(Brittle.Calls.Smash());
+        device.World.AdvanceUntil(() => smash.IsDone || device.Failure is not null);
+
+        Assert.Null(device.Failure);
+        Assert.Contains("was dropped", smash.Error, StringComparison.Ordinal);
+        device.Owner.Call(Brittle.Calls.Count(2));
+        device.Start(bob.Id);
+        Assert.Equal([new(1, 1), new(2, 1)], device.Rows<Brittle.Mark>());
+    }
+
+    [Fact]
     public void A_fault_fails_a_test_that_does_not_expect_it()
     {
         var world = new TestWorld<Brittle>();

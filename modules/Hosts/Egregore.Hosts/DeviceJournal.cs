@@ -31,6 +31,13 @@ internal sealed class DeviceJournal(DeviceFiles files, string folder) : IJournal
         return true;
     }
 
+    /// <summary>Forgets a snapshot that a world has requested or begun before it faulted.</summary>
+    public void AbandonSnapshot()
+    {
+        _parts.Clear();
+        _snapshotDueBytes = null;
+    }
+
     /// <summary>Releases the group that waits for one of the commits up to this number.</summary>
     public void OnStored(long number)
     {

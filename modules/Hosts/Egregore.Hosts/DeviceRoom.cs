@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
 using Egregore.Authority;
 using Egregore.Authority.Effects;
+using Egregore.Authority.Faults;
 using Egregore.Authority.Identity;
 using Egregore.Authority.Loop;
 using Egregore.Authority.Routing;
@@ -17,7 +18,9 @@ using Egregore.World.Zones;
 namespace Egregore.Hosts;
 
 /// <summary>The world of a <see cref="DeviceServer"/>, with the services that a server process would supply.</summary>
+#pragma warning disable CA1001 // It stops as in a crash, and its supervisor holds only memory.
 internal sealed class DeviceRoom : IZoneTransport
+#pragma warning restore CA1001
 {
     public const int ConnectionsPerDeviceMax = 4;
 
@@ -30,6 +33,7 @@ internal sealed class DeviceRoom : IZoneTransport
     private readonly PeerId _owner;
     private readonly DeviceStorage _storage;
     private readonly VirtualScheduler _scheduler;
+    private readonly WorldSupervisor _supervisor;
     private readonly DeviceSaves? _saves;
     private readonly List<PeerId> _players = [];
     private PeerId[] _takenPlayers = [];
@@ -71,20 +75,48 @@ internal sealed class DeviceRoom : IZoneTransport
             Room = name.Length > 0 ? new RoomSetup(IsMatch: false, IsPrivate: true, static _ => { }) : null,
             FormerHost = _storage.LastHost == _owner ? null : _storage.LastHost,
         };
-        World = new WorldAuthority(world, CreateServices(setup, options, definition));
-        World.Faulted += fault => _failure = fault.Exception;
-        World.Loop.Start();
+        var services = CreateServices(setup, options, definition);
+        _supervisor = new WorldSupervisor(Open(world), Reopen, Clock);
+        _supervisor.Ended += () => _failure ??= new EgregoreEnvironmentException("The room cannot be restarted.");
+        _supervisor.Start();
         IsOpen = load is null;
         if (load is not null)
             World.Execute(load, OnLoaded);
+
+        WorldAuthority Open(WorldSetup instance)
+        {
+            var opened = new WorldAuthority(instance, services);
+            // Any other fault may come from a former host's hostile files, and ends the room at once.
+            opened.Faulted += fault => _failure ??= fault.Message is null ? fault.Exception : null;
+            return opened;
+        }
+
+        WorldAuthority Reopen()
+        {
+            _storage.Journal.AbandonSnapshot();
+            var next = setup.NewGame();
+            next.HostingPlayer = _owner;
+            return Open(
+                world with
+                {
+                    Game = next,
+                    Definition = GameBounds.Define(next, options, name),
+                    FormerHost = null,
+                }
+            );
+        }
     }
 
     public VirtualClock Clock { get; }
 
-    public WorldAuthority World { get; }
+    public WorldAuthority World => _supervisor.Latest;
 
-    /// <summary>Whether players can join, which they cannot before the game's <c>OnLoad</c>.</summary>
-    public bool IsOpen { get; private set; }
+    /// <summary>Whether players can join, which they cannot before the game's <c>OnLoad</c>, or in a restart.</summary>
+    public bool IsOpen
+    {
+        get => field && _supervisor.World is not null;
+        private set;
+    }
 
     string IZoneTransport.Node => "";
 
@@ -124,6 +156,7 @@ internal sealed class DeviceRoom : IZoneTransport
     public void Stop()
     {
         _scheduler.Kill();
+        _supervisor.BeginStop();
         if (World.HasFaulted)
             return;
         World.Effects?.Stop();
@@ -166,7 +199,7 @@ internal sealed class DeviceRoom : IZoneTransport
         IsOpen = answer.Code == (int)RefusalCode.None;
         if (answer.Code == (int)RefusalCode.Rejected)
             _failure = new ReducerRejectedException(answer.Text);
-        else if (!IsOpen)
+        else if (answer.Code != (int)RefusalCode.None)
             _failure = new InvalidDataException($"The save cannot be loaded: {answer.Text}.");
     }
 
