@@ -39,10 +39,11 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Server
     {
         var (has, rows) = (seen.ToHashSet(), allowed.ToHashSet());
         if (has.Except(rows).FirstOrDefault() is { } wrong)
-            return (
-                $"a client has a {typeof(TRow).Name} that its server has not",
-                $"{wrong}, but not one of:\n{string.Join('\n', rows.Except(has))}"
-            );
+        {
+            var detail = $"{wrong}, but not one of:\n{string.Join('\n', rows.Except(has))}";
+            return ($"a client has a {typeof(TRow).Name} that its server has not", detail);
+        }
+
         if (rows.Where(isRequired).Except(has).FirstOrDefault() is { } missing)
             return ($"a client lacks a {typeof(TRow).Name}", $"{missing}");
         return null;

@@ -19,12 +19,9 @@ internal static class ReplayChecker
         foreach (var name in test.Stored)
         {
             var report = JournalReplay.Run(test.World(name).Definition, test.Journal(name));
+            var mismatch = string.Concat(report.Mismatches.Take(1));
             if (!report.IsEqual)
-                return new(
-                    Property.Replay,
-                    "a journal replays differently",
-                    $"'{name}': {report.Mismatches.FirstOrDefault()}"
-                );
+                return new(Property.Replay, "a journal replays differently", $"'{name}': {mismatch}");
         }
 
         return null;

@@ -25,9 +25,7 @@ internal sealed class SecretChecker(Features features, RunLog log)
                 continue;
             log.Count("secrets delivered");
             if (!IsSeatOf(device.Id, reader))
-                log.Fail(
-                    new(Property.Secrecy, "a client has received a secret", $"{device.Name} has one for {reader}")
-                );
+                log.Fail(new(Property.Secrecy, "a client has received a secret", $"{device.Name} has {reader}'s"));
         }
     }
 

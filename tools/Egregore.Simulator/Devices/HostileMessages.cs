@@ -83,31 +83,25 @@ internal static class HostileMessages
             .. Bytes(random, motion.InputSizeBytes),
         ];
         var (way, seat) = (random.Next(4), (byte)random.Next(1, MatrixGame.SeatsMax));
-        return new(
-            HostileMessage.Describe(
-                way switch
-                {
-                    0 => Kind.Seat,
-                    1 => Kind.RollbackInputs,
-                    _ => Kind.Inputs,
-                },
-                runs
-            ),
-            device =>
+        var kind = way switch
+        {
+            0 => Kind.Seat,
+            1 => Kind.RollbackInputs,
+            _ => Kind.Inputs,
+        };
+        return new(HostileMessage.Describe(kind, runs), Send);
+
+        void Send(HostileDevice device)
+        {
+            var last = tick ?? device.Tick;
+            var payload = kind switch
             {
-                var last = tick ?? device.Tick;
-                if (way == 0)
-                    device.Send(Kind.Seat, [seat, 0, (byte)Kind.Inputs, .. runs], sequence: last);
-                else if (way == 1)
-                    device.Send(
-                        Kind.RollbackInputs,
-                        [.. BitConverter.GetBytes(last - 20), 0, seat, .. runs],
-                        sequence: last
-                    );
-                else
-                    device.Send(Kind.Inputs, runs, sequence: last);
-            }
-        );
+                Kind.Seat => [seat, 0, (byte)Kind.Inputs, .. runs],
+                Kind.RollbackInputs => [.. BitConverter.GetBytes(last - 20), 0, seat, .. runs],
+                _ => runs,
+            };
+            device.Send(kind, payload, sequence: last);
+        }
     }
 
     private static HostileMessage Relayed(Turn turn, int bytes)

@@ -155,7 +155,7 @@ internal sealed partial class Robots : GameSystem
     private static void Hire(ReducerContext ctx, long token)
     {
         Economy.Record(ctx, token);
-        if (ctx.Bots().Count() < BotsMax)
+        if (ctx.Bots().Length < BotsMax)
             ctx.AddBot("Rex");
     }
 
