@@ -26,11 +26,20 @@ public sealed record ClusterOptions : IValidatableObject
     public string Endpoint { get; init; } = "";
 
     /// <summary>
+    /// The <c>IP:PORT</c> on which this node listens for other nodes, if a proxy or a port mapping forwards
+    /// <c>Endpoint</c> to it.
+    /// </summary>
+    /// <value><c>Endpoint</c></value>
+    public string ListenEndpoint { get; init; } = "";
+
+    /// <summary>
     /// The timeout of a liveness probe, in milliseconds; up to twice that while the network is slow. A node that misses
     /// three is suspected, and it is declared dead when two nodes suspect it.
     /// </summary>
     [Range(100, 60_000)]
     public int ProbeMs { get; init; } = 1_500;
+
+    internal IPEndPoint Listening => IPEndPoint.Parse(ListenEndpoint.Length > 0 ? ListenEndpoint : Endpoint);
 
     /// <summary>Returns the type's name, so that the database's password does not reach a log.</summary>
     public override string ToString() => nameof(ClusterOptions);
@@ -49,6 +58,8 @@ public sealed record ClusterOptions : IValidatableObject
             );
         }
 
+        if (ListenEndpoint.Length > 0 && (!IPEndPoint.TryParse(ListenEndpoint, out var listen) || listen.Port == 0))
+            yield return new($"ListenEndpoint is '{ListenEndpoint}'; it must be IP:PORT", [nameof(ListenEndpoint)]);
         if (Endpoint.Length == 0)
             yield break;
         if (!IPEndPoint.TryParse(Endpoint, out var endpoint) || endpoint.Port == 0)

@@ -47,7 +47,7 @@ public static class EgregoreCluster
     )
     {
         cluster = cluster.For(options);
-        RequireFree(IPEndPoint.Parse(cluster.Endpoint));
+        RequireFree(cluster.Listening);
         var (data, storedSeed, key) = await ClusterDatabase.OpenAsync(cluster, seed, cancellationToken);
         return await EgregoreServer.StartAsync(
             game,
@@ -109,6 +109,7 @@ public static class EgregoreCluster
         var endpoint = IPEndPoint.Parse(options.Endpoint);
         // No gateway: every caller is a node itself.
         silo.ConfigureEndpoints(endpoint.Address, endpoint.Port, gatewayPort: 0);
+        silo.Configure<EndpointOptions>(endpoints => endpoints.SiloListeningEndpoint = options.Listening);
         silo.Configure<Orleans.Configuration.ClusterOptions>(cluster => cluster.ClusterId = cluster.ServiceId = Id);
         silo.Configure<SiloOptions>(named => named.SiloName = options.NodeUrl);
         silo.Configure<ClusterMembershipOptions>(membership =>
