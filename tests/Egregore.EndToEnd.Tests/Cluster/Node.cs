@@ -33,14 +33,15 @@ internal sealed class Node : IDisposable
             Address.ToString(),
             "--data",
             _folder,
-            .. database is null
-                ? []
-                : new[] { "--cluster", database, "--node-endpoint", $"127.0.0.1:{Postgres.FreePort()}" },
+            .. database is null ? [] : new[] { "--cluster", database, "--node-endpoint", $"127.0.0.1:{InternalPort}" },
             .. more,
         ];
     }
 
     public Uri Address { get; }
+
+    /// <summary>The port on which other nodes reach it.</summary>
+    public int InternalPort { get; } = Postgres.FreePort();
 
     /// <summary>The address in the format that nodes use.</summary>
     public string Url => Address.ToString().TrimEnd('/');
@@ -74,6 +75,10 @@ internal sealed class Node : IDisposable
     /// <param name="more">Extra command-line arguments.</param>
     public static Task<Node> StartAsync(string? database, string game, params string[] more) =>
         StartAsync(Postgres.FreePort(), database, game, more);
+
+    /// <summary>Creates a node that has yet to be started.</summary>
+    public static Node Create(string database, string game, string[] more) =>
+        new(Postgres.FreePort(), folder: null, database, game, more);
 
     /// <summary>Starts a node on a given port.</summary>
     public static async Task<Node> StartAsync(int port, string? database, string game, params string[] more)
@@ -179,6 +184,31 @@ internal sealed class Node : IDisposable
 
     /// <summary>Sends SIGCONT.</summary>
     public void Resume() => Signal("CONT");
+
+    /// <summary>Whether its process has a TCP socket with this local port. Linux only.</summary>
+    public bool HasSocketOn(int port)
+    {
+        const int LocalAddress = 1;
+        const int Inode = 9;
+        string[] sockets =
+        [
+            .. from table in Directory.GetFiles("/proc/net", "tcp*")
+            from line in File.ReadLines(table)
+            let columns = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            where columns[LocalAddress].EndsWith($":{port:X4}", StringComparison.Ordinal)
+            select $"socket:[{columns[Inode]}]",
+        ];
+        try
+        {
+            var files = new DirectoryInfo($"/proc/{_process.Id}/fd").EnumerateFileSystemInfos();
+            return files.Any(file => sockets.Contains(file.LinkTarget));
+        }
+        catch (Exception e) when (e is IOException or InvalidOperationException)
+        {
+            // The process has ended, or is being started again.
+            return false;
+        }
+    }
 
     public Task EndAsync() => _process.WaitForExitAsync().WaitAsync(Patience.Time);
 
