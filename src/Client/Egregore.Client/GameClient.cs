@@ -266,10 +266,11 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     /// <see cref="Update"/> that receives the answer, so continuations run on the program's own thread.
     /// </summary>
     /// <exception cref="ReducerRejectedException">
-    /// From the task: the server rejected the call; the message says why.
+    /// From the task: the call has not run; the message says why.
     /// </exception>
     /// <exception cref="InvalidOperationException">
-    /// Too many calls wait for an answer. From the task: <see cref="Update"/> was not called for 15 to 20 seconds.
+    /// Too many calls wait for an answer. From the task: the call may have run, but the session has ended, or
+    /// <see cref="Update"/> was not called for 15 to 20 seconds.
     /// </exception>
     public Task CallAsync(ReducerCall call, LocalSeat? seat = null) => Send(call, seat);
 
@@ -278,11 +279,11 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     /// <see cref="Update"/> that receives it.
     /// </summary>
     /// <exception cref="ReducerRejectedException">
-    /// From the task: the server rejected the call; the message says why.
+    /// From the task: the call has not run; the message says why.
     /// </exception>
     /// <exception cref="InvalidOperationException">
-    /// Too many calls wait for an answer. From the task: the call ran but its value was lost in a server restart, or
-    /// <see cref="Update"/> was not called for 15 to 20 seconds.
+    /// Too many calls wait for an answer. From the task: the call may have run, but the session has ended, its value
+    /// was lost in a server restart, or <see cref="Update"/> was not called for 15 to 20 seconds.
     /// </exception>
     public Task<TValue> CallAsync<TValue>(ReducerCall<TValue> call, LocalSeat? seat = null)
     {
@@ -349,16 +350,18 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         if (Refusal is { } refusal)
         {
             foreach (var call in _calls.Values)
-                _answered.Enqueue((call, new CallResult { Code = RefusalCode.Rejected, Text = refusal }));
+                _answered.Enqueue((call, new CallResult { Code = RefusalCode.Unauthenticated, Text = refusal }));
             _calls.Clear();
         }
 
         // Complete the calls last, because their continuations may call any member.
         while (_answered.TryDequeue(out var answer))
         {
+            var mayHaveRun =
+                answer.Result.Code is RefusalCode.ValueLost or RefusalCode.Unauthenticated or RefusalCode.Replayed;
             if (answer.Result.Code == RefusalCode.None)
                 answer.Call.TrySetResult(answer.Result.Value);
-            else if (answer.Result.Code == RefusalCode.ValueLost)
+            else if (mayHaveRun)
                 answer.Call.TrySetException(new InvalidOperationException(answer.Result.Text));
             else
                 answer.Call.TrySetException(new ReducerRejectedException(answer.Result.Text));

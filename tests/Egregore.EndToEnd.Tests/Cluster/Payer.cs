@@ -80,9 +80,12 @@ internal sealed class Payer(GameClient client, Dictionary<(string, Bank.Holding)
         catch (ReducerRejectedException refusal)
         {
             Count(refusal.Message);
-            // Any other refusal promises that the payment has not run.
-            var isUnknown = refusal.Message.Contains("the outcome is not known", StringComparison.Ordinal);
-            if (!isUnknown || (await AuditAsync()).LastToken != token)
+            return;
+        }
+        catch (InvalidOperationException unknown)
+        {
+            Count(unknown.Message);
+            if ((await AuditAsync()).LastToken != token)
                 return;
         }
 

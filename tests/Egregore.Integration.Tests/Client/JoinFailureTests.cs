@@ -45,7 +45,8 @@ public sealed partial class JoinFailureTests
 
         await GameServer.UntilAsync(() => call.IsCompleted, [ada]);
         Assert.Equal("there is no such room (any more)", ada.Refusal);
-        await Assert.ThrowsAsync<ReducerRejectedException>(() => call);
+        // Unlike a rejection, it does not promise that the call has not run.
+        await Assert.ThrowsAsync<InvalidOperationException>(() => call);
     }
 
     [Fact]
