@@ -5,7 +5,7 @@ namespace Egregore.Simulator;
 /// <summary>What must hold in every run.</summary>
 internal enum Property
 {
-    /// <summary>No assertion fails, no world faults, and the engine never throws on the server or on a client.</summary>
+    /// <summary>No assertion fails, no world faults, and the engine throws on no server or client.</summary>
     NoFault,
 
     /// <summary>Nothing acknowledged is lost or doubled, and coins are conserved.</summary>

@@ -2,7 +2,7 @@ using Egregore.Simulator.Checkers;
 
 namespace Egregore.Simulator;
 
-/// <summary>Plays a script on the production server and client cores, and checks every <see cref="Property"/>.</summary>
+/// <summary>Plays a script on the production cores, and checks every <see cref="Property"/>.</summary>
 internal sealed class Run
 {
     // Longer than any timeout, grace period or timer that a script can have started.

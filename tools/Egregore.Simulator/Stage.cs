@@ -71,7 +71,7 @@ internal sealed class Stage
             device.Calm();
     }
 
-    /// <summary>Every connected player makes a call that has to succeed, and so does one who has never been here.</summary>
+    /// <summary>Every connected player makes a call that has to succeed, and so does a newcomer.</summary>
     public void PlayOnce()
     {
         // All seats of a rollback game's main world may be taken.

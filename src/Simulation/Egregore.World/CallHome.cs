@@ -1,8 +1,8 @@
 namespace Egregore;
 
 /// <summary>
-/// Where a scheduled call runs in a game with zones: in the zone that has scheduled it, or wherever a player is by then.
-/// A <see cref="PeerId"/> converts to it. Choose the home of the rows that the call writes.
+/// Where a scheduled call runs in a game with zones: in the zone that has scheduled it, or wherever a player is by
+/// then. A <see cref="PeerId"/> converts to it. Choose the home of the rows that the call writes.
 /// </summary>
 /// <example><code>ctx.Schedule(Calls.Expire(itemId), atMs, home: ctx.Sender);</code></example>
 public readonly struct CallHome

@@ -39,7 +39,7 @@ public sealed partial class Database
     /// <summary>Called for each row that a reducer writes or replaces. It throws to forbid that.</summary>
     internal Action<Table, object>? Guard { get; set; }
 
-    /// <summary>Called for each player that a reducer moves, kicks or gives a timer. It throws to forbid that.</summary>
+    /// <summary>Gets each player that a reducer moves, kicks or gives a timer. It throws to forbid that.</summary>
     internal Action<PeerId>? GuardPlayer { get; set; }
 
     /// <summary>Whether a row belongs to this zone; null if the world has no zones.</summary>

@@ -8,6 +8,8 @@ namespace Egregore;
 /// Identifies a scheduled call by its world time, in milliseconds, and a number that is unique in its world. Ids sort
 /// in execution order: by time, then by number.
 /// </summary>
+/// <remarks>A game gets one from <c>ctx.Schedule</c>, and never makes its own.</remarks>
+[method: EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ScheduledId(long AtMs, ulong Number) : IComparable<ScheduledId>
 {
     [EditorBrowsable(EditorBrowsableState.Never)]

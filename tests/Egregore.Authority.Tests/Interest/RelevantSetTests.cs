@@ -127,10 +127,7 @@ public sealed class RelevantSetTests
         _interest.UpdateRelevance(_viewer);
         Assert.All(_interest.Left.ToArray(), body => Assert.True(_known.Remove(body)));
         Assert.All(_interest.Entered.ToArray(), body => Assert.True(_known.Add(body)));
-        Assert.Equal(
-            _known.Order(),
-            Enumerable.Range(0, _interest.RelevantCount(_viewer)).Select(Member)
-        );
+        Assert.Equal(_known.Order(), Enumerable.Range(0, _interest.RelevantCount(_viewer)).Select(Member));
         return _interest.Entered.Length;
 
         ushort Member(int index)

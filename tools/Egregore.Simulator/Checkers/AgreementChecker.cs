@@ -24,7 +24,7 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Server
 
     private static bool IsMatch(string room) => room.StartsWith(RoomSetup.MatchPrefix, StringComparison.Ordinal);
 
-    /// <summary>A player whom the next zone has refused stays in a zone that knows nothing of its surroundings.</summary>
+    /// <summary>A player whom the next zone has refused stays in one that does not know its surroundings.</summary>
     private static bool IsStranded(WorldAuthority world, PeerId player) =>
         world.Transactor.Zone is { } zone
         && zone.CellOf(world.Transactor.Simulation.Avatars.Find(player)) is { } cell

@@ -18,7 +18,7 @@ internal sealed class ServerRows(TestWorld test)
     /// <summary>The main world and its zones count as one room, whose name is empty.</summary>
     public static string RoomOf(string world) => ZoneId.TryParse(world, out _) ? "" : world;
 
-    /// <summary>A world's rows of a table, with its copies from other zones. Empty if the game has no such table.</summary>
+    /// <summary>A world's rows of a table, with its copies from other zones. Empty without that table.</summary>
     public static IReadOnlyList<TRow> In<TRow>(Database db)
         where TRow : class, IFlatTable<TRow> => TableOf<TRow>(db) is null ? [] : db.Rows<TRow>();
 

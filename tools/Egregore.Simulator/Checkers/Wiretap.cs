@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.Simulator.Checkers;
 
-/// <summary>Shows the checkers every message that a device receives: on its socket, as a datagram, or over a link.</summary>
+/// <summary>Shows the checkers all that a device receives: on its socket, as a datagram, or over a link.</summary>
 internal sealed record Wiretap(SecretChecker Secrets, LimitChecker Limits)
 {
     /// <param name="device">The receiver.</param>

@@ -73,7 +73,7 @@ internal static class HostileMessages
             _ => Draw(turn),
         };
 
-    /// <summary>Random inputs, of the player or of a further seat, for a tick near the present one by default.</summary>
+    /// <summary>Random inputs of the player or a further seat, by default for a tick near the present.</summary>
     public static HostileMessage Inputs(IMotion motion, DeterministicRandom random, uint? tick = null)
     {
         byte[] runs =

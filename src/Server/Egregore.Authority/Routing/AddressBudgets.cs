@@ -20,7 +20,7 @@ internal sealed class AddressBudgets(AuthorityOptions options, AddressSlots sock
     /// <summary>Also about a tenth of a core.</summary>
     private const int HandshakesPerSecond = 10;
 
-    // What one address may have relayed to one player. Unless modules use the mesh, that is only signals and heartbeats.
+    // What one address may have relayed to one player. Without modules on the mesh, only signals and heartbeats.
     private const int RelayedBytesPerSecond = 2 * 1024;
     private const int RelayedModuleBytesPerSecond = 32 * 1024;
     private const double RelayedBurstBytes = 64 * 1024;

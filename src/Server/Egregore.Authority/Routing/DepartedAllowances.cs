@@ -4,7 +4,7 @@ namespace Egregore.Authority.Routing;
 /// The allowances of the keys that have left last, so that coming back refills nothing. The main world and its zones
 /// share one, so neither does crossing a border. Thread-safe.
 /// </summary>
-/// <param name="countMax">Evicting one takes this many other keys, and each of those has its own allowance anyway.</param>
+/// <param name="countMax">Evicting one takes this many other keys, each with an allowance of its own anyway.</param>
 internal sealed class DepartedAllowances(int countMax)
 {
     private readonly Lock _lock = new();

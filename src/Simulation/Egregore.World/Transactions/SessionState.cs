@@ -39,7 +39,7 @@ internal sealed class SessionState(ulong id, PeerId peer)
     /// <summary>The world time at which its player arrived from another zone; null if it joined here.</summary>
     public long? ArrivedMs { get; set; }
 
-    /// <summary>Limits the steps of its calls to one budget per second. A host sets its key's, which outlives it.</summary>
+    /// <summary>Limits its calls to one step budget per second. A host sets its key's, which outlives it.</summary>
     public StepThrottle Throttle { get; set; } = new();
 
     private int AnswerCount => _answers.Count - _first;

@@ -86,7 +86,7 @@ public sealed class BorderMirror
         }
     }
 
-    /// <summary>Deletes the copies of players' rows. Their zones will report them again if they are still near.</summary>
+    /// <summary>Deletes the copies of players' rows. Their zones report them again if they are still near.</summary>
     internal void RemoveGhosts(IEnumerable<PeerId> players, long nowMs)
     {
         var ghosts =

@@ -62,8 +62,8 @@ public sealed class PlayerHandoffs
         _transactor.Sessions.Find(session) is { } state && state.RedirectedBy > state.Request;
 
     /// <summary>
-    /// Packs a player's rows and scheduled calls, and its session if it has one. <see cref="WhereIs"/> returns that handoff until
-    /// <see cref="Delivered"/>.
+    /// Packs a player's rows and scheduled calls, and its session if it has one. <see cref="WhereIs"/> returns that
+    /// handoff until <see cref="Delivered"/>.
     /// </summary>
     /// <returns>
     /// The transaction, which has to be durable before the handoff is sent. 0 if the handoff would be too large, or the
