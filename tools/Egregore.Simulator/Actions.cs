@@ -102,6 +102,11 @@ internal static class Actions
                 Features.HiddenRows
             ),
             Call(4, (turn, token) => Secrets.Calls.Confide(token, turn.Player()), Features.HiddenRows),
+            Call(
+                6,
+                (turn, token) => Press.Calls.Announce(token, Secret.NewsAt(turn.Stage.World.NowMs)),
+                Features.Spectators
+            ),
             Call(4, (_, token) => Badges.Calls.Shine(token), Features.NearbyRows),
             Call(4, (turn, token) => Sparks.Calls.Spark(token, turn.Number(0, 40)), Features.FastRows),
             Call(
@@ -158,17 +163,20 @@ internal static class Actions
 
     private static void SaveOrLoad(Turn turn)
     {
-        if (turn.Device is HonestDevice device && turn.Flip() && device.TryLoadSave())
-            return;
         var token = turn.Stage.Ledger.NewToken();
         turn.Device.Call(token, Referee.Calls.SaveRoom(token), arguments: "", turn.Random);
+        if (turn.Device is not HonestDevice device || turn.Flip())
+            return;
+        turn.Stage.Wait(0.4);
+        device.LoadSave();
     }
 
     /// <summary>All keys of the attacker's address repeat one message.</summary>
     private static void Flood(Turn turn)
     {
         var message = HostileMessages.DrawForFlood(turn);
+        var rejoins = turn.Flip();
         foreach (var device in turn.Stage.HostileDevices.Where(device => device.IsIn))
-            device.Flood(message);
+            device.Flood(message, rejoins);
     }
 }

@@ -52,7 +52,7 @@ internal static class Matrix
                     feature switch
                     {
                         Features.Motion => 92,
-                        Features.Rooms => 70,
+                        Features.Rooms or Features.Replays or Features.DelayedSpectators => 70,
                         Features.Rollback or Features.ControlledRows or Features.ClickToMove => 30,
                         Features.Physics or Features.Npcs or Features.TightBudgets => 25,
                         _ => 50,

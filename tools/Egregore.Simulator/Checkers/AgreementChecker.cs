@@ -103,6 +103,7 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Server
             ?? Whole<Timers.Deposit>()
             ?? Whole<Visits.Visitor>()
             ?? Whole<Sparks.Flare>()
+            ?? Whole<Press.Bulletin>()
             ?? Part<Economy.Pile>(pile => IsNear(pile.At))
             ?? Part<Timers.Tree>(tree => IsNear(tree.At))
             ?? Resting<Pawns.Hero>(hero => hero.Player)

@@ -1,13 +1,19 @@
+using System.Globalization;
 using System.Text;
 using Egregore.Simulator.Devices;
+using Egregore.Testing;
 using Egregore.Wire;
 
 namespace Egregore.Simulator.Checkers;
 
 /// <summary>Checks <see cref="Property.Secrecy"/>.</summary>
-internal sealed class SecretChecker(Features features, RunLog log)
+internal sealed class SecretChecker(TestWorld world, Features features, RunLog log)
 {
+    /// <summary>The server delays by ticks, and a call may run in a tick that began before it was made.</summary>
+    private const int NewsAgeMsMin = (MatrixGame.DelaySeconds * 1_000) - 500;
+
     private static readonly byte[] Mark = Encoding.ASCII.GetBytes(Secret.Mark);
+    private static readonly byte[] NewsMark = Encoding.ASCII.GetBytes(Secret.NewsMark);
 
     /// <summary>The seats of a device share what they see.</summary>
     public static bool IsSeatOf(PeerId device, PeerId player) =>
@@ -26,6 +32,23 @@ internal sealed class SecretChecker(Features features, RunLog log)
             log.Count("secrets delivered");
             if (!IsSeatOf(device.Id, reader))
                 log.Fail(new(Property.Secrecy, "a client has received a secret", $"{device.Name} has {reader}'s"));
+        }
+    }
+
+    /// <summary>Finds the values that a delayed spectator has received too early.</summary>
+    public void SearchNews(Device device, ReadOnlySpan<byte> bytes)
+    {
+        if (!device.IsSpectator || !features.Has(Features.DelayedSpectators))
+            return;
+        while (bytes.IndexOf(NewsMark) is >= 0 and var index)
+        {
+            bytes = bytes[(index + NewsMark.Length)..];
+            var digits = bytes[..Math.Min(bytes.Length, Secret.NewsDigits)];
+            if (!long.TryParse(digits, CultureInfo.InvariantCulture, out var atMs))
+                continue;
+            log.Count("news delivered to delayed spectators");
+            if (world.NowMs - atMs < NewsAgeMsMin)
+                log.Fail(new(Property.Secrecy, "a delayed spectator is up to date", device.Name));
         }
     }
 

@@ -12,6 +12,7 @@ internal sealed record Wiretap(SecretChecker Secrets, LimitChecker Limits)
     public void Hear(Device device, PeerId from, ReadOnlySpan<byte> message)
     {
         Secrets.Search(device, message);
+        Secrets.SearchNews(device, message);
         if (!from.IsNone || EnvelopeCodec.TryRead(message, out var envelope) != VerifyError.None)
             return;
         if (envelope.HasSender)

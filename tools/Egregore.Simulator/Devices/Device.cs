@@ -22,6 +22,9 @@ internal abstract class Device(string name, EcdsaP256 key, DeviceContext context
     /// <summary>Whether it has a client that is connected, or will try again.</summary>
     public abstract bool IsIn { get; }
 
+    /// <summary>Whether its newest client has asked to watch.</summary>
+    public abstract bool IsSpectator { get; }
+
     /// <summary>The room or zone that its client connects to.</summary>
     public abstract string WorldName { get; }
 

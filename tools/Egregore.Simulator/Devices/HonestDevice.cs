@@ -20,6 +20,8 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
 
     public bool IsPlaying => Player is { IsConnected: true, ClientCore.IsSpectator: false };
 
+    public override bool IsSpectator => Player is { ClientCore.IsSpectator: true };
+
     public override string WorldName => Player?.Client.WorldName ?? "";
 
     public override TestNetwork Network
@@ -53,7 +55,7 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
 
     public override void Move(DeterministicRandom random)
     {
-        if (Client.ClientCore.IsSpectator)
+        if (IsSpectator)
             return;
         var (x, y) = (random.Pick([-127, 0, 0, 127, 127]), random.Pick([-127, 0, 0, 0, 127]));
         var seat = AnySeat(random);
@@ -63,7 +65,7 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
 
     public override void AddSeat(int number)
     {
-        if (Client.ClientCore.IsSpectator || Client.ClientCore.Seats.Find(number) is not null)
+        if (IsSpectator || Client.ClientCore.Seats.Find(number) is not null)
             return;
         Tell($"add seat {number}");
         Client.ClientCore.Seats.Add("Seat", number);
@@ -91,7 +93,7 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
 
     public override void LookAt(Position place)
     {
-        if (!Client.ClientCore.IsSpectator)
+        if (!IsSpectator)
             return;
         Tell($"look at {place}");
         Client.LookAt(place);
@@ -109,25 +111,24 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
         Client.Say("hello");
     }
 
-    /// <summary>Starts a room from its save slot, and joins it. Returns false if that is not possible.</summary>
-    public bool TryLoadSave()
+    /// <summary>Starts a room from its save slot, and joins it, if that is possible.</summary>
+    public void LoadSave()
     {
         try
         {
             if (Client.Saves.Count == 0)
-                return false;
+                return;
             Tell("load the save");
             var room = Client.BeginLoad(slot: 0, out var loading);
             World.AdvanceUntil(() => loading.IsDone || !World.Server!.IsRunning(room));
             if (loading is not { IsDone: true, Error: null })
-                return false;
+                return;
             Context.Log.Count("saves loaded");
             Join(room, isSpectator: false, new DeterministicRandom(0));
-            return true;
         }
         catch (JournalStoreException)
         {
-            return false;
+            Tell("cannot load the save");
         }
     }
 
@@ -152,8 +153,8 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
         HasSettled = true;
         Network = new();
         if (Player?.ClientCore.ServerRefusal?.Code == RefusalCode.VersionMismatch)
-            Join(Room, Client.ClientCore.IsSpectator, new DeterministicRandom(0));
-        if (!IsIn || Client.ClientCore.IsSpectator || !features.Has(Features.Motion))
+            Join(Room, IsSpectator, new DeterministicRandom(0));
+        if (!IsIn || IsSpectator || !features.Has(Features.Motion))
             return;
         Client.Stop();
         foreach (var seat in Client.ClientCore.Seats.Joined)

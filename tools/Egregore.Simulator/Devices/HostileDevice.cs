@@ -17,6 +17,7 @@ internal sealed class HostileDevice(string name, EcdsaP256 key, string address, 
 {
     private const int FloodMessages = 400;
     private const int FloodEveryMs = 6;
+    private const int RejoinEveryMs = 400;
     private const int PingEveryMs = 2_000;
 
     // Calls of this session: a request number that is sent again must not run again.
@@ -32,6 +33,8 @@ internal sealed class HostileDevice(string name, EcdsaP256 key, string address, 
     private uint _sequence;
 
     public override bool IsIn => _connection is { IsClosing: false };
+
+    public override bool IsSpectator => _hello.IsSpectator;
 
     public override string WorldName => _world;
 
@@ -88,12 +91,16 @@ internal sealed class HostileDevice(string name, EcdsaP256 key, string address, 
     }
 
     /// <summary>Repeats a message for some seconds, while the script goes on.</summary>
-    public void Flood(HostileMessage message)
+    /// <param name="message">The message.</param>
+    /// <param name="rejoins">Whether it leaves and joins again all the while, in the hope of fresh limits.</param>
+    public void Flood(HostileMessage message, bool rejoins)
     {
-        Tell($"flood with {message.Text}");
+        Tell($"flood with {message.Text}{(rejoins ? ", and rejoin" : "")}");
         Context.Log.Count("floods");
         for (var i = 0; i < FloodMessages; i++)
             World.Clock.After(i * FloodEveryMs, () => message.Send(this));
+        for (var ms = RejoinEveryMs; rejoins && ms < FloodMessages * FloodEveryMs; ms += RejoinEveryMs)
+            World.Clock.After(ms, Rejoin);
     }
 
     /// <summary>Sends a message, or holds it until the welcome. Anything earlier would end the connection.</summary>
@@ -202,6 +209,13 @@ internal sealed class HostileDevice(string name, EcdsaP256 key, string address, 
         var connection = _connection = new(authority.Router, this, address, World.Clock, World.Random);
         Send(Kind.Hello, (hello with { Ticket = World.Server.Services.Tickets.IssueFor(Id) }).ToArray());
         KeepAlive(connection);
+    }
+
+    private void Rejoin()
+    {
+        Send(Kind.PeerLeave, new PeerLeave { Peer = Id }.ToArray());
+        _unsent.Clear();
+        Open(_world, _hello with { Session = 0 });
     }
 
     private void KeepAlive(VirtualConnection connection) => World.Clock.After(PingEveryMs, () =>

@@ -15,6 +15,7 @@ internal sealed partial class MatrixGame : Game
 
     public const int SeatsMax = 3;
     public const int RoomSeats = 5;
+    public const int DelaySeconds = 2;
     public const int Sight = 40;
     public const int Size = 700;
     public const int TickRateHz = 20;
@@ -46,7 +47,7 @@ internal sealed partial class MatrixGame : Game
 
     public override int ReplaySeconds => Has(Features.Replays) ? 10 : 0;
 
-    public override int SpectatorDelaySeconds => Has(Features.DelayedSpectators) ? 2 : 0;
+    public override int SpectatorDelaySeconds => Has(Features.DelayedSpectators) ? DelaySeconds : 0;
 
     public override int SaveSlots => Has(Features.Saves) ? 1 : 0;
 
@@ -86,6 +87,7 @@ internal sealed partial class MatrixGame : Game
             Release == 1 ? new FirstDiaries() : new SecondDiaries(),
             .. With(Features.Areas, new Doors()),
             .. With(Features.HiddenRows, new Secrets()),
+            .. With(Features.Spectators, new Press()),
             .. With(Features.NearbyRows, new Badges { HasFog = Has(Features.Fog) }),
             .. With(Features.FastRows, new Sparks()),
             .. With(Features.SharedTables, new Bank()),

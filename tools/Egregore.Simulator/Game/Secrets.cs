@@ -4,10 +4,33 @@ namespace Egregore.Simulator;
 internal static class Secret
 {
     public const string Mark = "secret-for-";
+    public const string NewsMark = "news-at-";
+    public const int NewsDigits = 16;
 
     /// <param name="reader">The default value for nobody.</param>
     /// <param name="token">The call that has made it.</param>
     public static string For(PeerId reader, long token) => FormattableString.Invariant($"{Mark}{reader}-{token}");
+
+    /// <summary>A public value, which a delayed spectator must not get soon after this time.</summary>
+    public static string NewsAt(long ms) => FormattableString.Invariant($"{NewsMark}{ms:D16}");
+}
+
+/// <summary>Tells everybody something, in a row and in an event.</summary>
+internal sealed partial class Press : GameSystem
+{
+    [Table]
+    public partial record Bulletin([Key] PeerId Author, string Text);
+
+    [Event]
+    public partial record Headline(string Text);
+
+    [Reducer]
+    private static void Announce(ReducerContext ctx, long token, string text)
+    {
+        Economy.Record(ctx, token);
+        Bulletins.Put(new Bulletin(ctx.Sender, text));
+        ctx.Emit(new Headline(text));
+    }
 }
 
 /// <summary>Every way of hiding a value from other players.</summary>

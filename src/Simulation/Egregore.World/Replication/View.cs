@@ -181,8 +181,10 @@ internal sealed class View(Viewer viewer, Feed feed)
     /// <summary>Makes a row pending if the client may lack its last datagram.</summary>
     public void RepeatIfUnacked(Baseline baseline)
     {
-        if (baseline.Sent > baseline.Acked.Datagram)
-            Change(baseline.Member, baseline.Member.Entry.Version);
+        if (baseline.Sent <= baseline.Acked.Datagram)
+            return;
+        Wire.Invariant.Check(Baselines.GetValueOrDefault(baseline.Member.Handle) == baseline);
+        Change(baseline.Member, baseline.Member.Entry.Version);
     }
 
     /// <summary>Makes sure that the client has a row's current state after the next reliable delta.</summary>
