@@ -60,6 +60,22 @@ public sealed partial class BorderTests
     }
 
     [Fact]
+    public void A_neighbours_row_does_not_replace_one_with_the_same_key()
+    {
+        var (ada, bob) = (JoinAt("Ada", 10), JoinAt("Bob", OutOfSight));
+        ada.Call(Marches.Calls.Crown());
+        bob.Call(Marches.Calls.Crown());
+
+        GoTo(ada, 240);
+        GoTo(bob, Near);
+        _world.Advance(seconds: 3);
+
+        Assert.NotNull(ada.Sees<Marches.Purse>(bob.Id));
+        Assert.Equal(ada.Id, Assert.Single(_world.Rows<Marches.Throne>()).Player);
+        Assert.Equal(bob.Id, Assert.Single(_world.Rows<Marches.Throne>("z-1-0")).Player);
+    }
+
+    [Fact]
     public void Copies_that_no_zone_updates_any_more_are_deleted()
     {
         var (ada, bob) = (JoinAt("Ada", Near), JoinAt("Bob", 240));
@@ -275,6 +291,10 @@ public sealed partial class BorderTests
         [Table]
         public partial record Plant([Key] int Id, [Cell] Position At, bool IsGrown);
 
+        /// <summary>Against the rules, its key is not unique in the world.</summary>
+        [Table]
+        public partial record Throne([Key] int Id, [Index] PeerId Player);
+
         public override int ZoneCells => 32;
 
         public override IReadOnlyList<Module> Modules => [new NpcsModule(new Hermit())];
@@ -305,6 +325,9 @@ public sealed partial class BorderTests
             Purses.Put(new Purse(ctx.Sender, Purses.Find(ctx.Sender)!.Coins - coins));
             Purses.Put(new Purse(player, (Purses.Find(player)?.Coins ?? 0) + coins));
         }
+
+        [Reducer]
+        private static void Crown(ReducerContext ctx) => Thrones.Insert(new Throne(0, ctx.Sender));
 
         [Reducer]
         private static PeerId Summon(ReducerContext ctx) => ctx.Spawn<Hermit>("Mira", ctx.Here);

@@ -132,12 +132,17 @@ public sealed class BorderMirror
             if (_transactor.Db.Find(changes.Table) is not { } table)
                 continue;
             var before = table.FindBytes(changes.Key);
-            if (changes.IsDelete)
+            // A game may have used one key in both zones.
+            if (before is not null && _transactor.Db.IsLocal!(table, before))
+            {
+                named.Add(before);
+            }
+            else if (changes.IsDelete)
             {
                 if (before is not null && table.SeatOf(before) is null && ZoneOf(table, before) == from)
                     table.Drop(before);
             }
-            else if (before is not null && (IsOwn(table, before) || IsSame(table, before, changes.Row)))
+            else if (before is not null && IsSame(table, before, changes.Row))
             {
                 named.Add(before);
             }
@@ -152,9 +157,6 @@ public sealed class BorderMirror
             foreach (var row in scope(table).Where(row => !named.Contains(row) && ZoneOf(table, row) == from).ToArray())
                 table.Drop(row);
         }
-
-        bool IsOwn(Table table, object row) =>
-            table.SeatOf(row) is null ? ZoneOf(table, row) == _map.Here : _transactor.Db.IsLocal!(table, row);
 
         ZoneId ZoneOf(Table table, object row) => table.HomeCellOf(row) is { } cell ? _map.Of(cell) : from;
     }

@@ -196,11 +196,8 @@ public sealed class PlayerHandoffs
         while (changes.MoveNext())
         {
             var (table, row) = ZonePartition.ReadLossless(_transactor.Db, changes.Table, changes.Row);
-            // A copy of a controlled row may still have its previous seat.
-            if (
-                table.FindBytes(changes.Key) is { } known
-                && (!table.Definition.IsControlled || _transactor.Db.IsLocal!(table, known))
-            )
+            // A copy gives way. It may be this very row, with its previous player.
+            if (table.FindBytes(changes.Key) is { } known && _transactor.Db.IsLocal!(table, known))
             {
                 throw new ReducerRejectedException(
                     $"{table.Definition.Name}: a row of player {player} has a key that is already used in the next zone"
