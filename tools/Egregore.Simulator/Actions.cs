@@ -30,6 +30,7 @@ internal static class Actions
     private static ScriptAction[] Faults() =>
         [
             Fault(2, "kill", turn => turn.Machine.Restart(kill: true, turn.Number(0, 2))),
+            Fault(3, "kill after writes", turn => turn.Machine.KillAfter(turn.Number(1, 4))),
             Fault(1, "stop and start", turn => turn.Machine.Restart(kill: false, turn.Number(0, 4))),
             Fault(1, "deploy", turn => turn.Machine.Restart(turn.Flip(), downSeconds: 1, isDeploy: true)),
             Fault(1, "fill the disk", turn => turn.Stage.World.IsDiskFull = true),

@@ -10,16 +10,22 @@ namespace Egregore.Simulator;
 internal sealed class Machine
 {
     private const int GroupsInFlightMax = 2;
+    private const int WriteWaitMsMax = 500;
 
     private readonly Dictionary<string, ulong> _requestedSnapshots = [];
     private readonly RunLog _log;
     private readonly DeterministicRandom _random;
     private int _release = 1;
+    private double _commitMs;
+    private double _sharedCommitMs;
+    private int _writes;
 
     public Machine(ulong seed, Features features, RunLog log)
     {
         _log = log;
         _random = new DeterministicRandom(~seed);
+        _commitMs = _random.Pick([1, 1, 20, 100]);
+        _sharedCommitMs = _random.Pick([1, 1, 20]);
         var options = new TestWorldOptions
         {
             Server = OptionsOf(features),
@@ -53,9 +59,9 @@ internal sealed class Machine
 
     private VirtualServer Server => World.Server!;
 
-    public void SetCommitTime(double ms) => Server.JournalScheduler.DelayMs = ms;
+    public void SetCommitTime(double ms) => Server.JournalScheduler.DelayMs = _commitMs = ms;
 
-    public void SetSharedCommitTime(double ms) => Server.SharedScheduler.DelayMs = ms;
+    public void SetSharedCommitTime(double ms) => Server.SharedScheduler.DelayMs = _sharedCommitMs = ms;
 
     public void SetLoad(int percent) => Server.Scheduler.LoadPercent = percent;
 
@@ -84,6 +90,14 @@ internal sealed class Machine
         _release = isDeploy ? 2 : _release;
         World.StartServer();
         OnStarted();
+    }
+
+    /// <summary>Kills the server right after a write, when other writes that belong to it may be missing.</summary>
+    public void KillAfter(int writes)
+    {
+        var (target, giveUpMs) = (_writes + writes, World.NowMs + WriteWaitMsMax);
+        World.AdvanceUntil(() => _writes >= target || World.NowMs >= giveUpMs);
+        Restart(kill: true, downSeconds: 0);
     }
 
     public void Repair()
@@ -123,11 +137,14 @@ internal sealed class Machine
     {
         // Virtual connections take no slots, and an address that holds all slots has no limits.
         Server.Services.Slots.Take(World.NextAddress());
+        SetCommitTime(_commitMs);
+        SetSharedCommitTime(_sharedCommitMs);
         Starts++;
     }
 
     private void Write(string journal, Action write)
     {
+        _writes++;
         if (_random.Chance(FailingWritesPercent, 100))
         {
             _log.Count("failed writes");

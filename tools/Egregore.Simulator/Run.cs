@@ -53,7 +53,7 @@ internal sealed class Run
         _log.Tell("(the faults stop)");
         _stage.EndFaults();
 
-        Eventually(() => server.FindClosedWorld() ?? server.FindPlayerInTransit() ?? TimerChecker.Check(server));
+        Eventually(() => server.FindClosedWorld() ?? FindLastingHandoff(server) ?? TimerChecker.Check(server));
         foreach (var device in _stage.HonestDevices)
             Eventually(() => agreement.Check(device));
         if (_log.Failure is not null)
@@ -73,6 +73,14 @@ internal sealed class Run
         var before = server.DurableRows();
         _stage.Machine.Restart(kill: true, downSeconds: 0);
         _log.Fail(ReplayChecker.CheckRecovery(before, server) ?? ReplayChecker.CheckJournals(_stage.World));
+    }
+
+    /// <summary>A player whose key is taken in both zones has to wait, so the game gives that key up.</summary>
+    private static Failure? FindLastingHandoff(ServerRows server)
+    {
+        foreach (var world in server.WorldsWithRefusedHandoffs)
+            world.Accounts.CallAs(device: default, address: "", Mischief.Calls.Discard(), _ => { });
+        return server.FindPlayerInTransit();
     }
 
     /// <summary>Lets time pass until a check holds. Rules keep running, so it need not hold at every instant.</summary>

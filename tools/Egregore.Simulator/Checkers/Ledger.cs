@@ -88,11 +88,13 @@ internal sealed class Ledger(RunLog log)
             server.Owned<Economy.Purse>().Sum(one => one.Row.Coins),
             server.Owned<Economy.Pile>().Sum(one => one.Row.Coins),
             server.Owned<Timers.Deposit>().Sum(one => one.Row.Coins),
+            server.Owned<Mischief.Keepsake>().Count,
             server.Shared<Bank.Wallet>().Sum(wallet => wallet.Coins),
             server.Shared<Bank.Jackpot>().Sum(jackpot => jackpot.Coins),
             -server.Owned<Referee.Opening>().Sum(one => one.Row.Coins),
         ];
-        var detail = $"purses, piles, deposits, wallets, the jackpot and loaded rooms have {string.Join(", ", sums)}";
+        var detail =
+            $"purses, piles, deposits, keepsakes, wallets, jackpot and loaded rooms: {string.Join(", ", sums)}";
         return sums.Sum() == 0 ? null : new(Property.Durability, "coins are not conserved", detail);
     }
 

@@ -15,6 +15,13 @@ internal sealed class ServerRows(TestWorld test)
     public bool HasRefusedHandoffs =>
         Worlds.Any(one => one.World.Transactor.Zone?.Players.Moved.Rows.Any(player => player.Refused > 0) == true);
 
+    /// <summary>The zones that still have to take back a player whom another zone has refused.</summary>
+    public IEnumerable<WorldAuthority> WorldsWithRefusedHandoffs =>
+        from one in Worlds
+        let players = one.World.Transactor.Zone?.Players
+        where players is not null && players.InTransit.Any(peer => IsRefused(peer, players.WhereIs(peer)!.Value))
+        select one.World;
+
     /// <summary>The main world and its zones count as one room, whose name is empty.</summary>
     public static string RoomOf(string world) => ZoneId.TryParse(world, out _) ? "" : world;
 
@@ -72,6 +79,9 @@ internal sealed class ServerRows(TestWorld test)
 
     private static Table? TableOf<TRow>(Database db) =>
         db.Tables.ToArray().FirstOrDefault(table => table.GetType().GenericTypeArguments[0] == typeof(TRow));
+
+    private bool IsRefused(PeerId player, Whereabouts handoff) =>
+        Worlds.Any(one => one.World.Transactor.Zone?.Players.Moved.Find(player)?.Refused == handoff.Number);
 
     private IEnumerable<string> Encoded<TRow>()
         where TRow : class, IFlatTable<TRow> => Owned<TRow>().Select(one => $"'{one.World}' {one.Row}");

@@ -43,7 +43,8 @@ internal sealed partial class Referee : GameSystem
         var coins =
             Economy.Purses.Rows.Sum(purse => purse.Coins)
             + Economy.Piles.Rows.Sum(pile => pile.Coins)
-            + Timers.Deposits.Rows.Sum(deposit => deposit.Coins);
+            + Timers.Deposits.Rows.Sum(deposit => deposit.Coins)
+            + Mischief.Keepsakes.Count;
         Openings.Put(new Opening(0, coins));
     }
 
@@ -78,7 +79,7 @@ internal sealed partial class Mischief : GameSystem
     /// <summary>The reason for every removal that the game has asked for.</summary>
     public const string Reason = "The game has said so.";
 
-    /// <summary>Its key is not unique in the world, so a zone that has it too refuses its player.</summary>
+    /// <summary>Worth one coin. Its key is not unique, so a zone that has it too refuses its player.</summary>
     [Table]
     public partial record Keepsake([Key] int Id, [Index] PeerId Player);
 
@@ -98,9 +99,23 @@ internal sealed partial class Mischief : GameSystem
     {
         Economy.Record(ctx, token);
         if (keeps)
+        {
             Keepsakes.Insert(new Keepsake(0, ctx.Sender));
+            Economy.Pay(ctx.Sender, -1);
+        }
         else
-            Keepsakes.Delete(0);
+        {
+            Discard(ctx);
+        }
+    }
+
+    [Reducer(Internal = true)]
+    private static void Discard(ReducerContext ctx)
+    {
+        if (Keepsakes.Find(0) is not { } keepsake || !Keepsakes.IsLocal(keepsake))
+            return;
+        Keepsakes.Delete(0);
+        Economy.Pay(keepsake.Player, 1);
     }
 
     [Reducer]
