@@ -31,17 +31,29 @@ public sealed partial class BorderTests
     }
 
     [Fact]
-    public void A_gift_to_an_npc_of_another_zone_arrives()
+    public void A_gift_to_an_npc_of_another_zone_is_refused()
     {
         var (ada, bob) = (JoinAt("Ada", 10), JoinAt("Bob", OutOfSight));
         var npc = bob.Call(Marches.Calls.Summon());
         _world.Advance(seconds: 1);
 
-        ada.Call(Marches.Calls.Give(npc, 60));
+        Assert.Throws<ReducerRejectedException>(() => ada.Call(Marches.Calls.Give(npc, 60)));
+        bob.Call(Marches.Calls.Give(npc, 10));
 
-        Assert.Equal(160, _world.Rows<Marches.Purse>("z-1-0").Single(purse => purse.Player == npc).Coins);
+        Assert.Equal(110, _world.Rows<Marches.Purse>("z-1-0").Single(purse => purse.Player == npc).Coins);
         Assert.DoesNotContain(_world.Rows<Marches.Purse>(), purse => purse.Player == npc);
         AssertJournalsReplay();
+    }
+
+    [Fact]
+    public void An_invented_id_opens_no_zone()
+    {
+        var eve = JoinAt("Eve", 10);
+        var invented = World.Zones.Residents.IdIn(new World.Zones.ZoneId(90, 90), random: 1);
+
+        Assert.Throws<ReducerRejectedException>(() => eve.Call(Marches.Calls.Give(invented, 1)));
+
+        Assert.DoesNotContain("z-90-90", _world.Stored);
     }
 
     [Fact]
@@ -90,7 +102,8 @@ public sealed partial class BorderTests
     [Fact]
     public void A_player_whose_departure_cannot_be_stored_goes_on_in_an_idle_zone()
     {
-        var (ada, bob) = (JoinAt("Ada", 240), JoinAt("Bob", OutOfSight));
+        var (ada, bob) = (JoinAt("Ada", 10), JoinAt("Bob", OutOfSight));
+        _world.Advance(seconds: 30);
         _world.IsDiskFull = true;
         var gift = ada.BeginCall(Marches.Calls.Give(bob.Id, 60));
         _world.Advance(seconds: 0.2);

@@ -6,7 +6,7 @@ namespace Egregore.World.Zones;
 /// </summary>
 /// <remarks>
 /// The two halves of the id, combined by exclusive or, are <c>u32 tag | i16 x | i16 z</c>. One key in 2^32 looks like
-/// that too. Its player is sent to that zone when it joins, and from then on zones have a record of it.
+/// that too, and cannot join a game with zones.
 /// </remarks>
 internal static class Residents
 {

@@ -33,8 +33,8 @@ public sealed class ZonePartition
         Players = new PlayerHandoffs(transactor, Map);
         Borders = new BorderMirror(transactor, Map, Players);
         _db.Zone = zone;
-        _db.Guard = (table, row) => Guard(HomeOf(table, row));
-        _db.GuardPlayer = player => Guard(Players.HomeOf(player));
+        _db.Guard = Guard;
+        _db.GuardPlayer = Guard;
         _db.IsLocal = (table, row) => IsHere(HomeOf(table, row));
         _db.IsPlayerLocal = player => IsHere(Players.HomeOf(player));
         // Ghosts may have left while this zone was down.
@@ -87,6 +87,23 @@ public sealed class ZonePartition
         && !Journal.StoredRecord.Read(table.Definition.Layout, bytes).IsIncomplete
             ? (table, row)
             : throw new ReducerRejectedException("the other zone runs another version of the game");
+
+    private void Guard(Table table, object row)
+    {
+        if (table.HomeCellOf(row) is { } cell)
+            Guard(Map.Of(cell));
+        else if (table.OwnerOf(row) is { } owner)
+            Guard(owner);
+    }
+
+    private void Guard(PeerId player)
+    {
+        var home = Players.HomeOf(player);
+        // Anybody can invent such an id, so following it would let a client open any number of zones.
+        if (home != Map.Here && Residents.ZoneOf(player) is not null && Players.Moved.Find(player) is null)
+            throw new ReducerRejectedException("That character is in another zone.");
+        Guard(home);
+    }
 
     private void Guard(ZoneId home)
     {
