@@ -102,6 +102,22 @@ public sealed partial class RecordBudgetTests
         Assert.Equal(Exceeded, call.Error);
     }
 
+    [Theory]
+    [InlineData("constructor")]
+    [InlineData("getter")]
+    [InlineData("index")]
+    public void A_row_that_clients_could_not_read_without_its_private_fields_is_refused(string kind)
+    {
+        var (eve, ada) = (_world.Join("Eve"), _world.Join("Ada"));
+        eve.Call(Compass.Calls.Stow(kind, amount: 0));
+
+        var call = eve.BeginCall(Compass.Calls.Stow(kind, amount: 1));
+        _world.Advance(seconds: 1);
+
+        Assert.NotNull(call.Error);
+        Assert.True(ada.IsConnected);
+    }
+
     [Fact]
     public void Any_other_code_that_runs_away_faults_its_world_instead_of_blocking_the_thread()
     {
@@ -171,6 +187,40 @@ public sealed partial class RecordBudgetTests
             public bool Equals(Dial? other) => other is not null && Wrap(Degrees) == Wrap(other.Degrees);
 
             public override int GetHashCode() => Id;
+        }
+
+        [Table]
+        public partial record Tank([Key] int Id, int Amount, [Private] int Capacity)
+        {
+            public int Amount { get; init; } = Amount <= Capacity ? Amount : throw new ArgumentException("too full");
+        }
+
+        [Table]
+        public partial record Crate([Key] int Id, int Amount, [Private] int Lot)
+        {
+            public int Amount
+            {
+                get => field == 0 ? 0 : field / Lot * Lot;
+                init;
+            } = Amount;
+        }
+
+        [Table]
+        public partial record Tag([Key] int Id, int Length, [Private] string Text)
+        {
+            [Index]
+            public int Last => Length == 0 ? 0 : Text[Length - 1];
+        }
+
+        [Reducer]
+        private void Stow(ReducerContext ctx, string kind, int amount)
+        {
+            if (kind == "constructor")
+                Tanks.Put(new Tank(1, amount, Capacity: 9));
+            else if (kind == "getter")
+                Crates.Put(new Crate(1, amount, Lot: 1));
+            else
+                Tags.Put(new Tag(1, amount, "secret"));
         }
 
         private static double Wrap(double degrees)

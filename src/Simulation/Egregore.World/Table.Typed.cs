@@ -557,7 +557,8 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         }
         if (_mustCheckPrivateFields)
         {
-            CheckPrivateFields(row);
+            AsClientsReadIt(row);
+            _mustCheckPrivateFields = false;
         }
         return IsStored && !Typed.IsSystem ? Decoded(row, size) : row;
     }
@@ -590,20 +591,21 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         }
     }
 
-    /// <summary>A constructor may refuse the empty values that clients get. All rows have the same ones.</summary>
-    private void CheckPrivateFields(TRow row)
+    /// <summary>A constructor or a getter may refuse the empty values that clients get.</summary>
+    private TRow AsClientsReadIt(TRow row)
     {
-        var advice = $"{Typed.Name}: a [Private] field has no valid empty value for clients. Make it nullable.";
+        Exception? cause = null;
         try
         {
-            _mustCheckPrivateFields = ReadRow(Typed.ForClients(row).ToArray()) is null;
+            if (ReadRow(Typed.ForClients(row).ToArray()) is { } read)
+                return read;
         }
         catch (Exception exception) when (exception is not StepBudgetException)
         {
-            throw new InvalidOperationException(advice, exception);
+            cause = exception;
         }
-        if (_mustCheckPrivateFields)
-            throw new InvalidOperationException(advice);
+        var advice = $"{Typed.Name}: a [Private] field has no valid empty value for clients. Make it nullable.";
+        throw new InvalidOperationException(advice, cause);
     }
 
     internal override void Replace(object before, object after, bool isChecked)
@@ -619,10 +621,17 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     {
         if (!Typed.HasCustomCode)
             return;
+        ProbeVersion((TRow?)before, (TRow)after);
+        // Its code may depend on a field that clients lack.
+        if (Typed.HasPrivateFields)
+            ProbeVersion(before is null ? null : Typed.ForClients((TRow)before), AsClientsReadIt((TRow)after));
+    }
+
+    private void ProbeVersion(TRow? before, TRow row)
+    {
         using var scope = Database.Meter.BeginRecord(StepMeter.ShortDivisor);
-        var row = (TRow)after;
         _ = _key(row).GetHashCode();
-        _ = before?.Equals(row);
+        _ = before?.Equals((object)row);
         Database.Scratch.Clear();
         row.Write(Database.Scratch.GetSpan(row.SizeMax));
         foreach (var index in AllIndexes)

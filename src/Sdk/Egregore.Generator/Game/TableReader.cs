@@ -83,7 +83,10 @@ internal sealed class TableReader(DeclarationContext context)
                 Version = MigrationReader.VersionOf(context, record, attribute),
                 EarlierNames = MigrationReader.EarlierNamesOf(record),
                 KeyCode = key?.Code ?? "",
-                HasCustomCode = members.Any(IsCustomKey) || context.Graph.Within(record).Any(HasCustomValue),
+                HasCustomCode =
+                    members.Any(IsCustomKey)
+                    || context.Graph.Within(record).Any(HasCustomValue)
+                    || ConstructsWithoutPrivateFields(record, members),
                 HasAutoKey = fields.Any(IsAuto),
                 FirstPlayer = fields.FirstOrDefault(field => field.Type.ToDisplayString() == PlayerType)?.Name,
                 Smoothing = Smoothing.Of(context, fields),
@@ -120,6 +123,20 @@ internal sealed class TableReader(DeclarationContext context)
                     getter is not (ParameterSyntax or AccessorDeclarationSyntax { Body: null, ExpressionBody: null })
                 )
         );
+
+    /// <summary>Whether clients run a hand-written constructor or initializer with the empty value of a field.</summary>
+    private static bool ConstructsWithoutPrivateFields(INamedTypeSymbol record, IEnumerable<ISymbol> members) =>
+        members.Any(member => Find(member, "Private") is not null)
+        && record
+            .GetMembers()
+            .Where(member => !member.IsStatic)
+            .SelectMany(member => member.DeclaringSyntaxReferences)
+            .Any(reference =>
+                reference.GetSyntax()
+                    is ConstructorDeclarationSyntax
+                        or PropertyDeclarationSyntax { Initializer: not null }
+                        or VariableDeclaratorSyntax { Initializer: not null }
+            );
 
     private static bool HasForeignKey(IParameterSymbol field) =>
         field.GetAttributes().Any(attribute => attribute.AttributeClass?.Name is "Key" or "KeyAttribute");
