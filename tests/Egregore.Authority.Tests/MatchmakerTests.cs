@@ -207,6 +207,31 @@ public sealed class MatchmakerTests : IMatchHost
     }
 
     [Fact]
+    public void Rated_searches_that_were_away_do_not_pass_a_waiting_stranger()
+    {
+        var rules = new MatchRules { Players = 2, Rated = true };
+        Poll(key: 1).End(_clock.NowMs);
+        Poll(key: 2).End(_clock.NowMs);
+        _clock.Run(_clock.NowUs + 1_000_000);
+        Add(rules, size: 1, skill: 0);
+        _clock.Run(_clock.NowUs + 1_000_000);
+        _queue.Round([]);
+
+        Poll(key: 1);
+        Poll(key: 2);
+        _queue.Round([]);
+
+        Assert.Contains(Assert.Single(_matches), member => member.Low == 100);
+
+        MatchWait Poll(ulong key)
+        {
+            var wait = new MatchWait(_results.Add);
+            _queue.Add(new MatchRequest(new PeerId(1, key), "eve", "1", [], null), rules.ToTerms([], 100), wait);
+            return wait;
+        }
+    }
+
+    [Fact]
     public void A_crowd_fills_its_own_matches_which_open_to_others_in_time()
     {
         var rules = new MatchRules

@@ -58,6 +58,9 @@ internal sealed class MatchSearch(MatchRequest request, double skill, long since
 
     public long SinceMs => sinceMs;
 
+    /// <summary>When a round has last found its client away; 0 if none has.</summary>
+    public long AwayMs { get; set; }
+
     public SearchParty Party => party;
 
     public MatchWait Wait { get; set; } = wait;

@@ -277,6 +277,8 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         foreach (var search in _searches.Values)
         {
             var (party, endedMs) = (search.Party, search.Wait.EndedMs);
+            if (endedMs != 0)
+                search.AwayMs = nowMs;
             if (endedMs != 0 && nowMs - endedMs > PollTimeoutMs)
                 Cancel(search);
             else if (search.Result is null && !party.IsBeingPlaced && nowMs - search.SinceMs >= party.Terms.TimeoutMs)
@@ -318,7 +320,9 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         }
 
         var window = party.Terms.Window + (party.Terms.WindowPerSecond * Math.Max(0, nowMs - sinceMs) / 1_000);
-        return new Candidate(party, skill / party.Size, sinceMs, Math.Min(window, party.Terms.WindowMax));
+        // Otherwise two keys could grow old while they are away, and return together at the head of the queue.
+        var queuedMs = party.Terms.Rated ? Math.Max(sinceMs, party.Members.Max(member => member.AwayMs)) : sinceMs;
+        return new Candidate(party, skill / party.Size, queuedMs, Math.Min(window, party.Terms.WindowMax));
     }
 
     private static string? ReasonFor(SearchParty party, int searching) =>
