@@ -143,6 +143,25 @@ public sealed partial class BorderTests
     }
 
     [Fact]
+    public void Two_zones_give_no_timer_the_same_id()
+    {
+        var (ada, bob) = (JoinAt("Ada", 10), JoinAt("Bob", OutOfSight));
+        var numbers = new HashSet<ulong>();
+
+        // Both zones pass through the same transaction numbers.
+        for (var i = 0; i < 50; i++)
+        {
+            foreach (var player in new[] { ada, bob })
+            {
+                player.Call(Marches.Calls.RaiseShield());
+                Assert.True(numbers.Add(player.Sees<Marches.Shield>(player.Id)!.Number));
+            }
+        }
+
+        AssertJournalsReplay();
+    }
+
+    [Fact]
     public void A_timer_can_be_cancelled_in_the_next_zone()
     {
         var ada = JoinAt("Ada", 240);

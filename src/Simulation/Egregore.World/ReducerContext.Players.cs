@@ -262,7 +262,19 @@ public sealed partial class ReducerContext
         var id = new PeerId(Random.NextUInt64(), Random.NextUInt64());
         if (Db.Definition.ZoneCells == 0)
             return id;
-        return Residents.IdIn(new ZoneId(Db.RecordOrReplay(Db.Zone.X), Db.RecordOrReplay(Db.Zone.Z)), id.Low);
+        return Residents.IdIn(RecordedZone(), id.Low);
+    }
+
+    /// <summary>A replay does not know in which zone it runs.</summary>
+    private ZoneId RecordedZone() => new(Db.RecordOrReplay(Db.Zone.X), Db.RecordOrReplay(Db.Zone.Z));
+
+    /// <summary>Each zone counts its own transactions, but a scheduled call keeps its id in the next one.</summary>
+    private ulong ZoneBits()
+    {
+        if (Db.Definition.ZoneCells == 0)
+            return 0;
+        var (x, z) = RecordedZone();
+        return ((ulong)(x & 0x7F) << 56) | ((ulong)(z & 0x7F) << 49);
     }
 
     /// <summary>

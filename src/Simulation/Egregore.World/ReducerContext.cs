@@ -168,7 +168,7 @@ public sealed partial class ReducerContext
                     : "too many scheduled calls at once"
             );
         }
-        var id = new ScheduledId(atMs, (Transaction << 16) | (uint)_scheduled++);
+        var id = new ScheduledId(atMs, ZoneBits() ^ ((Transaction << 16) | (uint)_scheduled++));
         calls.Insert(
             new ScheduledCall
             {
