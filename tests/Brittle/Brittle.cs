@@ -39,6 +39,9 @@ public sealed partial class Brittle : Game
         throw new ReducerRejectedException("This undoes both rows.");
     }
 
+    [Reducer]
+    private void SmashLater(ReducerContext ctx) => ctx.Schedule(Calls.Smash(), ctx.WorldTimeMs + 2_000);
+
     /// <summary>Stores a row that makes the world fault soon, and after each restart.</summary>
     [Reducer]
     private void Doom(ReducerContext ctx) => Curses.Put(new(1));

@@ -144,6 +144,21 @@ public sealed class WorldFaultTests
     }
 
     [Fact]
+    public void Scheduled_calls_that_fault_are_dropped_and_never_end_the_world()
+    {
+        const int Count = 2 * FaultHistory.RecoveriesMax;
+        var ada = _world.Join("Ada");
+        for (var i = 0; i < Count; i++)
+            ada.Call(Brittle.Calls.SmashLater());
+
+        _world.Advance(seconds: 60);
+
+        Assert.Equal((Count, false), (Faults, HasGivenUp));
+        Assert.Contains(_world.Log, line => line.Contains("a scheduled call of smash", StringComparison.Ordinal));
+        ada.Call(Brittle.Calls.Count(1));
+    }
+
+    [Fact]
     public void Faults_that_players_cause_in_a_later_tick_never_end_the_world()
     {
         var ada = _world.Join("Ada");

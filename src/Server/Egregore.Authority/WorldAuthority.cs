@@ -91,6 +91,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Modules = new ModuleSet(Log);
         _queue = new CommandQueue(CommandsMax, services.Budgets);
         Transactor = Recover(setup, out var shared);
+        Transactor.Scheduler.IsDropped = Faults.IsDropped;
         var downSinceMs = Transactor.WorldTimeMs;
         (Shared, Waiting) = (shared, new WaitingCalls(_time));
         Transactor.Db.PseudonymOf = player => services.Trust.PseudonymOf(player, setup.Definition.Options.Room);
@@ -480,11 +481,11 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     {
         // The journal holds what was acknowledged, and players reconnect to the next instance of the world.
         HasFaulted = true;
-        var fault = WorldFault.Of(exception);
+        var fault = WorldFault.Of(exception, Transactor.Scheduler.Running);
         if (exception is JournalStoreException)
             Log.LogStorageStop(Name, exception.Message);
         else
-            Log.LogFault(Name, fault.Message?.ToString() ?? "no client's message", fault.Exception);
+            Log.LogFault(Name, fault.Running, fault.Exception);
         StopPart(() => Shared?.OnFaulted());
         ShutDown(fault.IsTaken ? "the world is moving to another host" : "the world is restarting");
         Faulted?.Invoke(fault);
@@ -685,7 +686,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         public void CallLost(string reducer, PeerId sender, string reason) =>
             world.Log.CallLost(reducer, sender, reason);
 
-        public void ReducerFailed(string reducer, Exception exception) => world.Log.LogReducer(reducer, exception);
+        public void ReducerFailed(string reducer, Exception exception) => world.Log.ReducerFailed(reducer, exception);
 
         public void VisibilityFailed(string table, Exception exception) =>
             world.Log.RuleFailed($"the visibility method or the priority of the table {table}", exception);

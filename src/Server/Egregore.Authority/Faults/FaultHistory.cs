@@ -1,5 +1,6 @@
 using Egregore.Authority.Routing;
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Authority.Faults;
 
@@ -47,6 +48,7 @@ internal sealed class FaultHistory
     private const int RecoveryDelayMsMax = 4_000;
 
     private volatile Entry[] _messages = [];
+    private volatile (ulong Number, string Reducer)[] _scheduled = [];
     private volatile int _failedRecoveries;
     private int _faultsInRow;
     private long _lastFaultMs;
@@ -58,13 +60,19 @@ internal sealed class FaultHistory
     public bool CannotRecover(long nowMs) =>
         _failedRecoveries >= RecoveriesMax && nowMs - Volatile.Read(ref _lastFaultMs) < CalmMs;
 
-    /// <summary>Records a fault of a world that clients could reach.</summary>
+    /// <summary>Records a fault of a world that clients could reach, or in a call that one may have stored.</summary>
     public RestartPlan Record(WorldFault fault, long nowMs)
     {
         var earlier = nowMs - _lastFaultMs < CalmMs ? _faultsInRow : 0;
         _faultsInRow = earlier + 1;
         _failedRecoveries = 0;
         Volatile.Write(ref _lastFaultMs, nowMs);
+        if (fault.Scheduled is { } call)
+        {
+            _scheduled = [.. _scheduled.TakeLast(RememberedMax - 1), (call.Id, call.Reducer)];
+            return new(BackoffMs(earlier, DelayMsMax), TrialMs: 0);
+        }
+
         if (fault.Message is not { } message)
             return new(DelayMs: 0, BackoffMs(earlier, TrialMsMax));
         _messages = [.. Recent(nowMs).TakeLast(RememberedMax - 1), new(message, nowMs)];
@@ -90,6 +98,9 @@ internal sealed class FaultHistory
 
         return false;
     }
+
+    /// <summary>Whether a scheduled call has run in a fault. A restart keeps it, but may postpone it.</summary>
+    public bool IsDropped(ScheduledCall call) => _scheduled.Contains((call.Id, call.Reducer));
 
     /// <summary>The message for a player who is kept out; null if it is not.</summary>
     /// <param name="player">The player.</param>

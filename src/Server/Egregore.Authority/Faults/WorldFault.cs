@@ -2,6 +2,7 @@ using Egregore.Authority.Effects;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
+using Egregore.World;
 using Egregore.World.Journal;
 
 namespace Egregore.Authority.Faults;
@@ -14,8 +15,24 @@ internal sealed record WorldFault(Exception Exception, FaultedMessage? Message)
     /// <summary>Whether another process has taken the world over.</summary>
     public bool IsTaken => Exception is JournalStoreException { IsTaken: true };
 
-    public static WorldFault Of(Exception exception) =>
-        exception is MessageFaultException blamed ? new(blamed.InnerException!, blamed.Running) : new(exception, null);
+    /// <summary>The scheduled call that was running; null if none was.</summary>
+    public ScheduledCall? Scheduled { get; init; }
+
+    /// <summary>What was running, for the log.</summary>
+    public string Running =>
+        Scheduled is { } call ? $"a scheduled call of {call.Reducer}" : Message?.ToString() ?? "no client's message";
+
+    public static WorldFault Of(Exception exception, ScheduledCall? scheduled) =>
+        exception switch
+        {
+            JournalStoreException => new(exception, null),
+            // A due call may run ahead of a client's message, which is not to blame for it.
+            _ when scheduled is not null => new(Unwrap(exception), null) { Scheduled = scheduled },
+            _ => new(Unwrap(exception), (exception as MessageFaultException)?.Running),
+        };
+
+    private static Exception Unwrap(Exception exception) =>
+        exception is MessageFaultException ? exception.InnerException! : exception;
 }
 
 /// <summary>A client's message that was running when its world faulted.</summary>

@@ -110,7 +110,7 @@ internal sealed partial class WorldSupervisor : IDisposable
                 return;
             if (fault.IsTaken)
                 _hasEnded = true;
-            else if (wasOnTrial)
+            else if (wasOnTrial && fault.Scheduled is null)
                 Schedule(_faults.RecordFailedRecovery(_time.NowMs()));
             else
                 Schedule(_faults.Record(fault, _time.NowMs()));

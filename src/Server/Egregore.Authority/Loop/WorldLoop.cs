@@ -154,39 +154,55 @@ internal sealed class WorldLoop : IDisposable
         try
         {
             using var backstop = _transactor.Db.Meter.BeginBackstop();
+            _fault = TryTurn();
+        }
+        // The scope throws its overrun once more, without the message that was running.
+        catch (StepBudgetException overrun)
+        {
+            _fault ??= overrun;
+        }
+
+        Busy += _time.GetElapsedTime(started);
+        Volatile.Write(ref _iterationSinceMs, 0);
+    }
+
+    /// <summary>Returns the exception that has ended the turn; null if none has.</summary>
+    private Exception? TryTurn()
+    {
+        try
+        {
             if (_stop)
-            {
                 Finish();
-                return;
-            }
-            _work.Take(_time.NowMs());
-            AdvanceJournal();
-            if (Clock.IsDue)
-            {
-                _work.Tick(Clock.Next(), _time.NowMs());
-                // What the tick has written is stored now, so that the next tick can publish it.
-                AdvanceJournal();
-                Clock.SkippableTicks = _work.RestTicks;
-            }
             else
-            {
-                // Something happened: the next tick publishes it.
-                Clock.SkippableTicks = 0;
-            }
-            _work.EndTurn();
+                Turn();
+            return null;
         }
         // Either a bug, or another host has taken the world over. All acknowledged work is in the journal.
 #pragma warning disable CA1031
         catch (Exception exception)
 #pragma warning restore CA1031
         {
-            _fault = exception;
+            return exception;
         }
-        finally
+    }
+
+    private void Turn()
+    {
+        _work.Take(_time.NowMs());
+        AdvanceJournal();
+        if (Clock.IsDue)
         {
-            Busy += _time.GetElapsedTime(started);
-            Volatile.Write(ref _iterationSinceMs, 0);
+            _work.Tick(Clock.Next(), _time.NowMs());
+            // What the tick has written is stored now, so that the next tick can publish it.
+            AdvanceJournal();
+            Clock.SkippableTicks = _work.RestTicks;
         }
+        else
+        {
+            // Something happened: the next tick publishes it.
+            Clock.SkippableTicks = 0;
+        }
+        _work.EndTurn();
     }
 
     /// <summary>

@@ -1,7 +1,9 @@
+using System.Diagnostics;
 using Egregore.Authority.Effects;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Zones;
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Authority.Telemetry;
 
@@ -18,10 +20,12 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
 
     public ILogger Logger => log;
 
+    public void ReducerFailed(string reducer, Exception exception) => LogReducer(reducer, Readable(exception));
+
     public void RuleFailed(string rule, Exception exception)
     {
         if (_failureLines.TryTake(1, time.NowMs()))
-            LogRule(rule, exception);
+            LogRule(rule, Readable(exception));
     }
 
     public void JournalFailed(string failure)
@@ -33,7 +37,7 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
     public void ModuleFailed(string module, string member, Exception exception)
     {
         if (_moduleLines.TryTake(1, time.NowMs()))
-            LogModule(module, member, exception);
+            LogModule(module, member, Readable(exception));
     }
 
     public void CallLost(string reducer, PeerId sender, string reason)
@@ -122,6 +126,27 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
             LogMispredicts(player, rttMs);
     }
 
+    /// <summary>A game's exception may compute its message from a client's values, and fail or never end.</summary>
+    private static Exception Readable(Exception exception)
+    {
+        if (exception.InnerException is null && !StepMeter.IsWoven(exception.GetType()))
+            return exception;
+        try
+        {
+            using var scope = StepMeter.BeginNested(StepMeter.ShortDivisor);
+            _ = exception.ToString();
+        }
+#pragma warning disable CA1031 // It may be another such exception.
+        catch (Exception)
+#pragma warning restore CA1031
+        {
+            var where = new StackTrace(exception, fNeedFileInfo: true);
+            return new InvalidOperationException($"The message of a {exception.GetType()} cannot be read.\n{where}");
+        }
+
+        return exception;
+    }
+
     /// <summary>Limits each kind of warning to once a minute.</summary>
     private bool IsDue(string warning, long nowMs)
     {
@@ -164,7 +189,7 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
     public partial void LogHelloFailed(Exception exception);
 
     [LoggerMessage(LogLevel.Error, "reducer {Reducer} failed; its transaction was rolled back")]
-    public partial void LogReducer(string reducer, Exception exception);
+    private partial void LogReducer(string reducer, Exception exception);
 
     [LoggerMessage(LogLevel.Warning, "player {Peer} was disconnected with {Bytes} bytes of rows unsent: {Why}")]
     public partial void LogCutOff(PeerId peer, long bytes, string why);

@@ -49,6 +49,12 @@ public sealed class CallScheduler : ISimulationHost
     /// <summary>Whether loops and <c>OnTick</c> are skipped, as in the catch-up ticks of a slowed room.</summary>
     internal bool SkipsLoops { get; set; }
 
+    /// <summary>The scheduled call that is running, or was when the engine threw.</summary>
+    internal ScheduledCall? Running { get; private set; }
+
+    /// <summary>Returns whether a scheduled call has made this world fault before, so that it must not run.</summary>
+    internal Func<ScheduledCall, bool> IsDropped { get; set; } = static _ => false;
+
     private Timers Timers => _transactor.Simulation.Timers;
 
     bool ISimulationHost.RunsLoops => !SkipsLoops && !_transactor.Journal.IsBehind && RunsLoops?.Invoke() != false;
@@ -111,9 +117,20 @@ public sealed class CallScheduler : ISimulationHost
     void ISimulationHost.RunScheduled(ScheduledCall call)
     {
         _callsLeft--;
+        Running = call;
+        Run(call);
+        Running = null;
+    }
+
+    private void Run(ScheduledCall call)
+    {
         var id = new ScheduledId(call.At, call.Id);
         var reducer = _transactor.Definition.FindReducer(call.Reducer);
-        if (reducer?.ReadArguments(call.Arguments.Span) is { } arguments)
+        if (IsDropped(call))
+        {
+            _output.ReducerRejected(call.Reducer, "this scheduled call has made the world restart");
+        }
+        else if (reducer?.ReadArguments(call.Arguments.Span) is { } arguments)
         {
             var outcome = _transactor.Execute(
                 new(RecordKind.Scheduled, reducer, arguments) { Scheduled = id, ArgumentBytes = call.Arguments.Span }
