@@ -119,17 +119,69 @@ public sealed partial class RecordBudgetTests
     }
 
     [Fact]
-    public void Any_other_code_that_runs_away_faults_its_world_instead_of_blocking_the_thread()
+    public void An_exception_whose_message_runs_away_only_fails_its_call()
+    {
+        var call = _world.Join("Eve").BeginCall(Compass.Calls.Spin("message", 150 * Huge));
+        _world.AdvanceUntil(() => call.IsDone);
+
+        Assert.Equal("the reducer failed", call.Error);
+        Assert.Contains("OffCourseException cannot be read", string.Join(' ', _world.Log), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_ranked_row_whose_key_cannot_be_printed_is_refused()
     {
         var eve = _world.Join("Eve");
+        eve.Call(Compass.Calls.Race(new(Laps: 2, Boats: 1)));
+
+        var call = eve.BeginCall(Compass.Calls.Race(new(Laps: 2, Boats: 0)));
+        _world.AdvanceUntil(() => call.IsDone);
+
+        Assert.Equal("the reducer failed", call.Error);
+    }
+
+    [Fact]
+    public void A_client_keeps_a_row_whose_constructor_refuses_its_rounded_update()
+    {
+        var (eve, ada) = (_world.Join("Eve"), _world.Join("Ada"));
+        List<string> failures = [];
+        ada.ClientCore.Cache.PredictionFailed = (rule, _) => failures.Add(rule);
+        eve.Call(Compass.Calls.Reef(1));
+
+        eve.Call(Compass.Calls.Reef(0.01f));
+        _world.Advance(seconds: 1);
+
+        Assert.Equal(1, ada.Sees<Compass.Canvas>(1)!.Size);
+        Assert.Equal(["canvases"], failures);
+        Assert.Null(_world.Join("Bob").Sees<Compass.Canvas>(1));
+    }
+
+    [Fact]
+    public void Any_other_code_that_runs_away_faults_its_world_instead_of_blocking_the_thread()
+    {
         var error = Record.Exception(() =>
         {
-            eve.BeginCall(Compass.Calls.Spin("message", 150 * Huge));
+            _world.World(null).Requests.Post(() => _ = new Compass.Angle(150 * Huge), _ => { });
             _world.Advance(seconds: 1);
         });
 
         var report = $"{error} {string.Join(' ', _world.Log)}";
         Assert.Matches(@"Wrap \(RecordBudgetTests.cs:\d+\) took more than 100,000,000 steps outside", report);
+    }
+
+    [Fact]
+    public void A_call_during_which_such_code_runs_away_is_dropped()
+    {
+        var world = new TestWorld<Compass> { ExpectsExceptions = true, WorldFaulted = (_, _) => { } };
+        var eve = world.Join("Eve");
+        // The reducer's own budget has ended when its rows are undone.
+        world.World(null).Transactor.Db.RowChanged += (table, before, after) =>
+            _ = new Compass.Angle(before is Compass.Sign && after is null ? 150 * Huge : 0);
+
+        var call = eve.BeginCall(Compass.Calls.Relabel(steps: 0));
+        world.AdvanceUntil(() => call.IsDone, secondsMax: 5);
+
+        Assert.Contains("was dropped", call.Error, StringComparison.Ordinal);
     }
 
     /// <summary>What a modified client can send.</summary>
@@ -211,6 +263,26 @@ public sealed partial class RecordBudgetTests
             [Index]
             public int Last => Length == 0 ? 0 : Text[Length - 1];
         }
+
+        [Table(Name = "Canvases")]
+        public partial record Canvas([Key] int Id, [Precision(0.25)] float Size)
+        {
+            public float Size { get; init; } = Size > 0 ? Size : throw new ArgumentException("too small");
+        }
+
+        public readonly record struct Course(int Laps, int Boats)
+        {
+            public int LapsPerBoat => Laps / Boats;
+        }
+
+        [Table(Scope = Scope.Account)]
+        public partial record Best([Key] PeerId Player, [Key] Course Course, [Ranked] int Points);
+
+        [Reducer]
+        private void Reef(ReducerContext ctx, float size) => Canvases.Put(new Canvas(1, size));
+
+        [Reducer]
+        private void Race(ReducerContext ctx, Course course) => Bests.Put(new Best(ctx.Sender, course, 1));
 
         [Reducer]
         private void Stow(ReducerContext ctx, string kind, int amount)

@@ -420,6 +420,12 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         }
     }
 
+    internal override bool RefusesValues(ReadOnlySpan<byte> row)
+    {
+        using var scope = Database.Meter.BeginRecord();
+        return TRow.TryRead(row, out _) == VerifyError.ValueInvalid;
+    }
+
     internal override int CountOfPlayer(PeerId owner) =>
         RowsOfPlayer(owner) is var rows && rows is OrderedMap<TKey, TRow> indexed ? indexed.Count : rows.Count();
 
@@ -638,6 +644,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
             index.Probe(row);
         foreach (var ranking in Typed.Rankings)
         {
+            KeyText(row);
             ranking.Score(row);
             ranking.Group?.Invoke(row);
         }

@@ -186,6 +186,9 @@ public abstract class Table
     /// <summary>Decodes a row without storing it. Returns null if the bytes are malformed.</summary>
     internal abstract object? ReadRow(ReadOnlySpan<byte> row);
 
+    /// <summary>Whether a row's bytes are well-formed, but one of its constructors throws.</summary>
+    internal abstract bool RefusesValues(ReadOnlySpan<byte> row);
+
     /// <summary>The rows that move between zones with a player.</summary>
     internal IEnumerable<object> RowsOf(PeerId owner) =>
         Definition.IsDerived ? []

@@ -35,7 +35,7 @@ public sealed class ClientCache
         _options = options ?? new ClientCacheOptions();
         _self = self;
         Simulation = new Simulation(new Database(definition)) { IsPrediction = true, StepFailed = OnStepFailed };
-        _deltas = new DeltaReader(Db, _options.RowsMax);
+        _deltas = new DeltaReader(Db, _options.RowsMax) { Skipped = OnRowSkipped };
         Predictor = new Predictor(this, _pending);
         _watches = new TableWatch[Db.Tables.Length];
         foreach (var table in Db.Tables)
@@ -94,7 +94,7 @@ public sealed class ClientCache
 
     /// <summary>
     /// Gets the reducer's name and the exception when a prediction throws anything but a rejection; once for each call.
-    /// It also gets the first exception of the motion, or of simulated code.
+    /// It also gets the first exception of the motion, of simulated code, or of a received row's constructor.
     /// </summary>
     public Action<string, Exception>? PredictionFailed { get; set; }
 
@@ -511,6 +511,13 @@ public sealed class ClientCache
     {
         _replica!.Failed = null;
         PredictionFailed?.Invoke(name, exception);
+    }
+
+    private void OnRowSkipped(Table table)
+    {
+        const string Advice = "A constructor has refused a rounded or smoothed value. Let it clamp the value instead.";
+        _deltas.Skipped = null;
+        PredictionFailed?.Invoke(table.Definition.Name, new InvalidOperationException(Advice));
     }
 
     private void OnStepFailed(Exception exception)

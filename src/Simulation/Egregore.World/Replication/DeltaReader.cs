@@ -72,6 +72,9 @@ internal sealed class DeltaReader(Database db, int rowsMax)
     /// <summary>Gets what each delta changes in the tables that have a <see cref="Table.Unpack"/>.</summary>
     public Action<ReadOnlyMemory<byte>>? Forwarded { get; set; }
 
+    /// <summary>Gets the table of a row whose constructor has refused its rounded values.</summary>
+    public Action<Table>? Skipped { get; set; }
+
     /// <summary>Applies a delta's sections as one transaction.</summary>
     /// <param name="reader">It stands after the header.</param>
     /// <param name="header">That header.</param>
@@ -119,7 +122,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
             foreach (var row in section.Rows.Values)
             {
                 TrackMotion(section, row);
-                if (TryDecode(section, row))
+                if (TryDecode(section, row) && row.Row is not null)
                     table.Swap(null, row.Row);
             }
         }
@@ -184,7 +187,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         foreach (var row in _changed)
         {
             if (isValid && row.IsChanged && table is { Unpack: null } && (isValid = TryDecode(section, row)))
-                table.Put(row.Row!);
+                Put(table, row);
             row.IsChanged = false;
         }
 
@@ -324,13 +327,32 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         row.IsChanged = true;
     }
 
+    private static void Put(Table table, Held row)
+    {
+        if (row.Row is not null)
+            table.Put(row.Row);
+    }
+
+    /// <summary>False if the row is malformed. A row that its constructor refuses keeps its last version.</summary>
     private bool TryDecode(Section section, Held row)
     {
         var (layout, newest) = (section.Layout, row.Newest);
         var size = layout.HeadBytes + newest.Tail.Length;
         _row = _row.Length < size ? new byte[2 * size] : _row;
         layout.Build(section.ValuesOf(newest), newest.Tail, _row);
-        return (row.Row = section.Table!.ReadRow(_row.AsSpan(0, size))) is not null;
+        var (table, bytes) = (section.Table!, _row.AsMemory(0, size));
+        if (table.ReadRow(bytes.Span) is { } decoded)
+        {
+            row.Row = decoded;
+            return true;
+        }
+
+        // Rounding and dead reckoning give values that the server never had, and so could not try.
+        var isInexact = table.Definition.Precisions.Count > 0 || table.Definition.SmoothFields.Count > 0;
+        if (!isInexact || !table.RefusesValues(bytes.Span))
+            return false;
+        Skipped?.Invoke(table);
+        return true;
     }
 
     private bool TryGrow(int bytes) => (_creditBytes -= Math.Max(0, bytes)) >= 0;
