@@ -12,7 +12,7 @@ public sealed partial class BorderTests
     private const int Near = 280;
     private const int OutOfSight = 700;
 
-    private readonly TestWorld _world = new TestWorld<Marches>(
+    private TestWorld _world = new TestWorld<Marches>(
         options: new() { Server = new() { ChatBytesPerSecond = 10_000 } }
     );
 
@@ -102,6 +102,7 @@ public sealed partial class BorderTests
     [Fact]
     public void A_player_whose_departure_cannot_be_stored_goes_on_in_an_idle_zone()
     {
+        _world = new TestWorld(() => new Marches { HasNpcs = false });
         var (ada, bob) = (JoinAt("Ada", 10), JoinAt("Bob", OutOfSight));
         _world.Advance(seconds: 30);
         _world.IsDiskFull = true;
@@ -329,14 +330,17 @@ public sealed partial class BorderTests
 
         public override int ZoneCells => 32;
 
-        public override IReadOnlyList<Module> Modules => [new NpcsModule(new Hermit())];
+        /// <summary>Their loop keeps a zone busy.</summary>
+        public bool HasNpcs { get; init; } = true;
+
+        public override IReadOnlyList<Module> Modules => HasNpcs ? [new NpcsModule(new Hermit())] : [];
 
         protected override IMotion Motion => new TopDown { Width = 768, Height = 16 };
 
         protected override void OnJoin(ReducerContext ctx)
         {
             Purses.Put(new Purse(ctx.Sender, 100));
-            if (!ctx.IsNpc(ctx.Sender))
+            if (!HasNpcs || !ctx.IsNpc(ctx.Sender))
                 Go(ctx, 240);
         }
 

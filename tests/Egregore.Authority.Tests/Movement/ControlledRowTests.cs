@@ -111,7 +111,7 @@ public sealed partial class ControlledRowTests
         world.Advance(seconds: 0.2);
         Assert.True(ada.Sees<Hero>(bob.Id)!.At.X > 10);
         bob.Stop();
-        world.Advance(seconds: 3);
+        world.Advance(seconds: 1.3);
 
         Assert.Equal(10, ada.Sees<Hero>(bob.Id)!.At.X);
     }
