@@ -124,7 +124,7 @@ internal sealed class TableReader(DeclarationContext context)
                 )
         );
 
-    /// <summary>Whether clients run a hand-written constructor or initializer with the empty value of a field.</summary>
+    /// <summary>Whether clients run a hand-written constructor or initializer with an empty field.</summary>
     private static bool ConstructsWithoutPrivateFields(INamedTypeSymbol record, IEnumerable<ISymbol> members) =>
         members.Any(member => Find(member, "Private") is not null)
         && record
