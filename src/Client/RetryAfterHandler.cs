@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 
 namespace Egregore;
 
@@ -32,7 +33,7 @@ internal sealed class RetryAfterHandler(Action<TimeSpan>? onWait = null)
     {
         for (var waited = TimeSpan.Zero; ; )
         {
-            var response = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            var response = await SendOnceAsync(request, cancellationToken).ConfigureAwait(false);
             if (
                 response is not { StatusCode: HttpStatusCode.TooManyRequests, Headers.RetryAfter.Delta: { } retryAfter }
             )
@@ -45,6 +46,19 @@ internal sealed class RetryAfterHandler(Action<TimeSpan>? onWait = null)
             response.Dispose();
             onWait?.Invoke(delay);
             await Task.Delay(delay, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<HttpResponseMessage> SendOnceAsync(HttpRequestMessage request, CancellationToken cancel)
+    {
+        try
+        {
+            return await base.SendAsync(request, cancel).ConfigureAwait(false);
+        }
+        // .NET does not wrap the error if a server closes its port between the handshake and the first byte.
+        catch (SocketException e)
+        {
+            throw new HttpRequestException(HttpRequestError.ConnectionError, e.Message, e);
         }
     }
 }

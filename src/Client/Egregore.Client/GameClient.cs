@@ -190,7 +190,12 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         {
             var login = new ServerLogin(http);
             var seed = await ServerLogin.AwaitMoveAsync(() => login.SeedAsync(limit.Token), limit.Token);
-            var playerKey = hasAccounts ? await login.PlayerKeyAsync(key, options.Token, limit.Token) : key.PublicKey;
+            var playerKey = hasAccounts
+                ? await ServerLogin.AwaitMoveAsync(
+                    () => login.PlayerKeyAsync(key, options.Token, limit.Token),
+                    limit.Token
+                )
+                : key.PublicKey;
             // Only the game's own timeout ends a search for a match.
             if (options.Room?.Source == RoomChoice.RoomSource.Match)
                 limit.CancelAfter(Timeout.Infinite);

@@ -24,6 +24,7 @@ public sealed class ServerLogin(HttpClient http)
     private const int RetriesMax = 15;
     private const int MoveRetryMs = 250;
     private const int MoveAttemptsMax = 40;
+    private const int ClosedPortAttemptsMax = 3;
     private const int TimeoutMs = 20_000;
 
     private Uri _node = Folder(http.BaseAddress!);
@@ -73,20 +74,32 @@ public sealed class ServerLogin(HttpClient http)
     }
 
     /// <summary>Repeats a step of joining while its world moves to another node or version, for some seconds.</summary>
+    /// <remarks>
+    /// When one version passes its port to the next, open connections end, and new ones are refused for a moment. That
+    /// looks like a server that is down, so the wait is short unless the server has announced a move.
+    /// </remarks>
     internal static async Task<T> AwaitMoveAsync<T>(Func<Task<T>> step, CancellationToken cancel)
     {
+        var attemptsMax = ClosedPortAttemptsMax;
         for (var attempt = 1; ; attempt++)
         {
             try
             {
                 return await step();
             }
-            catch (HttpRequestException e)
-                when (e.StatusCode == HttpStatusCode.MisdirectedRequest && attempt < MoveAttemptsMax)
+            catch (HttpRequestException e) when (e.StatusCode == HttpStatusCode.MisdirectedRequest || IsClosed(e))
             {
+                if (e.StatusCode == HttpStatusCode.MisdirectedRequest)
+                    attemptsMax = MoveAttemptsMax;
+                if (attempt >= attemptsMax)
+                    throw;
                 await Task.Delay(MoveRetryMs, cancel);
             }
         }
+
+        static bool IsClosed(HttpRequestException e) =>
+            e.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.ResponseEnded
+            || e is { HttpRequestError: HttpRequestError.Unknown, InnerException: IOException };
     }
 
     /// <summary>Says why a request has not reached the server, and what to check. Null for any other failure.</summary>

@@ -5,7 +5,9 @@ using System.Text.Json;
 using Egregore.Authority.Sessions;
 using Egregore.Client;
 using Egregore.Server.Nodes;
+using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
+using Egregore.Server.Transport;
 using Egregore.World;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -61,11 +63,9 @@ public sealed partial class TakeoverTests : IAsyncLifetime, IDisposable
         Assert.NotEmpty(await Current.Worlds.SaveRoomAsync("match"));
         await UntilAsync(() => bob.Table<Arcade.Point, int>().Count == 2 && ada.Table<Arcade.Point, int>().Count == 1);
 
+        var succession = Current.Server.Services.GetRequiredService<Succession>();
         await LeaveAsync(ada, dan);
-        await UntilAsync(() =>
-            _servers[0].Exited.IsCompleted
-            && Current.Server.Services.GetRequiredService<Succession>().Predecessors is []
-        );
+        await UntilAsync(() => _servers[0].Exited.IsCompleted && succession.Predecessors is []);
         var eve = await JoinAsync("match");
         Assert.Equal("two", await VersionOfAsync(eve));
         Assert.Equal(1, eve.Table<Arcade.Point, int>().Count);
@@ -144,8 +144,31 @@ public sealed partial class TakeoverTests : IAsyncLifetime, IDisposable
         await old.Server.Services.GetRequiredService<HostedWorlds>().DrainAsync();
         var joining = JoinAsync("next");
         await Task.Delay(500);
+        // For a moment, neither version has the port.
+        await old.Server.Services.GetRequiredService<Listeners>().UnbindPublicAsync();
+        await Task.Delay(500);
         await StartAsync("two");
         Assert.Equal("two", await VersionOfAsync(await joining));
+    }
+
+    [Fact]
+    public async Task A_server_that_unregisters_while_its_successor_looks_for_it_causes_no_error()
+    {
+        const int Rounds = 5_000;
+        var path = Path.Combine(_folder.Path, "1.lock");
+
+        await Task.WhenAll(Task.Run(TakeAndRemove), Task.Run(TakeAndRemove));
+
+        Assert.False(File.Exists(path));
+
+        void TakeAndRemove()
+        {
+            for (var round = 0; round < Rounds; round++)
+            {
+                if (FileLock.TryTake(path) is { } held)
+                    FileLock.Remove(held);
+            }
+        }
     }
 
     [Fact]

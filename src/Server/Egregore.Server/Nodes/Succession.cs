@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -237,10 +238,12 @@ internal sealed partial class Succession(IServiceProvider services, ServerOption
     }
 
     private static bool IsNoAnswer(Exception e) =>
-        e
-            is EgregoreEnvironmentException { InnerException: HttpRequestException or TaskCanceledException }
-                or InvalidOperationException
-                or JsonException;
+        e is InvalidOperationException or JsonException
+        || (e is EgregoreEnvironmentException && IsConnectionFailure(e.InnerException));
+
+    /// <summary>.NET does not wrap the error if a port closes between the handshake and the first byte.</summary>
+    private static bool IsConnectionFailure(Exception? e) =>
+        e is HttpRequestException or SocketException or TaskCanceledException;
 
     private T Get<T>()
         where T : notnull => services.GetRequiredService<T>();
@@ -317,7 +320,7 @@ internal sealed partial class Succession(IServiceProvider services, ServerOption
                 _ => await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync(),
             };
         }
-        catch (Exception e) when (e is HttpRequestException or TaskCanceledException)
+        catch (Exception e) when (IsConnectionFailure(e))
         {
             throw new EgregoreEnvironmentException(e.Message, e);
         }

@@ -3,6 +3,12 @@ namespace Egregore.Server.Sqlite;
 /// <summary>Locks between processes. The system releases one when its holder ends, even after SIGKILL.</summary>
 internal static class FileLock
 {
+    /// <summary>The <see cref="Exception.HResult"/> of a conflict: ERROR_SHARING_VIOLATION, or EWOULDBLOCK.</summary>
+    private static readonly int Conflict =
+        OperatingSystem.IsWindows() ? unchecked((int)0x80070020)
+        : OperatingSystem.IsLinux() ? 11
+        : 35;
+
     /// <summary>Creates the file if it is missing. Returns null if another holder has it.</summary>
     public static FileStream? TryTake(string path)
     {
@@ -10,7 +16,8 @@ internal static class FileLock
         {
             return new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 0);
         }
-        catch (IOException) when (File.Exists(path))
+        // The holder may have removed the file since the conflict.
+        catch (IOException e) when (e.HResult == Conflict || File.Exists(path))
         {
             return null;
         }
