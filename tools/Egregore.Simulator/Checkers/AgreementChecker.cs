@@ -106,8 +106,8 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Server
             ?? Whole<Press.Bulletin>()
             ?? Part<Economy.Pile>(pile => IsNear(pile.At))
             ?? Part<Timers.Tree>(tree => IsNear(tree.At))
-            ?? Resting<Pawns.Hero>(hero => hero.Player)
-            ?? Resting<Pawns.Cart>(cart => cart.Driver)
+            ?? Resting<Pawns.Hero>(hero => hero.Player, hero => hero.At)
+            ?? Resting<Pawns.Cart>(cart => cart.Driver, cart => cart.At)
             ?? Part<Badges.Badge>(badge => IsViewer(badge.Player) || IsNeighbour(badge.Player))
             ?? Seen(cards.Select(card => card with { Back = "" }), card => IsSeated(card.Player))
             ?? Seen(letters, letter => IsSeated(confidants[letter.Author]))
@@ -125,13 +125,13 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Server
         (string, string)? Seen<TRow>(IEnumerable<TRow> allowed, Func<TRow, bool> isRequired)
             where TRow : class, IFlatTable<TRow> => Compare(ServerRows.In<TRow>(client), allowed, isRequired);
 
-        // Bots never stand still.
-        (string, string)? Resting<TRow>(Func<TRow, PeerId> seatOf)
+        // Bots never stand still. A seat's row that is out of range comes only with the corrections of its prediction.
+        (string, string)? Resting<TRow>(Func<TRow, PeerId> seatOf, Func<TRow, Position> placeOf)
             where TRow : class, IFlatTable<TRow> =>
             Compare(
                 ServerRows.In<TRow>(client).Where(row => BotSeats.Find(db, seatOf(row)) is null),
                 ServerRows.In<TRow>(db),
-                row => IsViewer(seatOf(row))
+                row => IsViewer(seatOf(row)) && (player.ClientCore.Cache.Predictor.IsOn || IsNear(placeOf(row)))
             );
 
         bool IsSeated(PeerId seat) =>

@@ -28,12 +28,12 @@ internal static class ReplayChecker
     }
 
     /// <summary>A rollback room's replay must play to its end.</summary>
-    public static Failure? CheckMatch(TestWorld test, byte[] file, RunLog log)
+    public static Failure? CheckMatch(Game game, byte[] file, RunLog log)
     {
         if (file.Length == 0)
             return null;
         log.Count("replays played");
-        var replay = test.LoadReplay(file);
+        var replay = new TestReplay(game, file);
         replay.Advance((replay.EndMs - replay.StartMs) / 1_000.0);
         return null;
     }

@@ -184,7 +184,9 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
                 Context.Ledger.Settle(entry, result.Code, result.Text);
         };
         core.Cache.PredictionFailed += (_, exception) => Context.Log.Fail(Failure.Of(exception));
-        core.ReplayReceived += file => Context.Log.Fail(ReplayChecker.CheckMatch(World, file, Context.Log));
+        // A replay may still be on its way when the next release starts.
+        var game = World.NewGame();
+        core.ReplayReceived += file => Context.Log.Fail(ReplayChecker.CheckMatch(game, file, Context.Log));
     }
 
     protected override void Send(ReducerCall call, Ledger.Entry entry, DeterministicRandom random) =>
