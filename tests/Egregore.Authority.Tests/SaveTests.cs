@@ -162,6 +162,20 @@ public sealed partial class SaveTests
     }
 
     [Fact]
+    public void The_loops_of_a_room_whose_load_was_rejected_pay_nothing_out()
+    {
+        var world = new TestWorld<Lottery>();
+        var ada = world.Join("Ada", "table");
+        ada.Call(Lottery.Calls.WinAndSave());
+        world.Advance(2);
+
+        Assert.Throws<ReducerRejectedException>(() => ada.Load(0));
+        world.Advance(2);
+
+        Assert.Equal(1, Assert.Single(world.Rows<Lottery.Wallet>()).Coins);
+    }
+
+    [Fact]
     public void New_keys_cannot_fill_the_servers_memory_with_saves()
     {
         var world = new TestWorld<Cellar>(options: new() { Server = new() { Shared = new() { SavesMiBMax = 1 } } });
@@ -285,6 +299,36 @@ public sealed partial class SaveTests
             {
                 Wallets.Put(new(stake.Player, Wallets.Find(stake.Player)!.Coins + stake.Coins));
                 Stakes.Delete(stake.Player);
+            }
+        }
+    }
+
+    internal sealed partial class Lottery : Game
+    {
+        [Table(Scope = Scope.Account)]
+        public partial record Wallet([Key] PeerId Player, int Coins);
+
+        [Table]
+        public partial record Prize([Key] PeerId Player);
+
+        public override int SaveSlots => 1;
+
+        protected override void OnLoad(ReducerContext ctx, SavedRoom save) => throw ctx.Reject("The draw is over.");
+
+        [Reducer]
+        private void WinAndSave(ReducerContext ctx)
+        {
+            Prizes.Put(new(ctx.Sender));
+            ctx.Save(0);
+        }
+
+        [Reducer(EveryMs = 500)]
+        private void PayOut(ReducerContext ctx)
+        {
+            foreach (var prize in Prizes.Rows)
+            {
+                Wallets.Put(new(prize.Player, (Wallets.Find(prize.Player)?.Coins ?? 0) + 1));
+                Prizes.Delete(prize.Player);
             }
         }
     }

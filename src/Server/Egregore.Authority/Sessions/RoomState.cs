@@ -18,18 +18,21 @@ internal sealed class RoomState
     private readonly Table<KeptRoom, int> _rows;
 
     /// <param name="game">The world's game.</param>
-    /// <param name="transactor">Its rows. Its loops pause while the room is not created, and once it is closed.</param>
+    /// <param name="transactor">Its rows. Its loops run from the room's creation or load until it is closed.</param>
     /// <param name="isZone">Whether it is a part of the main world, which <c>OnCreate</c> has run for.</param>
     public RoomState(Game game, Transactor transactor, bool isZone)
     {
         (_game, _transactor, _rows) = (game, transactor, transactor.Db.Table<KeptRoom, int>());
         HandlesCreate = !isZone && game.HandlesCreate;
-        transactor.Scheduler.RunsLoops = () => IsCreated && ClosedBecause is null;
+        transactor.Scheduler.RunsLoops = () => IsCreated && !AwaitsLoad && ClosedBecause is null;
     }
 
     public bool HandlesCreate { get; }
 
     public bool IsCreated => !HandlesCreate || _rows.Find(0) is { IsCreated: true };
+
+    /// <summary>Whether it has a save's rows, but <c>OnLoad</c> has not succeeded. No player knows its name.</summary>
+    public bool AwaitsLoad => _rows.Find(0) is { IsCopy: true, IsCreated: false };
 
     /// <summary>The game's reason; null while the room is not closed.</summary>
     public string? ClosedBecause => _rows.Find(0) is { IsClosed: true } room ? room.Reason : null;

@@ -55,6 +55,8 @@ internal sealed class SaveImage
     public RoomOrder WriteTo(IJournalStore journal, PeerId device, long nowMs)
     {
         var (db, scheduled) = (_transactor.Db, _transactor.Definition.Scheduled);
+        // The room runs before the order arrives, and also if the game rejects it.
+        db.Table<KeptRoom, int>().ApplyRow(0, new KeptRoom { Reason = "", IsCopy = true });
         var images = Array.FindAll(db.DurableImages(), image => image.Definition != scheduled);
         SnapshotJob
             .OfRows(db.Definition, images, _transactor.Journal.Retained, _transactor.Transaction, nowMs)
