@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Text;
 
 namespace Egregore.Simulator;
@@ -17,12 +18,16 @@ internal sealed class Campaign(int shrinkRunsMax = Campaign.ShrinkRunsDefault)
     /// <inheritdoc cref="RunLog.Counts"/>
     public SortedDictionary<string, long> Counts { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Combines the <see cref="RunLog.Checksum"/> of each run.</summary>
+    public uint Checksum { get; private set; }
+
     /// <summary>Plays one seed. Returns its report if it fails, and null if it passes.</summary>
     public string? Play(ulong seed, CancellationToken cancel = default)
     {
         var script = Script.Draw(seed);
         var log = Run.Play(script);
         Runs++;
+        Checksum = BitOperations.Crc32C(Checksum, log.Checksum);
         foreach (var (what, count) in log.Counts)
             Counts[what] = Counts.GetValueOrDefault(what) + count;
         if (log.Failure is not { } failure)

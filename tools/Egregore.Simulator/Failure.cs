@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Numerics;
 
 namespace Egregore.Simulator;
 
@@ -62,6 +63,15 @@ internal sealed class RunLog
 
     /// <summary>The first failure; null while all properties hold.</summary>
     public Failure? Failure { get; private set; }
+
+    /// <summary>The CRC-32C of the messages from the server. A pure refactoring leaves it as it is.</summary>
+    public uint Checksum { get; private set; }
+
+    public void Hear(ReadOnlySpan<byte> message)
+    {
+        foreach (var one in message)
+            Checksum = BitOperations.Crc32C(Checksum, one);
+    }
 
     public void Tell(string line) => Story.Add(line);
 

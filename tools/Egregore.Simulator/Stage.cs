@@ -18,7 +18,7 @@ internal sealed class Stage
         Log = log;
         Machine = new Machine(seed, features, log);
         Ledger = new Ledger(log);
-        var wiretap = new Wiretap(new SecretChecker(World, features, log), new LimitChecker(Machine, log));
+        var wiretap = new Wiretap(new SecretChecker(World, features, log), new LimitChecker(Machine, log), log);
         var context = new DeviceContext(World, Ledger, wiretap, log);
 
         var honest = Enumerable.Range(0, HonestKeys).Select(i => NewHonest($"{(char)('A' + i)}", NewKey())).ToArray();

@@ -42,6 +42,7 @@ public sealed class SimulatorTests
 
         Assert.Equal(first.Story, second.Story);
         Assert.Equal(first.Counts, second.Counts);
+        Assert.Equal(first.Checksum, second.Checksum);
     }
 
     [Fact]

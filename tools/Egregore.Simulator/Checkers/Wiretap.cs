@@ -4,7 +4,7 @@ using Egregore.Wire;
 namespace Egregore.Simulator.Checkers;
 
 /// <summary>Shows the checkers all that a device receives: on its socket, as a datagram, or over a link.</summary>
-internal sealed record Wiretap(SecretChecker Secrets, LimitChecker Limits)
+internal sealed record Wiretap(SecretChecker Secrets, LimitChecker Limits, RunLog Log)
 {
     /// <param name="device">The receiver.</param>
     /// <param name="from">The other end of a direct link; none for the server.</param>
@@ -15,6 +15,9 @@ internal sealed record Wiretap(SecretChecker Secrets, LimitChecker Limits)
         Secrets.SearchNews(device, message);
         if (!from.IsNone || EnvelopeCodec.TryRead(message, out var envelope) != VerifyError.None)
             return;
+        // Signatures differ from run to run.
+        var mayBeSigned = envelope.HasSender || envelope.Header.Kind is Kind.Trust or Kind.Handoff;
+        Log.Hear(mayBeSigned ? [(byte)envelope.Header.Kind] : message);
         if (envelope.HasSender)
             Limits.OnForwarded(device, envelope);
         else if (envelope.Header.Kind == Kind.Neighbours)

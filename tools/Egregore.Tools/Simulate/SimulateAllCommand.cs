@@ -48,7 +48,7 @@ internal sealed class SimulateAllCommand : Command
 
         foreach (var (what, count) in result.GetValue(_counts) ? campaign.Counts : [])
             Console.WriteLine($"{count, 10} {what}");
-        Console.WriteLine($"{campaign.Runs} seeds, {campaign.FailedRuns} failed");
+        Console.WriteLine($"{campaign.Runs} seeds, {campaign.FailedRuns} failed; checksum {campaign.Checksum:x8}");
         return campaign.FailedRuns == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 }
