@@ -11,7 +11,7 @@ const TOOLS = 'tools/Egregore.Tools/bin/Release/net10.0/Egregore.Tools.dll';
 export const TOOLS_DLL = inClone(TOOLS);
 export const TOUR_DLL = inClone('samples/Tour/host/bin/Release/net10.0/Tour.Host.dll');
 const CLIENT = 'web/dist/egregore.js';
-const TAB_SOURCES = ['Client', 'Netcode', 'Packages/Egregore/tab', 'Protocol', 'Sdk', 'Simulation'].map(
+const TAB_SOURCES = ['Client', 'Packages/Egregore/tab', 'Protocol', 'Sdk', 'Simulation'].map(
   (folder) => `src/${folder}`,
 );
 

@@ -14,7 +14,7 @@ const SCHEMAS = {
   'src/modules/voice/voice_generated.ts': '../modules/Voice/Egregore.Voice.Server/voice.fbs',
 };
 const FRAME = '../src/Client/Egregore.Tab/Format/FrameFormat.cs';
-const NEIGHBOUR = '../src/Netcode/Replicated/Client/Neighbour.cs';
+const NEIGHBOUR = '../src/Client/Egregore.Peer/Replication/Neighbour.cs';
 
 const SIZES = {
   bool: 1,

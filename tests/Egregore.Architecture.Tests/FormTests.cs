@@ -42,10 +42,7 @@ public sealed class FormTests
         Assert.True(tooLong.Count == 0, $"longer than {ColumnsMax} columns:\n{string.Join('\n', tooLong)}");
     }
 
-    /// <summary>
-    /// A subfolder may only group files, and what games use is in <c>Egregore</c> wherever it lies. The files of
-    /// <c>src/Netcode</c> are in no project's folder.
-    /// </summary>
+    /// <summary>A subfolder may only group files, and what games use is in <c>Egregore</c> anywhere.</summary>
     [Theory]
     [InlineData("src")]
     [InlineData("modules")]
