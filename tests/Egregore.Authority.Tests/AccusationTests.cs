@@ -1,6 +1,6 @@
-using Egregore.Authority.Sessions;
-using Egregore.Immunity;
+using Egregore.Authority.Immunity;
 using Egregore.Wire;
+using Egregore.World.Immunity;
 
 namespace Egregore.Authority.Tests;
 

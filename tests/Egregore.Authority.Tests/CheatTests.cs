@@ -1,10 +1,10 @@
 using Egregore.Authority.Tests.Support;
-using Egregore.Immunity;
 using Egregore.Judges;
 using Egregore.Peer;
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Immunity;
 
 namespace Egregore.Authority.Tests;
 

@@ -2,7 +2,7 @@ using Egregore.Authority.Tests.Support;
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 
 namespace Egregore.Authority.Tests;
 

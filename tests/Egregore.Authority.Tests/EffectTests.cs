@@ -210,7 +210,7 @@ public sealed partial class EffectTests
         _world = Start(new EffectOptions { RunningMax = 2 });
         _world.ExpectsExceptions = true;
         _world.Http.Respond = _ => null;
-        for (var i = 0; i < EffectHost.FailedMax + 2; i++)
+        for (var i = 0; i < EffectRunner.FailedMax + 2; i++)
             _world.Call(Shop.Calls.Announce($"{i}"));
         _world.Advance(seconds: 29);
         Assert.Equal(2, _world.Http.Requests.Count);

@@ -155,7 +155,7 @@ public sealed class LeaderboardTests
     {
         var world = new TestWorld<League>();
         var players = Enumerable
-            .Range(0, Shared.LeaderboardHost.ViewsPerTickMax)
+            .Range(0, Shared.LeaderboardRefresher.ViewsPerTickMax)
             .Select(i => world.Join($"P{i}"))
             .ToArray();
         var boards = players.Concat(players).Select(player => player.Leaderboard("records.wins")).ToArray();

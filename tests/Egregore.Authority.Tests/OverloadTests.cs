@@ -2,7 +2,7 @@ using Egregore.Authority.Tests.Support;
 using Egregore.Authority.Zones;
 using Egregore.Testing;
 using Egregore.Wire;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 
 namespace Egregore.Authority.Tests;
 

@@ -1,8 +1,8 @@
 using Egregore.Authority.Telemetry;
 using Egregore.Authority.Tests.Support;
-using Egregore.Immunity;
 using Egregore.Testing;
 using Egregore.Wire;
+using Egregore.World.Immunity;
 
 namespace Egregore.Authority.Tests;
 

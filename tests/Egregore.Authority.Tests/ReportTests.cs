@@ -1,7 +1,7 @@
 using Egregore.Authority.Telemetry;
 using Egregore.Authority.Tests.Support;
-using Egregore.Immunity;
 using Egregore.Wire;
+using Egregore.World.Immunity;
 
 namespace Egregore.Authority.Tests;
 

@@ -1,4 +1,4 @@
-using Egregore.Authority.Sessions;
+using Egregore.Authority.Immunity;
 using Egregore.Wire;
 
 namespace Egregore.Authority.Tests;

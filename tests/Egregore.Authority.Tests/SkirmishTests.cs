@@ -609,7 +609,7 @@ public abstract class SkirmishTests(bool isReplicated)
         /// <summary>The size of what follows a confirmation's inputs. <c>TickRecorder</c> has the format.</summary>
         private static int EntryBytesOf(ReadOnlySpan<byte> confirmation)
         {
-            var at = World.Interest.SnapshotHeader.SizeBytes + 1 + sizeof(uint);
+            var at = World.Replication.SnapshotHeader.SizeBytes + 1 + sizeof(uint);
             for (var slots = confirmation[at++]; slots > 0; slots--)
                 at += 2 + (confirmation[at + 1] * (1 + Unsafe.SizeOf<TopDownInput>()));
             return confirmation.Length - at;

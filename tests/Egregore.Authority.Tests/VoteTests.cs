@@ -1,9 +1,9 @@
 using Egregore.Authority.Telemetry;
 using Egregore.Authority.Tests.Support;
-using Egregore.Immunity;
 using Egregore.Testing;
 using Egregore.Wire;
-using Egregore.World.Interest;
+using Egregore.World.Immunity;
+using Egregore.World.Replication;
 
 namespace Egregore.Authority.Tests;
 

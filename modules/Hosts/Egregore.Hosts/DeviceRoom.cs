@@ -4,6 +4,7 @@ using Egregore.Authority;
 using Egregore.Authority.Effects;
 using Egregore.Authority.Faults;
 using Egregore.Authority.Identity;
+using Egregore.Authority.Immunity;
 using Egregore.Authority.Loop;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;

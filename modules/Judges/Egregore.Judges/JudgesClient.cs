@@ -1,6 +1,6 @@
-using Egregore.Immunity;
 using Egregore.Modules;
 using Egregore.Wire;
+using Egregore.World.Immunity;
 
 namespace Egregore.Judges;
 

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using Egregore.Modules;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 
 namespace Egregore.Voxels;
 

@@ -1,10 +1,10 @@
 using System.Text;
-using Egregore.Immunity;
 using Egregore.Peer.Mesh;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
-using Egregore.World.Interest;
+using Egregore.World.Immunity;
+using Egregore.World.Replication;
 
 namespace Egregore.Peer;
 

@@ -2,6 +2,7 @@ using Egregore.Authority;
 using Egregore.Authority.Effects;
 using Egregore.Authority.Faults;
 using Egregore.Authority.Identity;
+using Egregore.Authority.Immunity;
 using Egregore.Authority.Loop;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Shared;

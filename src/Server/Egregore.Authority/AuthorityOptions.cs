@@ -1,7 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using Egregore.Authority.Effects;
-using Egregore.Authority.Interest;
 using Egregore.Authority.Matchmaking;
+using Egregore.Authority.Replication;
 using Egregore.Authority.Shared;
 using Egregore.Authority.Zones;
 using Egregore.Wire;

@@ -1,5 +1,6 @@
 using Egregore.Authority.Effects;
 using Egregore.Authority.Identity;
+using Egregore.Authority.Immunity;
 using Egregore.Authority.Links;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;

@@ -1,7 +1,7 @@
-using Egregore.Authority.Interest;
+using Egregore.Authority.Replication;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 using Egregore.World.Zones;
 using static Egregore.Authority.OptionBounds;
 

@@ -1,6 +1,9 @@
 using Egregore.Authority.Effects;
 using Egregore.Authority.Faults;
 using Egregore.Authority.Identity;
+using Egregore.Authority.Immunity;
+using Egregore.Authority.Joining;
+using Egregore.Authority.Leaving;
 using Egregore.Authority.Links;
 using Egregore.Authority.Loop;
 using Egregore.Authority.Movement;
@@ -87,7 +90,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         (Meter, Suspects) = (new WorldMeter(this, services.Activity), new Suspects(Log));
         Sessions = new SessionTable(options, setup.Room is null ? services.Departed : new(options.SessionsMax));
         Sender = new SessionSender(options, options.SessionsMax + SpectatorsMax, Log, _time);
-        Links = new LinkHost(this, LinkHost.PolicyOf(Game, setup.Definition, options), setup.Room, services);
+        Links = new LinkControl(this, LinkControl.PolicyOf(Game, setup.Definition, options), setup.Room, services);
         Modules = new ModuleSet(Log);
         _queue = new CommandQueue(CommandsMax, services.Budgets);
         Transactor = Recover(setup, out var shared);
@@ -104,7 +107,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         };
         var zone = setup.Room is null && ZoneId.TryParse(Name, out var named) ? named : default;
         Room = new RoomState(Game, Transactor, isZone: zone != default);
-        Chat = new ChatHost(options, Sessions, Transactor, services.Sanctions, Game.Hooks.FiltersChat, _time);
+        Chat = new ChatRelay(options, Sessions, Transactor, services.Sanctions, Game.Hooks.FiltersChat, _time);
         if (setup.Room is { } room)
         {
             var idleSeconds = Game.RoomIdleSeconds;
@@ -134,13 +137,13 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
             }
         );
         if (Definition.FindReducer(EffectCalls.Reducer) is not null)
-            Effects = new EffectHost(this, options.Effects, services, gameLog, setup.Log);
+            Effects = new EffectRunner(this, options.Effects, services, gameLog, setup.Log);
         if (Definition.Motion is IMotion rules)
         {
             Motion = new MotionHost(this, Game, rules, options, (uint)Random.Next(int.MaxValue));
             Moderation = new Moderation(Transactor, Sessions, services.Reputation, Motion, Suspects);
             Transactor.Context.Kicked = Moderation.Kick;
-            Bots = Definition.Bot is null ? null : new BotHost(this, Motion);
+            Bots = Definition.Bot is null ? null : new BotSeating(this, Motion);
         }
 
         var loopOptions = new WorldLoopOptions
@@ -163,7 +166,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         {
             // The trimmer removes zones and statistics from a browser's server.
             if (!OperatingSystem.IsBrowser() && setup.Room is null && Definition.ZoneCells > 0 && Motion is not null)
-                Zone = new ZoneHost(this, zone, options, services, setup.Log);
+                Zone = new ZoneRunner(this, zone, options, services, setup.Log);
             Shedder = Zone?.Load.Shedder ?? new LoadShedder(options.ZoneLoad, dilatesTime: false);
             Router = new MessageRouter(options, Definition, Sessions, _queue, services, Zone?.Ghosts, Links, Log);
             Modules.Start(this, services);
@@ -252,9 +255,9 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
 
     public RoomStatus Status { get; }
 
-    public ChatHost Chat { get; }
+    public ChatRelay Chat { get; }
 
-    public LinkHost Links { get; }
+    public LinkControl Links { get; }
 
     public ModuleSet Modules { get; }
 
@@ -267,7 +270,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     public RoomSeats? Seats { get; }
 
     /// <summary>Null if the game has no effects.</summary>
-    public EffectHost? Effects { get; }
+    public EffectRunner? Effects { get; }
 
     /// <summary>Null if the game has no motion.</summary>
     public MotionHost? Motion { get; }
@@ -276,10 +279,10 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     public Moderation? Moderation { get; }
 
     /// <summary>Null if the game has no <c>[Bot]</c> method.</summary>
-    public BotHost? Bots { get; }
+    public BotSeating? Bots { get; }
 
     /// <summary>Null if the world is not divided into zones.</summary>
-    public ZoneHost? Zone { get; }
+    public ZoneRunner? Zone { get; }
 
     /// <summary>Null for a room: only the main world has detailed statistics.</summary>
     public WorldStatistics? Statistics { get; }

@@ -1,5 +1,5 @@
-using Egregore.Authority.Interest;
-using Egregore.World.Interest;
+using Egregore.Authority.Replication;
+using Egregore.World.Replication;
 
 namespace Egregore.Authority.Tests.Interest;
 

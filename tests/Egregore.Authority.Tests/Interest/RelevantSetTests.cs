@@ -1,4 +1,4 @@
-using Egregore.Authority.Interest;
+using Egregore.Authority.Replication;
 
 namespace Egregore.Authority.Tests.Interest;
 

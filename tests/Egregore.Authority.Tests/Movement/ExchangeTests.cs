@@ -5,6 +5,7 @@ using Egregore.Server.Tests.Support;
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Immunity;
 using static Egregore.Authority.Tests.Movement.YardWorld;
 
 namespace Egregore.Authority.Tests.Movement;
@@ -328,7 +329,7 @@ public sealed class ExchangeTests
     [Fact]
     public void Nobody_exchanges_inputs_with_a_sanctioned_player()
     {
-        _world.Reputation().Convict(_world.Sessions().Find(_mallory.Id)!, Immunity.Offence.Pace, _world.NowMs);
+        _world.Reputation().Convict(_world.Sessions().Find(_mallory.Id)!, Offence.Pace, _world.NowMs);
         Play(seconds: 3);
 
         Assert.Equal((NeighbourPath.Server, 0), (Seen.Path, CountInputsForMallory(seconds: 2)));

@@ -4,7 +4,8 @@ using Egregore.Server.Tests.Support;
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Interest;
+using Egregore.World.Immunity;
+using Egregore.World.Replication;
 using static Egregore.Authority.Tests.Movement.YardWorld;
 
 namespace Egregore.Authority.Tests.Movement;
@@ -112,7 +113,7 @@ public sealed class ModifiedClientTests
     {
         var world = Yard.Start(() => new() { Fog = (_, _, _, _) => false, Spawn = Position.At(50, 50) }, false);
         var (ada, mallory) = (world.Join("Ada"), new Bot(world));
-        var vote = new Vote { Peer = ada.Id, Offence = (byte)Immunity.Offence.Reported };
+        var vote = new Vote { Peer = ada.Id, Offence = (byte)Offence.Reported };
 
         for (var i = 0; i < 10; i++, world.Advance(seconds: 0.2))
             mallory.Send(Kind.Vote, vote.ToArray());

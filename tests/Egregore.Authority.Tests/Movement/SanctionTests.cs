@@ -1,6 +1,7 @@
 using Egregore.Authority.Tests.Support;
 using Egregore.Testing;
 using Egregore.Wire;
+using Egregore.World.Immunity;
 
 namespace Egregore.Authority.Tests.Movement;
 
@@ -93,7 +94,7 @@ public sealed class SanctionTests
     {
         var world = Yard.Start(() => new() { BansCheaters = false });
         var mallory = world.Join("Mallory");
-        world.Reputation().Convict(world.Sessions().Find(mallory.Id)!, Immunity.Offence.Pace, world.NowMs);
+        world.Reputation().Convict(world.Sessions().Find(mallory.Id)!, Offence.Pace, world.NowMs);
         world.Advance(seconds: 10);
         Assert.Equal(["sanction 1"], world.Texts());
     }

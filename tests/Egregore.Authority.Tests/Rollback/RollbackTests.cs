@@ -1,5 +1,5 @@
 using System.Reflection;
-using Egregore.Authority.Movement;
+using Egregore.Authority.Rollback;
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World.Rollback;
@@ -557,7 +557,7 @@ public sealed class RollbackTests
         return (world, ada, bob);
     }
 
-    private static RollbackHost HostOf(TestWorld world) => world.World(null).Motion!.Ticks.Rollback!;
+    private static RollbackMatch HostOf(TestWorld world) => world.World(null).Motion!.Ticks.Rollback!;
 
     private static Rink.Puck PuckOf(TestWorld world) => world.Rows<Rink.Puck>()[0];
 

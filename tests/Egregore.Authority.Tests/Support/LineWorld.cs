@@ -1,3 +1,4 @@
+using Egregore.Authority.Immunity;
 using Egregore.Authority.Sessions;
 using Egregore.Testing;
 using Egregore.Wire;

@@ -1,7 +1,7 @@
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 
 namespace Egregore.Authority.Tests.Support;
 

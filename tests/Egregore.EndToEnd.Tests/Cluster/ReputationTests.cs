@@ -1,11 +1,12 @@
+using Egregore.Authority.Immunity;
 using Egregore.Authority.Sessions;
 using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
-using Egregore.Immunity;
 using Egregore.Server;
 using Egregore.Server.Hosting;
 using Egregore.Tools.Bench.Nodes;
 using Egregore.Wire;
+using Egregore.World.Immunity;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;

@@ -1,6 +1,6 @@
 using Egregore.Server.Tests.Support;
 using Egregore.Wire;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 
 namespace Egregore.Server.Tests;
 

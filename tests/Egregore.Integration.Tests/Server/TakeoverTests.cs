@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
-using Egregore.Authority.Sessions;
 using Egregore.Client;
 using Egregore.Server.Nodes;
 using Egregore.Server.Sqlite;

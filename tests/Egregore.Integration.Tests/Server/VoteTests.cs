@@ -1,14 +1,14 @@
 using System.Net;
 using System.Net.Http.Json;
 using Egregore.Authority.Faults;
-using Egregore.Authority.Sessions;
+using Egregore.Authority.Immunity;
 using Egregore.Authority.Telemetry;
-using Egregore.Immunity;
 using Egregore.Server.Api;
 using Egregore.Server.Hosting;
 using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
 using Egregore.Wire;
+using Egregore.World.Immunity;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;

@@ -1,8 +1,8 @@
-using Egregore.Immunity;
 using Egregore.Peer;
 using Egregore.SharedState;
 using Egregore.Testing;
 using Egregore.Wire;
+using Egregore.World.Immunity;
 
 namespace Egregore.Accounts.Tests;
 

@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Security.Cryptography;
 using Egregore.Accounts.Server;
-using Egregore.Authority.Sessions;
+using Egregore.Authority.Immunity;
 using Egregore.Client;
 using Egregore.Npcs;
 using Egregore.Payments;
@@ -12,6 +12,7 @@ using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Immunity;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using static Egregore.Storage.Tests.Homestead;
@@ -95,7 +96,7 @@ public sealed class StoredDataTests : IDisposable
         var penalty = services
             .GetRequiredService<ReputationService>()
             .FindPenalty(Eve, Written.ToUnixTimeMilliseconds());
-        Assert.Equal(Immunity.Offence.Equivocation, penalty?.Offence);
+        Assert.Equal(Offence.Equivocation, penalty?.Offence);
     }
 
     /// <summary>The room's journal has a save, whose bytes change with the engine's schemas.</summary>

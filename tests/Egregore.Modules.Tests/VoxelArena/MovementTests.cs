@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using Egregore;
 using Egregore.Voxels;
 using Egregore.World;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 using VoxelArena.Terrain;
 
 namespace VoxelArena.Tests;

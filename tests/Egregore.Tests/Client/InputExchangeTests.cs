@@ -1,8 +1,8 @@
-using Egregore.Immunity;
 using Egregore.Peer.Tests.Support;
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Immunity;
 
 namespace Egregore.Peer.Tests;
 

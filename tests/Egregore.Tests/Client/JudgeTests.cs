@@ -1,9 +1,9 @@
-using Egregore.Immunity;
 using Egregore.Judges;
 using Egregore.Modules;
 using Egregore.Peer.Tests.Support;
 using Egregore.Voxels;
 using Egregore.Wire;
+using Egregore.World.Immunity;
 
 namespace Egregore.Peer.Tests;
 

@@ -1,6 +1,6 @@
 using Egregore.Peer.Tests.Support;
 using Egregore.Testing;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 
 namespace Egregore.Peer.Tests;
 

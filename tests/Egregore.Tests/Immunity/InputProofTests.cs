@@ -1,6 +1,6 @@
 using Egregore.Wire;
 
-namespace Egregore.Immunity.Tests;
+namespace Egregore.World.Immunity.Tests;
 
 public sealed class InputProofTests : IDisposable
 {

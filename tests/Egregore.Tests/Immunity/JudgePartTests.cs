@@ -3,7 +3,7 @@ using Egregore.Modules;
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Immunity.Tests;
+namespace Egregore.World.Immunity.Tests;
 
 /// <summary>
 /// One client decides on sanctions while there is no server. The votes that it receives may be false.

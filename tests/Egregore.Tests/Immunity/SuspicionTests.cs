@@ -1,4 +1,4 @@
-namespace Egregore.Immunity.Tests;
+namespace Egregore.World.Immunity.Tests;
 
 public sealed class SuspicionTests
 {

@@ -1,5 +1,5 @@
 using Egregore.Authority;
-using Egregore.Authority.Sessions;
+using Egregore.Authority.Immunity;
 using Egregore.Peer.Mesh;
 using Egregore.Testing;
 using Egregore.Wire;

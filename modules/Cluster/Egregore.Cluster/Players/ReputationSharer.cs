@@ -1,4 +1,4 @@
-using Egregore.Authority.Sessions;
+using Egregore.Authority.Immunity;
 using Egregore.Cluster.Storage;
 using Microsoft.Extensions.Logging;
 using Npgsql;

@@ -1,6 +1,6 @@
-using Egregore.Immunity;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Immunity;
 using Egregore.World.Rollback;
 
 namespace Egregore.Peer;

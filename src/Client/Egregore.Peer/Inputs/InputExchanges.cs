@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
-using Egregore.Immunity;
 using Egregore.Peer.Mesh;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Immunity;
 
 namespace Egregore.Peer;
 

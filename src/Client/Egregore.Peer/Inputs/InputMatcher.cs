@@ -1,5 +1,5 @@
 using Egregore.World;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 
 namespace Egregore.Peer;
 

@@ -1,6 +1,6 @@
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 
 namespace Egregore.Peer;
 

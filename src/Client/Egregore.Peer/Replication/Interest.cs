@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 
 namespace Egregore.Peer;
 

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using Egregore.Wire;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 
 namespace Egregore.Peer;
 

@@ -1,7 +1,7 @@
-using Egregore.Immunity;
 using Egregore.Wire;
+using Egregore.World.Immunity;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Authority.Immunity;
 
 /// <summary>
 /// Counts the votes against players. The first vote opens a round, whose voters are the players who could see the

@@ -1,7 +1,7 @@
 using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Authority.Immunity;
 
 /// <summary>The evidence behind an incident, from the easiest to fake to the hardest.</summary>
 internal enum IncidentBasis : byte

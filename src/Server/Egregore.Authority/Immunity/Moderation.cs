@@ -1,10 +1,11 @@
 using Egregore.Authority.Movement;
+using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
-using Egregore.Immunity;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Immunity;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Authority.Immunity;
 
 /// <summary>
 /// One world's part of the immune system. Votes and reports only warn a player's neighbours. Only the server's own

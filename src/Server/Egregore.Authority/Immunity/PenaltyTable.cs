@@ -1,7 +1,7 @@
-using Egregore.Immunity;
 using Egregore.Wire;
+using Egregore.World.Immunity;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Authority.Immunity;
 
 /// <summary>The penalties for cheating, in rising order. The numbers are stored.</summary>
 internal enum PenaltyStep : byte

@@ -1,7 +1,7 @@
 using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Authority.Immunity;
 
 // The operator decides appeals, since the server would only repeat its own verdict.
 internal sealed partial class ReputationService

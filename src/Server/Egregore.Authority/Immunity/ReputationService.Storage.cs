@@ -1,8 +1,8 @@
 using Egregore.Authority.Telemetry;
-using Egregore.Immunity;
 using Egregore.Wire;
+using Egregore.World.Immunity;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Authority.Immunity;
 
 // The state that is persisted and shared with other nodes: penalties, reputations, the times of proofs, and appeals.
 internal sealed partial class ReputationService

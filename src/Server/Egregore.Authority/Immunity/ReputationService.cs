@@ -1,9 +1,10 @@
 using System.Globalization;
+using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
-using Egregore.Immunity;
 using Egregore.Wire;
+using Egregore.World.Immunity;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Authority.Immunity;
 
 /// <summary>
 /// The immune system's records for all worlds of a server: reputations, votes, penalties, appeals, and the incidents

@@ -1,6 +1,6 @@
 using Egregore.Wire;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Authority.Immunity;
 
 /// <summary>A player's hours of fair play and the hours that offences have cost it, as of a time.</summary>
 internal readonly record struct Reputation(double GoodHours, double WrongHours, long AtMs);

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Egregore.Wire;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Authority.Immunity;
 
 /// <summary>
 /// Signs device certificates and trust snapshots with the server's key. All players share one snapshot, which is

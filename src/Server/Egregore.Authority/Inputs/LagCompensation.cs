@@ -2,7 +2,7 @@ using Egregore.Authority.Sessions;
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Authority.Movement;
+namespace Egregore.Authority.Inputs;
 
 /// <summary>
 /// Rewinds other players to the moments at which the sender of a call drew them (Bernier, GDC 2001). The call chooses

@@ -1,8 +1,9 @@
+using Egregore.Authority.Rollback;
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Authority.Movement;
+namespace Egregore.Authority.Inputs;
 
 /// <summary>
 /// The inputs of one connection of a player, from their arrival until their tick. Each tick gets exactly one.

@@ -1,11 +1,13 @@
 using Egregore.Authority.Faults;
 using Egregore.Authority.Identity;
+using Egregore.Authority.Leaving;
 using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Authority.Joining;
 
 /// <summary>The steps of a join that are not repeated when its hello is tried again.</summary>
 internal enum HelloStage

@@ -1,9 +1,10 @@
 using Egregore.Authority.Loop;
 using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
 using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Authority.Leaving;
 
 /// <summary>
 /// Handles every way in which a session loses its connection or ends: drops, goodbyes, timeouts, kicks, handoffs and

@@ -1,7 +1,8 @@
 using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
 using Egregore.World;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Authority.Leaving;
 
 /// <summary>
 /// Watches who is absent from a rated match, and since when, and stores that for <see cref="RatedMatches"/> to judge.

@@ -1,14 +1,16 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using Egregore.Authority.Faults;
-using Egregore.Authority.Loop;
+using Egregore.Authority.Inputs;
+using Egregore.Authority.Rollback;
+using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 
-namespace Egregore.Authority.Movement;
+namespace Egregore.Authority.Loop;
 
 /// <summary>
 /// Runs a world's <see cref="Simulation"/> on the server's clock, with the inputs and calls of its players.
@@ -74,13 +76,13 @@ internal sealed class TickRunner
         };
         // In a rollback room, a player acts in the tick that it sees, so there is nothing to rewind.
         if (world.Definition.IsRollback)
-            Rollback = new RollbackHost(world, this, _runCalls);
+            Rollback = new RollbackMatch(world, this, _runCalls);
         else
             _simulation.Avatars.Rewind = Rewind;
     }
 
     /// <summary>Null in a replicated world.</summary>
-    public RollbackHost? Rollback { get; }
+    public RollbackMatch? Rollback { get; }
 
     public LagCompensation Rewind { get; }
 
@@ -117,7 +119,7 @@ internal sealed class TickRunner
         {
             // The ticks that the last connection has missed come before the keyframe, so that their events play.
             Viewer =
-                RollbackHost.Simulates(session) && session.Inputs!.Viewer is { } before
+                RollbackMatch.Simulates(session) && session.Inputs!.Viewer is { } before
                     ? new(before.AckedTick) { WantsKeyframe = true }
                     : null,
             CatchUp =
@@ -462,7 +464,7 @@ internal sealed class TickRunner
             _world.Commands.RunHeldCall(call.Session, call.Request, call.IsExcess);
             Rewind.End();
             call.Seat.Inputs!.VerifyCall(tick, call.Request);
-            RollbackHost.OnCall(call.Session);
+            RollbackMatch.OnCall(call.Session);
         }
         catch (Exception e) when (MessageFaultException.ShouldWrap(e))
         {

@@ -1,3 +1,4 @@
+using Egregore.Authority.Rollback;
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
 
@@ -34,7 +35,7 @@ internal sealed partial class MotionHost
 
     private void ChangePrediction(Session session, PredictionLevel level)
     {
-        var (wasThin, hasSimulated) = (session.IsThin, RollbackHost.Simulates(session));
+        var (wasThin, hasSimulated) = (session.IsThin, RollbackMatch.Simulates(session));
         (session.IsThin, session.Prediction) = (false, level);
         if (session.Handle != 0)
             _interest.SetThin(session.Handle, isThin: false);

@@ -1,13 +1,15 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
-using Egregore.Authority.Interest;
+using Egregore.Authority.Loop;
+using Egregore.Authority.Replication;
+using Egregore.Authority.Rollback;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Zones;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 
 namespace Egregore.Authority.Movement;
 
@@ -84,7 +86,7 @@ internal sealed partial class MotionHost
         var isRollback = world.Definition.IsRollback;
         var botSeats = world.Definition.Bot is null ? 0 : BotSeats.CountMax;
         if (isRollback)
-            _botsMax = Math.Min(_botsMax, RollbackHost.BotsMax - botSeats);
+            _botsMax = Math.Min(_botsMax, RollbackMatch.BotsMax - botSeats);
         _interest = new InterestManager(
             options.Interest with
             {
@@ -415,7 +417,7 @@ internal sealed partial class MotionHost
         }
 
         // The lists of neighbours say everything if no player moves, or if the client computes all moves.
-        if (!Ticks.HasTicks || (Ticks.Rollback is not null && RollbackHost.Simulates(session)))
+        if (!Ticks.HasTicks || (Ticks.Rollback is not null && RollbackMatch.Simulates(session)))
             return;
 
         var viewer = session.Handle;

@@ -1,7 +1,7 @@
 using Egregore.Wire;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 
-namespace Egregore.Authority.Interest;
+namespace Egregore.Authority.Replication;
 
 /// <summary>
 /// Interest management: decides which motion states each viewer is sent, and how often. Sans-I/O: the host sets

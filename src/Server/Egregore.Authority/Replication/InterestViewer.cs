@@ -1,6 +1,6 @@
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 
-namespace Egregore.Authority.Interest;
+namespace Egregore.Authority.Replication;
 
 /// <summary>The bodies that a snapshot considers.</summary>
 internal enum SnapshotScope

@@ -1,9 +1,9 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 
-namespace Egregore.Authority.Interest;
+namespace Egregore.Authority.Replication;
 
 /// <summary>
 /// A body's newest bytes, each with the number of the first snapshot that has its value. It writes the records that

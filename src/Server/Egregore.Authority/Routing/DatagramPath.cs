@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Egregore.Authority.Telemetry;
 using Egregore.Wire;
-using Egregore.World.Interest;
 using Egregore.World.Replication;
 
 namespace Egregore.Authority.Routing;

@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
-using Egregore.Immunity;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Interest;
+using Egregore.World.Immunity;
+using Egregore.World.Replication;
 using Egregore.World.Rollback;
 
 namespace Egregore.Authority.Routing;

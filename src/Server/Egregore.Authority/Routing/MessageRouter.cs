@@ -19,7 +19,7 @@ internal sealed partial class MessageRouter(
     CommandQueue commands,
     AuthorityServices services,
     ZoneGhosts? ghosts,
-    LinkHost links,
+    LinkControl links,
     WorldLog log
 ) : IConnectionHost
 {
@@ -32,7 +32,7 @@ internal sealed partial class MessageRouter(
     private readonly SessionTable _sessions = sessions;
     private readonly CommandQueue _commands = commands;
     private readonly AuthorityServices _services = services;
-    private readonly LinkHost _links = links;
+    private readonly LinkControl _links = links;
     private readonly bool _hasMeshModules = links.HasMeshModules;
     private readonly string _gameId = GameId(game);
     private volatile string? _stopReason;

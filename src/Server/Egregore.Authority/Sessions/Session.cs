@@ -1,9 +1,11 @@
 using Egregore.Authority.Identity;
+using Egregore.Authority.Immunity;
+using Egregore.Authority.Inputs;
 using Egregore.Authority.Movement;
 using Egregore.Authority.Routing;
-using Egregore.Immunity;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Immunity;
 
 namespace Egregore.Authority.Sessions;
 
@@ -116,7 +118,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// </summary>
     public PlayerInputs? Inputs { get; set; }
 
-    /// <summary>Whether the <see cref="TickRunner"/> has it.</summary>
+    /// <summary>Whether the simulation steps it.</summary>
     public bool IsStepped { get; set; }
 
     /// <summary>Null in a game without lag compensation.</summary>

@@ -72,16 +72,16 @@ internal sealed class SharedLink : ISharedTables
         Mirror = new SharedMirror(shared, this, transactor);
         Leaderboards = transactor.Db.Find(LeaderboardViews.TableName) is null
             ? null
-            : new LeaderboardHost(shared, this, transactor);
-        Names = transactor.Db.Find(StoredNames.ListsName) is null ? null : new NameHost(shared, this, transactor);
+            : new LeaderboardRefresher(shared, this, transactor);
+        Names = transactor.Db.Find(StoredNames.ListsName) is null ? null : new NameSharing(shared, this, transactor);
         transactor.Db.Shared = this;
     }
 
     public SharedMirror Mirror { get; }
 
-    public LeaderboardHost? Leaderboards { get; }
+    public LeaderboardRefresher? Leaderboards { get; }
 
-    public NameHost? Names { get; }
+    public NameSharing? Names { get; }
 
     /// <summary>Wakes the world's loop, from another thread.</summary>
     public Action? Wake { get; set; }

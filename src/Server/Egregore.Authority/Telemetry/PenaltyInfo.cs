@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Egregore.Authority.Immunity;
 
 namespace Egregore.Authority.Telemetry;
 

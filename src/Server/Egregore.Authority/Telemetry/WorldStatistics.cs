@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Egregore.Authority.Immunity;
 using Egregore.Authority.Movement;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;

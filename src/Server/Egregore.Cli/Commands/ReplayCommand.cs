@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.Text.Json;
-using Egregore.Immunity;
 using Egregore.Peer;
 using Egregore.Server;
 using Egregore.Server.Sqlite;
 using Egregore.World;
+using Egregore.World.Immunity;
 using Egregore.World.Journal;
 using Egregore.World.Rollback;
 using Egregore.World.Zones;

@@ -1,4 +1,4 @@
-using Egregore.Authority.Interest;
+using Egregore.Authority.Replication;
 using Egregore.Server;
 using Egregore.Server.Access;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using Egregore.Authority.Sessions;
+using Egregore.Authority.Immunity;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
 using Egregore.Server.Identity;

@@ -1,4 +1,4 @@
-using Egregore.Authority.Sessions;
+using Egregore.Authority.Immunity;
 using Egregore.Server.Nodes;
 
 namespace Egregore.Server.Hosting;

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using Egregore.Authority.Identity;
+using Egregore.Authority.Immunity;
 using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Api;
 using Egregore.Wire;

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Egregore.Authority.Sessions;
+using Egregore.Authority.Immunity;
 using Egregore.Server.Hosting;
 using Egregore.Server.Identity;
 using Egregore.Server.Rooms;

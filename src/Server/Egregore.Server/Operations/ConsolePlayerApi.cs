@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Egregore.Authority.Immunity;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using Egregore.Authority;
-using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Hosting;
 using Egregore.Server.Nodes;

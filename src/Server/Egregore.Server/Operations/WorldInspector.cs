@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Egregore.Authority;
-using Egregore.Authority.Sessions;
+using Egregore.Authority.Immunity;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Api;
 using Egregore.Server.Hosting;

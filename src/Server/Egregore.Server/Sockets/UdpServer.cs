@@ -56,7 +56,7 @@ internal sealed partial class UdpServer : IDisposable
         _addresses = AddressesOf(options);
         _failureLines = new AddressRate(perSecond: 0.1, burstSeconds: 30, time);
         _lacksStun = !options.IceServers.Any(url => url.StartsWith("stun", StringComparison.Ordinal));
-        _announcesStun = _lacksStun && LinkHost.PolicyOf(game, definition, options) == LinkPolicy.Direct;
+        _announcesStun = _lacksStun && LinkControl.PolicyOf(game, definition, options) == LinkPolicy.Direct;
         if (options is { Udp: true, UdpPort: { } port } && TryOpenNear(port) is { } problem)
         {
             throw new EgregoreEnvironmentException(

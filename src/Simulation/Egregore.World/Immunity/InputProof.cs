@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.ComponentModel;
 using Egregore.Wire;
 
-namespace Egregore.Immunity;
+namespace Egregore.World.Immunity;
 
 /// <summary>Whether a device's signature counts as a player's.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

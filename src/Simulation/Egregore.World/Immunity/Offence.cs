@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Egregore.Immunity;
+namespace Egregore.World.Immunity;
 
 /// <summary>What a player can be accused of.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Egregore.Immunity;
+namespace Egregore.World.Immunity;
 
 /// <summary>
 /// Turns many unreliable observations of a player into one accusation. The score rises with each suspicious one, and

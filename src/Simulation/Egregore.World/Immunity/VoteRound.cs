@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using Egregore.Wire;
 
-namespace Egregore.Immunity;
+namespace Egregore.World.Immunity;
 
 /// <summary>
 /// One vote on whether a player broke the rules. A voter's weight is fixed when it is added, and abstentions count

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Egregore.Wire;
-using Egregore.World.Interest;
 
 namespace Egregore.World.Replication;
 

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Egregore.World.Interest;
+namespace Egregore.World.Replication;
 
 /// <summary>
 /// Quantizes the parts of a motion state other than its position, for snapshots: velocity, heading and flags. A game's

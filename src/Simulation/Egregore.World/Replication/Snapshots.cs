@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.InteropServices;
 
-namespace Egregore.World.Interest;
+namespace Egregore.World.Replication;
 
 /// <summary>
 /// The start of a snapshot's payload. Records follow it; see <see cref="SnapshotReader"/>. Ticks count from the

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 
 namespace Egregore.Server.Tests.Support;
 

@@ -1,7 +1,7 @@
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 
 namespace Egregore.Server.Tests.Support;
 

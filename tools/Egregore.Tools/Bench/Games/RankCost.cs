@@ -98,7 +98,7 @@ internal static partial class RankCost
                 Top = 10,
                 Around = 2,
             };
-            view = shared.Read(_ => LeaderboardHost.Read(shared.Rows, view));
+            view = shared.Read(_ => LeaderboardRefresher.Read(shared.Rows, view));
             var rankMs = Stopwatch.GetElapsedTime(committed).TotalMilliseconds;
             var group = transactor.Journal.TakeGroup()!;
             store.Append(group.Number, group.Bytes.Span);

@@ -4,7 +4,7 @@ using Egregore.Authority.Routing;
 using Egregore.Server;
 using Egregore.Server.Sockets;
 using Egregore.Wire;
-using Egregore.World.Interest;
+using Egregore.World.Replication;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using Egregore.Authority.Shared;
 using Egregore.Cluster;
 using Egregore.Cluster.Storage;
 using Egregore.Server;

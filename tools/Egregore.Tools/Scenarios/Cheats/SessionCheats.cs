@@ -1,6 +1,6 @@
-using Egregore.Immunity;
 using Egregore.Testing;
 using Egregore.Wire;
+using Egregore.World.Immunity;
 
 namespace Egregore.Tools.Scenarios.Cheats;
 

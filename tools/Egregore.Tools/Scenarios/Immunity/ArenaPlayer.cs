@@ -1,11 +1,11 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Egregore.Immunity;
 using Egregore.Judges;
 using Egregore.Testing;
 using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Immunity;
 
 namespace Egregore.Tools.Scenarios.Immunity;
 

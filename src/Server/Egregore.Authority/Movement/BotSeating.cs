@@ -1,14 +1,14 @@
-using Egregore.Authority.Movement;
+using Egregore.Authority.Sessions;
 using Egregore.World;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Authority.Movement;
 
 /// <summary>
 /// Lets the game's <c>[Bot]</c> method stand in for dropped players, and keeps a body for each row of
 /// <see cref="BotSeats"/> that has no session. Following the rows also covers restarts, saves and undone transactions.
 /// </summary>
 /// <remarks>Belongs to the world's loop. Call it between transactions.</remarks>
-internal sealed class BotHost
+internal sealed class BotSeating
 {
     // After a restart, players have this long to return before bots stand in.
     private const int ReturnMs = 10_000;
@@ -26,7 +26,7 @@ internal sealed class BotHost
     private readonly List<PeerId> _kicked = [];
     private long? _returnUntilMs;
 
-    public BotHost(WorldAuthority world, MotionHost motion)
+    public BotSeating(WorldAuthority world, MotionHost motion)
     {
         (_world, _motion, _transactor, _simulation) = (world, motion, world.Transactor, world.Transactor.Simulation);
         _rows = BotSeats.Rows(_transactor.Db);

@@ -13,7 +13,7 @@ namespace Egregore.Authority.Links;
 /// It also decides who may link at all; see docs/decisions/0131-strangers-link-by-consent.md. It belongs to the world's
 /// loop, but any thread may call <see cref="Allows"/> and <see cref="MayRelay"/>.
 /// </remarks>
-internal sealed class LinkHost(WorldAuthority world, LinkPolicy policy, RoomSetup? room, AuthorityServices services)
+internal sealed class LinkControl(WorldAuthority world, LinkPolicy policy, RoomSetup? room, AuthorityServices services)
 {
     /// <summary>Twice the long links that a client wants, since some players have no room for another link.</summary>
     private const int RandomPeersMax = 8;

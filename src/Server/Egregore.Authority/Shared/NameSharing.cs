@@ -6,7 +6,7 @@ namespace Egregore.Authority.Shared;
 /// Shares the names of a world's players with all worlds, and sends each the names of the players that its shared rows
 /// and leaderboards mention. Clients ask for nothing. For the world's loop only.
 /// </summary>
-internal sealed class NameHost(SharedData shared, SharedLink link, Transactor transactor)
+internal sealed class NameSharing(SharedData shared, SharedLink link, Transactor transactor)
 {
     private const int LookupsMax = 256;
 

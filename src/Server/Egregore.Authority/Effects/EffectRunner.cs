@@ -11,7 +11,7 @@ namespace Egregore.Authority.Effects;
 /// never starts before its transaction is stored, and it reports each outcome until that report is stored.
 /// </summary>
 /// <remarks>For the world's loop only, unless a member says otherwise. It polls its attempts at each tick.</remarks>
-internal sealed partial class EffectHost
+internal sealed partial class EffectRunner
 {
     /// <summary>
     /// The maximum number of failed effects that are kept for an operator to retry. The oldest is dropped first.
@@ -49,7 +49,7 @@ internal sealed partial class EffectHost
     private volatile bool _hasPending;
     private long _failedEndsMs;
 
-    public EffectHost(
+    public EffectRunner(
         WorldAuthority world,
         EffectOptions options,
         AuthorityServices services,

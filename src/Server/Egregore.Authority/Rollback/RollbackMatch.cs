@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Egregore.Authority.Loop;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
@@ -6,9 +7,9 @@ using Egregore.World;
 using Egregore.World.Journal;
 using Egregore.World.Replication;
 using Egregore.World.Rollback;
-using SnapshotHeader = Egregore.World.Interest.SnapshotHeader;
+using SnapshotHeader = Egregore.World.Replication.SnapshotHeader;
 
-namespace Egregore.Authority.Movement;
+namespace Egregore.Authority.Rollback;
 
 /// <summary>Confirms the ticks of a rollback room to its clients, and stores them.</summary>
 /// <remarks>
@@ -19,7 +20,7 @@ namespace Egregore.Authority.Movement;
 /// </para>
 /// <para>Belongs to the world's loop. See docs/concepts/rollback.md.</para>
 /// </remarks>
-internal sealed class RollbackHost
+internal sealed class RollbackMatch
 {
     /// <summary>Each avatar needs a slot, whose number is a byte.</summary>
     public const int BotsMax = 200;
@@ -48,7 +49,7 @@ internal sealed class RollbackHost
     private readonly Dictionary<PeerId, Avatar> _recoveredBots = [];
     private long _awaitedUntilMs;
 
-    public RollbackHost(WorldAuthority world, TickRunner ticks, Action<long> runCalls)
+    public RollbackMatch(WorldAuthority world, TickRunner ticks, Action<long> runCalls)
     {
         (_world, _ticks) = (world, ticks);
         _clock = new MotionClock(world.Definition.Motion!.TickRateHz);

@@ -14,7 +14,7 @@ namespace Egregore.Authority.Zones;
 /// and players on both sides see each other.
 /// </summary>
 /// <remarks>Belongs to the world's loop, except for <see cref="Receive"/> and <see cref="Ghosts"/>.</remarks>
-internal sealed partial class ZoneHost
+internal sealed partial class ZoneRunner
 {
     // A player has to be a whole cell beyond the border, or it would change zones with each step along it.
     private const int HysteresisCells = 1;
@@ -49,8 +49,8 @@ internal sealed partial class ZoneHost
     private readonly SessionTable _sessions;
     private readonly Uploads _uploads;
     private readonly ModuleSet _modules;
-    private readonly LinkHost _links;
-    private readonly ChatHost _chat;
+    private readonly LinkControl _links;
+    private readonly ChatRelay _chat;
     private readonly AuthorityServices _services;
     private readonly ZoneMessenger _messenger;
     private readonly Action<Session, Handoff> _moved;
@@ -76,7 +76,7 @@ internal sealed partial class ZoneHost
     private long _undone;
     private long _tickedMs;
 
-    public ZoneHost(
+    public ZoneRunner(
         WorldAuthority world,
         ZoneId zone,
         AuthorityOptions options,

@@ -4,7 +4,7 @@ namespace Egregore.Authority.Shared;
 
 /// <summary>Keeps the <see cref="LeaderboardViews"/> of one world up to date. For the world's loop only.</summary>
 /// <remarks>A view may show a score one commit before it is durable.</remarks>
-internal sealed class LeaderboardHost(SharedData shared, SharedLink link, Transactor transactor)
+internal sealed class LeaderboardRefresher(SharedData shared, SharedLink link, Transactor transactor)
 {
     /// <summary>The maximum number of views that one tick updates. The others wait for the next.</summary>
     public const int ViewsPerTickMax = 64;

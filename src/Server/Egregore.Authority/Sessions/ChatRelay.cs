@@ -10,7 +10,7 @@ namespace Egregore.Authority.Sessions;
 
 /// <summary>Passes chat messages on to all other players of a world, and to neighbouring zones.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>
-internal sealed class ChatHost(
+internal sealed class ChatRelay(
     AuthorityOptions options,
     SessionTable sessions,
     Transactor transactor,

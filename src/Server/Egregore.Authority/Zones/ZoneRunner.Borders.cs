@@ -8,7 +8,7 @@ using Egregore.World.Zones;
 namespace Egregore.Authority.Zones;
 
 // Neighbouring zones replicate the rows and players near their border to each other.
-internal sealed partial class ZoneHost
+internal sealed partial class ZoneRunner
 {
     /// <summary>The messages of players and modules are dropped while this many bytes wait for a neighbour.</summary>
     private const int RelayBytesQueuedMax = 512 * 1024;
