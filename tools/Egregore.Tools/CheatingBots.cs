@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Egregore.Cli.Bots;
 using Egregore.Cli.Commands;
+using Tour.Host;
 
 namespace Egregore.Tools;
 

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using Egregore.Client;
 using Egregore.Peer;
-using Egregore.Tools;
 using Egregore.WebRtc;
 using Egregore.Wire;
 using Egregore.World;

@@ -1,7 +1,7 @@
 using Egregore.Peer;
 using Egregore.Wire;
 
-namespace Egregore.Tools;
+namespace Tour.Host;
 
 /// <summary>
 /// Sits between a client core and its sockets, and sends the server other inputs than the peers get. Both streams are

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using Egregore.Authority.Telemetry;
 using Egregore.Authority.Tests.Support;
 using Egregore.Testing;
-using Egregore.Tools;
+using Tour.Host;
 
 namespace Egregore.Authority.Tests.Movement;
 
