@@ -216,7 +216,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
             "URL" => "https://play.example",
             "PAGES" => $"{Guide.Root()}/samples/CoinRush/wwwroot",
             "PLAYER" => Player,
-            "in.wasm" => $"{Guide.Root()}/tools/bench/kernels/fib/fib.wasm",
+            "in.wasm" => $"{Guide.Root()}/tests/Egregore.Modules.Tests/Kernels/Metering/Corpus/fib.wasm",
             "spoon.metered.wasm" => $"{Guide.Root()}/samples/{Arena}/Kernels/spoon.wasm",
             "times=100" => "times=1",
             _ => word,

@@ -55,7 +55,6 @@ public sealed class BenchRunner
             new RoomsArea(),
             new TabArea(),
             new TransactorArea(),
-            new WasmArea(),
             new WireArea(),
             new WorkArea(),
         ]);

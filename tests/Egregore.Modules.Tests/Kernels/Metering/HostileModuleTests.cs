@@ -15,10 +15,7 @@ public sealed class HostileModuleTests
     {
         byte[][] sources =
         [
-            .. Directory
-                .GetFiles(TestFolders.Kernels, "*.wasm", SearchOption.AllDirectories)
-                .Order(StringComparer.Ordinal)
-                .Select(File.ReadAllBytes),
+            .. Directory.GetFiles(TestFolders.Corpus, "*.wasm").Order(StringComparer.Ordinal).Select(File.ReadAllBytes),
             .. Enumerable.Range(0, Programs).Select(seed => MeteringProgram.Write((ulong)seed)),
         ];
         var options = new MeterOptions { CallDepthMax = 100, CanonicalizeNaN = true };

@@ -3,11 +3,9 @@ namespace Egregore.Sandbox.Tests;
 /// <summary>Folders of the checkout that tests read.</summary>
 internal static class TestFolders
 {
-    /// <summary>tools/bench/peers, where Node's scripts and packages are.</summary>
-    public static string Peers { get; } = Path.Combine(Root(), "tools", "bench", "peers");
-
-    /// <summary>tools/bench/kernels.</summary>
-    public static string Kernels { get; } = Path.Combine(Root(), "tools", "bench", "kernels");
+    /// <summary>Small unmetered modules as compilers write them, some with vector instructions.</summary>
+    public static string Corpus { get; } =
+        Path.Combine(Root(), "tests", "Egregore.Modules.Tests", "Kernels", "Metering", "Corpus");
 
     private static string Root()
     {
