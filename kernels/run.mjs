@@ -1,9 +1,8 @@
 // Runs standard kernels in Node's V8, as a browser does: compiled once, one instance per task. Reads lines
 // {"name", "input" (a file: shared block and input), "output" (a file, or absent), "fuel" (optional)} and
-// writes for each {"code" (0, or the error code), "trap", "fuel" (used), "bytes", "sha256", "ms"}.
+// writes for each {"code" (0, or the error code), "trap", "fuel" (used), "bytes"}.
 //
 //   node run.mjs
-import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 
@@ -27,28 +26,19 @@ function run({ name, input, output, fuel }) {
   const given = fuel === undefined ? PLENTY : BigInt(fuel);
   exports['egregore:fuel'].value = given;
   exports['egregore:depth'].value = DEPTH;
-  const started = process.hrtime.bigint();
   let result;
   try {
     const at = exports.alloc(bytes.length);
     new Uint8Array(exports.memory.buffer, at, bytes.length).set(bytes);
     result = exports.run(at, bytes.length);
   } catch (trap) {
-    return { code: 0, trap: String(trap), fuel: String(given), bytes: 0, sha256: '', ms: 0 };
+    return { code: 0, trap: String(trap), fuel: String(given), bytes: 0 };
   }
-  const ms = Number(process.hrtime.bigint() - started) / 1e6;
   const used = String(given - exports['egregore:fuel'].value);
-  if (result < 0n) return { code: Number(-result), trap: null, fuel: used, bytes: 0, sha256: '', ms };
+  if (result < 0n) return { code: Number(-result), trap: null, fuel: used, bytes: 0 };
   const answer = new Uint8Array(exports.memory.buffer, Number(result >> 32n), Number(result & 0xffffffffn));
   if (output) writeFileSync(output, answer);
-  return {
-    code: 0,
-    trap: null,
-    fuel: used,
-    bytes: answer.length,
-    sha256: createHash('sha256').update(answer).digest('hex'),
-    ms,
-  };
+  return { code: 0, trap: null, fuel: used, bytes: answer.length };
 }
 
 for await (const line of createInterface({ input: process.stdin })) console.log(JSON.stringify(run(JSON.parse(line))));

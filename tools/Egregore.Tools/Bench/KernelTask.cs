@@ -14,9 +14,6 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
 {
     private const int Seed = 11;
 
-    /// <summary>The bytes that the kernel receives.</summary>
-    public byte[] Bytes => [.. Shared, .. Input];
-
     /// <summary>One or two tasks for each kernel.</summary>
     public static IReadOnlyList<KernelTask> All { get; } =
     [
