@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Activity, Throttle } from '../src/modules/helpers/background';
+import type { Activity, Throttle } from '../src/modules/helpers/background.messages';
 import { TimeBudget } from '../src/modules/helpers/budget';
 import { readConditions } from '../src/modules/helpers/conditions';
 import { PlayerHelper } from '../src/modules/helpers/consent';

@@ -1,7 +1,7 @@
 // The network overlay depends on the client. The client knows it only as a `NetworkBundle`.
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, expectTypeOf, it } from 'vitest';
-import type { NetworkBundle } from '../src/client/network';
+import type { NetworkBundle } from '../src/client/monitoring';
 
 const SOURCES = new URL('../src/', import.meta.url);
 

@@ -1,4 +1,4 @@
-import type { NetworkBundle } from './network';
+import type { NetworkBundle } from './monitoring';
 
 interface Bundles {
   runtime: typeof import('../runtime/main');

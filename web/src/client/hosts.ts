@@ -5,16 +5,22 @@ import type { Login } from './connection';
 import type { Alias } from './core';
 import type { GameDescription } from './description';
 import type { Program } from './loop';
-import type { JoinOptions } from './main';
+import type { JoinOptions } from './options';
 import type { Progress } from './progress';
 import { connectScript } from './scripts';
-import type { World } from './world';
 
 export interface HostsScript {
   /** Starts or finds a room. It closes again if `progress` aborts. */
   open(game: GameDescription, options: JoinOptions, progress: Progress): Promise<HostedRoom>;
   listSaves(game: GameDescription): Promise<SavedRoom[]>;
   downloadSave(slot: number, game: GameDescription): Promise<Blob>;
+}
+
+/** What a host's panel reads of the world. */
+export interface Roster {
+  readonly self: string;
+  nameOf(id: string): string;
+  onChange(listener: () => void): () => void;
 }
 
 /** What takes the place of the server for one world. */
@@ -26,7 +32,7 @@ export interface HostedRoom {
   /** The client's clock, which stands still during a pause. */
   now(): number;
   /** Call it once, before the world connects. */
-  attach(world: World, end: (code: ErrorCode, title: string, text: string) => void): Host;
+  attach(world: Roster, end: (code: ErrorCode, title: string, text: string) => void): Host;
   /** As `runInPage`. Stopping it closes the room. */
   run(program: Program): () => void;
   /** Why there is no session, as a sentence; empty if the host itself has given the reason. */

@@ -1,13 +1,4 @@
-import type {
-  Account,
-  Helping,
-  HostKind,
-  HostOptions,
-  LoadOptions,
-  SavedRoom,
-  SaveOptions,
-  TiledMap,
-} from '../../npm/api';
+import type { Account, Helping, HostKind, LoadOptions, SavedRoom, SaveOptions, TiledMap } from '../../npm/api';
 import { startError } from '../edge/away';
 import { sleep } from '../edge/clock';
 import { cryptoStart, playerKey } from '../edge/crypto';
@@ -31,8 +22,9 @@ import type { GameDescription } from './description';
 import { avoidsServer, hostsOf, hostsScript, requireServer } from './hosts';
 import { describe, logInEarly, pageLogin } from './login';
 import { runInPage } from './loop';
-import { matchSearch, type Party } from './matches';
+import { matchSearch } from './matches';
 import { offerOverlay, prepareNetwork } from './network';
+import type { JoinOptions } from './options';
 import { playerId } from './players';
 import { Progress } from './progress';
 import { pollRooms, roomSource, writeRoomOptions, type ListedRoom } from './rooms';
@@ -44,47 +36,10 @@ import { enterWorld, type EnterOptions, type World } from './world';
 
 export { linkWithStrangers } from '../edge/consent';
 export { resumed } from './resume';
+export type { JoinOptions } from './options';
 export type { Player } from './players';
 export type { Module } from './module';
 export type { World } from './world';
-
-/**
- * The player and the room. The default room is the one in the page's address (`?room=NAME`), or else the main world.
- */
-export interface JoinOptions extends RoomRequest, LoadOptions, HostOptions {
-  name?: string;
-  /** When to load .NET. By default, the game's rules decide. */
-  runtime?: 'first' | 'later' | 'never';
-  /** For the game's `OnCreate`, if this player creates the room. */
-  options?: Record<string, unknown>;
-  /** Whether to use matchmaking, with `options` as the criteria. */
-  match?: boolean;
-  /** With `match`: the friends who search together. */
-  party?: Party;
-  /** With `match`: the number of players on this device. */
-  seats?: number;
-  /** A save slot or a save file, from which to start a private room. */
-  load?: number | Blob;
-  /** Cancels the wait. */
-  signal?: AbortSignal;
-  /** Whether to watch, without a seat. */
-  spectate?: boolean;
-  /** A JSON Web Token of the host, which signs this device in. */
-  token?: string;
-  /**
-   * Hides this machine's IP address from other players. Direct links then go through the world's TURN server; if there
-   * is none, the server relays.
-   */
-  hideAddress?: boolean;
-  /**
-   * Whether to resolve before the server has answered, for pages whose modules work without it: rows may be missing.
-   */
-  early?: boolean;
-  /** Like `world.onStatus`, but also during the join. If it is set, `join` waits for a slot on a full server. */
-  onStatus?: EnterOptions['onStatus'];
-  /** How long `join` waits in total, in milliseconds; ten minutes by default. */
-  timeoutMs?: number;
-}
 
 type Named = Pick<RoomInfo, 'room'>;
 

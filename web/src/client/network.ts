@@ -1,33 +1,10 @@
 // What loads the network overlay and the simulation of a slow network. Both are in the bundle network/main.ts.
-import type { NetworkMonitor } from '../../npm/api';
-import { setTransmit, type Transmit } from '../edge/carry';
+import { setTransmit } from '../edge/carry';
 import { tabValue } from '../edge/store';
 import { importBundle } from './bundles';
-import type { Connection } from './connection';
-import type { Cores } from './cores';
 import type { GameDescription } from './description';
-import type { Smoother } from './smooth';
 import { logError } from './table';
 import type { World } from './world';
-
-/** The parts of a world that the monitor reads. */
-export interface NetworkSource {
-  world: World;
-  game: GameDescription;
-  connection: Connection;
-  cores: Cores;
-  /** By the index of their table. */
-  smoothers: readonly (Smoother | undefined)[];
-  setTransmit(transmit: Transmit): void;
-}
-
-/** What the bundle exports. */
-export interface NetworkBundle {
-  monitorNetwork(source: NetworkSource): NetworkMonitor;
-  toggleNetwork(source: NetworkSource, isShown?: boolean): boolean;
-  followConditions(search: string, frame: HTMLElement | null): void;
-  simulate(): Transmit;
-}
 
 /** In `sessionStorage`: whether the overlay is open, so that it stays open after a reload. */
 export const OVERLAY_OPEN = 'egregore.network';

@@ -1,5 +1,5 @@
 // A page reloads when its world runs another version of the game. This file carries the player across that reload.
-import type { JoinOptions } from './main';
+import type { JoinOptions } from './options';
 import { sessionAddress } from '../edge/session';
 import { tabValue } from '../edge/store';
 

@@ -21,7 +21,7 @@ import type { HostedRoom } from './hosts';
 import type { Leaderboard } from './leaderboard';
 import type { Program } from './loop';
 import { Module } from './module';
-import type { NetworkSource } from './network';
+import type { NetworkSource } from './monitoring';
 import { inputWriter, Players, type Player } from './players';
 import type { Progress } from './progress';
 import { RowFormat, type Row } from './rows';

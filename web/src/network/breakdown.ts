@@ -1,10 +1,10 @@
-import type { Traffic } from '../../npm/api';
 import { camelCase, type GameDescription } from '../client/description';
 import { concat, viewOf } from '../edge/bytes';
 import { Kind } from '../wire/egregore_generated';
 import * as wire from '../wire/messages';
 import { DeltaMeter, type Layout } from './deltas';
 import { PROBE_ID_MIN } from './probes';
+import type { Share } from './share';
 import { TickMeter } from './ticks';
 
 /** A datagram from the server begins with its kind and its sequence. */
@@ -13,17 +13,6 @@ const DATAGRAM_HEAD_BYTES = 5;
 const PARTS_BYTES_MAX = 16 << 20;
 /** `SnapshotHeader.EarlyMs`: its offset, and its value if there is no report. */
 const [EARLY_AT, NOT_TIMED] = [8, 0x7fff];
-
-/** Bytes that have one cause. */
-export interface Share {
-  kind: Traffic['kind'];
-  name: string;
-  bytes: number;
-  /** Rows, events, calls or messages. */
-  count: number;
-  /** For a table: how many of the bytes each field has taken. */
-  fields?: Map<string, number>;
-}
 
 /** What a breakdown needs from the client, and what it notices besides sizes. */
 export interface BreakdownHost {

@@ -2,7 +2,7 @@
 import { camelCase, type GameDescription } from '../client/description';
 import { fromUtf8, viewOf } from '../edge/bytes';
 import { HAS_CELLS, HAS_CLOCK, HAS_LAYOUT, HAS_STEP, MORE_MASKS, Reader } from '../thin/delta';
-import type { Share } from './breakdown';
+import type { Share } from './share';
 
 /** Where a template's vtable has its first field. */
 const SLOTS_AT = 8;

@@ -1,5 +1,5 @@
 import type { Traffic } from '../../npm/api';
-import type { Share } from './breakdown';
+import type { Share } from './share';
 
 /** Further causes are counted together. */
 const CAUSES_MAX = 512;

@@ -1,6 +1,7 @@
 // A bundle of its own, which /egregore.js loads on request. The two share no state, except through `NetworkSource`.
 import type { NetworkMonitor } from '../../npm/api';
-import { OVERLAY_OPEN, type NetworkSource } from '../client/network';
+import type { NetworkSource } from '../client/monitoring';
+import { OVERLAY_OPEN } from '../client/network';
 import { tabValue } from '../edge/store';
 import { Monitor } from './monitor';
 import { Overlay } from './overlay';

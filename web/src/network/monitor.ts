@@ -1,12 +1,13 @@
 import type { Ghost, NetworkReport } from '../../npm/api';
-import type { NetworkSource } from '../client/network';
+import type { NetworkSource } from '../client/monitoring';
 import { clockNow } from '../edge/clock';
 import type { RuntimeCore } from '../runtime/core';
 import { Kind } from '../wire/egregore_generated';
 import * as wire from '../wire/messages';
-import { Breakdown, type Share } from './breakdown';
+import { Breakdown } from './breakdown';
 import { Ledger, listTraffic } from './ledger';
 import { PROBE_ID_MIN, Probes, readLinkProbe, type Probe } from './probes';
+import type { Share } from './share';
 import { readGhosts, readLayouts, readStatus, type CoreStatus } from './sources';
 
 /** The length of a sample, and so the time between two probes. */

@@ -1,4 +1,4 @@
-import type { NetworkSource } from '../client/network';
+import type { NetworkSource } from '../client/monitoring';
 import { button, h } from '../ui/dom';
 import { conditions, simulate, type Amount } from './conditions';
 import { drawGraph } from './graph';

@@ -2,7 +2,7 @@
 import type { Ghost, NetworkLink } from '../../npm/api';
 import type { Cores } from '../client/cores';
 import { camelCase } from '../client/description';
-import type { NetworkSource } from '../client/network';
+import type { NetworkSource } from '../client/monitoring';
 import type { Point } from '../client/players';
 import { RowFormat, type Row } from '../client/rows';
 import { comparable, keyOf } from '../client/table';

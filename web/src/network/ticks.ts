@@ -4,7 +4,7 @@ import { fromUtf8, toUtf8, viewOf } from '../edge/bytes';
 import { Reader } from '../thin/delta';
 import { SNAPSHOT_HEADER_BYTES } from '../thin/visible';
 import { ModuleMessage } from '../wire/messages';
-import type { Share } from './breakdown';
+import type { Share } from './share';
 
 /** `TickEntry` in C#. A patch has the other two values. */
 const [CALL, EVENT] = [1, 3];

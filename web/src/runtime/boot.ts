@@ -2,7 +2,7 @@ import { messageOf } from '../edge/errors';
 import { fromCdn } from './cdn';
 import { dev } from './dev';
 import type { TabExports } from './frame';
-import type { Page } from './main';
+import type { Page } from './page';
 import { afterFrame } from './rehearsal';
 
 /** The tab's program for any game, and its namespace. */

@@ -1,8 +1,7 @@
 // A bundle of its own, which /egregore.js loads with .NET. The two share no state, except through `Page`.
 import type { Alias, CoreHost, Identity } from '../client/core';
-import type { GameDescription } from '../client/description';
 import { toBase64, type ByteView } from '../edge/bytes';
-import { setTransmit, type Transmit } from '../edge/carry';
+import { setTransmit } from '../edge/carry';
 import { cryptoRandom, cryptoVerify } from '../edge/crypto';
 import { messageOf } from '../edge/errors';
 import { kernelCall, kernelLoad, kernelOpen, kernelRun, kernelsFetch } from '../edge/kernel';
@@ -11,23 +10,10 @@ import type { Socket } from '../edge/socket';
 import type { ThinCore } from '../thin/core';
 import { bootTab } from './boot';
 import { fromCdn } from './cdn';
-import { storeImports, type PlayerStore } from './store';
+import { storeImports } from './store';
 import { RuntimeCore } from './core';
+import type { Page } from './page';
 import { rehearseStart, rehearseTakeOver } from './rehearsal';
-
-/** What .NET uses of the page's client. */
-export interface Page extends PlayerStore {
-  game: GameDescription;
-  /** The address of `/_egregore/`, and the import of the SDK's loader in it. */
-  folder: string;
-  loader: Promise<unknown>;
-  carry: Transmit;
-  /** The key that the server knows. */
-  playerKey(): Uint8Array;
-  sign: Alias['sign'];
-  /** The page may change these while .NET loads. `onProgress` gets the share that has loaded, below 1. */
-  options: { hidesAddress?: boolean; onProgress?(share: number): void };
-}
 
 export interface Runtime {
   /** Prepares .NET for a session in short tasks, so that the takeover does not freeze the page. */

@@ -1,13 +1,15 @@
 import type { Account, EgregoreError } from '../../../npm/api';
+import { describe } from '../../client/login';
 import { showBrand } from '../../ui/brand';
 import { text } from '../../ui/table';
 import { cryptoStart } from '../../edge/crypto';
 import { device } from '../../edge/device';
 import { messageOf } from '../../edge/errors';
+import { importScript } from '../../edge/http';
 import type { Refused } from '../../edge/session';
 import { SIGN_IN_REDIRECT, restoreQuery, tabValue } from '../../edge/store';
 import './account.css';
-import { loadWallet, type AccountSection } from './section';
+import type { AccountPage, AccountSection } from './section';
 import { connect } from './session';
 
 const session = connect(device);
@@ -160,4 +162,11 @@ function showProblem(problem: string | null): void {
 
 function dayOf(ms: number): string {
   return new Date(ms).toLocaleDateString(undefined, { dateStyle: 'medium' });
+}
+
+/** The wallet, if the game has payments. */
+async function loadWallet(page: AccountPage): Promise<AccountSection | null> {
+  if (!(await describe()).modules.includes('payments')) return null;
+  const script = device.address('/modules/wallet.js');
+  return (await importScript<typeof import('../payments/wallet')>(script)).createSection(device, page);
 }

@@ -1,7 +1,3 @@
-import { describe } from '../../client/login';
-import { device } from '../../edge/device';
-import { importScript } from '../../edge/http';
-
 /** Another module's part of `/account`. */
 export interface AccountSection {
   element: HTMLElement;
@@ -18,11 +14,4 @@ export interface AccountPage {
   run(action: () => Promise<unknown>): Promise<void>;
   /** Runs an action if the player confirms it in a dialog. */
   confirmThen(question: string, consequence: string, yes: string, action: () => Promise<void>): void;
-}
-
-/** The wallet, if the game has payments. */
-export async function loadWallet(page: AccountPage): Promise<AccountSection | null> {
-  if (!(await describe()).modules.includes('payments')) return null;
-  const script = device.address('/modules/wallet.js');
-  return (await importScript<typeof import('../payments/wallet')>(script)).createSection(device, page);
 }

@@ -1,6 +1,6 @@
 import { send as sendRequest } from '../../edge/http';
 import { Refused } from '../../edge/session';
-import type { FromBackground, LoginAnswer, Throttle, ToBackground } from './background';
+import type { FromBackground, LoginAnswer, Throttle, ToBackground } from './background.messages';
 import type { HostedRun } from './hosted';
 import { Kernels } from './kernels';
 import { TimeBudget } from './budget';

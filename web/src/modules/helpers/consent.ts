@@ -1,5 +1,5 @@
 import type { Helping, HelpingPause, Module } from '../../../npm/api';
-import type { Activity, Throttle } from './background';
+import type { Activity, Throttle } from './background.messages';
 import type { Conditions } from './conditions';
 import { formatKernel } from './format';
 import { FrameGuard } from './frames';

@@ -1,7 +1,8 @@
 import { fetchAsOperator, needsKey } from '../../ui/key';
 import { set } from '../../ui/table';
 import { sessionAddress, sessionTicketFor } from '../../edge/session';
-import { BackgroundHelper, type Activity, type Login } from './background';
+import { BackgroundHelper } from './background';
+import type { Activity, Login } from './background.messages';
 import { formatPercent } from './format';
 import { MACHINES, RateMeter, throttleOf, type Machine } from './machines';
 import type { WorkReport } from './report';

@@ -1,4 +1,4 @@
-import type { Throttle } from './background';
+import type { Throttle } from './background.messages';
 
 /** A machine of the console's demonstration. */
 export interface Machine {

@@ -7,8 +7,7 @@ import { meet } from './meeting';
 import { page } from './page';
 import { FriendsRoom, type RoomSetup } from './room';
 import { preloadServer } from './server';
-import type { Commit, Files } from './types';
-import type { VenueListener } from './venues';
+import type { Commit, Files, VenueListener } from './types';
 
 const TICK_MS = 100;
 /** A host that waits for friends is warned after this long without a relay. */

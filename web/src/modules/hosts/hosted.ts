@@ -1,8 +1,8 @@
 import type { EgregoreError, ErrorCode, Host } from '../../../npm/api';
 import type { Login } from '../../client/connection';
-import type { HostedRoom } from '../../client/hosts';
+import type { HostedRoom, Roster } from '../../client/hosts';
 import { runInPage, type Program } from '../../client/loop';
-import type { JoinOptions, World } from '../../client/main';
+import type { JoinOptions } from '../../client/main';
 import type { Progress } from '../../client/progress';
 import { call } from '../../client/table';
 import { dropInvitation, linkTo, setFragment } from './address';
@@ -11,8 +11,8 @@ import { PipeLine } from './line';
 import { page } from './page';
 import { Panel } from './panel';
 import { FRAGMENT, parseSecret } from './secret';
-import type { HostState } from './types';
-import type { Venue, VenueListener } from './venues';
+import type { HostState, VenueListener } from './types';
+import type { Venue } from './venues';
 
 type End = Parameters<HostedRoom['attach']>[1];
 
@@ -119,7 +119,7 @@ export class Hosted implements HostedRoom {
     });
   }
 
-  attach(world: World, end: End): Host {
+  attach(world: Roster, end: End): Host {
     this.#end = end;
     this.#panel = new Panel(this.#host, world, this.#ui);
     if (this.#secret) this.#followAddress(this.#secret);

@@ -1,10 +1,8 @@
 import { generate } from 'lean-qr/nano';
 import type { Host, HostOptions } from '../../../npm/api';
-import type { World } from '../../client/main';
+import type { Roster } from '../../client/hosts';
 import { button, h } from '../../ui/dom';
 import css from './panel.css?inline';
-
-type Players = Pick<World, 'self' | 'nameOf' | 'onChange'>;
 
 const ALONE =
   'This device has lost the other players. You can wait for them, or continue alone. ' +
@@ -13,7 +11,7 @@ const ALONE =
 /** The default interface of `world.host`: a button, and a dialog with the invitation, the vote and any warning. */
 export class Panel {
   readonly #host: Host;
-  readonly #world: Players;
+  readonly #world: Roster;
   readonly #ui: HostOptions['hostUi'];
   readonly #style = h('style', { textContent: css });
   readonly #button = button('', () => this.open(), { className: 'egregore-host-button', hidden: true });
@@ -32,7 +30,7 @@ export class Panel {
   #seen = '';
   #wasPaused = false;
 
-  constructor(host: Host, world: Players, ui: HostOptions['hostUi']) {
+  constructor(host: Host, world: Roster, ui: HostOptions['hostUi']) {
     [this.#host, this.#world, this.#ui] = [host, world, ui];
     const dialog = this.#dialog;
     if (host.invitation) this.#invitation.append(...invite(host.invitation));

@@ -92,3 +92,12 @@ export interface HostState {
   votes: string[];
   votesNeeded: number;
 }
+
+export interface VenueListener {
+  onChange(state: HostState): void;
+  onStorageProblem(text: string | null): void;
+  /** Why friends cannot find this host; null once they can. */
+  onRelayProblem(text: string | null): void;
+  /** The room cannot go on. */
+  onFailed(error: Error): void;
+}

@@ -9,7 +9,7 @@ import { holdStoredRelease, isOnlyRelease, keepOffline } from './offline';
 import { page } from './page';
 import { DEVICE, readSave, savesFolder } from './saves';
 import { loadServer, startServer, type WorkerServer } from './server';
-import type { Commit, HostState, Pipe, PipeListener, Server, ServerSetup } from './types';
+import type { Commit, Pipe, PipeListener, Server, ServerSetup, VenueListener } from './types';
 
 /** In `sessionStorage`: from what this tab has started its new room. */
 const STARTED_FROM = 'egregore.started-from';
@@ -30,15 +30,6 @@ export interface Venue {
   vote?(isWanted: boolean): void;
   continueAlone?(): void;
   close(): Promise<void>;
-}
-
-export interface VenueListener {
-  onChange(state: HostState): void;
-  onStorageProblem(text: string | null): void;
-  /** Why friends cannot find this host; null once they can. */
-  onRelayProblem(text: string | null): void;
-  /** The room cannot go on. */
-  onFailed(error: Error): void;
 }
 
 /** Resumes one of the device's rooms, or starts a new one in place of the last new one. */
