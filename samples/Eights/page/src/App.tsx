@@ -1,13 +1,9 @@
-import type { JoinOptions } from 'egregore';
 import { WorldProvider, type Waiting } from 'egregore/react';
 import { useEffect, useState } from 'react';
 import { Goal } from './Goal';
 import { Lobby, NameField } from './Lobby';
-import { PRACTICE } from './places';
+import { PRACTICE, type Destination } from './places';
 import { Room } from './Room';
-
-/** The room that the player wants to be in; null is the lobby. */
-export type Destination = Pick<JoinOptions, 'host' | 'invitation' | 'room' | 'create' | 'options' | 'spectate'> | null;
 
 export function App() {
   const [name, setName] = useState(localStorage.getItem('name') ?? '');

@@ -1,8 +1,8 @@
 import { useRow, useRows, useWorld } from 'egregore/react';
 import { useState } from 'react';
+import type { Attempt } from './attempt';
 import { Card, labelOf, sorted } from './Card';
 import { Goal } from './Goal';
-import type { Attempt } from './Room';
 import { Avatar, nameOf } from './Seat';
 
 const NUMBERS = [0, 1, 2, 3, 4, 5];

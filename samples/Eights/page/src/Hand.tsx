@@ -1,9 +1,9 @@
 import type { Game } from 'egregore';
 import { useRow, useWorld } from 'egregore/react';
 import { useEffect, useRef, useState, type CSSProperties, type KeyboardEvent } from 'react';
+import type { Attempt } from './attempt';
 import { Card, labelOf, sorted, Suit, SUITS, WILD } from './Card';
 import { Dialog } from './Dialog';
-import type { Attempt } from './Room';
 
 interface Props {
   seat: number;

@@ -1,10 +1,9 @@
 import { listHosts, type HostKind, type RoomOptions } from 'egregore';
 import { useAccount, useLeaderboard, useRooms, useWorld, WorldProvider } from 'egregore/react';
 import { useEffect, useState } from 'react';
-import type { Destination } from './App';
 import { Dialog } from './Dialog';
 import { Goal } from './Goal';
-import { PRACTICE } from './places';
+import { PRACTICE, type Destination } from './places';
 import './lobby.css';
 
 interface NameProps {

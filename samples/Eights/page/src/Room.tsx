@@ -1,14 +1,12 @@
 import { useEvent, useRow, useStatus, useWorld, useWorldValue } from 'egregore/react';
 import { useEffect, useState } from 'react';
+import type { Attempt } from './attempt';
 import { Dialog } from './Dialog';
 import { Gathering } from './Gathering';
 import { Goal } from './Goal';
 import { addressOf } from './places';
 import { Round } from './Round';
 import './room.css';
-
-/** Shows the player why a reducer call has failed. */
-export type Attempt = (call: Promise<unknown>) => void;
 
 export function Room({ onLeave, onSit }: { onLeave: () => void; onSit: (room: string) => void }) {
   const world = useWorld();

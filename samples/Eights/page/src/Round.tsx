@@ -1,9 +1,9 @@
 import type { Game } from 'egregore';
 import { useEvent, useRow, useRows, useTime, useWorld } from 'egregore/react';
 import { useEffect, useState, type CSSProperties } from 'react';
+import type { Attempt } from './attempt';
 import { Card, labelOf, rankOf, Suit, WILD } from './Card';
 import { Hand } from './Hand';
-import type { Attempt } from './Room';
 import { Avatar, nameOf } from './Seat';
 import './round.css';
 

@@ -14,16 +14,15 @@ import { showAccount } from './account';
 import { besideFace } from './aim';
 import { blockOf, KINDS, type BlockKind } from './blocks';
 import { BodyRows } from './body';
-import { debugHandle } from './debug';
 import { nearestToCrosshair } from './facing';
 import { probeGraphics } from './graphics';
 import { element, Hud, isTouch } from './hud';
 import { Action, Button, Input } from './input';
 import { PhotoMode } from './photo';
-import { AutoQuality, FIRST, helpedDistance, LEVELS, SOFTWARE_MAX } from './quality';
+import { AutoQuality, FIRST, LEVELS, SOFTWARE_MAX } from './quality';
 import { WorldScene } from './scene';
 import { Screens } from './screens';
-import { loadSettings, type Settings } from './settings';
+import { helpedDistance, loadSettings, type Settings } from './settings';
 import { isStepAhead } from './sight';
 import type { PlacedAssets } from './things';
 import { Village } from './village';
@@ -53,15 +52,15 @@ function missingFeature(): string | null {
   return null;
 }
 
-/** Runs the page: start screen, world, loop. */
-export async function startGame(): Promise<void> {
+/** Runs the page: start screen, world, loop. Resolves with null if the player cannot enter. */
+export async function startGame(): Promise<VoxelArena | null> {
   const settings = loadSettings();
   const screens = new Screens(settings);
   const hud = new Hud();
   const missing = missingFeature();
   if (missing) {
     screens.fatal('This browser cannot show the world', missing);
-    return;
+    return null;
   }
 
   const consent = element('strangers').querySelector('input')!;
@@ -91,12 +90,13 @@ export async function startGame(): Promise<void> {
   };
   // The reason for a refusal is already on screen. `showLoading` loads .NET, so that the ground comes first.
   const world = await join({ name, onStatus, runtime: 'never' }).catch(() => null);
-  if (!world) return;
+  if (!world) return null;
   isIn = true;
   if (typeof RTCPeerConnection === 'undefined')
     hud.toast('warning', 'This browser has no WebRTC: others reach you through the server only.');
-  new VoxelArena(world, screens, hud, input, settings);
+  const game = new VoxelArena(world, screens, hud, input, settings);
   void offerToHelp(world, hud);
+  return game;
 }
 
 /**
@@ -166,7 +166,6 @@ export class VoxelArena {
     this.bindScreens();
     this.bindWorld();
     this.applyQuality();
-    window.egregore = debugHandle(this);
   }
 
   /** The block kind selected in the hotbar. */

@@ -1,3 +1,6 @@
+import { debugHandle } from './debug';
 import { startGame } from './game';
 
-void startGame();
+void startGame().then((game) => {
+  if (game) window.egregore = debugHandle(game);
+});

@@ -1,5 +1,3 @@
-import type { Settings } from './settings';
-
 export interface QualityLevel {
   name: 'Lowest' | 'Low' | 'Medium' | 'High';
   /** The maximum number of rendered pixels per CSS pixel. */
@@ -20,16 +18,6 @@ export const LEVELS: readonly QualityLevel[] = [
 /** The initial quality level. Software rendering starts with half of the pixels, and never goes above 'Low'. */
 export const FIRST = { software: 0, graphics: 2 } as const;
 export const SOFTWARE_MAX = 1;
-
-/**
- * The view distance with help, in chunks, or 0 for no help. By default, a device gets help at the two lowest levels,
- * and then has the view distance of the highest level.
- */
-export function helpedDistance(level: QualityLevel, settings: Pick<Settings, 'drawingHelp' | 'viewDistance'>): number {
-  const isWeak = level.name === 'Lowest' || level.name === 'Low';
-  const isWanted = settings.drawingHelp === 'auto' ? isWeak : settings.drawingHelp === 'on';
-  return isWanted ? settings.viewDistance || LEVELS.at(-1)!.viewDistance : 0;
-}
 
 const WINDOW_FRAMES = 90;
 const SLOW_MS = 24;

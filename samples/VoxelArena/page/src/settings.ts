@@ -76,3 +76,13 @@ export function saveSettings(settings: Settings): void {
     // Storage is unavailable, so the settings last only for this visit.
   }
 }
+
+/**
+ * The view distance with help, in chunks, or 0 for no help. By default, a device gets help at the two lowest levels,
+ * and then has the view distance of the highest level.
+ */
+export function helpedDistance(level: QualityLevel, settings: Pick<Settings, 'drawingHelp' | 'viewDistance'>): number {
+  const isWeak = level.name === 'Lowest' || level.name === 'Low';
+  const isWanted = settings.drawingHelp === 'auto' ? isWeak : settings.drawingHelp === 'on';
+  return isWanted ? settings.viewDistance || LEVELS.at(-1)!.viewDistance : 0;
+}

@@ -1,0 +1,2 @@
+/** Shows the player why a reducer call has failed. */
+export type Attempt = (call: Promise<unknown>) => void;
