@@ -17,9 +17,6 @@ namespace Egregore.Server;
 /// </remarks>
 public sealed partial class EgregoreWorlds
 {
-    // Rooms that the application creates share one quota, as those of one client address do.
-    internal const string Address = "(server)";
-
     private readonly WorldCalls _calls;
     private readonly SharedHost _shared;
     private readonly RoomSaves _saves;
@@ -92,7 +89,7 @@ public sealed partial class EgregoreWorlds
     /// <exception cref="ReducerRejectedException"><c>OnLoad</c> has rejected it.</exception>
     /// <exception cref="InvalidOperationException">No room can be opened, or <c>OnLoad</c> threw.</exception>
     public async Task<string> LoadRoomAsync(ReadOnlyMemory<byte> file, CancellationToken cancellationToken = default) =>
-        await _saves.LoadAsync(file.Span, Address, cancellationToken);
+        await _saves.LoadAsync(file.Span, GameRoom.ServerAddress, cancellationToken);
 
     private async Task<ReadOnlyMemory<byte>> RunAsync(ReducerCall call, string? room)
     {

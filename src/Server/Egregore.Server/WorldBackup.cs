@@ -52,7 +52,7 @@ public static class WorldBackup
             SqliteSharedStore.CheckFolder(SharedHost.FolderIn(from));
             var ends = SqliteBackup.FindEnds(() => ZoneJournals(from).Append(shared).Where(File.Exists));
             CopyFolder(from, part, until, rooms, damaged, except: SharedHost.Folder);
-            if (rooms.Remove(Path.GetFileName(part)) || rooms.Exists(GameRooms.IsZone))
+            if (rooms.Remove(Path.GetFileName(part)) || rooms.Exists(RoomNames.IsZone))
             {
                 throw new EgregoreEnvironmentException(
                     $"{from} does not reach back to {until:u}; use an earlier backup"
@@ -152,7 +152,7 @@ public static class WorldBackup
         return zones.Append(data).Select(folder => Path.Combine(folder, "world.db")).Where(File.Exists);
     }
 
-    private static bool IsZone(string folder) => GameRooms.IsZone(Path.GetFileName(folder));
+    private static bool IsZone(string folder) => RoomNames.IsZone(Path.GetFileName(folder));
 
     private static void Clear(string folder)
     {

@@ -13,7 +13,7 @@ internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
 {
     private static readonly TimeSpan CacheLifetime = TimeSpan.FromSeconds(1);
 
-    // See GameRooms.IsReservedName.
+    // See RoomNames.IsReservedName.
     private const string ServerRoomPattern = "^[pm]-|^r-[2-9][2-9a-hjkmnp-z]{9}$";
 
     // A running room has an alarm. The victim's conditions are on the locked row, so they are checked again if a node

@@ -29,7 +29,7 @@ internal sealed class WorldCalls(
     /// <exception cref="TimeoutException">The world is stuck. The call may still run.</exception>
     public async Task<CallOutcome> CallAsync(ReducerCall call, string? room, bool creates)
     {
-        var world = string.IsNullOrEmpty(room) ? HostedWorlds.Main : GameRooms.Normalize(room);
+        var world = string.IsNullOrEmpty(room) ? HostedWorlds.Main : RoomNames.Normalize(room);
         if (succession?.OwnerOf(world) is { } port)
             return Decode(await succession.CallAsync(port, world, call, creates));
         if (nodes is null)
@@ -41,7 +41,7 @@ internal sealed class WorldCalls(
 
         if (!string.IsNullOrEmpty(room))
         {
-            var refusal = await shared!.CheckAsync(world, EgregoreWorlds.Address, CancellationToken.None, creates);
+            var refusal = await shared!.CheckAsync(world, GameRoom.ServerAddress, CancellationToken.None, creates);
             if (refusal != RoomRefusal.None)
                 throw ErrorOf(refusal);
         }
@@ -59,7 +59,7 @@ internal sealed class WorldCalls(
             return;
         }
 
-        var refusal = await shared!.CheckAsync(room, EgregoreWorlds.Address, CancellationToken.None, creates: false);
+        var refusal = await shared!.CheckAsync(room, GameRoom.ServerAddress, CancellationToken.None, creates: false);
         if (refusal != RoomRefusal.None)
             throw ErrorOf(refusal);
         await nodes.FindAsync(room, CancellationToken.None);
@@ -91,7 +91,7 @@ internal sealed class WorldCalls(
     {
         if (string.IsNullOrEmpty(name))
             return main.World ?? throw new InvalidOperationException("The main world does not run on this node now.");
-        var refusal = rooms.Find(GameRooms.Normalize(name), EgregoreWorlds.Address, out var room, creates: writes);
+        var refusal = rooms.Find(RoomNames.Normalize(name), GameRoom.ServerAddress, out var room, creates: writes);
         var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         if (room?.Enter(nowMs) is not null)
         {
@@ -114,7 +114,7 @@ internal sealed class WorldCalls(
 
     private static Exception ErrorOf(RoomRefusal refusal)
     {
-        var text = $"The room cannot be opened: {RoomApi.Refuse(refusal).ProblemDetails.Detail}";
+        var text = $"The room cannot be opened: {RoomRefusals.Describe(refusal)}";
         return refusal is RoomRefusal.Unknown or RoomRefusal.BadName or RoomRefusal.NotOffered
             ? new RoomNotFoundException(text)
             : new InvalidOperationException(text);

@@ -153,7 +153,7 @@ public sealed partial class HostedWorlds
         if (waker.PlayersMax == 0)
             return null;
         // If the node dies first, the room expires as a match does.
-        var room = GameRooms.NewMatchName() + "-warm-up";
+        var room = RoomNames.NewMatchName() + "-warm-up";
         waker.Wake(room, reachableSinceMs: 0, new(), _ => { }).Dispose();
         return room;
     }

@@ -109,7 +109,7 @@ internal static class NodeApi
     /// <summary>The response to a client that wants to enter a world that does not run on this node.</summary>
     public static ProblemHttpResult Elsewhere() =>
         TypedResults.Problem(
-            "this world is restarting, or runs on another node; see /where",
+            RoomRefusals.Describe(RoomRefusal.Elsewhere),
             statusCode: StatusCodes.Status421MisdirectedRequest
         );
 
@@ -121,7 +121,7 @@ internal static class NodeApi
         var address = RateLimits.AddressOf(context);
         if (room is not null)
         {
-            room = GameRooms.Normalize(room);
+            room = RoomNames.Normalize(room);
             var refusal = await RoomApi.LookUpAsync(room, context, () => rooms.CheckAsync(room, address, cancel));
             if (refusal != RoomRefusal.None)
                 return RoomApi.Refuse(refusal);
@@ -142,7 +142,7 @@ internal static class NodeApi
     {
         if (context.RequestServices.GetService<Succession>() is not { Predecessors.Count: > 0 } succession)
             return TypedResults.Ok(new WorldLocation(null, []));
-        var (name, rooms) = (GameRooms.Normalize(room ?? ""), context.RequestServices.GetRequiredService<GameRooms>());
+        var (name, rooms) = (RoomNames.Normalize(room ?? ""), context.RequestServices.GetRequiredService<GameRooms>());
         var predecessor = succession.Running(name);
         // The answer tells whether a code is right.
         var refusal = await RoomApi.LookUpAsync(name, context, () =>

@@ -7,7 +7,7 @@ namespace Egregore.Server.Nodes;
 public static class RoomRules
 {
     /// <summary>The address of the rooms that the server's own code creates.</summary>
-    public const string ServerAddress = EgregoreWorlds.Address;
+    public const string ServerAddress = GameRoom.ServerAddress;
 
     /// <summary>How many rooms an address can always create, however few are free.</summary>
     public const int AlwaysGranted = AddressSlots.AlwaysGranted;

@@ -25,8 +25,8 @@ internal sealed class SharedRooms(INodes nodes, GameRooms here)
         bool creates = true
     ) =>
         here.PlayersMax == 0 ? RoomRefusal.NotOffered
-        : !GameRooms.IsName(room) ? RoomRefusal.BadName
-        : creates && !GameRooms.IsReservedName(room) ? await CreateInClusterAsync(room, address, cancel)
+        : !RoomNames.IsName(room) ? RoomRefusal.BadName
+        : creates && !RoomNames.IsReservedName(room) ? await CreateInClusterAsync(room, address, cancel)
         : await nodes.HasJournalAsync(room, cancel) ? RoomRefusal.None
         : RoomRefusal.Unknown;
 

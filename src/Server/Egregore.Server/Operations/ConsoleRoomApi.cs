@@ -73,9 +73,9 @@ internal static class ConsoleRoomApi
     }
 
     public static string NameOf(string room) =>
-        GameRooms.Normalize(room) is var name && (name == HostedWorlds.Main || GameRooms.IsName(name))
+        RoomNames.Normalize(room) is var name && (name == HostedWorlds.Main || RoomNames.IsName(name))
             ? name
-            : throw Bad($"A room's name has up to {GameRooms.NameMax} letters, digits and hyphens, or is (main).");
+            : throw Bad($"A room's name has up to {RoomNames.LengthMax} letters, digits and hyphens, or is (main).");
 
     public static ConsoleRefusalException NotRunning(string room, string[] silent) =>
         silent is []
@@ -149,7 +149,7 @@ internal static class ConsoleRoomApi
     }
 
     private static string RoomOf(string room) =>
-        NameOf(room) is var name && name != HostedWorlds.Main && !GameRooms.IsZone(name)
+        NameOf(room) is var name && name != HostedWorlds.Main && !RoomNames.IsZone(name)
             ? name
             : throw Bad("This works only for rooms, not for the main world and its zones.");
 }

@@ -22,6 +22,9 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     /// <summary>A file in its folder that holds <see cref="Address"/>.</summary>
     public const string CreatorFile = "creator";
 
+    /// <summary>Rooms that the application creates share one quota, as those of one client address do.</summary>
+    public const string ServerAddress = "(server)";
+
     /// <summary>A room wakes this long before its call is due, since sweeps are a second apart.</summary>
     public const int WakeEarlyMs = 2_000;
 
@@ -29,7 +32,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
 
     private readonly Lock _gate = new();
     private readonly FaultHistory _faults = new();
-    private Awake? _awake;
+    private AwakeRoom? _awake;
     private volatile Occupancy? _seats;
     private int _visitors;
     private long _emptySinceMs = usedMs ?? nowMs;
@@ -68,7 +71,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     /// <summary>Its retention class while it sleeps. Set it before others see the room.</summary>
     public Retention Retention
     {
-        get => Address == EgregoreWorlds.Address ? Retention.Kept : field;
+        get => Address == ServerAddress ? Retention.Kept : field;
         set;
     } = Retention.Played;
 
@@ -97,7 +100,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     /// <summary>Whether a move to another node costs its players only a short pause, and ends no round.</summary>
     public bool IsMovable =>
         IsPersistent
-        || (!GameRooms.IsForMatch(Name) && World is { Definition: { IsRollback: false, HasNonDurableTables: false } });
+        || (!RoomNames.IsForMatch(Name) && World is { Definition: { IsRollback: false, HasNonDurableTables: false } });
 
     private bool MayWake => waker.IsAlone && !waker.IsDraining;
 
@@ -264,11 +267,11 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
             // A match is over when it is empty.
             var endAfterMs =
                 _isUnavailable ? retention.KeepMs(Retention.Kept)
-                : GameRooms.IsForMatch(Name) ? 0
+                : RoomNames.IsForMatch(Name) ? 0
                 : retention.KeepMs(Retention);
             // In a cluster, the database decides that.
             var hasExpired = waker.IsAlone && emptyMs >= endAfterMs && AlarmMs is null;
-            _hasEnded = IsClosed || (!GameRooms.IsZone(Name) && (!_wasUsed || hasExpired));
+            _hasEnded = IsClosed || (!RoomNames.IsZone(Name) && (!_wasUsed || hasExpired));
             return _hasEnded;
         }
     }
@@ -319,23 +322,4 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "its folder cannot be written: {Why}")]
     private static partial void LogUnmarked(ILogger log, string why);
-
-    /// <summary>The resources of a room while its world runs.</summary>
-    public sealed class Awake(WorldSupervisor supervisor, IJournalStore store) : IDisposable
-    {
-        public WorldSupervisor Supervisor { get; } = supervisor;
-
-        public IJournalStore Journal { get; } = store;
-
-        public SessionTable Sessions => Supervisor.Latest.Sessions;
-
-        /// <summary>Whether a player has entered. After a fault, one may have entered an earlier instance.</summary>
-        public bool WasUsed => Sessions.WasUsed || Supervisor.HasRestarted;
-
-        public void Dispose()
-        {
-            Supervisor.Dispose();
-            Journal.Dispose();
-        }
-    }
 }

@@ -1,55 +1,18 @@
 using System.Collections.Concurrent;
-using System.Security.Cryptography;
 using Egregore.Authority;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
-using Egregore.Server.Api;
 using Egregore.Server.Nodes;
 using Egregore.Wire;
 using Egregore.World.Journal;
-using Egregore.World.Zones;
 
 namespace Egregore.Server.Rooms;
-
-/// <summary>Why a request for a room was refused.</summary>
-internal enum RoomRefusal : byte
-{
-    None,
-
-    /// <summary>The game has no rooms.</summary>
-    NotOffered,
-
-    /// <summary>The name is not a valid room name.</summary>
-    BadName,
-
-    /// <summary>The name is one that only the server can create, and no such room exists.</summary>
-    Unknown,
-
-    /// <summary>It has no free seat.</summary>
-    Full,
-
-    /// <summary>The server has reached its room limit.</summary>
-    TooMany,
-
-    /// <summary>Another node runs it, or none does.</summary>
-    Elsewhere,
-
-    /// <summary>The address has tried too many wrong codes.</summary>
-    RateLimited,
-
-    /// <summary>Its journal cannot be opened.</summary>
-    Unavailable,
-}
 
 /// <summary>
 /// All rooms of the server. A room is created on the first request for it. It sleeps once it has been empty for
 /// <see cref="ServerOptions.RoomSleepSeconds"/>, and wakes when a player enters. It is deleted after the time that
 /// <see cref="RoomRetention"/> sets, or when a new room needs its slot.
 /// </summary>
-/// <remarks>
-/// A room's name determines its kind: <c>p-…</c> is private (reachable only by its code), <c>m-…</c> is a match
-/// (deleted once it is empty), and any other room is public and stored. The server generates the names <c>r-CODE</c>.
-/// </remarks>
 internal sealed partial class GameRooms(
     RoomWaker waker,
     RoomRetention retention,
@@ -60,20 +23,10 @@ internal sealed partial class GameRooms(
     Succession? succession = null
 ) : BackgroundService
 {
-    public const int NameMax = 32;
-    private const string PrivatePrefix = RoomSetup.PrivatePrefix;
-    private const string MatchPrefix = RoomSetup.MatchPrefix;
-    private const string PublicPrefix = "r-";
-    private const int CodeLength = 10;
-
     /// <summary>Further stored rooms load in the background, or when a player asks for them.</summary>
     private const int LoadedAtStartMax = 500;
     private static readonly TimeSpan SweepEvery = TimeSpan.FromSeconds(1),
         IdleSweepEvery = TimeSpan.FromSeconds(5);
-
-    // Codes omit characters that look alike.
-    private const string CodeDigits = "23456789";
-    private const string CodeLetters = CodeDigits + "abcdefghjkmnpqrstuvwxyz";
 
     private readonly Lock _gate = new();
     private readonly Lock _sweeping = new();
@@ -105,7 +58,7 @@ internal sealed partial class GameRooms(
             return
             [
                 .. _rooms
-                    .Values.Where(room => room.IsAwake && IsListed(room.Name) && !waker.IsDraining)
+                    .Values.Where(room => room.IsAwake && RoomNames.IsListed(room.Name) && !waker.IsDraining)
                     .Select(room => (room.Name, room.Seats))
                     .Where(room => room.Seats is { Players.Length: > 0, Listing: not null })
                     .GroupBy(
@@ -157,7 +110,7 @@ internal sealed partial class GameRooms(
             return
             [
                 .. _rooms
-                    .Values.Where(room => IsForMatch(room.Name) && room.IsAwake)
+                    .Values.Where(room => RoomNames.IsForMatch(room.Name) && room.IsAwake)
                     .Select(room => (room.Name, waker.IsDraining ? room.Seats! with { Vacancy = null } : room.Seats!)),
             ];
         }
@@ -175,7 +128,7 @@ internal sealed partial class GameRooms(
         room = null;
         if (PlayersMax == 0)
             return RoomRefusal.NotOffered;
-        if (!IsName(name))
+        if (!RoomNames.IsName(name))
             return RoomRefusal.BadName;
         // A player who was told that a stored room does not exist would give up.
         if (!_unloaded.IsEmpty && !RunsOnPredecessor(name))
@@ -186,7 +139,7 @@ internal sealed partial class GameRooms(
                 return RoomRefusal.None;
             if (!waker.IsAlone || waker.IsDraining || RunsOnPredecessor(name))
                 return RoomRefusal.Elsewhere;
-            return IsReservedName(name) || !creates ? RoomRefusal.Unknown : Add(name, address, out room);
+            return RoomNames.IsReservedName(name) || !creates ? RoomRefusal.Unknown : Add(name, address, out room);
         }
     }
 
@@ -280,7 +233,7 @@ internal sealed partial class GameRooms(
         Sweep();
     }
 
-    /// <summary>A new room, named by <see cref="NewName"/>.</summary>
+    /// <summary>A new room, named by <see cref="RoomNames.NewName"/>.</summary>
     public RoomRefusal Create(string name, string address, out GameRoom? room)
     {
         room = null;
@@ -303,41 +256,6 @@ internal sealed partial class GameRooms(
         room.Leave(NowMs);
         return true;
     }
-
-    /// <summary>Whether only the server may create rooms with such a name.</summary>
-    public static bool IsReservedName(string name) =>
-        IsPrivate(name)
-        || IsForMatch(name)
-        || IsZone(name)
-        || (name.StartsWith(PublicPrefix, StringComparison.Ordinal) && IsCode(name[PublicPrefix.Length..]));
-
-    /// <summary>Whether a room's name may be shown to strangers. A mistyped private code may not.</summary>
-    public static bool IsListed(string name) => !IsPrivate(name) && !IsForMatch(name) && !IsZone(name) && !IsCode(name);
-
-    /// <summary>The private code that a name would be if the player left out its prefix; null: none.</summary>
-    public static string? AsPrivateCode(string name) => IsCode(name) ? PrivatePrefix + name : null;
-
-    private static bool IsCode(string text) =>
-        text.Length == CodeLength && char.IsAsciiDigit(text[0]) && text.All(CodeLetters.Contains);
-
-    /// <summary>A code that nobody can guess.</summary>
-    public static string NewName(bool isPrivate) => Code(isPrivate ? PrivatePrefix : PublicPrefix);
-
-    /// <summary>An unguessable name for a match.</summary>
-    public static string NewMatchName() => Code(MatchPrefix);
-
-    /// <summary>Names and codes are typed by hand, so case and surrounding spaces do not count.</summary>
-    public static string Normalize(string name) => name.Trim().ToLowerInvariant();
-
-    /// <summary>
-    /// Lower-case letters, digits and hyphens. A room is a folder, so the names of Windows' devices are refused. That
-    /// holds on every system, so that a data folder can move between them.
-    /// </summary>
-    public static bool IsName(string name) =>
-        name.Length is > 0 and <= NameMax
-        && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-')
-        && name is not ("con" or "prn" or "aux" or "nul")
-        && name is not [.. ("com" or "lpt"), >= '0' and <= '9'];
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
@@ -404,7 +322,7 @@ internal sealed partial class GameRooms(
 
     private long HoursEmpty(GameRoom room) => (NowMs - room.EmptySinceMs) / 3_600_000;
 
-    private AddressSlots QuotaOf(string name) => IsForMatch(name) ? _matches : _stored;
+    private AddressSlots QuotaOf(string name) => RoomNames.IsForMatch(name) ? _matches : _stored;
 
     private RoomRefusal Add(string name, string address, out GameRoom? room)
     {
@@ -424,7 +342,7 @@ internal sealed partial class GameRooms(
     private bool TryFreeSlot(string name, string address)
     {
         var abandonedBeforeMs = NowMs - RoomRetention.AbandonedMs;
-        var evictable = _rooms.Values.Where(room => room.IsEvictable && !IsZone(room.Name)).ToList();
+        var evictable = _rooms.Values.Where(room => room.IsEvictable && !RoomNames.IsZone(room.Name)).ToList();
         var abandoned = evictable.Count(room => room.EmptySinceMs < abandonedBeforeMs);
         // Even a table without an abandoned room grants each address its first slots.
         var reclaimable = Math.Max(abandoned, _slots.Count - options.RoomsMax + 1);
@@ -441,7 +359,7 @@ internal sealed partial class GameRooms(
             )
             : evictable
                 .Where(room => room.Address == address && (isWithinQuota || QuotaOf(room.Name) == QuotaOf(name)))
-                .Where(room => IsReservedName(room.Name) || room.EmptySinceMs < abandonedBeforeMs)
+                .Where(room => RoomNames.IsReservedName(room.Name) || room.EmptySinceMs < abandonedBeforeMs)
                 .MinBy(room => room.EmptySinceMs);
         if (victim?.TryEvict() != true)
             return false;
@@ -500,11 +418,11 @@ internal sealed partial class GameRooms(
         var creator = Path.Combine(folder, GameRoom.CreatorFile);
         lock (_gate)
         {
-            if (!IsName(name) || _rooms.ContainsKey(name) || waker.IsDraining || !Directory.Exists(folder))
+            if (!RoomNames.IsName(name) || _rooms.ContainsKey(name) || waker.IsDraining || !Directory.Exists(folder))
                 return;
             var room = AddRoom(name, File.Exists(creator) ? File.ReadAllText(creator) : "", UsedMs(folder));
             (room.AlarmMs, room.Retention) = (waker.ReadAlarm(name), waker.ReadRetention(name));
-            if (room.AlarmMs == 0 || (IsForMatch(name) && room.AlarmMs is null))
+            if (room.AlarmMs == 0 || (RoomNames.IsForMatch(name) && room.AlarmMs is null))
                 _interrupted.Enqueue(room);
         }
     }
@@ -588,18 +506,6 @@ internal sealed partial class GameRooms(
 
         Forget(room.Name);
     }
-
-    /// <summary>Whether a name belongs to a zone of the main world instead of a room.</summary>
-    public static bool IsZone(string name) => ZoneId.TryParse(name, out _);
-
-    public static bool IsPrivate(string name) => name.StartsWith(PrivatePrefix, StringComparison.Ordinal);
-
-    public static bool IsForMatch(string name) => name.StartsWith(MatchPrefix, StringComparison.Ordinal);
-
-    private static string Code(string prefix) =>
-        prefix
-        + RandomNumberGenerator.GetString(CodeDigits, 1)
-        + RandomNumberGenerator.GetString(CodeLetters, CodeLength - 1);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "room {Room} is deleted {Why}, empty for {Hours} h")]
     private static partial void LogDeleted(ILogger log, string room, string why, long hours);

@@ -9,46 +9,6 @@ using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace Egregore.Server.Rooms;
 
-/// <summary>A request to enter a room by name or code, or to create one.</summary>
-/// <param name="Room">Name of a public room, which is created if it is missing, or the code of a private one.</param>
-/// <param name="Private">Whether to create a private room, which is reachable only by its code.</param>
-/// <param name="PublicKey">The player's key, base64url. With it, a full room is refused.</param>
-/// <param name="Create">Whether to create a public room with a generated name.</param>
-/// <param name="Spectate">Whether the client will only watch, so that a missing room is not created.</param>
-public sealed record RoomRequest(
-    string? Room = null,
-    bool Private = false,
-    string? PublicKey = null,
-    bool Create = false,
-    bool Spectate = false
-);
-
-/// <summary>A room; its WebSocket is <c>/ws/NAME</c>.</summary>
-/// <param name="Room">Its name, also its code.</param>
-/// <param name="Players">The current number of players.</param>
-/// <param name="PlayersMax">The maximum number of players.</param>
-public sealed record RoomInfo(string Room, int Players, int PlayersMax)
-{
-    /// <summary>In the room list: the number of spectators.</summary>
-    public int Spectators { get; init; }
-
-    /// <summary>In the room list: the maximum number of spectators.</summary>
-    public int SpectatorsMax { get; init; }
-
-    /// <summary>In the room list: whether it refuses new players.</summary>
-    public bool IsLocked { get; init; }
-
-    /// <summary>In the room list: the game's own fields as a FlatBuffer, base64; empty if it has none.</summary>
-    public byte[]? Listing { get; init; }
-}
-
-/// <summary>Where a player is.</summary>
-/// <param name="Room">
-/// The public room, to be entered by that name; empty: the server's own world; null: a private room or a match, which
-/// only its players can reveal.
-/// </param>
-public sealed record PlayerPlace(string? Room);
-
 /// <summary>The routes that list, find and enter rooms.</summary>
 internal static class RoomApi
 {
@@ -110,8 +70,8 @@ internal static class RoomApi
         return world switch
         {
             null => TypedResults.Problem("that player is not online", statusCode: StatusCodes.Status404NotFound),
-            _ when world == HostedWorlds.Main || GameRooms.IsZone(world) => TypedResults.Ok(new PlayerPlace("")),
-            _ => TypedResults.Ok(new PlayerPlace(GameRooms.IsListed(world) ? world : null)),
+            _ when world == HostedWorlds.Main || RoomNames.IsZone(world) => TypedResults.Ok(new PlayerPlace("")),
+            _ => TypedResults.Ok(new PlayerPlace(RoomNames.IsListed(world) ? world : null)),
         };
     }
 
@@ -133,13 +93,13 @@ internal static class RoomApi
         byte[][] keys = [new byte[EcdsaP256.PublicKeyBytes], new byte[PlayerKeys.CertifiedBytes]];
         var key = Array.Find(keys, bytes => SessionApi.TryDecode(request.PublicKey, bytes));
         PeerId? player = key is null ? null : PeerId.FromPublicKey(key);
-        var name = GameRooms.Normalize(request.Room ?? "");
+        var name = RoomNames.Normalize(request.Room ?? "");
         GameRoom? room = null;
         RoomRefusal refusal;
         if (!request.Private && !request.Create)
         {
             // A game may give its own rooms names that look like codes, so a name without such a room stays a name.
-            var code = GameRooms.AsPrivateCode(name);
+            var code = RoomNames.AsPrivateCode(name);
             refusal = code is null ? RoomRefusal.Unknown : await FindRoomAsync(code);
             if (refusal == RoomRefusal.Unknown)
                 refusal = await FindRoomAsync(name);
@@ -155,7 +115,7 @@ internal static class RoomApi
         }
         else
         {
-            name = GameRooms.NewName(request.Private);
+            name = RoomNames.NewName(request.Private);
             refusal = await context.RequestServices.GetRequiredService<RoomOrders>().CreateAsync(name, address, cancel);
         }
 
@@ -172,7 +132,7 @@ internal static class RoomApi
     /// <summary>Looks a room up, and limits the wrong codes that an address tries. Every route has to use it.</summary>
     public static async Task<RoomRefusal> LookUpAsync(string name, HttpContext context, Func<Task<RoomRefusal>> find)
     {
-        if (!GameRooms.IsPrivate(name) && !GameRooms.IsForMatch(name))
+        if (!RoomNames.IsPrivate(name) && !RoomNames.IsForMatch(name))
             return await find();
         var limits = context.RequestServices.GetRequiredService<RateLimits>();
         var address = RateLimits.AddressOf(context);
@@ -198,7 +158,7 @@ internal static class RoomApi
         TimeProvider time
     )
     {
-        var name = GameRooms.Normalize(room);
+        var name = RoomNames.Normalize(room);
         GameRoom? found = null;
         var refusal = await LookUpAsync(name, context, () =>
             Task.FromResult(rooms.Find(name, RateLimits.AddressOf(context), out found))
@@ -249,44 +209,21 @@ internal static class RoomApi
         }
     }
 
-    public static ProblemHttpResult Refuse(RoomRefusal refusal) =>
-        refusal switch
+    public static ProblemHttpResult Refuse(RoomRefusal refusal)
+    {
+        if (refusal == RoomRefusal.Elsewhere)
+            return NodeApi.Elsewhere();
+        var (status, code) = refusal switch
         {
-            RoomRefusal.BadName => Problem(
-                StatusCodes.Status400BadRequest,
-                "bad-room-name",
-                $"a room's name has 1 to {GameRooms.NameMax} letters (a to z), digits and hyphens, and is not "
-                    + "a reserved word such as con, nul or com1"
-            ),
-            RoomRefusal.NotOffered => Problem(
-                StatusCodes.Status404NotFound,
-                "room-not-found",
-                "this game has no rooms"
-            ),
-            RoomRefusal.Unknown => Problem(
-                StatusCodes.Status404NotFound,
-                "room-not-found",
-                "there is no such room (any more)"
-            ),
-            RoomRefusal.Full => Problem(StatusCodes.Status409Conflict, "room-full", "the room has no free seat"),
-            RoomRefusal.RateLimited => Problem(
-                StatusCodes.Status429TooManyRequests,
-                "rate-limited",
-                "too many wrong room codes from this address; try again in a minute"
-            ),
-            RoomRefusal.Unavailable => Problem(
-                StatusCodes.Status500InternalServerError,
-                "room-unavailable",
-                "the room cannot be opened; the server's log says why"
-            ),
-            RoomRefusal.Elsewhere => NodeApi.Elsewhere(),
-            _ => Problem(
-                StatusCodes.Status503ServiceUnavailable,
-                "too-many-rooms",
-                "the server has reached its limit of rooms (RoomsMax), or of rooms from this address "
-                    + "(RoomsPerAddressMax), and no idle room can be evicted"
-            ),
+            RoomRefusal.BadName => (StatusCodes.Status400BadRequest, "bad-room-name"),
+            RoomRefusal.NotOffered or RoomRefusal.Unknown => (StatusCodes.Status404NotFound, "room-not-found"),
+            RoomRefusal.Full => (StatusCodes.Status409Conflict, "room-full"),
+            RoomRefusal.RateLimited => (StatusCodes.Status429TooManyRequests, "rate-limited"),
+            RoomRefusal.Unavailable => (StatusCodes.Status500InternalServerError, "room-unavailable"),
+            _ => (StatusCodes.Status503ServiceUnavailable, "too-many-rooms"),
         };
+        return Problem(status, code, RoomRefusals.Describe(refusal));
+    }
 
     public static ProblemHttpResult Problem(int status, string code, string detail) =>
         TypedResults.Problem(detail, statusCode: status, extensions: [new("code", code)]);

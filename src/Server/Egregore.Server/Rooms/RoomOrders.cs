@@ -96,7 +96,7 @@ internal sealed partial class RoomOrders(
 
     private async Task PlaceAsync(string? room, string[] addresses, RoomOrder order, Action<string, RoomAnswer> done)
     {
-        var name = room ?? GameRooms.NewMatchName();
+        var name = room ?? RoomNames.NewMatchName();
         RoomAnswer answer;
         await _placements.WaitAsync();
         try
@@ -106,9 +106,7 @@ internal sealed partial class RoomOrders(
             for (var i = 0; i < addresses.Length && refusal == RoomRefusal.TooMany; i++)
                 refusal = await CreateAsync(name, addresses[i], CancellationToken.None);
             answer =
-                refusal == RoomRefusal.None
-                    ? await SendAsync(name, order)
-                    : Failure(RoomApi.Refuse(refusal).ProblemDetails.Detail!);
+                refusal == RoomRefusal.None ? await SendAsync(name, order) : Failure(RoomRefusals.Describe(refusal));
         }
         catch (EgregoreEnvironmentException)
         {

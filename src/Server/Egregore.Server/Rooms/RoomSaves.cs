@@ -26,10 +26,10 @@ internal sealed partial class RoomSaves(
     /// <exception cref="InvalidOperationException">The room is unavailable, or too large.</exception>
     public async Task<byte[]> SaveAsync(string room, CancellationToken cancel)
     {
-        room = GameRooms.Normalize(room);
+        room = RoomNames.Normalize(room);
         var exists =
-            GameRooms.IsName(room)
-            && !GameRooms.IsZone(room)
+            RoomNames.IsName(room)
+            && !RoomNames.IsZone(room)
             && (
                 nodes is null
                     ? rooms.Find(room, "", out _, creates: false) == RoomRefusal.None || rooms.RunsOnPredecessor(room)
@@ -77,13 +77,9 @@ internal sealed partial class RoomSaves(
             );
         }
 
-        var room = GameRooms.NewName(isPrivate: true);
+        var room = RoomNames.NewName(isPrivate: true);
         if (await orders.CreateAsync(room, address, cancel) is not RoomRefusal.None and var refusal)
-        {
-            throw new InvalidOperationException(
-                $"No room can be opened: {RoomApi.Refuse(refusal).ProblemDetails.Detail}."
-            );
-        }
+            throw new InvalidOperationException($"No room can be opened: {RoomRefusals.Describe(refusal)}.");
         RoomOrder order;
         try
         {

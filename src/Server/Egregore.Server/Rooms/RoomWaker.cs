@@ -66,7 +66,7 @@ internal sealed partial class RoomWaker(
         versions.Contains(game.VersionUnder(isRollback: true))
         || (
             versions.Contains(game.VersionUnder(isRollback: false))
-            && !(_matchesRollBack ??= NewGame(GameRooms.NewMatchName()).Definition.IsRollback)
+            && !(_matchesRollBack ??= NewGame(RoomNames.NewMatchName()).Definition.IsRollback)
         );
 
     /// <summary>An instance of the game that no world uses yet.</summary>
@@ -85,9 +85,9 @@ internal sealed partial class RoomWaker(
     /// <param name="reachableSinceMs">Since when players could have resumed the sessions in its journal.</param>
     /// <param name="faults">Its earlier faults.</param>
     /// <param name="seatsChanged">Gets each new snapshot of its seats. A zone has none.</param>
-    public GameRoom.Awake Wake(string room, long reachableSinceMs, FaultHistory faults, Action<Occupancy> seatsChanged)
+    public AwakeRoom Wake(string room, long reachableSinceMs, FaultHistory faults, Action<Occupancy> seatsChanged)
     {
-        var isZone = GameRooms.IsZone(room);
+        var isZone = RoomNames.IsZone(room);
         var own = options with { World = room, DataFolder = FolderOf(room), SnapshotEveryBytes = SnapshotEveryBytes };
         if (!isZone)
             own = own with { SessionsMax = PlayersMax };
@@ -98,7 +98,7 @@ internal sealed partial class RoomWaker(
             var time = services.Time;
             var supervisor = new WorldSupervisor(Open(reachableSinceMs), () => Open(time.NowMs()), time);
             supervisor.Start();
-            return new GameRoom.Awake(supervisor, store);
+            return new AwakeRoom(supervisor, store);
         }
         catch
         {
@@ -129,7 +129,7 @@ internal sealed partial class RoomWaker(
     {
         if (room.Effects is { HasPending: true })
             return nowMs;
-        var hours = GameRooms.IsForMatch(room.Name) ? Math.Min(1, options.RoomWakeHours) : options.RoomWakeHours;
+        var hours = RoomNames.IsForMatch(room.Name) ? Math.Min(1, options.RoomWakeHours) : options.RoomWakeHours;
         // Nobody can abandon a zone, or a room that no player has entered.
         var status = room.Status;
         var isAbandoned = status.VisitedMs != 0 && room.Zone is null && nowMs - status.VisitedMs >= hours * HourMs;
