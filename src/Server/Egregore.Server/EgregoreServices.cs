@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using System.Net;
 using Egregore.Authority;
 using Egregore.Authority.Faults;
 using Egregore.Authority.Identity;
@@ -195,7 +194,7 @@ public static class EgregoreServices
                 return next(context);
             }
         );
-        app.UseForwardedHeaders(Forwarded(options.Proxies));
+        app.UseForwardedHeaders(TrustedProxies.Of(options.Proxies));
         app.Use(
             (context, next) =>
             {
@@ -256,25 +255,6 @@ public static class EgregoreServices
             .WithCost(SocketEndpoint.Cost)
             .ExcludeFromDescription();
         return app;
-    }
-
-    // The client is the last address that is not a known proxy. Earlier entries come from the client, and are ignored.
-    internal static ForwardedHeadersOptions Forwarded(IReadOnlyList<string> proxies)
-    {
-        var options = new ForwardedHeadersOptions
-        {
-            ForwardedHeaders = ForwardedHeaders.XForwardedFor,
-            ForwardLimit = null,
-        };
-        foreach (var proxy in proxies)
-        {
-            if (IPAddress.TryParse(proxy, out var address))
-                options.KnownProxies.Add(address);
-            else
-                options.KnownIPNetworks.Add(System.Net.IPNetwork.Parse(proxy));
-        }
-
-        return options;
     }
 
     /// <summary>Exports only if the OTLP exporter's environment variables specify an endpoint.</summary>

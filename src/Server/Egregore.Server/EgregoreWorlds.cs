@@ -63,8 +63,8 @@ public sealed partial class EgregoreWorlds
     {
         var world = _calls.Find(room, writes: true);
         var bytes = world.Game.EncodeOptions(options);
-        return Accepted("OnCreate", await WorldCalls.AwaitAsync(done => world.Requests.Create(bytes, done))).Transaction
-            != 0;
+        var outcome = await CallOutcomes.AwaitAsync(done => world.Requests.Create(bytes, done));
+        return Accepted("OnCreate", outcome).Transaction != 0;
     }
 
     /// <summary>The public rooms of this node that have players, as the room list shows them.</summary>

@@ -319,8 +319,45 @@ public sealed record ServerOptions : AuthorityOptions
 
         foreach (var problem in ApiKeys.Select(key => key.Problem()).OfType<string>())
             yield return new(problem, [nameof(ApiKeys)]);
-        foreach (var result in SecurityHeaders.Validate(this).Concat(base.Validate(validationContext)))
+        foreach (var result in ValidateContentPolicy().Concat(base.Validate(validationContext)))
             yield return result;
+    }
+
+    /// <summary>Checks the options for frames and for the policy.</summary>
+    private IEnumerable<ValidationResult> ValidateContentPolicy()
+    {
+        foreach (var ancestor in FrameAncestors)
+        {
+            if (!ContentPolicy.IsSource(ancestor) || !(ancestor is "*" or "'self'" || ancestor.Contains(':')))
+            {
+                yield return new(
+                    $"FrameAncestors (--frame-ancestor) contains '{ancestor}'; it must be an origin such as "
+                        + "https://portal.example or https://*.portal.example, or 'self' with its quotes, or *",
+                    [nameof(FrameAncestors)]
+                );
+            }
+        }
+
+        foreach (var directive in ContentPolicy.Directives(ContentSecurityPolicy))
+        {
+            if (directive[0] == ContentPolicy.FrameAncestors)
+            {
+                yield return new(
+                    "ContentSecurityPolicy (--csp) contains frame-ancestors; use FrameAncestors (--frame-ancestor)",
+                    [nameof(ContentSecurityPolicy)]
+                );
+            }
+
+            var isName = directive[0].All(c => char.IsAsciiLetterLower(c) || c == '-');
+            if (!isName || !directive.All(ContentPolicy.IsSource))
+            {
+                yield return new(
+                    $"ContentSecurityPolicy (--csp) contains '{string.Join(' ', directive)}'; it must be a directive "
+                        + "and its sources, such as img-src https://cdn.example",
+                    [nameof(ContentSecurityPolicy)]
+                );
+            }
+        }
     }
 
     private object ReadSection(ModuleSection module)

@@ -31,3 +31,12 @@ public sealed record HealthResponse(string Status)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Warning { get; init; }
 }
+
+/// <summary>A player's request to view or appeal against its penalty.</summary>
+/// <param name="Ticket">From <c>/api/session/ticket</c>; works once.</param>
+/// <param name="Appeal">Why the penalty is a mistake, 1 to 500 characters; null to only view the penalty.</param>
+public sealed record PenaltyRequest(string? Ticket, string? Appeal = null);
+
+/// <summary>The operator's answer to an appeal.</summary>
+/// <param name="IsGranted">Whether the penalty ends.</param>
+public sealed record AppealDecision([property: JsonRequired] bool IsGranted);

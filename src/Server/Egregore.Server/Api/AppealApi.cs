@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using Egregore.Authority.Immunity;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
@@ -73,12 +72,3 @@ internal static class AppealApi
 
     private static long MsOf(TimeProvider time) => time.GetUtcNow().ToUnixTimeMilliseconds();
 }
-
-/// <summary>A player's request to view or appeal against its penalty.</summary>
-/// <param name="Ticket">From <c>/api/session/ticket</c>; works once.</param>
-/// <param name="Appeal">Why the penalty is a mistake, 1 to 500 characters; null to only view the penalty.</param>
-public sealed record PenaltyRequest(string? Ticket, string? Appeal = null);
-
-/// <summary>The operator's answer to an appeal.</summary>
-/// <param name="IsGranted">Whether the penalty ends.</param>
-public sealed record AppealDecision([property: JsonRequired] bool IsGranted);

@@ -1,7 +1,7 @@
-using System.Buffers.Text;
 using Egregore.Authority.Identity;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Telemetry;
+using Egregore.Server.Identity;
 using Egregore.Server.Security;
 using Egregore.Wire;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -36,7 +36,7 @@ internal static class SessionApi
     private static IResult Challenge(ChallengeRequest request, Tickets tickets)
     {
         Span<byte> key = stackalloc byte[EcdsaP256.PublicKeyBytes];
-        return TryDecode(request.PublicKey, key) && key[0] == 4
+        return FixedBase64.TryDecode(request.PublicKey, key) && key[0] == 4
             ? TypedResults.Ok(new ChallengeResponse(tickets.Challenge(key)))
             : Refuse(IdentityResult.Malformed);
     }
@@ -48,9 +48,9 @@ internal static class SessionApi
         var signature = new byte[EnvelopeCodec.SignatureBytes];
         if (
             request.Host is not { } host
-            || !TryDecode(request.PublicKey, key)
-            || !TryDecode(request.Challenge, challenge)
-            || !TryDecode(request.Signature, signature)
+            || !FixedBase64.TryDecode(request.PublicKey, key)
+            || !FixedBase64.TryDecode(request.Challenge, challenge)
+            || !FixedBase64.TryDecode(request.Signature, signature)
         )
         {
             return Refuse(IdentityResult.Malformed);
@@ -82,23 +82,5 @@ internal static class SessionApi
             _ => StatusCodes.Status401Unauthorized,
         };
         return TypedResults.Problem(Texts.OfChallenge(result), statusCode: status);
-    }
-
-    /// <summary>Decodes base64url or base64. Fails unless the result fills the destination exactly.</summary>
-    public static bool TryDecode(string? text, Span<byte> destination)
-    {
-        if (text is null || text.Length > 2 * destination.Length)
-            return false;
-        Span<byte> bytes = stackalloc byte[(2 * destination.Length) + 4];
-        if (!Convert.TryFromBase64String(text, bytes, out var written) && !TryBase64Url(text, bytes, out written))
-            return false;
-        bytes[..Math.Min(written, destination.Length)].CopyTo(destination);
-        return written == destination.Length;
-    }
-
-    private static bool TryBase64Url(string text, Span<byte> bytes, out int written)
-    {
-        written = 0;
-        return Base64Url.IsValid(text) && Base64Url.TryDecodeFromChars(text, bytes, out written);
     }
 }

@@ -1,7 +1,6 @@
 using Egregore.Authority;
 using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;
-using Egregore.Wire;
 
 namespace Egregore.Server.Hosting;
 
@@ -15,8 +14,6 @@ internal sealed class WorldCalls(
     INodes? nodes = null
 )
 {
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
-
     public GameRooms Rooms => rooms;
 
     /// <summary>Completes when the call is refused or durable.</summary>
@@ -31,12 +28,12 @@ internal sealed class WorldCalls(
     {
         var world = string.IsNullOrEmpty(room) ? HostedWorlds.Main : RoomNames.Normalize(room);
         if (succession?.OwnerOf(world) is { } port)
-            return Decode(await succession.CallAsync(port, world, call, creates));
+            return CallOutcomes.Decode(await succession.CallAsync(port, world, call, creates));
         if (nodes is null)
         {
             if (!creates)
                 Find(room, writes: false);
-            return await RunAsync(Find(room, writes: true), call);
+            return await CallOutcomes.RunAsync(Find(room, writes: true), call);
         }
 
         if (!string.IsNullOrEmpty(room))
@@ -46,7 +43,7 @@ internal sealed class WorldCalls(
                 throw ErrorOf(refusal);
         }
 
-        return Decode(await nodes.CallAsync(world, call.Reducer, call.Arguments.ToArray()));
+        return CallOutcomes.Decode(await nodes.CallAsync(world, call.Reducer, call.Arguments.ToArray()));
     }
 
     /// <summary>Starts a room that exists, on any node.</summary>
@@ -63,27 +60,6 @@ internal sealed class WorldCalls(
         if (refusal != RoomRefusal.None)
             throw ErrorOf(refusal);
         await nodes.FindAsync(room, CancellationToken.None);
-    }
-
-    /// <summary>The other end of <see cref="INodes.CallAsync"/>.</summary>
-    public static async Task<byte[]> AnswerAsync(WorldAuthority world, ReducerCall call) =>
-        Encode(await RunAsync(world, call));
-
-    public static byte[] Encode(CallOutcome outcome) =>
-        new CallResult
-        {
-            Code = outcome.Code,
-            Text = outcome.Text,
-            Transaction = outcome.Transaction,
-            Value = outcome.Value,
-        }.ToArray();
-
-    /// <exception cref="TimeoutException">The world is stuck.</exception>
-    public static Task<CallOutcome> AwaitAsync(Action<Action<CallOutcome>> start)
-    {
-        var done = new TaskCompletionSource<CallOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
-        start(done.SetResult);
-        return done.Task.WaitAsync(CallTimeout);
     }
 
     /// <summary>A world that runs on this node. A room that sleeps is woken.</summary>
@@ -106,12 +82,6 @@ internal sealed class WorldCalls(
         throw ErrorOf(refusal == RoomRefusal.None ? RoomRefusal.Unavailable : refusal);
     }
 
-    private static CallOutcome Decode(byte[] reply)
-    {
-        _ = CallResult.TryRead(reply, out var result);
-        return new CallOutcome(result!.Code, result.Text, result.Transaction) { Value = result.Value };
-    }
-
     private static Exception ErrorOf(RoomRefusal refusal)
     {
         var text = $"The room cannot be opened: {RoomRefusals.Describe(refusal)}";
@@ -119,7 +89,4 @@ internal sealed class WorldCalls(
             ? new RoomNotFoundException(text)
             : new InvalidOperationException(text);
     }
-
-    private static Task<CallOutcome> RunAsync(WorldAuthority world, ReducerCall call) =>
-        AwaitAsync(done => world.Requests.Call(call, done));
 }

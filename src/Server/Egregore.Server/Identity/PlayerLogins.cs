@@ -3,7 +3,6 @@ using Egregore.Authority.Identity;
 using Egregore.Authority.Immunity;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Telemetry;
-using Egregore.Server.Api;
 using Egregore.Wire;
 
 namespace Egregore.Server.Identity;
@@ -64,7 +63,7 @@ public sealed class PlayerLogins
     public string? Certify(string? publicKey, PeerId device, PeerId player)
     {
         var point = new byte[EcdsaP256.PublicKeyBytes];
-        return SessionApi.TryDecode(publicKey, point) && PeerId.FromPublicKey(point) == device
+        return FixedBase64.TryDecode(publicKey, point) && PeerId.FromPublicKey(point) == device
             ? Base64Url.EncodeToString(_services.GetRequiredService<TrustSigner>().Certify(point, player))
             : null;
     }

@@ -103,7 +103,7 @@ public sealed partial class HostedWorlds
     /// <returns>As <see cref="INodes.CallAsync"/>.</returns>
     /// <exception cref="InvalidOperationException">It does not run here.</exception>
     public Task<byte[]> CallAsync(string world, ReducerCall call) =>
-        WorldCalls.AnswerAsync(
+        CallOutcomes.AnswerAsync(
             (world == Main ? _main.World : _rooms.Visit(world))
                 ?? throw new InvalidOperationException($"world {world} does not run here"),
             call

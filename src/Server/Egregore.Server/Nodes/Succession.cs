@@ -337,7 +337,7 @@ internal sealed partial class Succession(IServiceProvider services, ServerOption
                 // A draining server does not pass a call on, so a call cannot circle.
                 return IsDraining
                     ? await worlds.CallAsync(request.World, call)
-                    : WorldCalls.Encode(await Get<WorldCalls>().CallAsync(call, room, request.Creates));
+                    : CallOutcomes.Encode(await Get<WorldCalls>().CallAsync(call, room, request.Creates));
             case "tell":
                 return await worlds.TellAsync(request.World, request.Bytes!);
             case "console":

@@ -15,8 +15,6 @@ internal sealed partial class ConsoleRecorder(
     ILogger<ConsoleRecorder> log
 ) : BackgroundService
 {
-    public const int PeriodMs = 2_000;
-
     private const int TrimEveryMs = 600_000;
     private const int BatchesPerPeriodMax = 20;
 
@@ -55,7 +53,7 @@ internal sealed partial class ConsoleRecorder(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(PeriodMs), services.Time);
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(LoadHistory.RecordEveryMs), services.Time);
         using var stopping = stoppingToken.Register(timer.Dispose);
         while (await timer.WaitForNextTickAsync(CancellationToken.None))
         {

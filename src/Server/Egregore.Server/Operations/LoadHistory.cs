@@ -42,6 +42,9 @@ internal sealed class LoadHistory(ConsoleDatabase database)
 {
     public const long SampleMs = 10_000;
 
+    /// <summary>How often each node looks for a finished sample to store.</summary>
+    public const int RecordEveryMs = 2_000;
+
     private const long HourMs = 3_600_000;
 
     public static IReadOnlyDictionary<string, (long StepMs, long LengthMs)> Ranges { get; } =
@@ -82,7 +85,7 @@ internal sealed class LoadHistory(ConsoleDatabase database)
         database.Sql.ReadAsync(sql =>
         {
             // The end of the last sample that all nodes have had time to store.
-            var endMs = (sql.NowMs - (2 * ConsoleRecorder.PeriodMs)) / SampleMs * SampleMs;
+            var endMs = (sql.NowMs - (2 * RecordEveryMs)) / SampleMs * SampleMs;
             var startMs = (endMs - lengthMs + stepMs - 1) / stepMs * stepMs;
             var rows = sql.Rows<Row>(
                     $"""

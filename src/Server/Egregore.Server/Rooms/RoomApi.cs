@@ -2,6 +2,7 @@ using Egregore.Authority;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Api;
+using Egregore.Server.Identity;
 using Egregore.Server.Nodes;
 using Egregore.Server.Sockets;
 using Egregore.Wire;
@@ -91,7 +92,7 @@ internal static class RoomApi
         var address = RateLimits.AddressOf(context);
         var shared = context.RequestServices.GetService<SharedRooms>();
         byte[][] keys = [new byte[EcdsaP256.PublicKeyBytes], new byte[PlayerKeys.CertifiedBytes]];
-        var key = Array.Find(keys, bytes => SessionApi.TryDecode(request.PublicKey, bytes));
+        var key = Array.Find(keys, bytes => FixedBase64.TryDecode(request.PublicKey, bytes));
         PeerId? player = key is null ? null : PeerId.FromPublicKey(key);
         var name = RoomNames.Normalize(request.Room ?? "");
         GameRoom? room = null;

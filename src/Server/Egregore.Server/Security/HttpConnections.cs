@@ -18,7 +18,7 @@ internal sealed class HttpConnections(ServerOptions options, RateLimits limits)
     private const int PlainCost = 1;
     private const int TlsCost = 20;
 
-    private readonly ForwardedHeadersOptions _proxies = EgregoreServices.Forwarded(options.Proxies);
+    private readonly ForwardedHeadersOptions _proxies = TrustedProxies.Of(options.Proxies);
     private readonly int _cost = options.CertificateFile.Length > 0 ? TlsCost : PlainCost;
     private readonly Lock _lock = new();
     private readonly AddressSlots _slots = new(options.HttpConnectionsMax, perAddressMax: 0);

@@ -1,4 +1,3 @@
-using System.ComponentModel.DataAnnotations;
 using Egregore.Server.Pages;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
@@ -17,9 +16,6 @@ internal sealed record PageConnections(IEnumerable<Uri> Addresses);
 internal sealed class SecurityHeaders
 {
     public const string Json = "application/json";
-
-    private const string FrameAncestors = "frame-ancestors";
-    private const string None = "'none'";
 
     private const string DefaultPolicy =
         "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; worker-src 'self' blob:; connect-src 'self'; "
@@ -53,54 +49,25 @@ internal sealed class SecurityHeaders
         );
         _allowsFrames = options.FrameAncestors.Count > 0;
         _allowsMicrophone = modules.Any(module => module.UsesMicrophone);
-        _strictPolicy = Widen(DefaultPolicy, isAlone ? [] : [NodeSources]);
-        _gamePolicy = Widen(
+        _strictPolicy = ContentPolicy.Widen(DefaultPolicy, isAlone ? [] : [NodeSources]);
+        _gamePolicy = ContentPolicy.Widen(
             _strictPolicy,
-            [.. options.ContentSecurityPolicy, .. options.FrameAncestors.Select(one => $"{FrameAncestors} {one}")]
+            [
+                .. options.ContentSecurityPolicy,
+                .. options.FrameAncestors.Select(one => $"{ContentPolicy.FrameAncestors} {one}"),
+            ]
         );
         // Never in script-src: a browser cannot check the hash of an imported script.
         if (CdnFiles.OriginOf(options.Cdn) is { } cdn)
-            _gamePolicy = Widen(_gamePolicy, [$"connect-src {cdn}"]);
+            _gamePolicy = ContentPolicy.Widen(_gamePolicy, [$"connect-src {cdn}"]);
         foreach (var address in connections?.Addresses ?? [])
-            _gamePolicy = Widen(_gamePolicy, [$"connect-src {address.Scheme}://{address.IdnHost}:{address.Port}"]);
+        {
+            var origin = $"{address.Scheme}://{address.IdnHost}:{address.Port}";
+            _gamePolicy = ContentPolicy.Widen(_gamePolicy, [$"connect-src {origin}"]);
+        }
+
         // To a page in a sandboxed frame, even its own style sheets and images are of another origin.
         _resourcePolicy = options.AllowedOrigins.Contains(OriginPolicy.Opaque) ? "cross-origin" : "same-origin";
-    }
-
-    /// <summary>Checks the options for frames and for the policy.</summary>
-    public static IEnumerable<ValidationResult> Validate(ServerOptions options)
-    {
-        foreach (var ancestor in options.FrameAncestors)
-        {
-            if (!IsSource(ancestor) || !(ancestor is "*" or "'self'" || ancestor.Contains(':')))
-            {
-                yield return new(
-                    $"FrameAncestors (--frame-ancestor) contains '{ancestor}'; it must be an origin such as "
-                        + "https://portal.example or https://*.portal.example, or 'self' with its quotes, or *",
-                    [nameof(options.FrameAncestors)]
-                );
-            }
-        }
-
-        foreach (var directive in Directives(options.ContentSecurityPolicy))
-        {
-            if (directive[0] == FrameAncestors)
-            {
-                yield return new(
-                    $"ContentSecurityPolicy (--csp) contains {FrameAncestors}; use FrameAncestors (--frame-ancestor)",
-                    [nameof(options.ContentSecurityPolicy)]
-                );
-            }
-
-            if (!directive[0].All(c => char.IsAsciiLetterLower(c) || c == '-') || !directive.All(IsSource))
-            {
-                yield return new(
-                    $"ContentSecurityPolicy (--csp) contains '{string.Join(' ', directive)}'; it must be a directive "
-                        + "and its sources, such as img-src https://cdn.example",
-                    [nameof(options.ContentSecurityPolicy)]
-                );
-            }
-        }
     }
 
     public void Apply(HttpContext context)
@@ -150,29 +117,4 @@ internal sealed class SecurityHeaders
     /// <summary>Whether a path is that of an operator's page, or of a module's protected page.</summary>
     public bool IsProtectedPage(PathString path) =>
         _protectedPages.Contains(Path.GetFileNameWithoutExtension(path.Value?.TrimEnd('/') ?? ""));
-
-    /// <summary>Adds sources to a policy's directives, and the directives that it lacks.</summary>
-    private static string Widen(string policy, IEnumerable<string> additions) =>
-        string.Join(
-            "; ",
-            Directives([policy, .. additions])
-                .GroupBy(directive => directive[0], directive => directive[1..], StringComparer.Ordinal)
-                .Select(directive =>
-                {
-                    var sources = directive.SelectMany(some => some).Distinct().ToList();
-                    if (sources.Count > 1)
-                        sources.Remove(None);
-                    return string.Join(' ', sources.Prepend(directive.Key));
-                })
-        );
-
-    /// <summary>Each directive as its name and its sources.</summary>
-    private static IEnumerable<string[]> Directives(IEnumerable<string> policies) =>
-        policies
-            .SelectMany(policy => policy.Split(';'))
-            .Select(directive => directive.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-            .Where(directive => directive.Length > 0);
-
-    private static bool IsSource(string text) =>
-        text.Length > 0 && text.All(c => c is > ' ' and <= '~' and not (';' or ','));
 }

@@ -1,0 +1,41 @@
+using Egregore.Authority;
+using Egregore.Server.Nodes;
+using Egregore.Wire;
+
+namespace Egregore.Server.Hosting;
+
+/// <summary>Waits for the outcome of a call in a world of this process, and encodes it for others.</summary>
+internal static class CallOutcomes
+{
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
+
+    public static Task<CallOutcome> RunAsync(WorldAuthority world, ReducerCall call) =>
+        AwaitAsync(done => world.Requests.Call(call, done));
+
+    /// <exception cref="TimeoutException">The world is stuck.</exception>
+    public static Task<CallOutcome> AwaitAsync(Action<Action<CallOutcome>> start)
+    {
+        var done = new TaskCompletionSource<CallOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
+        start(done.SetResult);
+        return done.Task.WaitAsync(CallTimeout);
+    }
+
+    /// <summary>The other end of <see cref="INodes.CallAsync"/>.</summary>
+    public static async Task<byte[]> AnswerAsync(WorldAuthority world, ReducerCall call) =>
+        Encode(await RunAsync(world, call));
+
+    public static byte[] Encode(CallOutcome outcome) =>
+        new CallResult
+        {
+            Code = outcome.Code,
+            Text = outcome.Text,
+            Transaction = outcome.Transaction,
+            Value = outcome.Value,
+        }.ToArray();
+
+    public static CallOutcome Decode(byte[] reply)
+    {
+        _ = CallResult.TryRead(reply, out var result);
+        return new CallOutcome(result!.Code, result.Text, result.Transaction) { Value = result.Value };
+    }
+}
