@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Egregore.Server.Hosting;
+using Egregore.Server;
 using Egregore.Server.Pages;
 
 namespace Egregore.EndToEnd.Tests;

@@ -10,6 +10,7 @@ using Egregore.Server.Nodes;
 using Egregore.Server.Operations;
 using Egregore.Server.Security;
 using Egregore.Server.Sqlite;
+using Egregore.Server.Takeovers;
 using Egregore.Server.Telemetry;
 using Egregore.Server.Transport;
 using Egregore.World;

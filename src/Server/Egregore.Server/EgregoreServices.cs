@@ -15,6 +15,7 @@ using Egregore.Server.Operations;
 using Egregore.Server.Options;
 using Egregore.Server.Pages;
 using Egregore.Server.Rooms;
+using Egregore.Server.Routes;
 using Egregore.Server.Security;
 using Egregore.Server.Sockets;
 using Egregore.Server.Telemetry;

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Egregore.Server.Hosting;
+using Egregore.Server.Nodes;
 using Egregore.Server.Operations;
 using Egregore.Server.Rooms;
 using Egregore.Wire;

@@ -8,6 +8,7 @@ using Egregore.Server.Access;
 using Egregore.Server.Api;
 using Egregore.Server.Operations;
 using Egregore.Server.Rooms;
+using Egregore.Server.Routes;
 using Egregore.Server.Tests.Support;
 using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;

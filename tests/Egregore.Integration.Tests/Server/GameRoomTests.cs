@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Net.WebSockets;
 using Egregore.Server.Rooms;
+using Egregore.Server.Routes;
 using Egregore.Server.Tests.Support;
 using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Egregore.Server;
-using Egregore.Server.Hosting;
 using Egregore.Server.Pages;
 
 namespace Egregore.Cli.Commands;

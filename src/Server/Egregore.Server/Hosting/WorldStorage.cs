@@ -2,8 +2,8 @@ using Egregore.Authority;
 using Egregore.Authority.Faults;
 using Egregore.Authority.Shared;
 using Egregore.Server.Nodes;
-using Egregore.Server.Rooms;
 using Egregore.Server.Sqlite;
+using Egregore.Server.Takeovers;
 using Egregore.World;
 using Egregore.World.Journal;
 

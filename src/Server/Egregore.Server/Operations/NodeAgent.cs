@@ -6,6 +6,7 @@ using Egregore.Server.Hosting;
 using Egregore.Server.Nodes;
 using Egregore.Server.Pages;
 using Egregore.Server.Rooms;
+using Egregore.Server.Takeovers;
 using Egregore.Wire;
 
 namespace Egregore.Server.Operations;

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Egregore.Server.Nodes;
+using Egregore.Server.Takeovers;
 
 namespace Egregore.Server.Operations;
 

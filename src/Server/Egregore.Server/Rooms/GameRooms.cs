@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Egregore.Authority;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
-using Egregore.Server.Nodes;
+using Egregore.Server.Takeovers;
 using Egregore.Wire;
 using Egregore.World.Journal;
 

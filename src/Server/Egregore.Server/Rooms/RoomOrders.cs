@@ -2,6 +2,7 @@ using Egregore.Authority;
 using Egregore.Authority.Matchmaking;
 using Egregore.Authority.Sessions;
 using Egregore.Server.Nodes;
+using Egregore.Server.Takeovers;
 using Egregore.Wire;
 
 namespace Egregore.Server.Rooms;

@@ -3,7 +3,7 @@ using Egregore.Authority.Effects;
 using Egregore.Authority.Links;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Telemetry;
-using Egregore.Server.Nodes;
+using Egregore.Server.Takeovers;
 using Egregore.WebRtc;
 using Egregore.Wire;
 using Egregore.World;

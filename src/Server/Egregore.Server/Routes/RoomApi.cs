@@ -4,11 +4,13 @@ using Egregore.Authority.Telemetry;
 using Egregore.Server.Api;
 using Egregore.Server.Identity;
 using Egregore.Server.Nodes;
+using Egregore.Server.Rooms;
 using Egregore.Server.Sockets;
+using Egregore.Server.Takeovers;
 using Egregore.Wire;
 using Microsoft.AspNetCore.Http.HttpResults;
 
-namespace Egregore.Server.Rooms;
+namespace Egregore.Server.Routes;
 
 /// <summary>The routes that list, find and enter rooms.</summary>
 internal static class RoomApi

@@ -6,12 +6,13 @@ using System.Text.Json;
 using Egregore.Authority.Immunity;
 using Egregore.Server.Hosting;
 using Egregore.Server.Identity;
+using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;
+using Egregore.Server.Routes;
 using Egregore.Server.Sqlite;
-using Egregore.Server.Transport;
 using Egregore.World;
 
-namespace Egregore.Server.Nodes;
+namespace Egregore.Server.Takeovers;
 
 /// <summary>
 /// Replaces a single server by another version without ending its matches, like the hot restart of Envoy and nginx.

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 
-namespace Egregore.Server.Api;
+namespace Egregore.Server.Routes;
 
 /// <summary>
 /// The description of the HTTP API. It takes 30 ms to generate and never changes, so that happens once.

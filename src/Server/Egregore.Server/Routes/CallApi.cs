@@ -2,14 +2,15 @@ using System.Data.Common;
 using System.Text;
 using System.Text.Json;
 using Egregore.Server.Access;
-using Egregore.Server.Hosting;
+using Egregore.Server.Api;
+using Egregore.Server.Nodes;
 using Egregore.Wire;
 using Egregore.World;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.WebUtilities;
 
-namespace Egregore.Server.Api;
+namespace Egregore.Server.Routes;
 
 /// <summary>Lets operators and other services call reducers. Needs an API key.</summary>
 internal sealed class CallApi(WorldDefinition game, WorldCalls calls, ServerOptions options)

@@ -1,9 +1,8 @@
 using System.Net;
-using Egregore.Server.Nodes;
 using Egregore.Server.Security;
 using Microsoft.AspNetCore.Connections;
 
-namespace Egregore.Server.Transport;
+namespace Egregore.Server.Takeovers;
 
 /// <summary>
 /// Wraps Kestrel's transport, so that a single server can pass its public ports to its successor and keep its open

@@ -1,10 +1,11 @@
 using Egregore.Authority;
 using Egregore.Authority.Telemetry;
+using Egregore.Server.Api;
 using Egregore.Server.Hosting;
 using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;
 
-namespace Egregore.Server.Api;
+namespace Egregore.Server.Routes;
 
 /// <summary>Liveness and readiness endpoints for process monitors.</summary>
 internal static class HealthApi

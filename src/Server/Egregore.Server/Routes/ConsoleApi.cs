@@ -1,13 +1,13 @@
 using System.Diagnostics.CodeAnalysis;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
-using Egregore.Server.Api;
 using Egregore.Server.Nodes;
+using Egregore.Server.Operations;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
-namespace Egregore.Server.Operations;
+namespace Egregore.Server.Routes;
 
 /// <summary>The holder of an API key, and the server that it has signed in to.</summary>
 internal sealed record OperatorInfo(string Name, IReadOnlyList<string> Roles, string Game, bool IsCluster);

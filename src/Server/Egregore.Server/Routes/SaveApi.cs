@@ -3,13 +3,13 @@ using Egregore.Server.Access;
 using Egregore.Server.Api;
 using Egregore.Server.Hosting;
 using Egregore.Server.Identity;
-using Egregore.Server.Nodes;
+using Egregore.Server.Rooms;
 using Egregore.Wire;
 using Egregore.World.Journal;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.HttpResults;
 
-namespace Egregore.Server.Rooms;
+namespace Egregore.Server.Routes;
 
 /// <summary>A used save slot.</summary>
 /// <param name="Slot">Its number, from 0.</param>

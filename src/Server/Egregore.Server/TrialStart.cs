@@ -3,7 +3,7 @@ using Egregore.Authority.Faults;
 using Egregore.Server.Pages;
 using Microsoft.Extensions.Configuration;
 
-namespace Egregore.Server.Hosting;
+namespace Egregore.Server;
 
 /// <summary>The steps of a server's start that depend on the game. They throw what the server would.</summary>
 internal static class TrialStart

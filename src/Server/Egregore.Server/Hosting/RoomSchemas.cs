@@ -4,7 +4,7 @@ using Egregore.Server.Sqlite;
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Server.Rooms;
+namespace Egregore.Server.Hosting;
 
 /// <summary>
 /// Checks the journals of all rooms and zones before the main world opens. A room opens its journal only when a player

@@ -1,9 +1,11 @@
+using Egregore.Server.Nodes;
 using Egregore.Server.Pages;
 using Egregore.Server.Security;
+using Egregore.Server.Takeovers;
 using Microsoft.AspNetCore.Http.Features;
 using Yarp.ReverseProxy.Forwarder;
 
-namespace Egregore.Server.Nodes;
+namespace Egregore.Server.Routes;
 
 /// <summary>Forwards the requests that belong to another version of the game, while that version still runs.</summary>
 /// <remarks>

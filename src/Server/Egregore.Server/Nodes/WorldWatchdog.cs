@@ -1,7 +1,8 @@
 using Egregore.Authority.Telemetry;
+using Egregore.Server.Hosting;
 using Egregore.Server.Rooms;
 
-namespace Egregore.Server.Hosting;
+namespace Egregore.Server.Nodes;
 
 /// <summary>Checks all worlds of this node periodically, so that a stall is logged without a health probe.</summary>
 internal sealed class WorldWatchdog(MainWorld main, GameRooms rooms, TimeProvider time) : BackgroundService

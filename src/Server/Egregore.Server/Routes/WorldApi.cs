@@ -1,12 +1,11 @@
 using System.Text.Json;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
-using Egregore.Server.Nodes;
 using Egregore.Server.Operations;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.Options;
 
-namespace Egregore.Server.Api;
+namespace Egregore.Server.Routes;
 
 /// <summary>
 /// The main world's routes: sessions, the mesh and metrics, as single responses or as a stream. Only the world's

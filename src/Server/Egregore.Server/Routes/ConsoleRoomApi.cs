@@ -1,13 +1,13 @@
 using System.Text.Json;
 using Egregore.Server.Access;
-using Egregore.Server.Hosting;
 using Egregore.Server.Nodes;
+using Egregore.Server.Operations;
 using Egregore.Server.Rooms;
 using Egregore.Wire;
 using Microsoft.AspNetCore.Http.HttpResults;
-using static Egregore.Server.Operations.ConsoleApi;
+using static Egregore.Server.Routes.ConsoleApi;
 
-namespace Egregore.Server.Operations;
+namespace Egregore.Server.Routes;
 
 /// <summary>Running worlds.</summary>
 /// <param name="Count">How many match the request.</param>

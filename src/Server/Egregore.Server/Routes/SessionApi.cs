@@ -1,12 +1,13 @@
 using Egregore.Authority.Identity;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Telemetry;
+using Egregore.Server.Api;
 using Egregore.Server.Identity;
 using Egregore.Server.Security;
 using Egregore.Wire;
 using Microsoft.AspNetCore.Http.HttpResults;
 
-namespace Egregore.Server.Api;
+namespace Egregore.Server.Routes;
 
 /// <summary>The login routes: a client signs a challenge, and receives a ticket.</summary>
 internal static class SessionApi

@@ -3,9 +3,10 @@ using Egregore.Server.Api;
 using Egregore.Server.Hosting;
 using Egregore.Server.Identity;
 using Egregore.Server.Nodes;
+using Egregore.Server.Rooms;
 using Egregore.Server.Security;
 
-namespace Egregore.Server.Rooms;
+namespace Egregore.Server.Routes;
 
 /// <summary>Searches for a match.</summary>
 /// <param name="Ticket">A new ticket from <c>/api/session/ticket</c>.</param>

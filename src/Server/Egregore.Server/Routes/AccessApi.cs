@@ -1,6 +1,6 @@
-using Egregore.Server.Operations;
+using Egregore.Server.Access;
 
-namespace Egregore.Server.Access;
+namespace Egregore.Server.Routes;
 
 /// <summary><c>GET /api/audit</c>: who used which API key.</summary>
 internal static class AccessApi

@@ -1,6 +1,6 @@
 using Egregore.Authority;
 
-namespace Egregore.Server.Hosting;
+namespace Egregore.Server;
 
 /// <summary>What the servers of one development process hand on to each other.</summary>
 internal sealed class Reloads

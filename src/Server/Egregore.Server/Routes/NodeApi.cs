@@ -2,12 +2,14 @@ using System.Data.Common;
 using Egregore.Server.Access;
 using Egregore.Server.Api;
 using Egregore.Server.Hosting;
+using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;
 using Egregore.Server.Security;
+using Egregore.Server.Takeovers;
 using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.AspNetCore.Http.HttpResults;
 
-namespace Egregore.Server.Nodes;
+namespace Egregore.Server.Routes;
 
 /// <summary>Where a world runs.</summary>
 /// <param name="Node">

@@ -1,10 +1,11 @@
 using Egregore.Authority.Immunity;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
+using Egregore.Server.Api;
 using Egregore.Server.Identity;
 using Egregore.Wire;
 
-namespace Egregore.Server.Api;
+namespace Egregore.Server.Routes;
 
 /// <summary>Routes for players to appeal against penalties, and for the operator to decide appeals.</summary>
 internal static class AppealApi

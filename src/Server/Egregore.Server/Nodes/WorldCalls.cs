@@ -1,8 +1,9 @@
 using Egregore.Authority;
-using Egregore.Server.Nodes;
+using Egregore.Server.Hosting;
 using Egregore.Server.Rooms;
+using Egregore.Server.Takeovers;
 
-namespace Egregore.Server.Hosting;
+namespace Egregore.Server.Nodes;
 
 /// <summary>Routes an external reducer call to its world, on whichever node the world runs. Thread-safe.</summary>
 internal sealed class WorldCalls(

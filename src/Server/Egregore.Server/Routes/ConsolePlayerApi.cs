@@ -3,11 +3,12 @@ using Egregore.Authority.Immunity;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
+using Egregore.Server.Operations;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.HttpResults;
-using static Egregore.Server.Operations.ConsoleApi;
+using static Egregore.Server.Routes.ConsoleApi;
 
-namespace Egregore.Server.Operations;
+namespace Egregore.Server.Routes;
 
 /// <summary>What the server knows about a player.</summary>
 /// <param name="Entry">Its name and rooms. The times are 0 if the directory does not have it.</param>
