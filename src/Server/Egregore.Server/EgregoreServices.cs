@@ -130,7 +130,7 @@ public static class EgregoreServices
             module.ConfigureServices(services);
         services.AddHostedService<ServiceFailures>();
         services.AddHostedService<ReputationPersistence>();
-        services.AddConsole();
+        AddConsole(services);
         services.TryAddSingleton<MainWorld>();
         services.AddHostedService(s => s.GetRequiredService<MainWorld>());
         services.TryAddSingleton<RoomWaker>();
@@ -145,7 +145,11 @@ public static class EgregoreServices
             s.GetService<INodes>() is { } nodes ? new SharedRooms(nodes, s.GetRequiredService<GameRooms>()) : null!
         );
         services.TryAddSingleton<WorldCalls>();
+        services.TryAddSingleton<JsonReducers>();
+        services.TryAddSingleton<RoomLookup>();
+        services.TryAddSingleton<MainWorldRedirect>();
         services.TryAddSingleton<CallApi>();
+        services.TryAddSingleton<WhereApi>();
         services.TryAddSingleton<RoomOrders>();
         services.TryAddSingleton<RoomSaves>();
         services.TryAddSingleton<SaveFormat>();
@@ -211,7 +215,7 @@ public static class EgregoreServices
         app.Use(app.Services.GetRequiredService<RateLimits>().LimitAsync);
         CrossOrigin.Use(app);
         app.Use(app.Services.GetRequiredService<NodeProxy>().ForwardAsync);
-        NodeApi.Use(app, app.Services.GetService<INodes>());
+        app.Use(app.Services.GetRequiredService<MainWorldRedirect>().RedirectAsync);
         app.Use(
             async (context, next) =>
             {
@@ -228,7 +232,7 @@ public static class EgregoreServices
                 }
                 catch (RoomNotFoundException) when (!context.Response.HasStarted)
                 {
-                    await RoomApi.Refuse(RoomRefusal.Unknown).ExecuteAsync(context);
+                    await Problems.Of(RoomRefusal.Unknown).ExecuteAsync(context);
                 }
             }
         );
@@ -241,8 +245,12 @@ public static class EgregoreServices
         RoomApi.Map(app, api);
         MatchApi.Map(api);
         SaveApi.Map(api);
-        ConsoleApi.Map(api);
+        var (reads, actions) = ConsoleRequests.MapGroups(api);
+        ConsoleApi.Map(reads, actions);
+        ConsoleRoomApi.Map(reads, actions);
+        ConsolePlayerApi.Map(reads, actions);
         HealthApi.Map(app);
+        WhereApi.Map(app);
         NodeApi.Map(app);
         OpenApi.Map(app);
         var sockets = app.Services.GetRequiredService<SocketEndpoint>();
@@ -251,11 +259,25 @@ public static class EgregoreServices
         app.Map("/ws", context =>
                 main.World is { } world
                     ? sockets.HandleAsync(context, world.Router)
-                    : NodeApi.Elsewhere().ExecuteAsync(context)
+                    : Problems.Elsewhere().ExecuteAsync(context)
             )
             .WithCost(SocketEndpoint.Cost)
             .ExcludeFromDescription();
         return app;
+    }
+
+    private static void AddConsole(IServiceCollection services)
+    {
+        services.TryAddSingleton<RecentLogs>();
+        services.AddSingleton<ILoggerProvider>(s => s.GetRequiredService<RecentLogs>());
+        services.TryAddSingleton<ConsoleDatabase>();
+        services.TryAddSingleton<PlayerDirectory>();
+        services.TryAddSingleton<SanctionStore>();
+        services.TryAddSingleton<LoadHistory>();
+        services.TryAddSingleton<WorldInspector>();
+        services.TryAddSingleton(s => new NodeAgent(s));
+        services.TryAddSingleton<NodeRequests>();
+        services.AddHostedService<ConsoleRecorder>();
     }
 
     /// <summary>Exports only if the OTLP exporter's environment variables specify an endpoint.</summary>

@@ -13,7 +13,7 @@ internal static class AccessApi
             .WithSummary(
                 $"The newest {AuditLog.PageMax} actions and refusals in the audit log, or with `reads` its reads"
             )
-            .WithCost(ConsoleApi.QueryCost)
-            .AddEndpointFilter(ConsoleApi.AnswerRefusalsAsync)
+            .WithCost(ConsoleRequests.QueryCost)
+            .AddEndpointFilter(ConsoleRequests.AnswerRefusalsAsync)
             .RequireApiKey(ApiRoles.Auditor);
 }

@@ -13,12 +13,10 @@ using Microsoft.AspNetCore.WebUtilities;
 namespace Egregore.Server.Routes;
 
 /// <summary>Lets operators and other services call reducers. Needs an API key.</summary>
-internal sealed class CallApi(WorldDefinition game, WorldCalls calls, ServerOptions options)
+internal sealed class CallApi(JsonReducers reducers, WorldCalls calls, ServerOptions options)
 {
     /// <summary>The IETF draft's header, that of Standard Webhooks, and GitHub's.</summary>
     private static readonly string[] KeyHeaders = ["Idempotency-Key", "Webhook-Id", "X-GitHub-Delivery"];
-
-    private readonly Lazy<JsonReducer[]> _reducers = new(() => [.. JsonReducer.Of(game)]);
 
     public static void Map(RouteGroupBuilder api)
     {
@@ -36,20 +34,22 @@ internal sealed class CallApi(WorldDefinition game, WorldCalls calls, ServerOpti
                 .RequireApiKey(role);
     }
 
-    public IEnumerable<ReducerInfo> Describe() => _reducers.Value.Select(reducer => reducer.Describe());
-
     private async Task<IResult> CallAsync(HttpRequest request, string name, string? room, bool creates, bool isWebhook)
     {
-        var offered = _reducers.Value.Where(one => one.IsWebhook || !isWebhook).ToArray();
+        var offered = reducers.All.Where(one => one.IsWebhook || !isWebhook).ToArray();
         if (Array.Find(offered, one => Pages.ApiTypes.IsSameName(one.Name, name)) is not { } reducer)
         {
             var known = offered is [] ? "none" : string.Join(", ", offered.Select(one => one.Name));
             var kind = isWebhook ? "[Reducer(Webhook = true)]" : "reducer";
-            return Problem(404, "unknown-reducer", $"The game has no {kind} of this name. It has: {known}.");
+            return Problems.Of(404, "unknown-reducer", $"The game has no {kind} of this name. It has: {known}.");
         }
 
         if (await ReadAsync(request) is not { } body)
-            return Problem(413, "too-large", $"The body is limited to {options.CallBytesMax} bytes (CallBytesMax).");
+        {
+            var text = $"The body is limited to {options.CallBytesMax} bytes (CallBytesMax).";
+            return Problems.Of(413, "too-large", text);
+        }
+
         // A webhook's body is another service's data, and may hold its secrets.
         if (!isWebhook)
             request.HttpContext.Audit(string.IsNullOrEmpty(room) ? body : $"in {room}: {body}");
@@ -62,7 +62,7 @@ internal sealed class CallApi(WorldDefinition game, WorldCalls calls, ServerOpti
         // The second exception is thrown for an unpaired surrogate in a JSON string.
         catch (Exception e) when (e is FormatException or InvalidOperationException)
         {
-            return Problem(400, "bad-arguments", e.Message);
+            return Problems.Of(400, "bad-arguments", e.Message);
         }
 
         if (KeyHeaders.Select(header => request.Headers[header].ToString()).FirstOrDefault(key => key != "") is { } key)
@@ -78,7 +78,7 @@ internal sealed class CallApi(WorldDefinition game, WorldCalls calls, ServerOpti
         }
         catch (RoomNotFoundException e)
         {
-            return Problem(404, "room-not-found", e.Message);
+            return Problems.Of(404, "room-not-found", e.Message);
         }
         catch (Exception e)
             when (e is InvalidOperationException or TimeoutException or EgregoreEnvironmentException or DbException)
@@ -91,13 +91,13 @@ internal sealed class CallApi(WorldDefinition game, WorldCalls calls, ServerOpti
             {
                 RefusalCode.None when read is null || outcome.Value.IsEmpty => TypedResults.Json(new { }),
                 RefusalCode.None => TypedResults.Json(new { value = read(outcome.Value) }, GameJson.Options),
-                RefusalCode.Internal => Problem(
+                RefusalCode.Internal => Problems.Of(
                     500,
                     "reducer-failed",
                     $"{reducer.Name} failed; the server's log says why."
                 ),
                 RefusalCode.Overloaded or RefusalCode.StorageUnavailable => Unavailable(request, outcome.Text),
-                _ => Problem(422, "rejected", outcome.Text),
+                _ => Problems.Of(422, "rejected", outcome.Text),
             };
     }
 
@@ -142,9 +142,10 @@ internal sealed class CallApi(WorldDefinition game, WorldCalls calls, ServerOpti
     private static ProblemHttpResult Unavailable(HttpRequest request, string reason)
     {
         request.HttpContext.Response.Headers.RetryAfter = "1";
-        return Problem(503, "unavailable", $"{reason.TrimEnd('.')}. Repeat the call with the same Idempotency-Key.");
+        return Problems.Of(
+            503,
+            "unavailable",
+            $"{reason.TrimEnd('.')}. Repeat the call with the same Idempotency-Key."
+        );
     }
-
-    private static ProblemHttpResult Problem(int status, string code, string detail) =>
-        TypedResults.Problem(detail, statusCode: status, extensions: [new("code", code)]);
 }

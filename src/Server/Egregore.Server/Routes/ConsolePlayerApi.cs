@@ -6,7 +6,7 @@ using Egregore.Server.Access;
 using Egregore.Server.Operations;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.HttpResults;
-using static Egregore.Server.Routes.ConsoleApi;
+using static Egregore.Server.Routes.ConsoleRequests;
 
 namespace Egregore.Server.Routes;
 
@@ -60,8 +60,15 @@ internal static class ConsolePlayerApi
         {
             var route = actions.MapGroup($"/players/{{player}}/{name}").WithCost(QueryCost);
             route
-                .MapPut("", (string player, SanctionRequest body, HttpContext context, NodeRequests nodes) =>
-                    ImposeAsync(IdOf(player), kind, body, context, nodes)
+                .MapPut(
+                    "",
+                    (
+                        string player,
+                        SanctionRequest body,
+                        HttpContext context,
+                        SanctionStore sanctions,
+                        NodeRequests nodes
+                    ) => ImposeAsync(IdOf(player), kind, body, context, sanctions, nodes)
                 )
                 .WithSummary(summary);
             route
@@ -145,10 +152,12 @@ internal static class ConsolePlayerApi
         string player,
         ReasonRequest body,
         HttpContext context,
+        SanctionStore sanctions,
         NodeRequests nodes
     )
     {
-        var (id, reason) = (IdOf(player), TextOf(body.Reason, "reason"));
+        var id = IdOf(player);
+        var reason = TextOf(body.Reason, "reason");
         context.Audit(reason);
         var request = new NodeRequest(NodeOperation.Kick)
         {
@@ -157,7 +166,7 @@ internal static class ConsolePlayerApi
         };
         if (await nodes.GatherAsync<PlayerLocation>(request) is [])
             throw Missing("This player is not online.");
-        await StoreAsync(id, SanctionKind.Kick, 0, reason, context);
+        await sanctions.ImposeAsync(id, SanctionKind.Kick, 0, reason, OperatorOf(context));
         return TypedResults.NoContent();
     }
 
@@ -166,6 +175,7 @@ internal static class ConsolePlayerApi
         SanctionKind kind,
         SanctionRequest body,
         HttpContext context,
+        SanctionStore sanctions,
         NodeRequests nodes
     )
     {
@@ -173,7 +183,7 @@ internal static class ConsolePlayerApi
         if (body.Minutes is < 1 or > MinutesMax)
             throw Bad($"The minutes must be from 1 to {MinutesMax}, which is 100 years.");
         context.Audit($"for {Sanctions.Duration(body.Minutes * 60_000)}: {reason}");
-        return await StoreAsync(player, kind, body.Minutes, reason, context)
+        return await sanctions.ImposeAsync(player, kind, body.Minutes * 60_000, reason, OperatorOf(context))
             ? await PublishAsync(nodes)
             : throw new ConsoleRefusalException(
                 StatusCodes.Status409Conflict,
@@ -181,16 +191,7 @@ internal static class ConsolePlayerApi
             );
     }
 
-    private static Task<bool> StoreAsync(
-        PeerId player,
-        SanctionKind kind,
-        long minutes,
-        string reason,
-        HttpContext context
-    ) =>
-        context
-            .RequestServices.GetRequiredService<SanctionStore>()
-            .ImposeAsync(player, kind, minutes * 60_000, reason, context.Features.GetRequiredFeature<ApiKey>().Name);
+    private static string OperatorOf(HttpContext context) => context.Features.GetRequiredFeature<ApiKey>().Name;
 
     /// <summary>A node that misses this reads the change from the database a moment later.</summary>
     private static async Task<NoContent> PublishAsync(NodeRequests nodes)

@@ -5,7 +5,7 @@ using Egregore.Server.Operations;
 using Egregore.Server.Rooms;
 using Egregore.Wire;
 using Microsoft.AspNetCore.Http.HttpResults;
-using static Egregore.Server.Routes.ConsoleApi;
+using static Egregore.Server.Routes.ConsoleRequests;
 
 namespace Egregore.Server.Routes;
 
@@ -14,9 +14,6 @@ namespace Egregore.Server.Routes;
 /// <param name="Rooms">The first 200.</param>
 /// <param name="Silent">The nodes that have not answered, and whose rooms are missing.</param>
 internal sealed record RoomList(int Count, IReadOnlyList<RoomSummary> Rooms, IReadOnlyList<string> Silent);
-
-/// <summary>Why an operator acts, in 1 to 200 characters that the players will read.</summary>
-internal sealed record ReasonRequest(string? Reason);
 
 /// <summary>The routes below <c>/api/console/rooms</c>. The main world's name is <c>(main)</c>.</summary>
 internal static class ConsoleRoomApi
@@ -64,23 +61,13 @@ internal static class ConsoleRoomApi
             .WithSummary("The replay file of a running room's match");
         actions
             .MapPost("/rooms/{room}/wake", WakeAsync)
-            .WithCost(RoomApi.WakeCost)
+            .WithCost(RoomLookup.WakeCost)
             .WithSummary("Starts a room that sleeps, so that it can be read");
         actions
             .MapPost("/rooms/{room}/close", CloseAsync)
-            .WithCost(RoomApi.WakeCost)
+            .WithCost(RoomLookup.WakeCost)
             .WithSummary("Disconnects a room's players, and deletes it with its rows");
     }
-
-    public static string NameOf(string room) =>
-        RoomNames.Normalize(room) is var name && (name == HostedWorlds.Main || RoomNames.IsName(name))
-            ? name
-            : throw Bad($"A room's name has up to {RoomNames.LengthMax} letters, digits and hyphens, or is (main).");
-
-    public static ConsoleRefusalException NotRunning(string room, string[] silent) =>
-        silent is []
-            ? Missing($"The room {room} is not running: it sleeps, or does not exist.")
-            : new(StatusCodes.Status503ServiceUnavailable, $"No answer from {string.Join(", ", silent)}. Try again.");
 
     private static async Task<T> AskAsync<T>(NodeRequests nodes, NodeRequest request)
     {

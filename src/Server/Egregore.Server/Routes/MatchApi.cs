@@ -1,3 +1,4 @@
+using Egregore.Authority;
 using Egregore.Authority.Matchmaking;
 using Egregore.Server.Api;
 using Egregore.Server.Hosting;
@@ -58,6 +59,7 @@ internal static class MatchApi
         Matchmaker matchmaker,
         MainWorld main,
         RoomWaker rooms,
+        AuthorityServices services,
         TimeProvider time,
         NodeDrain drain
     )
@@ -66,15 +68,15 @@ internal static class MatchApi
         if (refusal is not null)
             return refusal;
         if (main.World is not { } world)
-            return NodeApi.Elsewhere();
-        var sanctions = context.RequestServices.GetRequiredService<Authority.AuthorityServices>().Sanctions;
+            return Problems.Elsewhere();
+        var sanctions = services.Sanctions;
         if (sanctions.FindBan(player, time.GetUtcNow().ToUnixTimeMilliseconds()) is { } ban)
             return PlayerLogins.Refuse(StatusCodes.Status403Forbidden, "removed", ban);
         // The room would refuse it, and its rivals would wait in vain.
         if (body.Versions is { } versions && !rooms.AdmitsToMatches(versions))
         {
             const string Outdated = "the server runs another version of the game: update the program";
-            return RoomApi.Problem(StatusCodes.Status409Conflict, "version-mismatch", Outdated);
+            return Problems.Of(StatusCodes.Status409Conflict, "version-mismatch", Outdated);
         }
 
         var done = new TaskCompletionSource<MatchResult>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -107,7 +109,7 @@ internal static class MatchApi
             _ => StatusCodes.Status503ServiceUnavailable,
         };
         return result.Room is null
-            ? RoomApi.Problem(status, result.Code, result.Text)
+            ? Problems.Of(status, result.Code, result.Text)
             : TypedResults.Ok(new SearchReply(result.Room));
     }
 }

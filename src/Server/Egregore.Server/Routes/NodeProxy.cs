@@ -63,7 +63,7 @@ internal sealed class NodeProxy(
                 }
             }
 
-            await NodeApi.Elsewhere().ExecuteAsync(context);
+            await Problems.Elsewhere().ExecuteAsync(context);
         }
         else if (FindPinnedNode(context) is not { } node || !await TrySendAsync(context, node, request.Path))
         {

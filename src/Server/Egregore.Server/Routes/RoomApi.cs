@@ -1,6 +1,5 @@
 using Egregore.Authority;
 using Egregore.Authority.Routing;
-using Egregore.Authority.Telemetry;
 using Egregore.Server.Api;
 using Egregore.Server.Identity;
 using Egregore.Server.Nodes;
@@ -9,23 +8,19 @@ using Egregore.Server.Sockets;
 using Egregore.Server.Takeovers;
 using Egregore.Wire;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Mvc;
 
 namespace Egregore.Server.Routes;
 
 /// <summary>The routes that list, find and enter rooms.</summary>
 internal static class RoomApi
 {
-    /// <summary>
-    /// What it costs to open a room's journal and run its world for a moment; see <see cref="RouteLimits"/>.
-    /// </summary>
-    public const int WakeCost = 300;
-
     // A network wakes one room at a time, since each takes a core for a moment. Networks are hashed to these.
     private static readonly SemaphoreSlim[] Wakes = [.. Enumerable.Range(0, 256).Select(_ => new SemaphoreSlim(1))];
 
     public static void Map(WebApplication app, RouteGroupBuilder api)
     {
-        var rooms = api.MapGroup("/rooms").WithTags("rooms").AddEndpointFilter(NodeApi.AnswerOutageAsync);
+        var rooms = api.MapGroup("/rooms").WithTags("rooms").AddEndpointFilter(Problems.AnswerOutageAsync);
         rooms.MapGet("", ListAsync).WithSummary("Public rooms that have players");
         rooms
             .MapPost("", FindOrCreateAsync)
@@ -48,28 +43,26 @@ internal static class RoomApi
 
     private static async Task<Ok<IReadOnlyList<RoomInfo>>> ListAsync(
         GameRooms rooms,
-        HttpContext context,
+        [FromServices] INodes? nodes,
         CancellationToken cancel
-    ) =>
-        TypedResults.Ok(
-            rooms.Shortlist(
-                context.RequestServices.GetService<INodes>() is { } nodes
-                    ? await nodes.RoomsAsync(cancel)
-                    : rooms.Listed()
-            )
-        );
+    ) => TypedResults.Ok(rooms.Shortlist(nodes is null ? rooms.Listed() : await nodes.RoomsAsync(cancel)));
 
     private static async Task<IResult> FindAsync(
         string id,
         HostedWorlds here,
-        HttpContext context,
+        [FromServices] INodes? nodes,
+        [FromServices] Succession? succession,
         CancellationToken cancel
     )
     {
-        var world =
-            !PeerId.TryParse(id, out var player) ? null
-            : context.RequestServices.GetService<INodes>() is { } nodes ? await nodes.FindPlayerAsync(player, cancel)
-            : here.FindPlayer(player) ?? FindOnPredecessor(context, $"{player}");
+        string? world = null;
+        if (PeerId.TryParse(id, out var player))
+        {
+            world = nodes is null
+                ? here.FindPlayer(player) ?? succession?.FindPlayer(player)
+                : await nodes.FindPlayerAsync(player, cancel);
+        }
+
         return world switch
         {
             null => TypedResults.Problem("that player is not online", statusCode: StatusCodes.Status404NotFound),
@@ -78,21 +71,17 @@ internal static class RoomApi
         };
     }
 
-    private static string? FindOnPredecessor(HttpContext context, string player) =>
-        (context.RequestServices.GetService<Succession>()?.Predecessors ?? [])
-            .SelectMany(predecessor => predecessor.Rooms)
-            .FirstOrDefault(room => room.Value.Contains(player))
-            .Key;
-
     private static async Task<IResult> FindOrCreateAsync(
         RoomRequest request,
         GameRooms rooms,
+        RoomOrders orders,
+        RoomLookup lookup,
+        [FromServices] SharedRooms? shared,
         HttpContext context,
         CancellationToken cancel
     )
     {
         var address = RateLimits.AddressOf(context);
-        var shared = context.RequestServices.GetService<SharedRooms>();
         byte[][] keys = [new byte[EcdsaP256.PublicKeyBytes], new byte[PlayerKeys.CertifiedBytes]];
         var key = Array.Find(keys, bytes => FixedBase64.TryDecode(request.PublicKey, bytes));
         PeerId? player = key is null ? null : PeerId.FromPublicKey(key);
@@ -119,52 +108,39 @@ internal static class RoomApi
         else
         {
             name = RoomNames.NewName(request.Private);
-            refusal = await context.RequestServices.GetRequiredService<RoomOrders>().CreateAsync(name, address, cancel);
+            refusal = await orders.CreateAsync(name, address, cancel);
         }
 
         return refusal == RoomRefusal.None
             ? TypedResults.Ok(new RoomInfo(name, room?.Players ?? 0, rooms.PlayersMax))
-            : Refuse(refusal);
+            : Problems.Of(refusal);
 
-        Task<RoomRefusal> FindRoomAsync(string wanted) =>
-            LookUpAsync(wanted, context, async () => rooms.RunsOnPredecessor(wanted) ? RoomRefusal.None
-                : shared is null ? rooms.Find(wanted, address, out room, creates: !request.Spectate)
-                : await shared.CheckAsync(wanted, address, cancel, creates: !request.Spectate));
-    }
-
-    /// <summary>Looks a room up, and limits the wrong codes that an address tries. Every route has to use it.</summary>
-    public static async Task<RoomRefusal> LookUpAsync(string name, HttpContext context, Func<Task<RoomRefusal>> find)
-    {
-        if (!RoomNames.IsPrivate(name) && !RoomNames.IsForMatch(name))
-            return await find();
-        var limits = context.RequestServices.GetRequiredService<RateLimits>();
-        var address = RateLimits.AddressOf(context);
-        if (!limits.MayTryCode(address))
-        {
-            ServerMeter.Refused(RefusalCode.RateLimited);
-            return RoomRefusal.RateLimited;
-        }
-
-        var refusal = await find();
-        // A node knows only its own rooms, so a socket at the wrong node counts as a wrong code.
-        if (refusal is RoomRefusal.Unknown or RoomRefusal.Elsewhere)
-            limits.CountWrongCode(address);
-        return refusal;
+        Task<RoomRefusal> FindRoomAsync(string wanted) => lookup.FindAsync(wanted, address, async () =>
+            {
+                if (rooms.RunsOnPredecessor(wanted))
+                    return RoomRefusal.None;
+                return shared is null
+                    ? rooms.Find(wanted, address, out room, creates: !request.Spectate)
+                    : await shared.CheckAsync(wanted, address, cancel, creates: !request.Spectate);
+            });
     }
 
     private static async Task EnterAsync(
         string room,
         HttpContext context,
         GameRooms rooms,
+        RoomLookup lookup,
+        NodeDrain drain,
         SocketEndpoint sockets,
         AuthorityServices services,
         TimeProvider time
     )
     {
         var name = RoomNames.Normalize(room);
+        var address = RateLimits.AddressOf(context);
         GameRoom? found = null;
-        var refusal = await LookUpAsync(name, context, () =>
-            Task.FromResult(rooms.Find(name, RateLimits.AddressOf(context), out found))
+        var refusal = await lookup.FindAsync(name, address, () =>
+            Task.FromResult(rooms.Find(name, address, out found))
         );
         if (found is { IsUnavailable: false } && !SocketEndpoint.IsHandshake(context.Request))
         {
@@ -173,32 +149,18 @@ internal static class RoomApi
             return;
         }
 
-        if (
-            found is { IsAwake: false }
-            && !await context
-                .RequestServices.GetRequiredService<RateLimits>()
-                .TryPayAsync(RateLimits.AddressOf(context), WakeCost, context.RequestAborted)
-        )
+        if (found is { IsAwake: false } && !await lookup.TryPayForWakeAsync(address, context.RequestAborted))
         {
             await RateLimits.RefuseAsync(context);
             return;
         }
 
-        var router = found is null ? null : await EnterInTurnAsync(found, RateLimits.AddressOf(context), time);
+        var router = found is null ? null : await EnterInTurnAsync(found, address, time);
         if (router is null)
         {
             if (refusal == RoomRefusal.None)
-            {
-                refusal =
-                    found!.IsUnavailable ? RoomRefusal.Unavailable
-                    // It is restarting.
-                    : found.IsAwake ? RoomRefusal.Elsewhere
-                    : rooms.IsAlone && !context.RequestServices.GetRequiredService<NodeDrain>().IsDraining
-                        ? RoomRefusal.Unknown
-                    : RoomRefusal.Elsewhere;
-            }
-
-            await Refuse(refusal).ExecuteAsync(context);
+                refusal = WhyNotEntered(found!, rooms, drain);
+            await Problems.Of(refusal).ExecuteAsync(context);
             return;
         }
 
@@ -212,24 +174,14 @@ internal static class RoomApi
         }
     }
 
-    public static ProblemHttpResult Refuse(RoomRefusal refusal)
+    private static RoomRefusal WhyNotEntered(GameRoom room, GameRooms rooms, NodeDrain drain)
     {
-        if (refusal == RoomRefusal.Elsewhere)
-            return NodeApi.Elsewhere();
-        var (status, code) = refusal switch
-        {
-            RoomRefusal.BadName => (StatusCodes.Status400BadRequest, "bad-room-name"),
-            RoomRefusal.NotOffered or RoomRefusal.Unknown => (StatusCodes.Status404NotFound, "room-not-found"),
-            RoomRefusal.Full => (StatusCodes.Status409Conflict, "room-full"),
-            RoomRefusal.RateLimited => (StatusCodes.Status429TooManyRequests, "rate-limited"),
-            RoomRefusal.Unavailable => (StatusCodes.Status500InternalServerError, "room-unavailable"),
-            _ => (StatusCodes.Status503ServiceUnavailable, "too-many-rooms"),
-        };
-        return Problem(status, code, RoomRefusals.Describe(refusal));
+        if (room.IsUnavailable)
+            return RoomRefusal.Unavailable;
+        var isRestarting = room.IsAwake;
+        var mayRunElsewhere = !rooms.IsAlone || drain.IsDraining;
+        return isRestarting || mayRunElsewhere ? RoomRefusal.Elsewhere : RoomRefusal.Unknown;
     }
-
-    public static ProblemHttpResult Problem(int status, string code, string detail) =>
-        TypedResults.Problem(detail, statusCode: status, extensions: [new("code", code)]);
 
     private static async Task<MessageRouter?> EnterInTurnAsync(GameRoom room, string address, TimeProvider time)
     {

@@ -33,7 +33,7 @@ internal static class SaveApi
         var saves = api.MapGroup("/saves")
             .WithTags("saves")
             .WithCost(10)
-            .AddEndpointFilter(NodeApi.AnswerOutageAsync)
+            .AddEndpointFilter(Problems.AnswerOutageAsync)
             .AddEndpointFilter(ExplainAsync);
         saves.MapGet("", ListAsync).WithSummary("The player's save slots").Produces<SlotInfo[]>();
         saves.MapGet("/{slot:int}", DownloadAsync).WithSummary("Downloads a save slot as a sealed file");
@@ -118,7 +118,7 @@ internal static class SaveApi
         ?? throw new InvalidDataException($"Save slot {slot} is empty.");
 
     private static ProblemHttpResult NoFiles() =>
-        RoomApi.Problem(StatusCodes.Status403Forbidden, "rejected", "This game does not allow save files.");
+        Problems.Of(StatusCodes.Status403Forbidden, "rejected", "This game does not allow save files.");
 
     private static async Task<byte[]> BodyAsync(HttpContext context, int bytesMax)
     {
@@ -143,7 +143,7 @@ internal static class SaveApi
         }
         catch (Exception e) when (e is InvalidDataException or BadHttpRequestException or ReducerRejectedException)
         {
-            return RoomApi.Problem(
+            return Problems.Of(
                 StatusCodes.Status400BadRequest,
                 e is ReducerRejectedException ? "rejected" : "bad-save",
                 e.Message
@@ -151,15 +151,15 @@ internal static class SaveApi
         }
         catch (RoomNotFoundException)
         {
-            return RoomApi.Refuse(RoomRefusal.Unknown);
+            return Problems.Of(RoomRefusal.Unknown);
         }
         catch (InvalidOperationException e)
         {
-            return RoomApi.Problem(StatusCodes.Status503ServiceUnavailable, "room-unavailable", e.Message);
+            return Problems.Of(StatusCodes.Status503ServiceUnavailable, "room-unavailable", e.Message);
         }
         catch (JournalStoreException)
         {
-            return RoomApi.Problem(
+            return Problems.Of(
                 StatusCodes.Status503ServiceUnavailable,
                 "storage-unavailable",
                 "The saves cannot be read now."

@@ -73,6 +73,13 @@ internal sealed partial class Succession(IServiceProvider services, ServerOption
     /// <summary>The predecessor that still runs a room, or null.</summary>
     public Predecessor? Running(string room) => Array.Find(_predecessors, one => one.Rooms.ContainsKey(room));
 
+    /// <summary>The room of a predecessor that a player is in, or null.</summary>
+    public string? FindPlayer(PeerId player)
+    {
+        var id = $"{player}";
+        return _predecessors.SelectMany(one => one.Rooms).FirstOrDefault(room => room.Value.Contains(id)).Key;
+    }
+
     /// <summary>The private port of the process that a world belongs to; null if it belongs to this one.</summary>
     public int? OwnerOf(string world) =>
         !IsDraining ? Running(world)?.Port
