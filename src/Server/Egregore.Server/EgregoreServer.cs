@@ -8,6 +8,7 @@ using Egregore.Server.Api;
 using Egregore.Server.Hosting;
 using Egregore.Server.Nodes;
 using Egregore.Server.Operations;
+using Egregore.Server.Routes;
 using Egregore.Server.Security;
 using Egregore.Server.Sqlite;
 using Egregore.Server.Takeovers;
@@ -37,7 +38,8 @@ public sealed class EgregoreServer : IAsyncDisposable
 
     private EgregoreServer(WebApplication app)
     {
-        (_app, _succession) = (app, app.Services.GetService<Succession>());
+        _app = app;
+        _succession = app.Services.GetService<Succession>();
         var addresses = app
             .Services.GetRequiredService<IServer>()
             .Features.GetRequiredFeature<IServerAddressesFeature>()
@@ -121,7 +123,8 @@ public sealed class EgregoreServer : IAsyncDisposable
             {
                 DataFormats.Check(options, app.Services.GetServices<SqlFormat>());
                 succession.CreateFolder();
-                app.Use(succession.ServeAsync);
+                // It is created when the application starts, after the data is open.
+                app.UseMiddleware<TakeoverApi>();
             }
 
             // One waits for the database, and the other for the compiler.
@@ -209,7 +212,7 @@ public sealed class EgregoreServer : IAsyncDisposable
         );
         services.AddSingleton<IConnectionListenerFactory>(s => s.GetRequiredService<Listeners>());
         services.AddSingleton<Succession>();
-        services.AddHostedService(s => s.GetRequiredService<Succession>());
+        services.AddHostedService<PredecessorWatch>();
     }
 
     /// <summary>

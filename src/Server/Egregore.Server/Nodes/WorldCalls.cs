@@ -9,6 +9,8 @@ namespace Egregore.Server.Nodes;
 internal sealed class WorldCalls(
     MainWorld main,
     GameRooms rooms,
+    HostedWorlds here,
+    NodeDrain drain,
     TimeProvider time,
     Succession? succession = null,
     SharedRooms? shared = null,
@@ -28,8 +30,8 @@ internal sealed class WorldCalls(
     public async Task<CallOutcome> CallAsync(ReducerCall call, string? room, bool creates)
     {
         var world = string.IsNullOrEmpty(room) ? HostedWorlds.Main : RoomNames.Normalize(room);
-        if (succession?.OwnerOf(world) is { } port)
-            return CallOutcomes.Decode(await succession.CallAsync(port, world, call, creates));
+        if (OwnerOf(world) is { } port)
+            return CallOutcomes.Decode(await succession!.CallAsync(port, world, call, creates));
         if (nodes is null)
         {
             if (!creates)
@@ -81,6 +83,16 @@ internal sealed class WorldCalls(
         }
 
         throw ErrorOf(refusal == RoomRefusal.None ? RoomRefusal.Unavailable : refusal);
+    }
+
+    /// <summary>During a takeover: the private port of a world's process; null if it belongs to this one.</summary>
+    private int? OwnerOf(string world)
+    {
+        if (succession is null)
+            return null;
+        if (!drain.IsDraining)
+            return succession.Running(world)?.Port;
+        return succession.SuccessorPort == 0 || here.IsRunning(world) ? null : succession.SuccessorPort;
     }
 
     private static Exception ErrorOf(RoomRefusal refusal)

@@ -4,11 +4,8 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Egregore.Authority.Immunity;
-using Egregore.Server.Hosting;
 using Egregore.Server.Identity;
 using Egregore.Server.Nodes;
-using Egregore.Server.Rooms;
-using Egregore.Server.Routes;
 using Egregore.Server.Sqlite;
 using Egregore.World;
 
@@ -30,16 +27,19 @@ namespace Egregore.Server.Takeovers;
 /// <item>polls the predecessor, and adopts each room that it releases, until it has exited.</item>
 /// </list>
 /// <para>
-/// Open connections stay with the predecessor, and <see cref="NodeProxy"/> forwards new ones to it. A draining server
+/// Open connections stay with the predecessor, and <c>NodeProxy</c> forwards new ones to it. A draining server
 /// keeps no state about its successor, so a successor that crashes can be restarted, or replaced by any version.
 /// </para>
+/// <para>
+/// This class knows the other processes and sends them requests. It exists before the data folder is locked, so it must
+/// not depend on a world or a store. <c>TakeoverApi</c> answers the requests, and <c>PredecessorWatch</c> polls.
+/// </para>
 /// </remarks>
-internal sealed partial class Succession(IServiceProvider services, ServerOptions options, ILogger<Succession> log)
-    : BackgroundService
+internal sealed partial class Succession(ServerOptions options, IReputationLog reputation, ILogger<Succession> log)
+    : IDisposable
 {
     private const string Routes = "/_takeover/";
     private const string SecretHeader = "Egregore-Takeover";
-    private const int PollMs = 500;
     private const int ConsoleMs = 3_000;
 
     /// <summary>Covers a drain that stops thousands of rooms, and a call that waits for its world.</summary>
@@ -57,12 +57,13 @@ internal sealed partial class Succession(IServiceProvider services, ServerOption
     /// <summary>The private port; 0 until the server listens.</summary>
     public int Port { get; private set; }
 
+    /// <summary>The private port of the server that has taken this one over; 0 until it listens.</summary>
+    public int SuccessorPort => _successorPort;
+
     /// <summary>The earlier servers that are still finishing their rooms.</summary>
     public IReadOnlyList<Predecessor> Predecessors => _predecessors;
 
     private string Folder => Path.Combine(options.DataFolder, "running");
-
-    private bool IsDraining => Get<NodeDrain>().IsDraining;
 
     // Only a process that can read the data folder knows it.
     private string Secret => field ??= DeriveSecret();
@@ -79,12 +80,6 @@ internal sealed partial class Succession(IServiceProvider services, ServerOption
         var id = $"{player}";
         return _predecessors.SelectMany(one => one.Rooms).FirstOrDefault(room => room.Value.Contains(id)).Key;
     }
-
-    /// <summary>The private port of the process that a world belongs to; null if it belongs to this one.</summary>
-    public int? OwnerOf(string world) =>
-        !IsDraining ? Running(world)?.Port
-        : _successorPort == 0 || Get<HostedWorlds>().IsRunning(world) ? null
-        : _successorPort;
 
     /// <exception cref="EgregoreEnvironmentException">The data folder cannot be written.</exception>
     public void CreateFolder()
@@ -136,9 +131,12 @@ internal sealed partial class Succession(IServiceProvider services, ServerOption
     /// <summary>Announces the private port, and makes the predecessors release the public ones.</summary>
     public async Task OnListeningAsync(int port)
     {
-        (Port, _registration) = (port, FileLock.TryTake(PathOf(port)));
+        _registration = FileLock.TryTake(PathOf(port));
+        Port = port;
         await Task.WhenAll(_predecessors.Select(predecessor => TryAskAsync(predecessor, "unbind")));
     }
+
+    public void OnSuccessorListening(int port) => _successorPort = port;
 
     /// <summary>Runs a reducer in a world of another process. See <see cref="INodes.CallAsync"/>.</summary>
     /// <exception cref="RoomNotFoundException">There is no such room.</exception>
@@ -178,38 +176,42 @@ internal sealed partial class Succession(IServiceProvider services, ServerOption
         }
     }
 
-    /// <summary>The middleware that answers other processes.</summary>
-    public async Task ServeAsync(HttpContext context, RequestDelegate next)
+    /// <summary>What another process of this data folder asks for; null if the request is not from one.</summary>
+    public string? ActionOf(HttpContext context)
     {
         if (
             context.Connection.LocalPort != Port
             || context.Request.Path.Value is not { } path
             || !path.StartsWith(Routes, StringComparison.Ordinal)
-            || !CryptographicOperations.FixedTimeEquals(
-                Encoding.UTF8.GetBytes(context.Request.Headers[SecretHeader].ToString()),
-                Encoding.UTF8.GetBytes(Secret)
-            )
         )
         {
-            await next(context);
-            return;
+            return null;
         }
 
-        context.Features.Get<Microsoft.AspNetCore.Http.Features.IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize =
-            null;
-        var request = (await JsonSerializer.DeserializeAsync<Request>(context.Request.Body))!;
-        try
-        {
-            await context.Response.Body.WriteAsync(await AnswerAsync(path[Routes.Length..], request));
-        }
-        catch (Exception e) when (e is RoomNotFoundException or InvalidOperationException or TimeoutException)
-        {
-            context.Response.StatusCode = (int)(
-                e is RoomNotFoundException ? HttpStatusCode.NotFound : HttpStatusCode.Conflict
-            );
-            await context.Response.WriteAsync(e.Message);
-        }
+        var secret = Encoding.UTF8.GetBytes(context.Request.Headers[SecretHeader].ToString());
+        var isAuthentic = CryptographicOperations.FixedTimeEquals(secret, Encoding.UTF8.GetBytes(Secret));
+        return isAuthentic ? path[Routes.Length..] : null;
     }
+
+    /// <summary>Asks each predecessor for its rooms, and forgets those that have exited.</summary>
+    /// <param name="adopt">Gets the released rooms, while <see cref="Running"/> still finds them.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    public async Task PollAsync(Action<IEnumerable<string>> adopt, CancellationToken cancel)
+    {
+        var earlier = _predecessors;
+        // Sanctions apply in all processes, and only this one stores them.
+        var changes = reputation.ExportChanges(all: false);
+        var later = await Task.WhenAll(earlier.Select(predecessor => TryAskAsync(predecessor, "state", changes)))
+            .WaitAsync(cancel);
+        Predecessor[] left = [.. later.OfType<Predecessor>()];
+        var released = earlier.SelectMany(one => one.Rooms.Keys).Except(left.SelectMany(one => one.Rooms.Keys));
+        // In this order, or a player could create one of these rooms anew.
+        adopt(released);
+        _predecessors = left;
+    }
+
+    /// <summary>When this server drains, its successor deals with them.</summary>
+    public void ForgetPredecessors() => _predecessors = [];
 
     /// <summary>Call it when all worlds and the shared tables have stopped.</summary>
     public void Unregister()
@@ -218,32 +220,7 @@ internal sealed partial class Succession(IServiceProvider services, ServerOption
             FileLock.Remove(_registration);
     }
 
-    public override void Dispose()
-    {
-        base.Dispose();
-        _http.Dispose();
-    }
-
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        while (_predecessors is [_, ..] earlier && !IsDraining)
-        {
-            // Sanctions apply in all processes, and only this one stores them.
-            var changes = Get<IReputationLog>().ExportChanges(all: false);
-            var later = await Task.WhenAll(earlier.Select(predecessor => TryAskAsync(predecessor, "state", changes)))
-                .WaitAsync(stoppingToken);
-            Predecessor[] left = [.. later.OfType<Predecessor>()];
-            var released = earlier.SelectMany(one => one.Rooms.Keys).Except(left.SelectMany(one => one.Rooms.Keys));
-            // In this order, or a player could create one of these rooms anew.
-            Get<GameRooms>().Adopt(released);
-            _predecessors = left;
-            if (left is [])
-                Get<SharedHost>().EndSharing();
-            await Task.Delay(PollMs, stoppingToken);
-        }
-
-        _predecessors = [];
-    }
+    public void Dispose() => _http.Dispose();
 
     private static bool IsNoAnswer(Exception e) =>
         e is InvalidOperationException or JsonException
@@ -252,9 +229,6 @@ internal sealed partial class Succession(IServiceProvider services, ServerOption
     /// <summary>.NET does not wrap the error if a port closes between the handshake and the first byte.</summary>
     private static bool IsConnectionFailure(Exception? e) =>
         e is HttpRequestException or SocketException or TaskCanceledException;
-
-    private T Get<T>()
-        where T : notnull => services.GetRequiredService<T>();
 
     private string PathOf(int port) => Path.Combine(Folder, $"{port}.lock");
 
@@ -303,11 +277,11 @@ internal sealed partial class Succession(IServiceProvider services, ServerOption
             await SendAsync(port, action, new(Port) { Bytes = changes })
         )!;
         if (state.Sanctions is { } sanctions)
-            Get<IReputationLog>().Import(sanctions);
+            reputation.Import(sanctions);
         return state;
     }
 
-    private async Task<byte[]> SendAsync(int port, string action, Request request)
+    private async Task<byte[]> SendAsync(int port, string action, TakeoverRequest request)
     {
         using var message = new HttpRequestMessage(HttpMethod.Post, $"http://127.0.0.1:{port}{Routes}{action}")
         {
@@ -334,48 +308,6 @@ internal sealed partial class Succession(IServiceProvider services, ServerOption
         }
     }
 
-    private async Task<byte[]> AnswerAsync(string action, Request request)
-    {
-        var (worlds, reputation) = (Get<HostedWorlds>(), Get<IReputationLog>());
-        switch (action)
-        {
-            case "call":
-                var call = new ReducerCall(request.Reducer!, request.Bytes);
-                var room = request.World == HostedWorlds.Main ? null : request.World;
-                // A draining server does not pass a call on, so a call cannot circle.
-                return IsDraining
-                    ? await worlds.CallAsync(request.World, call)
-                    : CallOutcomes.Encode(await Get<WorldCalls>().CallAsync(call, room, request.Creates));
-            case "tell":
-                return await worlds.TellAsync(request.World, request.Bytes!);
-            case "console":
-                return await Get<Operations.NodeAgent>().AnswerAsync(request.Bytes!);
-            case "drain":
-                Get<SharedHost>().BeginSharing();
-                await worlds.DrainAsync();
-                break;
-            case "unbind":
-                await Get<Listeners>().UnbindPublicAsync();
-                worlds.ExitWhenEmpty();
-                break;
-        }
-
-        if (request.Bytes is not null)
-            reputation.Import(request.Bytes);
-        if (request.Port != 0)
-            _successorPort = request.Port;
-        var rooms = Get<GameRooms>()
-            .Held()
-            .ToDictionary(room => room.Room, room => room.Players.Select(id => $"{id}").ToArray());
-        return JsonSerializer.SerializeToUtf8Bytes(
-            new Predecessor(Port, worlds.Build, IsDraining, IsDraining ? rooms : [])
-            {
-                Ports = Get<Listeners>().Ports,
-                Sanctions = IsDraining ? reputation.ExportChanges(all: false) : null,
-            }
-        );
-    }
-
     [LoggerMessage(
         Level = LogLevel.Information,
         Message = "taking over from version {Build}, which finishes its rooms (running: {Rooms})"
@@ -387,30 +319,4 @@ internal sealed partial class Succession(IServiceProvider services, ServerOption
         Message = "the earlier server of version {Build} has exited; rooms that it had left: {Rooms}"
     )]
     private static partial void LogEnded(ILogger log, string build, int rooms);
-
-    /// <summary>Different versions of the engine exchange this record and its reply, so only add members.</summary>
-    /// <param name="Port">The sender's private port; 0 if it does not listen yet.</param>
-    private sealed record Request(int Port)
-    {
-        public string World { get; init; } = "";
-        public string? Reducer { get; init; }
-        public bool Creates { get; init; }
-
-        /// <summary>A call's arguments, a room's command, a request of the console, or changed sanctions.</summary>
-        public byte[]? Bytes { get; init; }
-    }
-}
-
-/// <summary>Another server that uses the same data folder.</summary>
-/// <param name="Port">Its private port.</param>
-/// <param name="Build">Its version.</param>
-/// <param name="IsDraining">Whether it has been taken over.</param>
-/// <param name="Rooms">The rooms that it has not released yet, with the ids of their players.</param>
-internal sealed record Predecessor(int Port, string Build, bool IsDraining, Dictionary<string, string[]> Rooms)
-{
-    /// <summary>The public ports that it listens on.</summary>
-    public int[] Ports { get; init; } = [];
-
-    /// <summary>Its sanctions since the last reply.</summary>
-    public byte[]? Sanctions { get; init; }
 }
