@@ -18,6 +18,7 @@ using Egregore.Server.Rooms;
 using Egregore.Server.Routes;
 using Egregore.Server.Security;
 using Egregore.Server.Sockets;
+using Egregore.Server.Takeovers;
 using Egregore.Server.Telemetry;
 using Egregore.World;
 using Egregore.World.Journal;
@@ -76,7 +77,12 @@ public static class EgregoreServices
             s.GetRequiredService<RandomSource>()
         ));
         services.TryAddSingleton<Tickets>();
-        services.TryAddSingleton(s => new PlayerLogins(s));
+        services.TryAddSingleton(s => new PlayerLogins(
+            s.GetRequiredService<Tickets>(),
+            s.GetRequiredService<TrustSigner>(),
+            s.GetRequiredService<ReputationService>(),
+            s.GetService<AccountDirectory>()
+        ));
         services.TryAddSingleton(s => new LanCertificate(options.DataFolder, s.GetRequiredService<TimeProvider>()));
         services.TryAddSingleton(s => new CertificateFile(
             options.CertificateFile,
@@ -108,6 +114,7 @@ public static class EgregoreServices
         services.TryAddSingleton<GameFiles>();
         services.TryAddSingleton<PageFiles>();
         services.TryAddSingleton<SharedHost>();
+        services.TryAddSingleton<RoomSchemas>();
         services.TryAddSingleton(WorldStorage.OpenWorld);
         // Each restart of the main world has statistics of its own.
         services.TryAddTransient(s => s.GetRequiredService<WorldSupervisor>().Latest.Statistics!);
@@ -139,7 +146,18 @@ public static class EgregoreServices
         services.AddHostedService(s => s.GetRequiredService<GameRooms>());
         services.TryAddSingleton<WorldWatchdog>();
         services.AddHostedService(s => s.GetRequiredService<WorldWatchdog>());
-        services.TryAddSingleton(s => new HostedWorlds(s));
+        services.TryAddSingleton(s => new HostedWorlds(
+            s.GetRequiredService<MainWorld>(),
+            s.GetRequiredService<GameRooms>(),
+            s.GetRequiredService<RoomWaker>(),
+            s.GetRequiredService<SharedHost>(),
+            s.GetRequiredService<GameFiles>(),
+            s.GetRequiredService<NodeDrain>(),
+            s.GetRequiredService<ServerOptions>(),
+            s.GetRequiredService<TimeProvider>(),
+            s.GetRequiredService<IHostApplicationLifetime>(),
+            s.GetRequiredService<ILogger<NodeDrain>>()
+        ));
         // Null on a single server.
         services.TryAddSingleton(s =>
             s.GetService<INodes>() is { } nodes ? new SharedRooms(nodes, s.GetRequiredService<GameRooms>()) : null!
@@ -275,7 +293,19 @@ public static class EgregoreServices
         services.TryAddSingleton<SanctionStore>();
         services.TryAddSingleton<LoadHistory>();
         services.TryAddSingleton<WorldInspector>();
-        services.TryAddSingleton(s => new NodeAgent(s));
+        services.TryAddSingleton(s => new NodeAgent(
+            s.GetRequiredService<GameFiles>(),
+            s.GetRequiredService<PageFiles>(),
+            s.GetRequiredService<MainWorld>(),
+            s.GetRequiredService<GameRooms>(),
+            s.GetRequiredService<RecentLogs>(),
+            s.GetRequiredService<WorldInspector>(),
+            s.GetRequiredService<SanctionStore>(),
+            s.GetRequiredService<AuthorityServices>(),
+            s.GetRequiredService<NodeDrain>(),
+            s.GetService<Succession>(),
+            s.GetService<INodes>()
+        ));
         services.TryAddSingleton<NodeRequests>();
         services.AddHostedService<ConsoleRecorder>();
     }

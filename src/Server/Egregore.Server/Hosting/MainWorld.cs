@@ -12,8 +12,12 @@ namespace Egregore.Server.Hosting;
 /// <remarks>
 /// It restarts after a fault. A process that loses the main world for good ends, at once or after a drain.
 /// </remarks>
-internal sealed class MainWorld(IServiceProvider services, IHostApplicationLifetime lifetime, INodes? nodes = null)
-    : IHostedService
+internal sealed class MainWorld(
+    IServiceProvider services,
+    NodeDrain drain,
+    IHostApplicationLifetime lifetime,
+    INodes? nodes = null
+) : IHostedService
 {
     private readonly Lock _gate = new();
     private volatile WorldSupervisor? _supervisor;
@@ -36,8 +40,9 @@ internal sealed class MainWorld(IServiceProvider services, IHostApplicationLifet
         {
             if (_supervisor is not null)
                 return;
-            if (services.GetRequiredService<NodeDrain>().IsDraining)
+            if (drain.IsDraining)
                 throw new InvalidOperationException("this node is draining");
+            // Resolved late: this opens the journal, which another process may have had until now.
             var supervisor = services.GetRequiredService<WorldSupervisor>();
             lifetime.ApplicationStopping.Register(supervisor.BeginStop);
             supervisor.Ended += () =>

@@ -10,7 +10,7 @@ namespace Egregore.Server.Hosting;
 /// Checks the journals of all rooms and zones before the main world opens. A room opens its journal only when a player
 /// enters, so a version of the game that cannot read it would otherwise start, and fail later.
 /// </summary>
-internal static partial class RoomSchemas
+internal sealed partial class RoomSchemas(Game game, GameFiles files, ServerOptions options, ILoggerFactory logs)
 {
     private const int ListedMax = 5;
 
@@ -21,20 +21,13 @@ internal static partial class RoomSchemas
     /// <param name="definition">This version of the game.</param>
     /// <param name="main">The main world's journal.</param>
     /// <param name="access">Whether another server may be running.</param>
-    /// <param name="services">The host's services.</param>
     /// <exception cref="SchemaRefusedException">This version of the game cannot migrate a room or zone.</exception>
-    public static void Check(
-        WorldDefinition definition,
-        IJournalStore main,
-        JournalAccess access,
-        IServiceProvider services
-    )
+    public void Check(WorldDefinition definition, IJournalStore main, JournalAccess access)
     {
-        var options = services.GetRequiredService<ServerOptions>();
-        var log = services.GetRequiredService<ILoggerFactory>().CreateLogger("Egregore.Server");
-        var (rooms, stamp) = (Path.Combine(options.DataFolder, "rooms"), Path.Combine(options.DataFolder, StampFile));
-        var version =
-            $"{services.GetRequiredService<Game>().GetType()} {services.GetRequiredService<GameFiles>().Build}";
+        var log = logs.CreateLogger("Egregore.Server");
+        var rooms = Path.Combine(options.DataFolder, "rooms");
+        var stamp = Path.Combine(options.DataFolder, StampFile);
+        var version = $"{game.GetType()} {files.Build}";
         if (!Directory.Exists(rooms) || (File.Exists(stamp) && File.ReadAllText(stamp) == version))
             return;
         var refused = new List<(string Folder, SchemaPlan Plan)>();

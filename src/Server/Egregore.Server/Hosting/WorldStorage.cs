@@ -25,7 +25,7 @@ internal static class WorldStorage
         var options = services.GetRequiredService<ServerOptions>();
         var definition = services.GetRequiredService<WorldDefinition>();
         using var main = new SqliteJournalStore(options.JournalPath, new() { Access = JournalAccess.Read });
-        RoomSchemas.Check(definition, main, JournalAccess.Read, services);
+        services.GetRequiredService<RoomSchemas>().Check(definition, main, JournalAccess.Read);
         if (SchemaPlan.Preview(definition, main, isInUse: true) is { IsRefused: true } plan)
             throw plan.ToException("its world");
         using var tables = new SqliteSharedStore(SharedHost.FolderIn(options.DataFolder), isReadOnly: true);
@@ -47,7 +47,7 @@ internal static class WorldStorage
         // A takeover has checked already.
         if (services.GetService<INodes>() is null && services.GetService<Succession>()?.Predecessors is null or [])
         {
-            RoomSchemas.Check(definition, store, JournalAccess.ReadOffline, services);
+            services.GetRequiredService<RoomSchemas>().Check(definition, store, JournalAccess.ReadOffline);
             // The shared tables adopt the new schema first.
             if (shared.Data is not null && SchemaPlan.Preview(definition, store) is { IsRefused: true } plan)
                 throw plan.ToException("its world");

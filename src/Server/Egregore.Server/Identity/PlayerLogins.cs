@@ -13,9 +13,18 @@ namespace Egregore.Server.Identity;
 /// </summary>
 public sealed class PlayerLogins
 {
-    private readonly IServiceProvider _services;
+    private readonly Tickets _tickets;
+    private readonly TrustSigner _signer;
+    private readonly ReputationService _reputation;
+    private readonly AccountDirectory? _accounts;
 
-    internal PlayerLogins(IServiceProvider services) => _services = services;
+    internal PlayerLogins(Tickets tickets, TrustSigner signer, ReputationService reputation, AccountDirectory? accounts)
+    {
+        _tickets = tickets;
+        _signer = signer;
+        _reputation = reputation;
+        _accounts = accounts;
+    }
 
     /// <summary>Problem details with a <c>code</c>. It is counted in the metric of refusals.</summary>
     public static IResult Refuse(int status, string code, string text)
@@ -28,7 +37,7 @@ public sealed class PlayerLogins
     /// <returns>Its device, which may be revoked; or the response that says why not.</returns>
     public async Task<(PeerId Device, IResult? Refusal)> RedeemDeviceAsync(string? ticket)
     {
-        var (result, device) = await _services.GetRequiredService<Tickets>().RedeemAsync(ticket);
+        var (result, device) = await _tickets.RedeemAsync(ticket);
         return result switch
         {
             IdentityResult.Ok => (device, null),
@@ -42,10 +51,10 @@ public sealed class PlayerLogins
     public async Task<(PeerId Player, PeerId Device, IResult? Refusal)> RedeemAsync(string? ticket)
     {
         var (device, refusal) = await RedeemDeviceAsync(ticket);
-        if (refusal is not null || _services.GetService<AccountDirectory>() is not { } accounts)
+        if (refusal is not null || _accounts is null)
             return (device, device, refusal);
         var found = new TaskCompletionSource<Login?>();
-        accounts.Find(device, found.SetResult);
+        _accounts.Find(device, found.SetResult);
         return await found.Task switch
         {
             null => (default, default, Unreachable(Texts.NoAccounts)),
@@ -64,13 +73,12 @@ public sealed class PlayerLogins
     {
         var point = new byte[EcdsaP256.PublicKeyBytes];
         return FixedBase64.TryDecode(publicKey, point) && PeerId.FromPublicKey(point) == device
-            ? Base64Url.EncodeToString(_services.GetRequiredService<TrustSigner>().Certify(point, player))
+            ? Base64Url.EncodeToString(_signer.Certify(point, player))
             : null;
     }
 
     /// <summary>A player's current sanction, and the state of its appeal.</summary>
-    public PenaltyInfo SanctionOf(PeerId player, long nowMs) =>
-        _services.GetRequiredService<ReputationService>().Describe(player, nowMs);
+    public PenaltyInfo SanctionOf(PeerId player, long nowMs) => _reputation.Describe(player, nowMs);
 
     private static IResult Unreachable(string text) =>
         Refuse(StatusCodes.Status503ServiceUnavailable, "unreachable", text);

@@ -14,28 +14,50 @@ public sealed partial class HostedWorlds
 
     private const int DrainPollMs = 500;
 
-    private readonly IServiceProvider _services;
     private readonly MainWorld _main;
     private readonly GameRooms _rooms;
-    private readonly IHostApplicationLifetime _lifetime;
+    private readonly RoomWaker _waker;
+    private readonly SharedHost _shared;
+    private readonly GameFiles _files;
     private readonly NodeDrain _drain;
+    private readonly ServerOptions _options;
+    private readonly TimeProvider _time;
+    private readonly IHostApplicationLifetime _lifetime;
+    private readonly ILogger<NodeDrain> _log;
     private readonly Lazy<Task> _released;
     private readonly Lazy<Task> _exited;
 
-    internal HostedWorlds(IServiceProvider services)
+    internal HostedWorlds(
+        MainWorld main,
+        GameRooms rooms,
+        RoomWaker waker,
+        SharedHost shared,
+        GameFiles files,
+        NodeDrain drain,
+        ServerOptions options,
+        TimeProvider time,
+        IHostApplicationLifetime lifetime,
+        ILogger<NodeDrain> log
+    )
     {
-        _services = services;
-        _main = services.GetRequiredService<MainWorld>();
-        _rooms = services.GetRequiredService<GameRooms>();
-        _lifetime = services.GetRequiredService<IHostApplicationLifetime>();
-        _drain = services.GetRequiredService<NodeDrain>();
-        (_released, _exited) = (new(() => Task.Run(Release)), new(ExitWhenEmptyAsync));
+        _main = main;
+        _rooms = rooms;
+        _waker = waker;
+        _shared = shared;
+        _files = files;
+        _drain = drain;
+        _options = options;
+        _time = time;
+        _lifetime = lifetime;
+        _log = log;
+        _released = new(() => Task.Run(Release));
+        _exited = new(ExitWhenEmptyAsync);
     }
 
     /// <summary>
     /// Identifies this node's version: a hash of the game's assemblies, of its pages, and of the engine.
     /// </summary>
-    public string Build => _services.GetRequiredService<GameFiles>().Build;
+    public string Build => _files.Build;
 
     /// <summary>
     /// Begins the <see cref="NodeDrain"/>, unless it has begun. Completes when the main world, the zones, the
@@ -142,19 +164,18 @@ public sealed partial class HostedWorlds
 
     /// <summary>Loads the shared tables, so that the first world does not wait for them.</summary>
     /// <exception cref="World.Journal.JournalStoreException">They cannot be loaded.</exception>
-    public void OpenSharedTables() => _services.GetRequiredService<SharedHost>().Data?.Open();
+    public void OpenSharedTables() => _shared.Data?.Open();
 
     /// <summary>Starts and stops an empty room, so that the code for that is compiled before players come.</summary>
     /// <returns>The room, which the caller should delete; null if the game has no rooms.</returns>
     /// <exception cref="World.Journal.JournalStoreException">Its journal cannot be opened.</exception>
     public string? WarmUp()
     {
-        var waker = _services.GetRequiredService<RoomWaker>();
-        if (waker.PlayersMax == 0)
+        if (_waker.PlayersMax == 0)
             return null;
         // If the node dies first, the room expires as a match does.
         var room = RoomNames.NewMatchName() + "-warm-up";
-        waker.Wake(room, reachableSinceMs: 0, new(), _ => { }).Dispose();
+        _waker.Wake(room, reachableSinceMs: 0, new(), _ => { }).Dispose();
         return room;
     }
 
@@ -162,16 +183,15 @@ public sealed partial class HostedWorlds
     {
         _drain.Begin();
         Parallel.Invoke(_main.Release, _rooms.ReleaseIdle);
-        var (log, rooms) = (_services.GetRequiredService<ILogger<NodeDrain>>(), _rooms.AwakeCount);
-        LogDraining(log, rooms);
+        var rooms = _rooms.AwakeCount;
+        LogDraining(_log, rooms);
     }
 
     private async Task ExitWhenEmptyAsync()
     {
-        var time = _services.GetRequiredService<TimeProvider>();
-        var deadline = time.GetUtcNow().AddMinutes(_services.GetRequiredService<ServerOptions>().DrainMinutes);
+        var deadline = _time.GetUtcNow().AddMinutes(_options.DrainMinutes);
         do await Task.Delay(DrainPollMs);
-        while (!IsStopping && _rooms.AwakeCount > 0 && time.GetUtcNow() < deadline);
+        while (!IsStopping && _rooms.AwakeCount > 0 && _time.GetUtcNow() < deadline);
         _lifetime.StopApplication();
     }
 

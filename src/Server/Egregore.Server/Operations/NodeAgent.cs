@@ -29,30 +29,46 @@ internal sealed record ModuleReports(
 /// <summary>Answers the console's requests about the worlds that run on this node. Thread-safe.</summary>
 public sealed class NodeAgent
 {
+    private readonly string _build;
+    private readonly PageFiles _pages;
     private readonly MainWorld _main;
     private readonly GameRooms _rooms;
     private readonly RecentLogs _logs;
+    private readonly WorldInspector _inspector;
+    private readonly SanctionStore _sanctions;
     private readonly AuthorityServices _shared;
-    private readonly IServiceProvider _services;
-    private readonly string _build;
-    private readonly string? _here;
     private readonly NodeDrain _drain;
     private readonly Succession? _succession;
+    private readonly string? _here;
 
-    internal NodeAgent(IServiceProvider services)
+    internal NodeAgent(
+        GameFiles files,
+        PageFiles pages,
+        MainWorld main,
+        GameRooms rooms,
+        RecentLogs logs,
+        WorldInspector inspector,
+        SanctionStore sanctions,
+        AuthorityServices shared,
+        NodeDrain drain,
+        Succession? succession,
+        INodes? nodes
+    )
     {
-        (_services, _build) = (services, services.GetRequiredService<GameFiles>().Build);
-        _main = services.GetRequiredService<MainWorld>();
-        _rooms = services.GetRequiredService<GameRooms>();
-        _logs = services.GetRequiredService<RecentLogs>();
-        _shared = services.GetRequiredService<AuthorityServices>();
-        _drain = services.GetRequiredService<NodeDrain>();
-        (_here, _succession) = (services.GetService<INodes>()?.Here, services.GetService<Succession>());
+        _build = files.Build;
+        _pages = pages;
+        _main = main;
+        _rooms = rooms;
+        _logs = logs;
+        _inspector = inspector;
+        _sanctions = sanctions;
+        _shared = shared;
+        _drain = drain;
+        _succession = succession;
+        _here = nodes?.Here;
     }
 
     private string Url => _here ?? (_drain.IsDraining && _succession is { } own ? Succession.NameOf(own.Port) : "");
-
-    private WorldInspector Inspector => _services.GetRequiredService<WorldInspector>();
 
     /// <summary>The other end of <see cref="INodes.AskAllAsync"/>.</summary>
     /// <exception cref="TimeoutException">A world is stuck or overloaded.</exception>
@@ -95,7 +111,7 @@ public sealed class NodeAgent
             (NodeOperation.RefreshSanctions, _) => await RefreshSanctionsAsync(),
             (_, null) => null,
             (NodeOperation.Announce, _) => Announce(worlds, request.Text),
-            (NodeOperation.Room, var world) => await Inspector.DescribeAsync(world, Summarize(world), request.Player),
+            (NodeOperation.Room, var world) => await _inspector.DescribeAsync(world, Summarize(world), request.Player),
             (NodeOperation.Rows, var world) => await WorldInspector.RowsAsync(world, request.Text, request.Player),
             (NodeOperation.Modules, var world) => await ReportModulesAsync(world),
             (NodeOperation.Replay, var world) => await world.ReadAsync(_ =>
@@ -160,7 +176,7 @@ public sealed class NodeAgent
 
     private async Task<object?> RefreshSanctionsAsync()
     {
-        await _services.GetRequiredService<SanctionStore>().RefreshAsync();
+        await _sanctions.RefreshAsync();
         return null;
     }
 
@@ -169,7 +185,6 @@ public sealed class NodeAgent
         var reports = world.Statistics is { } statistics
             ? (await statistics.FullReportAsync().WaitAsync(TimeSpan.FromMilliseconds(WorldHealth.StuckMs))).Modules
             : await world.ReadAsync(_ => world.Modules.Reports([], 0, world.NowMs));
-        var pages = _services.GetRequiredService<PageFiles>();
-        return new ModuleReports(reports, [.. reports.Keys.Where(pages.HasPanel)], world.Sessions.Count, world.NowMs);
+        return new ModuleReports(reports, [.. reports.Keys.Where(_pages.HasPanel)], world.Sessions.Count, world.NowMs);
     }
 }

@@ -27,6 +27,7 @@ internal sealed partial class UdpServer : IDisposable
     private readonly Lock _lock = new();
     private readonly ServerOptions _options;
     private readonly ILogger _log;
+    private readonly Succession? _succession;
     private readonly bool _lacksStun;
     private readonly bool _announcesStun;
     private readonly bool _hasTicks;
@@ -44,15 +45,15 @@ internal sealed partial class UdpServer : IDisposable
         Game game,
         WorldDefinition definition,
         TimeProvider time,
-        ILogger<UdpServer> log
+        ILogger<UdpServer> log,
+        Succession? succession = null
     )
     {
-        (_options, _names, _log, _hasTicks) = (
-            options,
-            new(time, Dns.GetHostAddressesAsync),
-            log,
-            definition.Motion is not (null or Still)
-        );
+        _options = options;
+        _log = log;
+        _succession = succession;
+        _names = new(time, Dns.GetHostAddressesAsync);
+        _hasTicks = definition.Motion is not (null or Still);
         _addresses = AddressesOf(options);
         _failureLines = new AddressRate(perSecond: 0.1, burstSeconds: 30, time);
         _lacksStun = !options.IceServers.Any(url => url.StartsWith("stun", StringComparison.Ordinal));
@@ -122,9 +123,7 @@ internal sealed partial class UdpServer : IDisposable
 
     /// <summary>A connection that a successor has forwarded arrives at the private port.</summary>
     private int DefaultPortOf(HttpContext context) =>
-        context.RequestServices.GetService<Succession>()?.Port == context.Connection.LocalPort
-            ? new Uri(_options.Url).Port
-            : context.Connection.LocalPort;
+        _succession?.Port == context.Connection.LocalPort ? new Uri(_options.Url).Port : context.Connection.LocalPort;
 
     /// <summary>Call it for a player from another machine.</summary>
     private void OpenDefault(int port)
