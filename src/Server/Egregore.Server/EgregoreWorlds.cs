@@ -23,8 +23,13 @@ public sealed partial class EgregoreWorlds
     private readonly RoomSaves _saves;
     private readonly PlayerDirectory _players;
 
-    internal EgregoreWorlds(WorldCalls calls, SharedHost shared, RoomSaves saves, PlayerDirectory players) =>
-        (_calls, _shared, _saves, _players) = (calls, shared, saves, players);
+    internal EgregoreWorlds(WorldCalls calls, SharedHost shared, RoomSaves saves, PlayerDirectory players)
+    {
+        _calls = calls;
+        _shared = shared;
+        _saves = saves;
+        _players = players;
+    }
 
     /// <summary>
     /// Runs a reducer as the server, and completes when its transaction is durable. <c>ctx.Sender</c> identifies no

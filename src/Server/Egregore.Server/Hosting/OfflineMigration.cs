@@ -24,7 +24,9 @@ internal sealed class OfflineMigration : IDisposable
     /// <exception cref="JournalStoreException">A journal cannot be read, or a server is running.</exception>
     public OfflineMigration(Game game, ulong seed, string folder, bool isDryRun)
     {
-        (_game, _seed, _folder) = (game, seed, folder);
+        _game = game;
+        _seed = seed;
+        _folder = folder;
         if (!File.Exists(JournalOf("")))
             throw new JournalStoreException($"no journal at {JournalOf("")}; specify the folder given to serve --data");
         _main = isDryRun ? null : new SqliteJournalStore(JournalOf(""));

@@ -23,12 +23,16 @@ internal sealed class SharedRooms(INodes nodes, GameRooms here)
         string address,
         CancellationToken cancel,
         bool creates = true
-    ) =>
-        here.PlayersMax == 0 ? RoomRefusal.NotOffered
-        : !RoomNames.IsName(room) ? RoomRefusal.BadName
-        : creates && !RoomNames.IsReservedName(room) ? await CreateInClusterAsync(room, address, cancel)
-        : await nodes.HasJournalAsync(room, cancel) ? RoomRefusal.None
-        : RoomRefusal.Unknown;
+    )
+    {
+        if (here.PlayersMax == 0)
+            return RoomRefusal.NotOffered;
+        if (!RoomNames.IsName(room))
+            return RoomRefusal.BadName;
+        if (creates && !RoomNames.IsReservedName(room))
+            return await CreateInClusterAsync(room, address, cancel);
+        return await nodes.HasJournalAsync(room, cancel) ? RoomRefusal.None : RoomRefusal.Unknown;
+    }
 
     private async Task<RoomRefusal> CreateInClusterAsync(string room, string address, CancellationToken cancel) =>
         await nodes.TryMakeRoomAsync(room, address, cancel) ? RoomRefusal.None : RoomRefusal.TooMany;

@@ -31,7 +31,8 @@ internal sealed partial class ConsoleRecorder(
         // Before the server listens, or a banned player could join.
         await sanctions.RefreshAsync();
         ServerMeter.Observe(node.Load);
-        (_sample, _trimmedMs) = ((NowMs / LoadHistory.SampleMs, 0, Environment.CpuUsage.TotalTime), NowMs);
+        _sample = (NowMs / LoadHistory.SampleMs, 0, Environment.CpuUsage.TotalTime);
+        _trimmedMs = NowMs;
         await base.StartAsync(cancellationToken);
     }
 
@@ -87,9 +88,12 @@ internal sealed partial class ConsoleRecorder(
         var number = NowMs / LoadHistory.SampleMs;
         if (number <= _sample.Number)
             return;
-        var (before, load, usage) = (_sample, node.Load(), services.Activity.TakeUsage());
+        var before = _sample;
+        var load = node.Load();
+        var usage = services.Activity.TakeUsage();
         _sample = (number, load.Errors, Environment.CpuUsage.TotalTime);
-        var (errors, cpu) = (_sample.Errors - before.Errors, _sample.Cpu - before.Cpu);
+        var errors = _sample.Errors - before.Errors;
+        var cpu = _sample.Cpu - before.Cpu;
         // An idle server leaves its disk alone.
         if (load is not { Load.Players: 0, Rooms: 0 } || errors > 0 || usage.Traffic != default)
         {

@@ -105,10 +105,14 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     private bool MayWake => waker.IsAlone && !waker.IsDraining;
 
     /// <inheritdoc cref="WorldSupervisor.CheckHealth"/>
-    public string? CheckHealth(long nowMs) =>
-        _faults.CannotRecover(nowMs) ? WorldSupervisor.CannotRecover
-        : Volatile.Read(ref _awake) is { Supervisor: { HasEnded: false } supervisor } ? supervisor.CheckHealth()
-        : null;
+    public string? CheckHealth(long nowMs)
+    {
+        if (_faults.CannotRecover(nowMs))
+            return WorldSupervisor.CannotRecover;
+        return Volatile.Read(ref _awake) is { Supervisor: { HasEnded: false } supervisor }
+            ? supervisor.CheckHealth()
+            : null;
+    }
 
     /// <summary>Wakes it if it sleeps, for a player who is about to enter.</summary>
     /// <exception cref="JournalStoreException">Its journal cannot be opened.</exception>

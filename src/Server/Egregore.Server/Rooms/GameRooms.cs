@@ -239,9 +239,9 @@ internal sealed partial class GameRooms(
         room = null;
         lock (_gate)
         {
-            return PlayersMax == 0 ? RoomRefusal.NotOffered
-                : waker.IsDraining ? RoomRefusal.Elsewhere
-                : Add(name, address, out room);
+            if (PlayersMax == 0)
+                return RoomRefusal.NotOffered;
+            return waker.IsDraining ? RoomRefusal.Elsewhere : Add(name, address, out room);
         }
     }
 
@@ -421,7 +421,8 @@ internal sealed partial class GameRooms(
             if (!RoomNames.IsName(name) || _rooms.ContainsKey(name) || waker.IsDraining || !Directory.Exists(folder))
                 return;
             var room = AddRoom(name, File.Exists(creator) ? File.ReadAllText(creator) : "", UsedMs(folder));
-            (room.AlarmMs, room.Retention) = (waker.ReadAlarm(name), waker.ReadRetention(name));
+            room.AlarmMs = waker.ReadAlarm(name);
+            room.Retention = waker.ReadRetention(name);
             if (room.AlarmMs == 0 || (RoomNames.IsForMatch(name) && room.AlarmMs is null))
                 _interrupted.Enqueue(room);
         }
@@ -448,7 +449,8 @@ internal sealed partial class GameRooms(
     {
         // A sweep must not touch a room that a drain has released.
         using var sweeping = _sweeping.EnterScope();
-        var (rooms, isDraining) = (Snapshot(), waker.IsDraining);
+        var rooms = Snapshot();
+        var isDraining = waker.IsDraining;
         foreach (var room in rooms)
         {
             try

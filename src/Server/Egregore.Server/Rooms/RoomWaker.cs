@@ -189,10 +189,13 @@ internal sealed partial class RoomWaker(
             : Retention.Played;
 
     /// <summary>What an earlier run of a single server has passed to <see cref="SetAlarm"/>.</summary>
-    public long? ReadAlarm(string room) =>
-        Path.Combine(FolderOf(room), AlarmFile) is var file && !File.Exists(file) ? null
-        : long.TryParse(File.ReadAllText(file), CultureInfo.InvariantCulture, out var atMs) ? atMs
-        : 0;
+    public long? ReadAlarm(string room)
+    {
+        var file = Path.Combine(FolderOf(room), AlarmFile);
+        if (!File.Exists(file))
+            return null;
+        return long.TryParse(File.ReadAllText(file), CultureInfo.InvariantCulture, out var atMs) ? atMs : 0;
+    }
 
     /// <summary>Deletes a closed room from the cluster's database. A single server has only its folder.</summary>
     public void DeleteShared(string room) => nodes?.DeleteRoom(room);

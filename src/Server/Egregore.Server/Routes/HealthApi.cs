@@ -30,18 +30,23 @@ internal static class HealthApi
         TimeProvider time
     )
     {
-        var statistics = main.World?.Statistics;
-        var status =
-            watchdog.Check() is { } problem ? problem
-            : drain.IsDraining ? "draining"
-            // The main world is restarting, or another node runs it. This node serves players of other worlds.
-            : statistics is null && (main.IsHere || !main.IsAlone) ? "ok"
-            : statistics is not { HasBegun: true } ? "starting"
-            : time.GetUtcNow().ToUnixTimeMilliseconds() - statistics.Latest.Stats.TimeMs > WorldHealth.StuckMs
-                ? "the world's loop is stalled"
-            : "ok";
+        var status = watchdog.Check() ?? StatusOf(main, drain, time);
         return status == "ok"
             ? TypedResults.Ok(new HealthResponse(status) { Warning = rooms.Warning })
             : TypedResults.Json(new HealthResponse(status), statusCode: StatusCodes.Status503ServiceUnavailable);
+    }
+
+    private static string StatusOf(MainWorld main, NodeDrain drain, TimeProvider time)
+    {
+        if (drain.IsDraining)
+            return "draining";
+        var statistics = main.World?.Statistics;
+        // The main world is restarting, or another node runs it. This node serves players of other worlds.
+        if (statistics is null && (main.IsHere || !main.IsAlone))
+            return "ok";
+        if (statistics is not { HasBegun: true })
+            return "starting";
+        var ageMs = time.GetUtcNow().ToUnixTimeMilliseconds() - statistics.Latest.Stats.TimeMs;
+        return ageMs > WorldHealth.StuckMs ? "the world's loop is stalled" : "ok";
     }
 }

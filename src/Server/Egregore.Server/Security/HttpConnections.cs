@@ -52,7 +52,11 @@ internal sealed class HttpConnections(ServerOptions options, RateLimits limits)
     {
         Slot[] slots;
         lock (_lock)
-            (_keptPort, slots) = (port, [.. _byAddress.Values.SelectMany(own => own)]);
+        {
+            _keptPort = port;
+            slots = [.. _byAddress.Values.SelectMany(own => own)];
+        }
+
         Array.ForEach(slots, slot => slot.CloseIfUnbound());
     }
 
