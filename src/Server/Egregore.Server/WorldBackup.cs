@@ -1,5 +1,4 @@
 using Egregore.Authority.Shared;
-using Egregore.Server.Hosting;
 using Egregore.Server.Rooms;
 using Egregore.Server.Sqlite;
 using Egregore.World.Journal;
@@ -48,10 +47,10 @@ public static class WorldBackup
             List<string> rooms = [];
             List<(string Journal, string Problem)> damaged = [];
             // Players and regions move between zones, so copies from different moments could lose or duplicate them.
-            var shared = Path.Combine(SharedHost.FolderIn(from), SqliteSharedStore.FileName);
-            SqliteSharedStore.CheckFolder(SharedHost.FolderIn(from));
+            var shared = Path.Combine(SqliteSharedStore.FolderIn(from), SqliteSharedStore.FileName);
+            SqliteSharedStore.CheckFolder(SqliteSharedStore.FolderIn(from));
             var ends = SqliteBackup.FindEnds(() => ZoneJournals(from).Append(shared).Where(File.Exists));
-            CopyFolder(from, part, until, rooms, damaged, except: SharedHost.Folder);
+            CopyFolder(from, part, until, rooms, damaged, except: SqliteSharedStore.FolderName);
             if (rooms.Remove(Path.GetFileName(part)) || rooms.Exists(RoomNames.IsZone))
             {
                 throw new EgregoreEnvironmentException(
@@ -71,7 +70,13 @@ public static class WorldBackup
             if (Directory.Exists(Path.GetDirectoryName(shared)))
             {
                 // Last, so that it has every change that the copy of a room has made.
-                CopyFolder(Path.GetDirectoryName(shared)!, Path.Combine(part, SharedHost.Folder), null, rooms, damaged);
+                CopyFolder(
+                    Path.GetDirectoryName(shared)!,
+                    Path.Combine(part, SqliteSharedStore.FolderName),
+                    null,
+                    rooms,
+                    damaged
+                );
                 if (ends.TryGetValue(shared, out var end))
                     CutShared(from, part, end, until, rooms, damaged);
             }
@@ -117,7 +122,7 @@ public static class WorldBackup
         List<(string Journal, string Problem)> damaged
     )
     {
-        using var store = new SqliteSharedStore(SharedHost.FolderIn(part));
+        using var store = new SqliteSharedStore(SqliteSharedStore.FolderIn(part));
         var cut = SharedCut.Find(store, end, until?.ToUnixTimeMilliseconds())
             ?? throw new EgregoreEnvironmentException(
                 until is null

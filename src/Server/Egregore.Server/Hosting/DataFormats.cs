@@ -11,7 +11,7 @@ namespace Egregore.Server.Hosting;
 internal static class DataFormats
 {
     private static readonly SqlFormat s_shared = new(
-        Path.Combine(SharedHost.Folder, Path.GetFileNameWithoutExtension(SqliteSharedStore.FileName)),
+        Path.Combine(SqliteSharedStore.FolderName, Path.GetFileNameWithoutExtension(SqliteSharedStore.FileName)),
         $"PRAGMA user_version",
         SqliteSharedStore.FormatVersion
     );
@@ -26,7 +26,7 @@ internal static class DataFormats
             if (journal.Snapshots() is [var newest, ..])
                 _ = SnapshotReader.TryReadHeader(journal.ReadSnapshot(newest).FirstOrDefault().Span, out _);
         });
-        SqliteSharedStore.CheckFolder(SharedHost.FolderIn(options.DataFolder));
+        SqliteSharedStore.CheckFolder(SqliteSharedStore.FolderIn(options.DataFolder));
         foreach (var format in modules.Append(ConsoleDatabase.Format).Append(s_shared))
         {
             CheckFile(Path.Combine(options.DataFolder, $"{format.Name}.db"), path =>

@@ -33,7 +33,7 @@ internal sealed class OfflineMigration : IDisposable
         var rooms = new DirectoryInfo(Path.Combine(folder, "rooms"));
         var names = (rooms.Exists ? rooms.GetDirectories() : []).Select(room => room.Name);
         _worlds.AddRange(names.Where(room => File.Exists(JournalOf(room))).Order());
-        using var shared = new SqliteSharedStore(SharedHost.FolderIn(folder), isReadOnly: true);
+        using var shared = new SqliteSharedStore(SqliteSharedStore.FolderIn(folder), isReadOnly: true);
         var reading = new SqliteJournalOptions { Access = JournalAccess.Read };
         var journals = _worlds.Select(name => (name, (IJournalStore)new SqliteJournalStore(JournalOf(name), reading)));
         Plans = Preview(game, seed, shared, journals);
@@ -69,7 +69,7 @@ internal sealed class OfflineMigration : IDisposable
     /// <param name="warn">Receives a warning for each journal that was damaged.</param>
     public void Apply(Action<string> warn)
     {
-        using var shared = new SqliteSharedStore(SharedHost.FolderIn(_folder));
+        using var shared = new SqliteSharedStore(SqliteSharedStore.FolderIn(_folder));
         var hasShared = Plans.Count > _worlds.Count;
         var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         if (hasShared)

@@ -8,9 +8,6 @@ namespace Egregore.Server.Hosting;
 /// <summary>The shared tables of this server, with their store and its thread.</summary>
 internal sealed class SharedHost : IDisposable
 {
-    /// <summary>The folder of their store, inside the data folder.</summary>
-    public const string Folder = "shared";
-
     private readonly LoopThread? _thread;
     private readonly SqliteSharedStore? _file;
     private bool _hasSuccessor;
@@ -26,7 +23,7 @@ internal sealed class SharedHost : IDisposable
         ISharedStore? cluster = null
     )
     {
-        var store = cluster ?? (_file = new SqliteSharedStore(FolderIn(options.DataFolder)));
+        var store = cluster ?? (_file = new SqliteSharedStore(SqliteSharedStore.FolderIn(options.DataFolder)));
         // Rows that an earlier version has stored are checked, also if this version has no shared table.
         if (!SharedData.IsUsedBy(definition) && !SharedSchema.IsIn(store))
         {
@@ -48,8 +45,6 @@ internal sealed class SharedHost : IDisposable
 
     /// <summary>Null if the game has no shared tables, and never had any.</summary>
     public SharedData? Data { get; }
-
-    public static string FolderIn(string dataFolder) => Path.Combine(dataFolder, Folder);
 
     /// <param name="world">The name of a room or a zone; empty for the main world.</param>
     public (SharedData, string)? For(string world) => Data is null ? null : (Data, world);

@@ -28,7 +28,7 @@ internal static class WorldStorage
         services.GetRequiredService<RoomSchemas>().Check(definition, main, JournalAccess.Read);
         if (SchemaPlan.Preview(definition, main, isInUse: true) is { IsRefused: true } plan)
             throw plan.ToException("its world");
-        using var tables = new SqliteSharedStore(SharedHost.FolderIn(options.DataFolder), isReadOnly: true);
+        using var tables = new SqliteSharedStore(SqliteSharedStore.FolderIn(options.DataFolder), isReadOnly: true);
         var game = (Game)Activator.CreateInstance(services.GetRequiredService<Game>().GetType())!;
         SharedSchema.Preview(SharedSchema.Define(game, options.Seed), tables, isInUse: true).Accepted();
     }

@@ -12,6 +12,9 @@ namespace Egregore.Server.Sqlite;
 /// <param name="isReadOnly">Whether it only reads, so that a server may be running.</param>
 internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) : ISharedStore
 {
+    /// <summary>The name of its folder inside the data folder.</summary>
+    public const string FolderName = "shared";
+
     public const string FileName = "tables.db";
     public const int FormatVersion = 1;
 
@@ -33,6 +36,8 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
         get => _isCluster;
         set => _isCluster = value;
     }
+
+    public static string FolderIn(string dataFolder) => Path.Combine(dataFolder, FolderName);
 
     /// <exception cref="JournalStoreException">The folder has lost the file, or has a journal in its place.</exception>
     public static void CheckFolder(string folder)
