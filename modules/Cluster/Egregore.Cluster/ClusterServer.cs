@@ -9,7 +9,7 @@ namespace Egregore.Cluster;
 /// Makes the default server a node of a cluster if <see cref="ClusterOptions.Database"/> is set in the configuration
 /// section <c>Cluster</c>. Otherwise neither Orleans nor Npgsql is loaded.
 /// </summary>
-public sealed class ClusterServer : ServerModule
+public sealed class ClusterServer : ServerModule, IServerStarter
 {
     private const string Section = "Cluster";
 
@@ -40,7 +40,7 @@ public sealed class ClusterServer : ServerModule
         services.AddModuleOptions<ClusterOptions>(Section);
 
     /// <inheritdoc/>
-    public override Task<EgregoreServer>? StartInstead(
+    public Task<EgregoreServer>? StartInstead(
         Game game,
         ServerOptions options,
         ulong? seed,

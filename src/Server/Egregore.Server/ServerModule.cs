@@ -47,21 +47,6 @@ public abstract class ServerModule
     public virtual IEnumerable<ServeFlag> Flags => [];
 
     /// <summary>
-    /// Lets a module start the server of <c>egregore serve</c> in its own way, as a cluster's node does.
-    /// </summary>
-    /// <param name="game">The game.</param>
-    /// <param name="options">The server's options. The module sets their seed.</param>
-    /// <param name="seed">The seed that the operator asked for, if any.</param>
-    /// <param name="cancellationToken">Cancels the start.</param>
-    /// <returns>Null, the default: the server starts as usual.</returns>
-    public virtual Task<EgregoreServer>? StartInstead(
-        Game game,
-        ServerOptions options,
-        ulong? seed,
-        CancellationToken cancellationToken
-    ) => null;
-
-    /// <summary>
     /// The names of pages that no site may show in a frame, such as <c>shop</c> for <c>/shop</c>. List each page on
     /// which one click does something costly. <see cref="ServerOptions.FrameAncestors"/> and
     /// <see cref="ServerOptions.ContentSecurityPolicy"/> do not apply to them. Default: none.

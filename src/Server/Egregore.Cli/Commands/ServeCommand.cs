@@ -109,9 +109,9 @@ internal sealed class ServeCommand : Command
 
     private Task<EgregoreServer> StartAsync(Game game, ServerOptions options, ulong? seed, CancellationToken cancel)
     {
-        foreach (var module in _modules)
+        foreach (var starter in _modules.OfType<IServerStarter>())
         {
-            if (module.StartInstead(game, options, seed, cancel) is { } starting)
+            if (starter.StartInstead(game, options, seed, cancel) is { } starting)
                 return starting;
         }
 
