@@ -7,7 +7,7 @@ namespace Egregore.Content;
 public static class ContentGenerator
 {
     /// <summary>The themes that assets of the standard kinds can have; the first is the default.</summary>
-    public static ImmutableArray<string> Themes { get; } = ["forest", "ruins", "sea", "desert", "mountains", "city"];
+    public static ImmutableArray<string> Themes => Names.Themes;
 
     /// <summary>Generates the asset of a recipe.</summary>
     /// <exception cref="NotSupportedException">The recipe's kind has no standard generator.</exception>

@@ -49,7 +49,7 @@ public static class ContentTexts
             [
                 .. from field in custom.Record.Flatten()
                 where field.Value is { Kind: ValueKind.Text, Text: not "" }
-                select new ContentText(field.Path, field.Value.Text, ContentValidator.SizeBytesMax),
+                select new ContentText(field.Path, field.Value.Text, AssetLimits.SizeBytesMax),
             ],
             _ => [],
         };

@@ -57,9 +57,7 @@ internal static class DialogRules
             var computed = DialogPlayer.Play(file, methods).Except(ContentTexts.OfYarn(file).Select(one => one.Text));
             return computed
                 .Where(text => text is not "")
-                .Select(text =>
-                    ContentValidator.CheckText("A computed text", text, ContentTexts.LineLengthMax, options.Language)
-                )
+                .Select(text => TextRules.Check("A computed text", text, ContentTexts.LineLengthMax, options.Language))
                 .FirstOrDefault(problem => problem is not null);
         }
         catch (YarnException error)

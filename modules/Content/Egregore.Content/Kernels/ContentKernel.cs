@@ -14,7 +14,7 @@ public static class ContentKernel
     public const long FuelMax = 20_000_000;
 
     /// <summary>The longest output.</summary>
-    public const int OutputBytesMax = 4 * ContentValidator.SizeBytesMax;
+    public const int OutputBytesMax = 4 * AssetLimits.SizeBytesMax;
 
     private const int SentenceLengthMax = 200;
 

@@ -2,16 +2,6 @@ using System.Collections.Immutable;
 
 namespace Egregore.Content;
 
-/// <summary>What a mod does in the studio of a player who installs it.</summary>
-public enum ModRole
-{
-    /// <summary>It makes drafts, which must pass the game's rules.</summary>
-    Generator,
-
-    /// <summary>It hides assets from that player.</summary>
-    Validator,
-}
-
 /// <summary>A kernel with its manifest. It runs only in a worker of the studio, never in a game's rules.</summary>
 /// <param name="Name">Installing a mod replaces its author's other versions with this name.</param>
 /// <param name="Role">What it does.</param>

@@ -9,9 +9,6 @@ public sealed record ContentCatalog(IReadOnlyList<ContentKind> Kinds, ContentOpt
 {
     internal const string TakenDownMessage = "The operator has taken it down.";
 
-    // With its signatures, an asset of this size fits in both a gossip message and a row.
-    private const int SharedBytesMax = 14_500;
-
     /// <summary>Whether peers see an asset only after the server has recorded its author.</summary>
     internal bool IsServerFirst { get; init; }
 
@@ -46,10 +43,10 @@ public sealed record ContentCatalog(IReadOnlyList<ContentKind> Kinds, ContentOpt
 
     internal ContentCheck Check(ReadOnlySpan<byte> bytes, out Asset asset)
     {
-        var check = ContentValidator.Check(bytes, Kinds, Options, out asset);
+        var check = AssetRules.Check(bytes, Kinds, Options, out asset);
         check.Require(
-            bytes.Length <= SharedBytesMax,
-            $"It is {bytes.Length - SharedBytesMax} bytes too large to share."
+            bytes.Length <= AssetLimits.SharedBytesMax,
+            $"It is {bytes.Length - AssetLimits.SharedBytesMax} bytes too large to share."
         );
         return check;
     }

@@ -61,7 +61,7 @@ public sealed class ContentCheck
     {
         if (problem is not null && Problems.Count < ProblemsMax)
         {
-            var path = string.Join('.', field.Split('.').Select(FieldRules.CamelCase));
+            var path = string.Join('.', field.Split('.').Select(FieldPaths.CamelCase));
             Problems.Add(new() { Message = problem, Path = path });
         }
         return problem is null;

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Egregore.Content.Words;
 using Egregore.Wire;
 
 namespace Egregore.Content;
@@ -119,7 +120,7 @@ public sealed class Content<T>() : ContentKind(typeof(T))
         new Asset
         {
             Data = Wrap(value),
-            Theme = Type == AssetDataType.Custom ? "" : ContentGenerator.Themes[0],
+            Theme = Type == AssetDataType.Custom ? "" : Names.Themes[0],
             Level = 1,
         }.ToArray();
 

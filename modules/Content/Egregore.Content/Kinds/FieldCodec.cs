@@ -105,7 +105,7 @@ internal static class FieldCodecs
 
     private static FieldCodec Bytes() =>
         new(
-            Bounded(ValueKind.Bytes, 0, ContentValidator.SizeBytesMax),
+            Bounded(ValueKind.Bytes, 0, AssetLimits.SizeBytesMax),
             value => new() { Kind = ValueKind.Bytes, Data = (ReadOnlyMemory<byte>)value! },
             value => value.Data
         );
@@ -196,6 +196,6 @@ internal static class FieldCodecs
             parameter is { HasDefaultValue: true }
             && (parameter.DefaultValue is not null || codec.Form is { IsOptional: true } or { Kind: ValueKind.List });
         var initial = hasDefault ? codec.Write(parameter!.DefaultValue) : null;
-        return codec with { Form = codec.Form with { Name = FieldRules.CamelCase(property.Name), Initial = initial } };
+        return codec with { Form = codec.Form with { Name = FieldPaths.CamelCase(property.Name), Initial = initial } };
     }
 }

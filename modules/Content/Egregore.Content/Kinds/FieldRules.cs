@@ -3,18 +3,6 @@ namespace Egregore.Content;
 /// <summary>Checks an untrusted value against the description of its field.</summary>
 internal static class FieldRules
 {
-    public static string CamelCase(string name) => name is "" ? "" : char.ToLowerInvariant(name[0]) + name[1..];
-
-    /// <summary>A record's value for a field, or else the field's default.</summary>
-    public static FieldValue? Find(this FieldValue record, FieldForm field) =>
-        record.Items.FirstOrDefault(item => item.Name == field.Name) ?? field.Initial;
-
-    /// <summary>A value and all values within it, each with its path.</summary>
-    public static IEnumerable<(string Path, FieldValue Value)> Flatten(this FieldValue value, string path = "") =>
-        value
-            .Items.SelectMany((item, i) => item.Flatten(Join(path, item.Name is "" ? $"{i}" : item.Name)))
-            .Prepend((path, value));
-
     public static void Check(FieldValue? value, FieldForm form, ContentCheck check, string path = "")
     {
         if (value is null || !HasShape(value, form))
@@ -27,10 +15,10 @@ internal static class FieldRules
         if (value.Kind == ValueKind.Record)
         {
             foreach (var field in form.Fields)
-                Check(value.Find(field), field, check, Join(path, field.Name));
+                Check(value.Find(field), field, check, FieldPaths.Join(path, field.Name));
         }
         for (var i = 0; value.Kind == ValueKind.List && i < value.Items.Length; i++)
-            Check(value.Items[i], form.Fields[0], check, Join(path, $"{i}"));
+            Check(value.Items[i], form.Fields[0], check, FieldPaths.Join(path, $"{i}"));
     }
 
     // Anything that the record would not read could carry text past the language filter.
@@ -75,6 +63,4 @@ internal static class FieldRules
             : (rows[0].Length, rows.Length) == (form.Width, form.Height) ? null
             : $"has {rows[0].Length} by {rows.Length} tiles; it must have {form.Width} by {form.Height}";
     }
-
-    private static string Join(string path, string part) => path is "" ? part : $"{path}.{part}";
 }

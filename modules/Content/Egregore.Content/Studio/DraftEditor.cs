@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Egregore.Content.Dialogs;
 using Egregore.Content.Sharing;
+using Egregore.Content.Words;
 using Egregore.Wire;
 
 namespace Egregore.Content.Studio;
@@ -15,7 +16,7 @@ internal static class DraftEditor
                 Name = kind.Kind,
                 Form = kind.Form.ToArray(),
                 CanGenerate = kind.CanGenerate,
-                Themes = kind.Type == AssetDataType.Custom ? [] : ContentGenerator.Themes,
+                Themes = kind.Type == AssetDataType.Custom ? [] : Names.Themes,
                 PlayUrl = kind.PlayUrl,
             }),
         ];

@@ -1,9 +1,13 @@
+using System.Collections.Immutable;
+
 namespace Egregore.Content.Words;
 
-/// <summary>The names of the schema's enum members in tags and word files, by value.</summary>
+/// <summary>The names in tags and word files: the themes, and the schema's enum members by value.</summary>
 internal static class Names
 {
     public static readonly string[] Kinds = ["", "character", "item", "quest", "map", "dialog"];
+
+    public static readonly ImmutableArray<string> Themes = ["forest", "ruins", "sea", "desert", "mountains", "city"];
 
     public static readonly string[] Classes = Split("warrior ranger mage healer rogue bard smith scholar");
 

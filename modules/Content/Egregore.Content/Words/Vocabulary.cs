@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Egregore.Content.Words;
 
 namespace Egregore.Content;
 
@@ -15,7 +16,7 @@ public sealed class Vocabulary
 
     /// <summary>The files' names: one for all kinds, one for each kind with texts, and one for each theme.</summary>
     public static ImmutableArray<string> Files { get; } =
-    ["common", "characters", "items", "quests", "dialogs", .. ContentGenerator.Themes];
+    ["common", "characters", "items", "quests", "dialogs", .. Names.Themes];
 
     /// <summary>The words that come with the module.</summary>
     public static Vocabulary English { get; } = LoadLazily();
