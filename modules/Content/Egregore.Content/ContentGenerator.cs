@@ -1,4 +1,9 @@
 using System.Collections.Immutable;
+using Egregore.Content.Characters;
+using Egregore.Content.Dialogs;
+using Egregore.Content.Items;
+using Egregore.Content.Maps;
+using Egregore.Content.Quests;
 using Egregore.Content.Words;
 
 namespace Egregore.Content;
@@ -14,9 +19,7 @@ public static class ContentGenerator
     public static Asset Make(Recipe recipe)
     {
         ArgumentNullException.ThrowIfNull(recipe);
-        var kind = StandardContent.All.FirstOrDefault(kind => kind.Type == recipe.Kind && kind.CanGenerate)
-            ?? throw new NotSupportedException($"There is no generator for the kind {recipe.Kind}.");
-        return Make(recipe, kind.Make);
+        return Make(recipe, Generate);
     }
 
     /// <summary>Gives a generator a recipe with a valid theme and level, and wraps its result.</summary>
@@ -36,4 +39,15 @@ public static class ContentGenerator
             Seed = recipe.Seed,
         };
     }
+
+    private static AssetData Generate(Recipe recipe) =>
+        recipe.Kind switch
+        {
+            AssetDataType.Character => AssetData.Character(CharacterGenerator.Generate(recipe)),
+            AssetDataType.Item => AssetData.Item(ItemGenerator.Generate(recipe)),
+            AssetDataType.Quest => AssetData.Quest(QuestGenerator.Generate(recipe)),
+            AssetDataType.Map => AssetData.Map(MapGenerator.Generate(recipe)),
+            AssetDataType.Dialog => AssetData.Dialog(DialogGenerator.Generate(recipe)),
+            _ => throw new NotSupportedException($"There is no generator for the kind {recipe.Kind}."),
+        };
 }

@@ -10,8 +10,10 @@ internal static class CharacterGenerator
     private static readonly int[] FirstAttribute = [0, 1, 4, 4, 1, 5, 0, 3];
     private static readonly int[] SecondAttribute = [2, 3, 3, 5, 5, 1, 4, 4];
 
-    public static Character Generate(TextTemplates templates, WantedTags wanted, int level)
+    public static Character Generate(Recipe recipe)
     {
+        var templates = new TextTemplates(recipe, "characters");
+        var wanted = new WantedTags(recipe.Wanted);
         var kind = wanted.FirstOrAny("class", Names.Classes, templates);
         var traits = Traits(templates, wanted);
         var name = DrawName(templates);
@@ -20,7 +22,7 @@ internal static class CharacterGenerator
             Class = (CharacterClass)kind,
             Traits = traits,
             Name = name,
-            Attributes = Spend(templates, level, (FirstAttribute[kind], SecondAttribute[kind])),
+            Attributes = Spend(templates, recipe.Level, (FirstAttribute[kind], SecondAttribute[kind])),
             Backstory = string.Join(
                 ' ',
                 [
@@ -48,25 +50,25 @@ internal static class CharacterGenerator
         var first = wanted
             .All("trait", Names.Traits)
             .Select(one => (Trait)one)
-            .DistinctBy(CharacterRules.PairOf)
+            .DistinctBy(CharacterLimits.PairOf)
             .ToArray();
         var count = Math.Clamp(
             first.Length,
-            templates.Random.Next(1, CharacterRules.TraitsMax),
-            CharacterRules.TraitsMax
+            templates.Random.Next(1, CharacterLimits.TraitsMax),
+            CharacterLimits.TraitsMax
         );
         var drawn = Enumerable.Range(0, int.MaxValue).Select(_ => (Trait)templates.Random.Next(Names.Traits.Length));
-        return [.. first.Concat(drawn).DistinctBy(CharacterRules.PairOf).Take(count)];
+        return [.. first.Concat(drawn).DistinctBy(CharacterLimits.PairOf).Take(count)];
     }
 
     /// <summary>Spends the whole budget, about half of it on the main attributes of the class.</summary>
     private static Attributes Spend(TextTemplates templates, int level, (int First, int Second) main)
     {
         Span<byte> values = stackalloc byte[Attributes.SizeBytes];
-        values.Fill(CharacterRules.AttributeMin);
-        var max = CharacterRules.AttributeMax(level);
+        values.Fill(CharacterLimits.AttributeMin);
+        var max = CharacterLimits.AttributeMax(level);
         values[main.First] = (byte)(max - templates.Random.Next(2));
-        var left = CharacterRules.Budget(level) - values[main.First] - values.Length + 1;
+        var left = CharacterLimits.Budget(level) - values[main.First] - values.Length + 1;
         while (left > 0)
         {
             var at = templates.Random.Chance(1, 3) ? main.Second : templates.Random.Next(values.Length);

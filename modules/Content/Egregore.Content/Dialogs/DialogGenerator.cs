@@ -18,8 +18,11 @@ internal sealed class DialogGenerator(TextTemplates templates)
     private readonly Scene _hub = new("Talk", "", "", Parent: null);
     private readonly List<Scene> _scenes = [];
 
-    public static Dialog Generate(TextTemplates templates, WantedTags wanted, Character? speaker)
+    public static Dialog Generate(Recipe recipe)
     {
+        var templates = new TextTemplates(recipe, "dialogs");
+        var wanted = new WantedTags(recipe.Wanted);
+        var speaker = recipe.Speaker;
         var topic = wanted.FirstOrAny("topic", Names.Topics, templates);
         templates["speaker"] =
             speaker?.Name.Split(' ')[0] is [_, ..] name && name.All(char.IsLetter) ? name : templates["first"];

@@ -9,8 +9,10 @@ internal static class ItemGenerator
     // The percentage of each rarity.
     private static readonly int[] Shares = [45, 28, 16, 8, 3];
 
-    public static Item Generate(TextTemplates templates, WantedTags wanted, int level)
+    public static Item Generate(Recipe recipe)
     {
+        var templates = new TextTemplates(recipe, "items");
+        var wanted = new WantedTags(recipe.Wanted);
         var wantedAffixes = wanted.All("affix", Names.Affixes);
         var kind = wanted.FirstOrAny("item", Names.Items, templates);
         var rarity = wanted.All("rarity", Names.Rarities) is [var first, ..]
@@ -29,7 +31,7 @@ internal static class ItemGenerator
             ),
             Kind = (ItemKind)kind,
             Rarity = (Rarity)rarity,
-            Stats = Stats(templates, kind, ItemRules.Budget(rarity, level)),
+            Stats = Stats(templates, kind, ItemLimits.Budget(rarity, recipe.Level)),
             Affixes = affixes,
             Lore = Lore(templates, kind, rarity, affixes),
         };
@@ -46,17 +48,17 @@ internal static class ItemGenerator
     /// <summary>An item has as many affixes as its rarity allows.</summary>
     private static ImmutableArray<Affix> Affixes(TextTemplates templates, List<int> kinds, int rarity)
     {
-        while (kinds.Count < ItemRules.AffixesMax(rarity))
+        while (kinds.Count < ItemLimits.AffixesMax(rarity))
         {
             var kind = templates.Random.Next(Names.Affixes.Length);
             if (!kinds.Contains(kind))
                 kinds.Add(kind);
         }
-        var percentMax = ItemRules.PercentMax(rarity);
+        var percentMax = ItemLimits.PercentMax(rarity);
         return
         [
             .. kinds
-                .Take(ItemRules.AffixesMax(rarity))
+                .Take(ItemLimits.AffixesMax(rarity))
                 .Select(kind => new Affix(
                     (AffixKind)kind,
                     (byte)templates.Random.Next(percentMax / 2, percentMax + 1)
@@ -70,8 +72,8 @@ internal static class ItemGenerator
         var all = budget - templates.Random.Next((budget / 10) + 1);
         var second = templates.Random.Next((all / 3) + 1);
         Span<ushort> stats = stackalloc ushort[Names.Stats.Length];
-        stats[ItemRules.StatsOf(kind).Main] = (ushort)(all - second);
-        stats[ItemRules.StatsOf(kind).Second] = (ushort)second;
+        stats[ItemLimits.StatsOf(kind).Main] = (ushort)(all - second);
+        stats[ItemLimits.StatsOf(kind).Second] = (ushort)second;
         return new ItemStats(stats[0], stats[1], stats[2], stats[3]);
     }
 

@@ -17,7 +17,7 @@ public static class StandardContent
             Wrap = AssetData.Character,
             Refine = Refine,
             Validate = CharacterRules.Check,
-            Follow = recipe => CharacterGenerator.Generate(new(recipe, "characters"), new(recipe.Wanted), recipe.Level),
+            Follow = CharacterGenerator.Generate,
         };
 
     /// <summary>Weapons, armour and potions, with stats within a budget.</summary>
@@ -28,7 +28,7 @@ public static class StandardContent
             Wrap = AssetData.Item,
             Refine = Refine,
             Validate = ItemRules.Check,
-            Follow = recipe => ItemGenerator.Generate(new(recipe, "items"), new(recipe.Wanted), recipe.Level),
+            Follow = ItemGenerator.Generate,
         };
 
     /// <summary>Branching quests in which no player can get stuck.</summary>
@@ -39,7 +39,7 @@ public static class StandardContent
             Wrap = AssetData.Quest,
             Refine = Refine,
             Validate = QuestRules.Check,
-            Follow = recipe => QuestGenerator.Generate(new(recipe, "quests"), new(recipe.Wanted), recipe.Level),
+            Follow = QuestGenerator.Generate,
         };
 
     /// <summary>Dungeons and landscapes with an entry and an exit.</summary>
@@ -62,7 +62,7 @@ public static class StandardContent
             Wrap = AssetData.Dialog,
             Refine = Refine,
             Validate = (dialog, check) => check.Report(DialogRules.Check(dialog, check.Options), nameof(Dialog.Yarn)),
-            Follow = recipe => DialogGenerator.Generate(new(recipe, "dialogs"), new(recipe.Wanted), recipe.Speaker),
+            Follow = DialogGenerator.Generate,
         };
 
     /// <summary>Generators and validators that players write, share and install in their studios.</summary>
@@ -82,8 +82,8 @@ public static class StandardContent
             "place" => field with { Editor = "places" },
             "item" or "needs" => field with { Editor = "items" },
             "step" => field with { Editor = "steps" },
-            "attributes" => Bounded(field, CharacterRules.AttributeMin, CharacterRules.AttributeMax(Recipe.LevelMax)),
-            "stats" => Bounded(field, 0, ItemRules.Budget((int)Rarity.Legendary, Recipe.LevelMax)),
+            "attributes" => Bounded(field, CharacterLimits.AttributeMin, CharacterLimits.AttributeMax(Recipe.LevelMax)),
+            "stats" => Bounded(field, 0, ItemLimits.Budget((int)Rarity.Legendary, Recipe.LevelMax)),
             _ => field,
         };
 

@@ -92,7 +92,7 @@ internal sealed class MapModel(IReadOnlyList<Asset> maps)
                 ReadContext(grid.Bytes, grid.Width, themeName, cell, context);
                 var tile = (Tile)Net.Sample(context, random);
                 grid[cell] =
-                    tile > Tile.Pillar || (grid.IsEdge(cell) && MapRules.IsWalkable(tile)) ? theme.Solid
+                    tile > Tile.Pillar || (grid.IsEdge(cell) && Grid.IsGround(tile)) ? theme.Solid
                     : tile is Tile.Entry or Tile.Exit or Tile.Treasure ? theme.Ground
                     : tile;
             }

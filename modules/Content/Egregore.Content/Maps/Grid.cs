@@ -17,10 +17,14 @@ internal sealed class Grid(int width, byte[] tiles)
         set => tiles[cell] = (byte)value;
     }
 
+    /// <summary>Whether players can walk on a tile.</summary>
+    public static bool IsGround(Tile tile) =>
+        tile is Tile.Floor or Tile.Door or Tile.Entry or Tile.Exit or Tile.Treasure or Tile.Grass;
+
     public bool IsEdge(int cell) =>
         cell < width || cell >= Count - width || cell % width == 0 || cell % width == width - 1;
 
-    public bool IsWalkable(int cell) => MapRules.IsWalkable(this[cell]);
+    public bool IsWalkable(int cell) => IsGround(this[cell]);
 
     /// <summary>Whether a cell has obstacles on two opposite sides, and ground on the others.</summary>
     public bool IsDoorway(int cell) =>

@@ -70,7 +70,7 @@ internal static class MapGenerator
         {
             // Pillars stand in rows, and trees at random.
             var isObstacle =
-                grid.CountAround(cell, 1, MapRules.IsWalkable) == 9
+                grid.CountAround(cell, 1, Grid.IsGround) == 9
                 && (theme.IsBuilding ? cell % grid.Width % 3 == 0 && cell / grid.Width % 3 == 0 : random.Chance(1, 14));
             grid[cell] = isObstacle ? theme.Furniture : theme.Ground;
         }
@@ -103,7 +103,7 @@ internal static class MapGenerator
 
         bool IsNook(int cell) =>
             IsGround(cell)
-            && grid.CountAround(cell, 1, MapRules.IsWalkable) <= 5
+            && grid.CountAround(cell, 1, Grid.IsGround) <= 5
             && grid.CountAround(cell, TreasureDistanceMin, tile => tile is Tile.Entry or Tile.Exit or Tile.Treasure)
                 == 0;
     }

@@ -12,8 +12,7 @@ public static class MapRules
     private const int TilesPerTreasure = 64;
 
     /// <summary>Whether players can walk on a tile.</summary>
-    public static bool IsWalkable(Tile tile) =>
-        tile is Tile.Floor or Tile.Door or Tile.Entry or Tile.Exit or Tile.Treasure or Tile.Grass;
+    public static bool IsWalkable(Tile tile) => Grid.IsGround(tile);
 
     /// <summary>Returns a sentence that says what is wrong with a map, or null.</summary>
     public static string? Check(Map map) => Find(map)?.Message;

@@ -16,8 +16,10 @@ internal static class QuestGenerator
     private const byte Destination = 0;
     private const byte Waypoint = 1;
 
-    public static Quest Generate(TextTemplates templates, WantedTags wanted, int level)
+    public static Quest Generate(Recipe recipe)
     {
+        var templates = new TextTemplates(recipe, "quests");
+        var wanted = new WantedTags(recipe.Wanted);
         var goal = wanted.FirstOrAny("goal", Names.Goals, templates);
         var difficulty = wanted.FirstOrAny("difficulty", Names.Difficulties, templates);
         var name = Names.Goals[goal];
@@ -57,8 +59,8 @@ internal static class QuestGenerator
             Items = [.. hasMain ? [templates["main"]] : ImmutableArray<string>.Empty, .. gift?[..1] ?? []],
             Steps = [.. draft.Steps],
             Reward = new Reward(
-                (ushort)Share(templates, QuestRules.GoldMax(difficulty, level)),
-                (ushort)Share(templates, QuestRules.ExperienceMax(difficulty, level))
+                (ushort)Share(templates, QuestLimits.GoldMax(difficulty, recipe.Level)),
+                (ushort)Share(templates, QuestLimits.ExperienceMax(difficulty, recipe.Level))
             ),
         };
     }

@@ -11,10 +11,6 @@ internal static class QuestRules
     private const int StepsMax = 24;
     private const int PathsMax = 4;
 
-    public static int GoldMax(int difficulty, int level) => (difficulty + 1) * (20 + (10 * level));
-
-    public static int ExperienceMax(int difficulty, int level) => (difficulty + 1) * (50 + (25 * level));
-
     public static void Check(Quest quest, ContentCheck check)
     {
         var difficulty = (int)quest.Difficulty;
@@ -37,8 +33,8 @@ internal static class QuestRules
             $"The quest can be finished in {shortest} steps; this difficulty requires at least {4 + difficulty}.",
             nameof(Quest.Difficulty)
         );
-        check.Budget("Gold", quest.Reward.Gold, GoldMax(difficulty, check.Level));
-        check.Budget("Experience", quest.Reward.Experience, ExperienceMax(difficulty, check.Level));
+        check.Budget("Gold", quest.Reward.Gold, QuestLimits.GoldMax(difficulty, check.Level));
+        check.Budget("Experience", quest.Reward.Experience, QuestLimits.ExperienceMax(difficulty, check.Level));
     }
 
     private static string? CheckStep(Quest quest, int index)
