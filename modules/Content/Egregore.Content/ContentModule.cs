@@ -34,7 +34,7 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
     )
     {
         /// <summary>The asset's bytes.</summary>
-        public ReadOnlyMemory<byte> ReadBytes() => ContentRules.Read<Proposal>(Proposal).Asset;
+        public ReadOnlyMemory<byte> ReadBytes() => TrustedBytes.Read<Proposal>(Proposal).Asset;
     }
 
     /// <summary>The weight of a player's votes, and when it was last set.</summary>
@@ -66,7 +66,7 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
     public sealed partial record ContentContest([Key] ulong Key, bool IsAnnouncement, ReadOnlyMemory<byte> Record)
     {
         /// <summary>Parses the record.</summary>
-        public ContestRecord ReadRecord() => ContentRules.Read<ContestRecord>(Record);
+        public ContestRecord ReadRecord() => TrustedBytes.Read<ContestRecord>(Record);
     }
 
     /// <summary>The only row has the id 0, and the time of the last change of voters or takedowns.</summary>
@@ -133,13 +133,13 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
     /// <summary>Stores a player's asset. The caller has verified the author's signature.</summary>
     [Reducer(Internal = true)]
     private void AddSignedAsset(ReducerContext ctx, ReadOnlyMemory<byte> proposal, string authorName) =>
-        Insert(ctx, ContentRules.Read<Proposal>(proposal), authorName);
+        Insert(ctx, TrustedBytes.Read<Proposal>(proposal), authorName);
 
     /// <summary>Stores an asset that a restore has lost, even if another player has uploaded it since.</summary>
     [Reducer(Internal = true)]
     private void RestoreSignedAsset(ReducerContext ctx, ReadOnlyMemory<byte> proposal)
     {
-        var signed = ContentRules.Read<Proposal>(proposal);
+        var signed = TrustedBytes.Read<Proposal>(proposal);
         ContentAssets.Delete(signed.AssetId().A);
         Insert(ctx, signed);
     }

@@ -1,5 +1,4 @@
 using Egregore.Content.Sharing;
-using Egregore.Wire;
 using static Egregore.Content.ContentModule;
 
 namespace Egregore.Content;
@@ -64,11 +63,4 @@ public static class ContentRules
 
     internal static void Revise(ReducerContext ctx) =>
         ctx.Db.Table<ContentRevision, int>().Put(new(0, Math.Max(ctx.WorldTimeMs, RevisionOf(ctx.Db) + 1)));
-
-    /// <summary>Reads bytes that the server has written itself.</summary>
-    internal static T Read<T>(ReadOnlyMemory<byte> stored)
-        where T : class, IFlatTable<T> =>
-        T.TryRead(stored.Span, out var value) == VerifyError.None
-            ? value!
-            : throw new InvalidOperationException($"A stored {typeof(T).Name} is damaged.");
 }

@@ -54,7 +54,7 @@ public sealed partial class Bazaar : Game
 internal static class StudioRequests
 {
     public static StudioResponse AskStudio(this TestPlayer player, Request request) =>
-        ContentRules.Read<StudioResponse>(
+        TrustedBytes.Read<StudioResponse>(
             player.RequestModule("content", new StudioRequest { Request = request }.ToArray())
         );
 

@@ -72,7 +72,7 @@ public sealed class LearningTests
     {
         var model = new LearnedModel(
             Armoury.Weapons,
-            [ContentRules.Read<Asset>(Armoury.Weapons.Encode(new("Club", 40)))]
+            [TrustedBytes.Read<Asset>(Armoury.Weapons.Encode(new("Club", 40)))]
         );
         var damages =
             from seed in Enumerable.Range(0, 100)

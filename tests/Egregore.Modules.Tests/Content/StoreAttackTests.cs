@@ -134,7 +134,7 @@ public sealed class StoreAttackTests
         var shown = player
             .AskStudio(Request.AssetReport(new() { AssetId = Convert.FromHexString(id), Reason = "Ugly." }))
             .Text;
-        player.ModuleEmitted += (_, answer) => shown += ContentRules.Read<StudioResponse>(answer).Text;
+        player.ModuleEmitted += (_, answer) => shown += TrustedBytes.Read<StudioResponse>(answer).Text;
         _world.Advance(seconds: 1);
         return shown;
     }

@@ -40,7 +40,7 @@ public sealed class AssetCatalogTests : IAsyncLifetime
     {
         var catalog = AssetCatalog.Create(_server.Services)!;
         var original = await Worlds.CallAsync(Calls.AddAsset(Maze(1)));
-        var remix = ContentRules.Read<Asset>(Maze(2)) with { Original = Convert.FromHexString(original) };
+        var remix = TrustedBytes.Read<Asset>(Maze(2)) with { Original = Convert.FromHexString(original) };
         var id = await Worlds.CallAsync(Calls.AddAsset(remix.ToArray()));
         Assert.Equal(original, catalog.Find(id)!.Original);
         Assert.Null(catalog.Find(id.ToUpperInvariant()));
@@ -128,7 +128,7 @@ public sealed class AssetCatalogTests : IAsyncLifetime
             Voters = new(Worlds.ReadShared(ReadRoster)),
         };
         foreach (var row in (await Worlds.RowsAsync<ContentContest>()).OrderByDescending(one => one.IsAnnouncement))
-            book.Add(ContentRules.Read<ContestRecord>(row.Record));
+            book.Add(TrustedBytes.Read<ContestRecord>(row.Record));
         Assert.Equal(author.Key, Assert.Single(book.Find(contest)!.Entries).Key);
     }
 

@@ -6,6 +6,7 @@ using Egregore.Accounts.Server;
 using Egregore.Cluster;
 using Egregore.Content;
 using Egregore.Content.Server;
+using Egregore.Content.Sharing;
 using Egregore.Payments.Server;
 using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Money;
@@ -174,7 +175,7 @@ public sealed class WalletApiTests : IDisposable
             cleo = new(old.Address);
         WorldBackup.Copy($"{_folder}/old", $"{_folder}/new");
         var original = Convert.FromHexString(await Mazes.ShareAsync(old, cleo.Id, Mazes.Maze(1)));
-        var remix = (ContentRules.Read<Asset>(Mazes.Maze(2)) with { Original = original }).ToArray();
+        var remix = (TrustedBytes.Read<Asset>(Mazes.Maze(2)) with { Original = original }).ToArray();
         var offer = new
         {
             id = "a",

@@ -120,7 +120,7 @@ public sealed class ContentAgent(
     private IEnumerable<(string Tag, double Weight)> Weights(int sign)
     {
         var remembered = new TagWeights([
-            .. _recalled.Select(one => (one.Tags, (double)one.Stars - Entry.NeutralStars, 1.0)),
+            .. _recalled.Select(one => (one.Tags, (double)one.Stars - MessageRules.NeutralStars, 1.0)),
         ]);
         var likes = preferences
             .Opinions(player)

@@ -94,5 +94,5 @@ internal sealed class Contest(SignedRecord announced)
         int IndexOf(ulong key) => entries.FindIndex(entry => entry.Key == key && entry.Author != sheet.Author);
     }
 
-    private static ulong Hash(ulong key, PeerId player) => Electorate.Hash(new ContentId(key, 0, 0, 0), player);
+    private static ulong Hash(ulong key, PeerId player) => new ContentId(key, 0, 0, 0).HashWith(player);
 }

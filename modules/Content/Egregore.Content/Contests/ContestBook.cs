@@ -126,7 +126,7 @@ internal sealed class ContestBook(ContentCatalog catalog)
     }
 
     private string? Check(Announcement rules, long timeMs) =>
-        rules.Theme.Length is 0 or > ContentTexts.NameLengthMax || !Round.IsPresentable(rules.Theme)
+        rules.Theme.Length is 0 or > ContentTexts.NameLengthMax || !MessageRules.IsPresentable(rules.Theme)
             ? $"Enter a theme of 1 to {ContentTexts.NameLengthMax} characters, without offensive words."
         : catalog.Find(rules.Kind) is null ? "This game has no such kind."
         : (rules.EntriesUntil - timeMs, rules.VotesUntil - rules.EntriesUntil)

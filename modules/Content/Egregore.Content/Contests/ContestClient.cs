@@ -113,7 +113,7 @@ internal sealed class ContestClient(IClientHost host, ContentCatalog catalog)
 
         ContestEntry Entry(SignedRecord entry)
         {
-            var asset = catalog.Describe(ContentRules.Read<Asset>(entry.Asset));
+            var asset = catalog.Describe(TrustedBytes.Read<Asset>(entry.Asset));
             return new()
             {
                 Key = entry.Key,

@@ -182,8 +182,8 @@ public sealed class PreferenceModel
         var rater = _players[player];
         if (_liked?.Player != rater)
         {
-            var excess = rater.Ratings.Sum(rating => rating.Stars - Entry.NeutralStars);
-            var baseline = Entry.NeutralStars + (excess / (rater.Ratings.Count + BaselineShrinkage));
+            var excess = rater.Ratings.Sum(rating => rating.Stars - MessageRules.NeutralStars);
+            var baseline = MessageRules.NeutralStars + (excess / (rater.Ratings.Count + BaselineShrinkage));
             _liked = (rater, new([.. rater.Ratings.Select(one => (one.Asset.Tags, one.Stars - baseline, 1.0))]));
         }
         return _liked.Value.Tags.Significant();

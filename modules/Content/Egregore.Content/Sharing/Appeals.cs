@@ -17,8 +17,8 @@ internal sealed class Appeals(IClientHost host, Library library, Electorate elec
     {
         if (library.Find(id) is not { } entry)
             return "This asset is not in the library.";
-        if (string.IsNullOrWhiteSpace(objection) || !Round.IsPresentable(objection))
-            return $"Give a reason of 1 to {Round.ReasonLengthMax} characters, without offensive words.";
+        if (string.IsNullOrWhiteSpace(objection) || !MessageRules.IsPresentable(objection))
+            return $"Give a reason of 1 to {MessageRules.ReasonLengthMax} characters, without offensive words.";
         if (entry.Decisions.Count > Entry.StageMax)
             return "Players have voted on it twice. That is final.";
         if (entry.IsRemoved && entry.Author != host.Self)
@@ -35,7 +35,7 @@ internal sealed class Appeals(IClientHost host, Library library, Electorate elec
         };
         if (voting.HasFailed(proposal))
             return "The same vote failed recently. Try again in an hour.";
-        if (electorate.Draw(proposal) is not { Length: >= Electorate.Min } electors)
+        if (electorate.Draw(proposal) is not { Length: >= ElectorRules.Min } electors)
             return "Too few established players are here to vote. Report it to the operator.";
         if (!voting.TryCharge(host.Self))
             return "You are starting votes too quickly. Wait a moment.";

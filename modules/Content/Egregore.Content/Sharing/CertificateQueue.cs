@@ -54,7 +54,7 @@ internal sealed class CertificateQueue(
         var ballots = next
             .Certificate.Ballots.Where(ballot => ballot.Yes && ContentId.Read(ballot.Proposal.Span) == round.Id)
             .Where(ballot => Round.VoterOf(ballot) is { } voter && (round.IsGroup || roster.Voters.MayCertify(voter)))
-            .Take(Electorate.Max)
+            .Take(ElectorRules.Max)
             .ToArray();
         // Check credibility before verifying any signature, and again with only the valid ballots.
         if (ballots.Length == 0 || !IsCredible(round, ballots.Select(ballot => Round.VoterOf(ballot)!.Value)))
@@ -83,7 +83,7 @@ internal sealed class CertificateQueue(
     /// <summary>The round without its ballots; null if it is not the next one, or its asset is invalid.</summary>
     private Round? Read(Certificate certificate) =>
         Proposal.TryRead(certificate.Proposal.Span, out var proposal) == VerifyError.None
-        && Electorate.IsWellFormed(proposal!.Electors)
+        && ElectorRules.IsWellFormed(proposal!.Electors)
         && (!proposal.IsGroup || rules.AllowsGroups)
         && library.IsNext(proposal)
         && rules.Validate(proposal.Asset.Span, out var asset) is null
@@ -100,8 +100,8 @@ internal sealed class CertificateQueue(
         if (!round.IsAppeal || IsWitnessed(round))
             return true;
         var own = electorate.Draw(round.Proposal);
-        return own.Length >= Electorate.Min
-            && Electorate.Overlap(round.Proposal.Electors, own, percent: 50)
+        return own.Length >= ElectorRules.Min
+            && ElectorRules.Overlap(round.Proposal.Electors, own, percent: 50)
             && 3 * own.IntersectBy(voters, one => (PeerId)one.Member).Sum(one => one.Weight)
                 >= own.Sum(one => one.Weight);
     }
@@ -110,7 +110,7 @@ internal sealed class CertificateQueue(
     {
         var linked = host.Linked.Where(peer => presence.Find(peer) is not null && roster.WeightOf(peer) > 0).ToArray();
         return library.Find(round.AssetId) is { } entry
-            && linked.Length >= Electorate.Min
+            && linked.Length >= ElectorRules.Min
             && host.NowMs - presence.LinkedSinceMs >= LinksOpenMs
             && 3 * linked.Where(entry.Witnesses.Contains).Sum(roster.WeightOf) >= 2 * linked.Sum(roster.WeightOf);
     }

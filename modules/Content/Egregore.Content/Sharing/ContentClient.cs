@@ -102,7 +102,7 @@ public sealed class ContentClient : ClientModule
                 break;
             // While peers are voting on the player's asset, wait for their certificate.
             case Certificate certificate
-                when !Node.Outbox.IsInVote(ContentRules.Read<Proposal>(certificate.Proposal).AssetId()):
+                when !Node.Outbox.IsInVote(TrustedBytes.Read<Proposal>(certificate.Proposal).AssetId()):
                 Node.Certificates.ApplyTrusted(certificate);
                 break;
             case Ratings ratings:

@@ -30,6 +30,10 @@ public readonly record struct ContentId(ulong A, ulong B, ulong C, ulong D)
 
     /// <summary>Its 32 bytes.</summary>
     public byte[] ToArray() => MemoryMarshal.AsBytes((ReadOnlySpan<ulong>)[A, B, C, D]).ToArray();
+
+    /// <summary>A player's pseudo-random number for this id.</summary>
+    internal ulong HashWith(PeerId player) =>
+        Of([.. ToArray(), .. BitConverter.GetBytes(player.High), .. BitConverter.GetBytes(player.Low)]).A;
 }
 
 public readonly partial record struct Member

@@ -23,36 +23,10 @@ internal sealed class Electorate(
     bool canValidate
 )
 {
-    /// <summary>With fewer electors, the group votes and the server certifies.</summary>
-    public const int Min = 3;
-    public const int Max = 24;
-    public const int GroupMin = 2;
-
     private const int LiarMs = 600_000;
     private const int AbsentMs = 60_000;
 
     private readonly BoundedMap<PeerId, long> _excludedUntilMs = new(2 * Voters.CountMax);
-
-    /// <summary>A player's pseudo-random number for an id.</summary>
-    public static ulong Hash(ContentId id, PeerId player) =>
-        ContentId.Of([.. id.ToArray(), .. BitConverter.GetBytes(player.High), .. BitConverter.GetBytes(player.Low)]).A;
-
-    /// <summary>Whether a list has 1 to 24 electors with weights, by ascending id.</summary>
-    public static bool IsWellFormed(ImmutableArray<Elector> electors) =>
-        electors.Length is > 0 and <= Max
-        && electors.All(elector => elector.Weight is > 0 and <= int.MaxValue / Max)
-        && electors.Zip(electors.Skip(1)).All(pair => ((PeerId)pair.First.Member).CompareTo(pair.Second.Member) < 0);
-
-    /// <summary>Whether a new asset's electors are its author and other players, with equal votes.</summary>
-    public static bool IsGroup(Proposal proposal) =>
-        proposal is { Stage: 0, Electors.Length: >= GroupMin }
-        && proposal.Electors.All(elector => elector.Weight == 1)
-        && proposal.Electors.Any(elector => elector.Member == proposal.Author);
-
-    /// <summary>Whether two electorates have this percentage of each one's weight in common.</summary>
-    public static bool Overlap(ImmutableArray<Elector> one, ImmutableArray<Elector> other, int percent) =>
-        100 * one.Join(other, a => a.Member, b => b.Member, (a, b) => (long)Math.Min(a.Weight, b.Weight)).Sum()
-        >= percent * Math.Max(one.Sum(elector => elector.Weight), other.Sum(elector => elector.Weight));
 
     /// <summary>This player and the peers present. In a crowd, new keys cannot displace those known longest.</summary>
     public PeerId[] GroupFor(Proposal proposal)
@@ -64,7 +38,7 @@ internal sealed class Electorate(
             where (peer.Kinds & kinds) != 0 && !peer.Abstains && host.WeightOf(peer.Id) > 0
             orderby peer.SinceMs, peer.Id
             select peer.Id;
-        return [host.Self, .. peers.Take(Max - 1)];
+        return [host.Self, .. peers.Take(ElectorRules.Max - 1)];
     }
 
     /// <summary>Never draws the proposer or the asset's author. Each stage has different electors.</summary>
@@ -84,7 +58,8 @@ internal sealed class Electorate(
             return Sample(id with { A = id.A + proposal.Stage }, candidates);
         // Nor do they apply if they leave less than half of an electorate: every client may be slow at times.
         var reliable = Sample(id, candidates.Where(player => _excludedUntilMs[player] <= host.NowMs));
-        return reliable.Length >= Min && 2 * reliable.Length >= Math.Min(candidates.Length, Max)
+        return
+            reliable.Length >= ElectorRules.Min && 2 * reliable.Length >= Math.Min(candidates.Length, ElectorRules.Max)
             ? reliable
             : Sample(id, candidates);
     }
@@ -98,7 +73,7 @@ internal sealed class Electorate(
     {
         var claimed = proposal.Electors;
         var commonSeats = claimed.IntersectBy(own.Select(one => one.Member), one => one.Member).Count();
-        return Overlap(claimed, own, percent: proposal.Stage > 0 ? 75 : 50)
+        return ElectorRules.Overlap(claimed, own, percent: proposal.Stage > 0 ? 75 : 50)
             || (
                 proposal.Stage == 0
                 && 2 * commonSeats >= Math.Max(claimed.Length, own.Length)
@@ -129,15 +104,15 @@ internal sealed class Electorate(
             from player in players
             let weight = (uint)roster.WeightOf(player)
             where weight > 0
-            let priority = Hash(seed, player) / weight
+            let priority = seed.HashWith(player) / weight
             orderby priority, player
             select (Player: player, Weight: weight, Priority: priority)
         ).ToArray();
         // The priority of the first player without a seat, in units of 2^-32.
-        var threshold = drawn.Length > Max ? drawn[Max].Priority >> 32 : 1UL << 32;
+        var threshold = drawn.Length > ElectorRules.Max ? drawn[ElectorRules.Max].Priority >> 32 : 1UL << 32;
         return
         [
-            .. from one in drawn.Take(Max)
+            .. from one in drawn.Take(ElectorRules.Max)
             orderby one.Player
             select new Elector((Member)one.Player, Math.Max(1, (uint)((threshold * one.Weight) >> 32))),
         ];

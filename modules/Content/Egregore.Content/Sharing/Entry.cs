@@ -23,11 +23,6 @@ internal sealed class Entry(Round accepted, byte kinds, PeerId self)
     /// <summary>After an objection and an appeal, the decision is final.</summary>
     public const int StageMax = 2;
 
-    /// <summary>The ratings are a pseudo-random sample, which is the same in any order of arrival.</summary>
-    public const int RatingsMax = 50;
-
-    public const int NeutralStars = 3;
-
     private const int RatingBytes = 256;
 
     private readonly Dictionary<PeerId, AssetRating> _ratings = [];
@@ -77,8 +72,8 @@ internal sealed class Entry(Round accepted, byte kinds, PeerId self)
     public (Backing Backing, double Stars) WorthBy(Voters voters)
     {
         var backing =
-            OwnRating?.Stars > NeutralStars || (Author == self && OwnRating is null) ? Backing.Own
-            : voters.Has(Author) || ScoreBy(voters) > NeutralStars ? Backing.Established
+            OwnRating?.Stars > MessageRules.NeutralStars || (Author == self && OwnRating is null) ? Backing.Own
+            : voters.Has(Author) || ScoreBy(voters) > MessageRules.NeutralStars ? Backing.Established
             : Backing.Newcomers;
         return (backing, OwnRating?.Stars ?? ScoreBy(voters));
     }
@@ -92,7 +87,7 @@ internal sealed class Entry(Round accepted, byte kinds, PeerId self)
     {
         if (_scored.By != voters)
         {
-            double stars = NeutralStars + _ratings.Sum(one => voters.WeightOf(one.Key) * one.Value.Stars);
+            double stars = MessageRules.NeutralStars + _ratings.Sum(one => voters.WeightOf(one.Key) * one.Value.Stars);
             _scored = (voters, stars / (1 + _ratings.Keys.Sum(voters.WeightOf)));
         }
         return _scored.Score;
@@ -102,14 +97,15 @@ internal sealed class Entry(Round accepted, byte kinds, PeerId self)
     public bool Lacks(PeerId player, AssetRating rating, Voters voters) =>
         _ratings.TryGetValue(player, out var known)
             ? (rating.Time, rating.Stars).CompareTo((known.Time, known.Stars)) > 0
-            : _ratings.Count < RatingsMax || RankOf(player, voters) < _ratings.Keys.Max(other => RankOf(other, voters));
+            : _ratings.Count < MessageRules.RatingsMax
+                || RankOf(player, voters) < _ratings.Keys.Max(other => RankOf(other, voters));
 
     /// <summary>Adds a verified rating, and returns whether it has entered the sample.</summary>
     public bool TryAdd(PeerId player, AssetRating rating, Voters voters)
     {
         if (!Lacks(player, rating, voters))
             return false;
-        var isFull = _ratings.Count >= RatingsMax && !_ratings.ContainsKey(player);
+        var isFull = _ratings.Count >= MessageRules.RatingsMax && !_ratings.ContainsKey(player);
         var replaced = isFull ? _ratings.Keys.MaxBy(other => RankOf(other, voters)) : player;
         if (_ratings.Remove(replaced, out var old))
             RatingsDigest ^= DigestOf(replaced, old);
@@ -121,8 +117,8 @@ internal sealed class Entry(Round accepted, byte kinds, PeerId self)
 
     // Established players come first.
     private ulong RankOf(PeerId player, Voters voters) =>
-        (Electorate.Hash(Id, player) >> 1) | (voters.Has(player) ? 0 : 1UL << 63);
+        (Id.HashWith(player) >> 1) | (voters.Has(player) ? 0 : 1UL << 63);
 
     private uint DigestOf(PeerId player, AssetRating rating) =>
-        (uint)Electorate.Hash(Id with { B = Id.B ^ (ulong)rating.Time, C = Id.C ^ rating.Stars }, player);
+        (uint)(Id with { B = Id.B ^ (ulong)rating.Time, C = Id.C ^ rating.Stars }).HashWith(player);
 }

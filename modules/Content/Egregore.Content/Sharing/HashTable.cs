@@ -176,7 +176,7 @@ internal sealed class HashTable(
         var ranked =
             from peer in presence.Peers
             where !search.Asked.Contains(peer.Id)
-            let breadth = SuperPeers.BreadthIn(search.Round, peer)
+            let breadth = SuperPeers.BreadthIn(search.Round, peer.Breadth)
             let covers = Archive.Covers(search.Key, peer.Id, sizeOf(peer.Kinds), breadth)
             // A key does not reveal its asset's kind. Two of three rounds prefer peers that follow all of this client's
             // kinds.

@@ -141,7 +141,7 @@ internal sealed class Outbox(
         pending.ProposedMs = host.NowMs;
         var proposal = pending.Proposal with { Time = host.NowMs, Electors = electorate.Draw(pending.Proposal) };
         pending.Round =
-            proposal.Electors.Length < Electorate.Min ? null : voting.Propose(proposal, out _) ?? pending.Round;
+            proposal.Electors.Length < ElectorRules.Min ? null : voting.Propose(proposal, out _) ?? pending.Round;
     }
 
     private void Supervise(Pending pending, Round round)
@@ -167,7 +167,7 @@ internal sealed class Outbox(
     private void ProposeToGroup(Pending pending, PeerId[]? members = null)
     {
         members ??= electorate.GroupFor(pending.Proposal);
-        if (!rules.AllowsGroups || members.Length < Electorate.GroupMin)
+        if (!rules.AllowsGroups || members.Length < ElectorRules.GroupMin)
             return;
         var proposal = pending.Proposal with
         {
@@ -191,7 +191,7 @@ internal sealed class Outbox(
         );
         foreach (var pending in waiting.OrderBy(one => one.GroupRound?.StartMs))
         {
-            if (NextGroup(pending) is { Length: >= Electorate.GroupMin } members && voting.TryCharge(host.Self))
+            if (NextGroup(pending) is { Length: >= ElectorRules.GroupMin } members && voting.TryCharge(host.Self))
                 ProposeToGroup(pending, members);
         }
     }

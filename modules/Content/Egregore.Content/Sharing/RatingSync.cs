@@ -18,15 +18,6 @@ internal sealed class RatingSync(IClientHost host, RosterSync roster, Library li
     /// <summary>Raised when this player's rating is signed.</summary>
     public event Action? Published;
 
-    /// <summary>
-    /// The claimed author of a rating, not yet verified; null if the rating is malformed or dated in the future.
-    /// </summary>
-    public static PeerId? RaterOf(AssetRating rating, long nowMs) =>
-        rating is { Stars: >= 1 and <= 5, AssetId.Length: ContentId.SizeBytes }
-        && rating.Time <= nowMs + Signed.AheadMsMax
-            ? Signed.Signer(rating.PublicKey, rating.Signature)
-            : null;
-
     public void Rate(Entry entry, int stars)
     {
         var rating = entry.OwnRating = new AssetRating
@@ -52,7 +43,7 @@ internal sealed class RatingSync(IClientHost host, RosterSync roster, Library li
     /// <summary>Adds a rating whose signature is verified, or that comes from storage.</summary>
     public void Add(Entry entry, AssetRating rating)
     {
-        if (RaterOf(rating, host.NowMs) is not { } player)
+        if (MessageRules.RaterOf(rating, host.NowMs) is not { } player)
             return;
         if (player == host.Self && rating.Time > (entry.OwnRating?.Time ?? long.MinValue))
             entry.OwnRating = rating;
@@ -63,7 +54,7 @@ internal sealed class RatingSync(IClientHost host, RosterSync roster, Library li
     /// <summary>Handles a gossiped rating, and returns whether to forward it.</summary>
     public bool Receive(PeerId from, AssetRating rating)
     {
-        if (RaterOf(rating, host.NowMs) != from)
+        if (MessageRules.RaterOf(rating, host.NowMs) != from)
             return false;
         Verify(from, rating);
         return true;
@@ -71,7 +62,9 @@ internal sealed class RatingSync(IClientHost host, RosterSync roster, Library li
 
     public bool Receive(Ratings ratings)
     {
-        var wellFormed = ratings.All.Take(Entry.RatingsMax).Where(one => RaterOf(one, host.NowMs) is not null);
+        var wellFormed = ratings
+            .All.Take(MessageRules.RatingsMax)
+            .Where(one => MessageRules.RaterOf(one, host.NowMs) is not null);
         foreach (var rating in wellFormed.Take(QueuedMax - _queue.Count))
             _queue.Enqueue(rating);
         return true;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Egregore.Language;
 using Egregore.Wire;
 
 namespace Egregore.Content.Sharing;
@@ -7,8 +6,6 @@ namespace Egregore.Content.Sharing;
 /// <summary>One proposal and the tally of its verified ballots.</summary>
 internal sealed class Round(ReadOnlyMemory<byte> bytes, Proposal proposal, Asset asset, long startMs)
 {
-    public const int ReasonLengthMax = 300;
-
     private const int ReasonsMax = 4;
 
     private readonly OrderedDictionary<PeerId, Ballot> _ballots = [];
@@ -57,7 +54,7 @@ internal sealed class Round(ReadOnlyMemory<byte> bytes, Proposal proposal, Asset
     public ImmutableArray<string> Reasons =>
         [
             .. _ballots
-                .Values.Where(ballot => !ballot.Yes && IsPresentable(ballot.Reason))
+                .Values.Where(ballot => !ballot.Yes && MessageRules.IsPresentable(ballot.Reason))
                 .CountBy(ballot => ballot.Reason)
                 .OrderByDescending(reason => reason.Value)
                 .Select(reason => reason.Key)
@@ -75,28 +72,24 @@ internal sealed class Round(ReadOnlyMemory<byte> bytes, Proposal proposal, Asset
     /// <summary>The size of <see cref="Certificate"/>.</summary>
     public int SizeBytes => field > 0 ? field : field = Certificate.ToArray().Length;
 
-    /// <summary>Whether an untrusted text is short and polite, and has no control or direction characters.</summary>
-    public static bool IsPresentable(string text) =>
-        text.Length <= ReasonLengthMax
-        && !text.Any(letter => letter is < ' ' or (>= '\u202A' and <= '\u202E') or (>= '\u2066' and <= '\u2069'))
-        && LanguageFilter.Default.Check(text) is null;
-
     /// <summary>
     /// A proposal must not be dated in the future, to stay the newest, or be padded with unused fields.
     /// </summary>
     public static bool IsWellFormed(Proposal proposal, long nowMs) =>
         proposal.Time <= nowMs + Signed.AheadMsMax
-        && Electorate.IsWellFormed(proposal.Electors)
-        && (!proposal.IsGroup || Electorate.IsGroup(proposal))
+        && ElectorRules.IsWellFormed(proposal.Electors)
+        && (!proposal.IsGroup || ElectorRules.IsGroup(proposal))
         && (
             proposal.Stage == 0
                 ? proposal.Objection is "" && Signed.Signer(proposal.PublicKey, proposal.Signature) == proposal.Author
-                : proposal.PublicKey.IsEmpty && proposal.Signature.IsEmpty && IsPresentable(proposal.Objection)
+                : proposal.PublicKey.IsEmpty
+                    && proposal.Signature.IsEmpty
+                    && MessageRules.IsPresentable(proposal.Objection)
         );
 
     /// <summary>The unverified voter of a ballot; null if the ballot is malformed.</summary>
     public static PeerId? VoterOf(Ballot ballot) =>
-        ballot is { Proposal.Length: ContentId.SizeBytes, Reason.Length: <= ReasonLengthMax }
+        ballot is { Proposal.Length: ContentId.SizeBytes, Reason.Length: <= MessageRules.ReasonLengthMax }
             ? Signed.Signer(ballot.PublicKey, ballot.Signature)
             : null;
 

@@ -15,5 +15,5 @@ internal static class SuperPeers
     /// The breadth that a lookup assumes of a peer. Any peer can claim to be a super-peer to attract queries and drop
     /// them, so the claim counts only in the first of every three rounds.
     /// </summary>
-    public static int BreadthIn(int round, PeerState peer) => round % 3 == 1 ? peer.Breadth : 1;
+    public static int BreadthIn(int round, int claimed) => round % 3 == 1 ? claimed : 1;
 }

@@ -74,7 +74,7 @@ internal sealed class Voting(
         {
             Proposal = round.Id.ToArray(),
             Yes = yes,
-            Reason = reason[..Math.Min(reason.Length, Round.ReasonLengthMax)],
+            Reason = reason[..Math.Min(reason.Length, MessageRules.ReasonLengthMax)],
             PublicKey = host.PublicKey,
             Signature = default,
         };
@@ -114,13 +114,13 @@ internal sealed class Voting(
         var own = electorate.Draw(proposal);
         var isAdmitted = proposal.IsGroup
             ? rules.AllowsGroups
-            : proposal.Electors.Length >= Electorate.Min && electorate.IsFair(proposal, own);
+            : proposal.Electors.Length >= ElectorRules.Min && electorate.IsFair(proposal, own);
         if (!isAdmitted)
             return true;
         host.Verify(proposal, isValid =>
         {
             // Electors may ignore a proposer who is near the rate limit, or whose draw differs from theirs.
-            var isHeeded = HasSpareTokens(from) && Electorate.Overlap(proposal.Electors, own, 75);
+            var isHeeded = HasSpareTokens(from) && ElectorRules.Overlap(proposal.Electors, own, 75);
             if (!isValid || Start(proposal, isHeeded) is not { IsAppeal: false } round)
                 return;
             if (rules.CanValidate && MayVote(round, host.Self))

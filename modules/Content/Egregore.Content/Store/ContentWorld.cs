@@ -10,9 +10,6 @@ namespace Egregore.Content.Store;
 /// </summary>
 internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : WorldModule
 {
-    /// <summary>The maximum number of assets in one request.</summary>
-    public const int FetchMax = 16;
-
     // Costs are in tokens. A request that costs more than its sender has is dropped, and clients repeat what matters.
     private const int ReadCost = 1;
     private const int WriteCost = 5;
@@ -55,7 +52,7 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
                 Send(player, MessageBody.StoreQuery(new StoreQuery { Keys = _store.Search(query, Voters) }));
                 break;
             case Fetch fetch:
-                var keys = fetch.Certificates.Take(FetchMax);
+                var keys = fetch.Certificates.Take(MessageRules.FetchMax);
                 foreach (var key in keys.TakeWhile(_ => TryCharge(player, ReadCost, nowMs)))
                     SendAsset(player, key);
                 break;
@@ -77,7 +74,10 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
     private void AddReport(PeerId player, AssetReport report, long nowMs)
     {
         const string Busy = "The server is busy. Try again later.";
-        if (report is not { AssetId.Length: ContentId.SizeBytes, Reason.Length: > 0 and <= Round.ReasonLengthMax })
+        if (
+            report
+            is not { AssetId.Length: ContentId.SizeBytes, Reason.Length: > 0 and <= MessageRules.ReasonLengthMax }
+        )
         {
             Refuse("It is malformed.");
             return;
@@ -164,7 +164,7 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
         if (_store.Find(key) is not { } asset)
             return;
         var server = (Member)PeerId.FromPublicKey(_key.PublicKey.Span);
-        var proposal = ContentRules.Read<Proposal>(asset.Proposal) with
+        var proposal = TrustedBytes.Read<Proposal>(asset.Proposal) with
         {
             Time = asset.AtMs,
             Electors = [new(server, 1)],
@@ -188,7 +188,7 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
         };
         ballot = ballot with { Signature = _key.Sign(Signed.Bytes(ballot)) };
         Send(player, MessageBody.Certificate(new() { Proposal = bytes, Ballots = [ballot] }));
-        var ratings = _store.RatingsOf(key).Select(one => ContentRules.Read<AssetRating>(one.Review)).ToArray();
+        var ratings = _store.RatingsOf(key).Select(one => TrustedBytes.Read<AssetRating>(one.Review)).ToArray();
         if (ratings.Length > 0)
             Send(player, MessageBody.Ratings(new() { All = [.. ratings] }));
     }
@@ -198,9 +198,9 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
         var key = ContentId.Read(rating.AssetId.Span).A;
         var others = _store.RatingsOf(key).Count(one => one.Id != $"{key}:{player}");
         if (
-            RatingSync.RaterOf(rating, nowMs) == player
+            MessageRules.RaterOf(rating, nowMs) == player
             && _store.Find(key) is not null
-            && others < (Voters.Has(player) ? Entry.RatingsMax : NewcomersRatingsMax)
+            && others < (Voters.Has(player) ? MessageRules.RatingsMax : NewcomersRatingsMax)
             && _key.Verify(rating.PublicKey.Span, rating.Signature.Span, Signed.Bytes(rating))
         )
         {

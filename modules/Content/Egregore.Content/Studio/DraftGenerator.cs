@@ -125,7 +125,7 @@ internal sealed class DraftGenerator
             var liked =
                 from entry in _node.Library.Entries
                 let stars = entry.WorthBy(_node.Roster.Voters).Stars
-                where !entry.IsRemoved && stars > Entry.NeutralStars && kind.Holds(entry.Asset.Data)
+                where !entry.IsRemoved && stars > MessageRules.NeutralStars && kind.Holds(entry.Asset.Data)
                 orderby stars descending, entry.Id.A
                 select entry.Asset;
             if (liked.Take(ExamplesMax).ToArray() is not { Length: >= ExamplesMin } examples)

@@ -1,5 +1,4 @@
 using Egregore.Content.Sharing;
-using Egregore.Content.Store;
 using Egregore.Modules;
 using Egregore.Wire;
 
@@ -116,7 +115,7 @@ internal sealed class StudioApi
     /// <summary>Requests assets that the library lacks from the server.</summary>
     public void Fetch(IEnumerable<ulong> keys)
     {
-        var missing = keys.Except(Library.Entries.Select(entry => entry.KeyOf(0))).Take(ContentWorld.FetchMax);
+        var missing = keys.Except(Library.Entries.Select(entry => entry.KeyOf(0))).Take(MessageRules.FetchMax);
         if (new Fetch { Certificates = [.. missing] } is { Certificates.IsEmpty: false } fetch)
             _host.SendToServer(MessageBody.Fetch(fetch).Pack());
     }
@@ -159,8 +158,8 @@ internal sealed class StudioApi
     }
 
     private string? Report(AssetReport report) =>
-        report.Reason.Length is 0 or > Round.ReasonLengthMax
-            ? $"Give a reason of 1 to {Round.ReasonLengthMax} characters."
+        report.Reason.Length is 0 or > MessageRules.ReasonLengthMax
+            ? $"Give a reason of 1 to {MessageRules.ReasonLengthMax} characters."
         : _host.SendToServer(MessageBody.AssetReport(report).Pack()) ? null
         : "The server is not reachable. Try again later.";
 

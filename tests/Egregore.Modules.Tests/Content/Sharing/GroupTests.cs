@@ -66,7 +66,7 @@ public sealed class GroupTests
     public void Half_of_a_group_accepts_nothing_until_the_others_have_left()
     {
         var others = _mesh.AddVoters(2, new() { Language = new(new Language.WordList("Elvish", "grok")) });
-        var item = (Item)ContentRules.Read<Asset>(Bow).Data.Value;
+        var item = (Item)TrustedBytes.Read<Asset>(Bow).Data.Value;
         Assert.Null(_ada.Client.Share(StandardContent.Items.Encode(item with { Name = "Grok" })));
         _mesh.Run(20_000);
         Assert.All(_mesh.Peers, peer => Assert.Equal(0, peer.Client.Count));

@@ -163,7 +163,7 @@ internal sealed class TestPeer(TestMesh mesh, string name, ContentOptions? optio
     public ulong Digest => Client.Node.Library.DigestOf(SubNetworks.Read(0));
 
     public StudioResponse AskStudio(Request request) =>
-        ContentRules.Read<StudioResponse>(Client.HandleRequest(new StudioRequest { Request = request }.ToArray()));
+        TrustedBytes.Read<StudioResponse>(Client.HandleRequest(new StudioRequest { Request = request }.ToArray()));
 
     public bool Rate(ContentId id, int stars) =>
         AskStudio(Request.AssetRating(new() { AssetId = id.ToArray(), Stars = (byte)stars })).Text is "";
