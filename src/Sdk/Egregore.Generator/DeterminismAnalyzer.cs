@@ -150,7 +150,11 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
                 .SelectMany(contract => contract.GetMembers())
                 .Select(type.FindImplementationForInterfaceMember)
                 .Concat(type.GetMembers().Where(member => member.IsOverride))
-                .Where(member => member?.Name != nameof(GetHashCode));
+                .Where(member => member?.Name != nameof(GetHashCode) && !IsModuleSetup(member));
+
+    /// <summary>A module's <c>Complete</c> runs only while its game is defined, before any rule.</summary>
+    private static bool IsModuleSetup(ISymbol? member) =>
+        member is { Name: "Complete", IsOverride: true } && Symbols.IsModule(member.ContainingType);
 
     private static void Report(CompilationAnalysisContext context, IEnumerable<Body> all, Mutations mutations)
     {

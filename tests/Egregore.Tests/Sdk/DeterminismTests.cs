@@ -241,6 +241,20 @@ public sealed class DeterminismTests
     public async Task Modules_are_checked_like_games(string id, string members) =>
         Assert.Equal(id, Assert.Single(await AnalyzeAsync($"public partial class M : Module {{ {members} }}")).Id);
 
+    [Fact]
+    public async Task A_rule_that_uses_a_module_does_not_reach_its_setup()
+    {
+        const string Members = """
+            static readonly M Listed = new();
+            class M : Module
+            {
+                public override IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) =>
+                    Environment.TickCount > 0 ? modules : [];
+            }
+            """;
+        Assert.Empty(await AnalyzeAsync(InGame("_ = Listed.Name;", Members)));
+    }
+
     [Theory]
     [InlineData("_ = DateTime.UtcNow;", "use ctx.WorldTimeMs")]
     [InlineData("_ = Guid.NewGuid();", "use ctx.Random")]
