@@ -77,13 +77,6 @@ internal sealed class ContestBook(ContentCatalog catalog)
             all.OrderByDescending(one => (one.Rules.VotesUntil, one.Announced.Key));
     }
 
-    /// <summary>Adds records that the server has stored.</summary>
-    public void Load(IEnumerable<ContentModule.ContentContest> rows)
-    {
-        foreach (var row in rows.OrderByDescending(row => row.IsAnnouncement))
-            Add(row.ReadRecord());
-    }
-
     /// <summary>Returns why a record is invalid, as a sentence for its author, or null.</summary>
     public string? Check(ContestRecord record) =>
         (record.Part.Value, Find(record.Contest)) switch

@@ -1,4 +1,3 @@
-using Egregore.Content.Contests;
 using Egregore.Content.Sharing;
 using Egregore.Wire;
 
@@ -18,26 +17,6 @@ public sealed record ContentCatalog(IReadOnlyList<ContentKind> Kinds, ContentOpt
     /// <summary>Describes an untrusted asset as the studio lists it; null if it is invalid.</summary>
     public AssetInfo? Describe(ReadOnlySpan<byte> bytes) =>
         Check(bytes, out var asset).FirstMessage is null ? Describe(asset) : null;
-
-    /// <summary>Ranks the entries of the contests that have ended by a time, the best first.</summary>
-    /// <param name="roster">From <see cref="ContentModule.ReadRoster"/>.</param>
-    /// <param name="rows">All stored records.</param>
-    /// <param name="timeMs">World time.</param>
-    public IEnumerable<(ulong Key, string Theme, (PeerId Author, ContentId Asset, int Wins)[] Entries)> RankContests(
-        Roster roster,
-        IEnumerable<ContentModule.ContentContest> rows,
-        long timeMs
-    )
-    {
-        var book = new ContestBook(this) { Voters = new(roster) };
-        book.Load(rows);
-        return from contest in book.Contests
-            where contest.PhaseAt(timeMs) == ContestPhase.Ended
-            let ranking = contest
-                .Rank(book.Voters)
-                .Select(one => (one.Entry.Author, ContentId.Of(one.Entry.Asset.Span), one.Wins))
-            select (contest.Announced.Key, contest.Rules.Theme, ranking.ToArray());
-    }
 
     internal ContentKind KindOf(Asset valid) => Kinds.First(kind => kind.Holds(valid.Data));
 
