@@ -1,8 +1,10 @@
+using Egregore.Content.Sharing;
+using Egregore.Content.Sharing.Node;
 using Egregore.Content.Studio;
 using Egregore.Modules;
 using Egregore.Wire;
 
-namespace Egregore.Content.Sharing;
+namespace Egregore.Content;
 
 /// <summary>
 /// The client part of the content module. It connects the sharing protocol to the studio's page and to the client's

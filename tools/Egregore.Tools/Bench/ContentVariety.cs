@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Egregore.Content;
-using Egregore.Content.Dialogs;
 using Egregore.Language;
 
 namespace Egregore.Tools.Bench;

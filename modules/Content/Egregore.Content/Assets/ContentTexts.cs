@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Egregore.Content.Dialogs;
 using Egregore.Language;
 
 namespace Egregore.Content;

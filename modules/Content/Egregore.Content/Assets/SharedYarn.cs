@@ -1,6 +1,6 @@
 using Egregore.Language;
 
-namespace Egregore.Content.Dialogs;
+namespace Egregore.Content;
 
 /// <summary>Reads a shared dialog, which has no headers or hashtags: the language filter would not see them.</summary>
 internal static class SharedYarn

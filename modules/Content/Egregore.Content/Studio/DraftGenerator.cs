@@ -4,6 +4,7 @@ using Egregore.Content.Kernels;
 using Egregore.Content.Learning;
 using Egregore.Content.Preferences;
 using Egregore.Content.Sharing;
+using Egregore.Content.Sharing.Node;
 using Egregore.Modules;
 using Egregore.Wire;
 

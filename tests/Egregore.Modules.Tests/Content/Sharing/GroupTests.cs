@@ -1,4 +1,5 @@
 using Egregore.Content.Sharing;
+using Egregore.Content.Sharing.Node;
 using Egregore.Wire;
 
 namespace Egregore.Content.Tests.Sharing;

@@ -1,6 +1,6 @@
 using Egregore.Modules;
 
-namespace Egregore.Content.Sharing;
+namespace Egregore.Content.Sharing.Node;
 
 /// <summary>
 /// Manual votes, on what rules cannot detect: an ugly, stolen or hurtful asset. Any player can object to an asset, and

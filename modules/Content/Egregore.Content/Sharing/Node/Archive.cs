@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using Egregore.Wire;
 
-namespace Egregore.Content.Sharing;
+namespace Egregore.Content.Sharing.Node;
 
 /// <summary>A client's share of the <see cref="HashTable"/>: evicted assets, and an index of their words.</summary>
 internal sealed class Archive(PeerId self, int breadth, RosterSync roster, Presence presence, SubNetworks networks)

@@ -1,7 +1,7 @@
 using Egregore.Modules;
 using Egregore.Wire;
 
-namespace Egregore.Content.Sharing;
+namespace Egregore.Content.Sharing.Node;
 
 /// <summary>Verifies the certificates of votes that this client has missed, and applies them to its library.</summary>
 internal sealed class CertificateQueue(

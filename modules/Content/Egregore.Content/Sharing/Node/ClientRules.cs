@@ -1,7 +1,7 @@
 using Egregore.Content.Kernels;
 using Egregore.Modules;
 
-namespace Egregore.Content.Sharing;
+namespace Egregore.Content.Sharing.Node;
 
 /// <summary>The catalog's rules and the game's kernels. All clients use the same fuel, and so agree.</summary>
 internal sealed class ClientRules(IClientHost host, ContentCatalog catalog)

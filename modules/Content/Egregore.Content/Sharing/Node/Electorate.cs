@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Egregore.Modules;
 using Egregore.Wire;
 
-namespace Egregore.Content.Sharing;
+namespace Egregore.Content.Sharing.Node;
 
 /// <summary>
 /// Draws the electors of a proposal from the established peers, by the asset's id, so that the author cannot choose

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Egregore.Wire;
 
-namespace Egregore.Content.Sharing;
+namespace Egregore.Content.Sharing.Node;
 
 /// <summary>
 /// An asset's level of support. An asset never evicts one of a higher level, so new keys cannot flush a library.

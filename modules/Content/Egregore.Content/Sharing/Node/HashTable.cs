@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Egregore.Modules;
 using Egregore.Wire;
 
-namespace Egregore.Content.Sharing;
+namespace Egregore.Content.Sharing.Node;
 
 /// <summary>A one-hop distributed hash table for the assets that libraries have evicted, by id and by word.</summary>
 /// <remarks>

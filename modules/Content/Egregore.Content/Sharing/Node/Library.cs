@@ -1,6 +1,6 @@
 using Egregore.Wire;
 
-namespace Egregore.Content.Sharing;
+namespace Egregore.Content.Sharing.Node;
 
 /// <summary>
 /// A client's accepted assets. It is a grow-only set of certificates, so libraries converge in any order of arrival.

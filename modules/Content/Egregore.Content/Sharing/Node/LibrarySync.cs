@@ -1,7 +1,7 @@
 using Egregore.Modules;
 using Egregore.Wire;
 
-namespace Egregore.Content.Sharing;
+namespace Egregore.Content.Sharing.Node;
 
 /// <summary>
 /// Pull anti-entropy between linked peers (Demers et al., 1987). A client sends its library's digest to one peer after

@@ -1,6 +1,6 @@
 using Egregore.Modules;
 
-namespace Egregore.Content.Sharing;
+namespace Egregore.Content.Sharing.Node;
 
 /// <summary>
 /// The player's own assets, until the server has stored them. Each is first proposed to peers, with new electors if a

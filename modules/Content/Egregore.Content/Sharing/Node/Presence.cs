@@ -1,7 +1,7 @@
 using Egregore.Modules;
 using Egregore.Wire;
 
-namespace Egregore.Content.Sharing;
+namespace Egregore.Content.Sharing.Node;
 
 /// <summary>Another peer that runs the module, with the data from its <see cref="Beacon"/>.</summary>
 internal sealed class PeerState(PeerId id, long sinceMs)

@@ -1,7 +1,7 @@
 using Egregore.Modules;
 using Egregore.Wire;
 
-namespace Egregore.Content.Sharing;
+namespace Egregore.Content.Sharing.Node;
 
 /// <summary>Signs and verifies ratings. Because they are signed, a late joiner can get them from any peer.</summary>
 internal sealed class RatingSync(IClientHost host, RosterSync roster, Library library)

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Egregore.Wire;
 
-namespace Egregore.Content.Sharing;
+namespace Egregore.Content.Sharing.Node;
 
 /// <summary>One proposal and the tally of its verified ballots.</summary>
 internal sealed class Round(ReadOnlyMemory<byte> bytes, Proposal proposal, Asset asset, long startMs)

@@ -2,7 +2,7 @@ using Egregore.Content.Contests;
 using Egregore.Modules;
 using Egregore.Wire;
 
-namespace Egregore.Content.Sharing;
+namespace Egregore.Content.Sharing.Node;
 
 /// <summary>Creates a client's parts of the sharing protocol, and routes their messages.</summary>
 internal sealed class SharingNode

@@ -1,6 +1,6 @@
 using Egregore.Wire;
 
-namespace Egregore.Content.Sharing;
+namespace Egregore.Content.Sharing.Node;
 
 /// <summary>
 /// Divides the network by kind of asset. A peer votes on, synchronizes and stores only the kinds that it has joined,

@@ -1,7 +1,7 @@
 using Egregore.Modules;
 using Egregore.Wire;
 
-namespace Egregore.Content.Sharing;
+namespace Egregore.Content.Sharing.Node;
 
 /// <summary>
 /// Runs the open votes. A proposal and its ballots are gossiped, and every client counts them. Two thirds of the weight
