@@ -22,7 +22,7 @@ internal sealed class CodeWriter
         code.Line();
         if (space.Length != 0)
         {
-            code.Line($"namespace {CSharpNames.Dotted(space)};");
+            code.Line($"namespace {Identifiers.EscapeDotted(space)};");
             code.Line();
         }
         return code;

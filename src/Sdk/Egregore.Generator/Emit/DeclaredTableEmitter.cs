@@ -1,4 +1,3 @@
-using Egregore.Generator.Game;
 using Egregore.Generator.Schema;
 
 namespace Egregore.Generator.Emit;
@@ -9,9 +8,6 @@ namespace Egregore.Generator.Emit;
 /// </summary>
 internal static class DeclaredTableEmitter
 {
-    /// <summary>The class within a game that reads and writes its nested types.</summary>
-    public const string Codecs = "FlatCodecs";
-
     private const string Wire = "global::Egregore.Wire.";
     private const string Values = "global::Egregore.World.FlatValues.";
     private const string Bytes = "global::System.ReadOnlySpan<byte>";
@@ -94,7 +90,7 @@ internal static class DeclaredTableEmitter
     public static void EmitCodecs(CodeWriter code, TableDeclaration[] tables)
     {
         code.Line();
-        code.Open($"private static class {Codecs}");
+        code.Open($"private static class {DeclaredForm.Codecs}");
         foreach (var table in tables)
         {
             code.Open($"public static class {table.Name}_");

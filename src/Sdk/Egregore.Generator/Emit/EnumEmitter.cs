@@ -17,7 +17,7 @@ internal static class EnumEmitter
         }
         code.OpenType(
             declaration,
-            $"enum {CSharpNames.Identifier(declaration.TypeName)} : {declaration.Underlying.CSharp}"
+            $"enum {Identifiers.Escape(declaration.TypeName)} : {declaration.Underlying.CSharp}"
         );
         foreach (var value in declaration.Values)
         {

@@ -16,7 +16,7 @@ internal static class RecordEmitter
         code.Summary(table.Documentation, $"Table <c>{table.Name}</c> of the schema, in its object form.");
         code.OpenType(
             table,
-            $"sealed partial record {CSharpNames.Identifier(table.TypeName)} : {Wire}IFlatTable<{table.CSharp}>"
+            $"sealed partial record {Identifiers.Escape(table.TypeName)} : {Wire}IFlatTable<{table.CSharp}>"
         );
         EmitSchema(code, table);
         foreach (var field in fields)

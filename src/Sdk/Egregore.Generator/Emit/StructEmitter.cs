@@ -10,7 +10,7 @@ internal static class StructEmitter
 
     public static string Emit(StructDeclaration declaration)
     {
-        var name = CSharpNames.Identifier(declaration.TypeName);
+        var name = Identifiers.Escape(declaration.TypeName);
         var code = CodeWriter.ForFile(declaration.CSharpNamespace);
         List<Field> fields = [.. declaration.Fields.Where(f => !f.IsDeprecated)];
         var parameters = string.Join(", ", fields.Select(f => $"{f.Type.CSharp} {f.Property}"));

@@ -10,7 +10,7 @@ internal static class UnionEmitter
 {
     public static string Emit(UnionDeclaration union)
     {
-        var name = CSharpNames.Identifier(union.TypeName);
+        var name = Identifiers.Escape(union.TypeName);
         var code = CodeWriter.ForFile(union.CSharpNamespace);
         code.Line($"/// <summary>Which member a <see cref=\"{union.CSharp}\"/> holds.</summary>");
         code.OpenType(union, $"enum {union.TagsName} : byte");

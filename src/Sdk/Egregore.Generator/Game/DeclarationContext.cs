@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Egregore.Generator.Schema;
 using Microsoft.CodeAnalysis;
 using static Egregore.Generator.Game.Symbols;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Egregore.Generator.Emit;
 using Egregore.Generator.Schema;
 using Microsoft.CodeAnalysis;
 using TypeKind = Microsoft.CodeAnalysis.TypeKind;
@@ -131,7 +130,7 @@ internal sealed class GameTypes(INamedTypeSymbol game, List<GameError> errors)
         }
         if (CollectionShape.Of(type) is { } collection)
         {
-            var keys = $"{DeclaredTableEmitter.Codecs}.{name.Trim('[', ']')}_.Keys";
+            var keys = $"{DeclaredForm.Codecs}.{name.Trim('[', ']')}_.Keys";
             member = member with { ToFlat = collection.ToVector("$0", keys), FromFlat = collection.FromVector("$0") };
         }
         var nullable = CSharp(type) + (type.IsValueType ? "?" : "");

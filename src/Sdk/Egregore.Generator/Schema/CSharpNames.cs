@@ -48,12 +48,6 @@ internal sealed class CSharpNames(ReservedNames own)
         "Clone",
     ];
 
-    /// <summary>Escapes a name for use in code. Only lower-case names can be keywords, now or in future.</summary>
-    public static string Identifier(string name) => name.Any(char.IsUpper) ? name : "@" + name;
-
-    /// <summary>Escapes a dotted name for use in code.</summary>
-    public static string Dotted(string name) => string.Join(".", name.Split('.').Select(Identifier));
-
     /// <summary>Names the types, including their views and tag enums.</summary>
     public void NameTypes(SchemaFile file)
     {

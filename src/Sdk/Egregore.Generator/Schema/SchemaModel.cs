@@ -1,5 +1,3 @@
-using Egregore.Generator.Game;
-
 namespace Egregore.Generator.Schema;
 
 /// <summary>A scalar type of FlatBuffers and what it is in C#.</summary>
@@ -81,7 +79,7 @@ internal abstract class Declaration
 
     public string InNamespace(string name) => Namespace.Length == 0 ? name : CSharpNamespace + "." + name;
 
-    protected string Write(string type) => "global::" + CSharpNames.Dotted(InNamespace(type));
+    protected string Write(string type) => "global::" + Identifiers.EscapeDotted(InNamespace(type));
 }
 
 internal sealed class SchemaAttribute(string? value, SchemaPosition position)
@@ -113,7 +111,7 @@ internal sealed class EnumValue
     public string CSharpName { get; set; } = "";
 
     /// <summary>The name as written in generated code.</summary>
-    public string CSharp => CSharpNames.Identifier(CSharpName);
+    public string CSharp => Identifiers.Escape(CSharpName);
 
     public string? Text { get; set; }
 
@@ -149,7 +147,7 @@ internal sealed class UnionMember
     public string CSharpName { get; set; } = "";
 
     /// <summary>The name as written in generated code when used on its own.</summary>
-    public string CSharp => CSharpNames.Identifier(CSharpName);
+    public string CSharp => Identifiers.Escape(CSharpName);
 
     public TypeReference Type { get; set; } = new();
 
@@ -229,7 +227,7 @@ internal sealed class TypeReference
 
     /// <summary>The class that reads and writes a game's nested table; null for any other type.</summary>
     public string? Codec =>
-        Declaration is TableDeclaration { Form: not null } ? $"{Emit.DeclaredTableEmitter.Codecs}.{Name}_" : null;
+        Declaration is TableDeclaration { Form: not null } ? $"{DeclaredForm.Codecs}.{Name}_" : null;
 
     /// <summary>Its inline size in bytes: that of the scalar or struct, or else of an offset.</summary>
     public int InlineSize =>
