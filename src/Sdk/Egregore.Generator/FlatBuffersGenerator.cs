@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using Egregore.Generator.Emit;
+using Egregore.Generator.Resolution;
 using Egregore.Generator.Schema;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Text;

@@ -1,4 +1,5 @@
 using Egregore.Generator.Emit;
+using Egregore.Generator.Resolution;
 using Egregore.Generator.Schema;
 
 namespace Egregore.Generator.Game;

@@ -1,4 +1,5 @@
 using System.Text;
+using Egregore.Generator.Resolution;
 using Egregore.Generator.Schema;
 
 namespace Egregore.Generator.Game;

@@ -1,7 +1,8 @@
 using System.Globalization;
 using Egregore.Generator.Emit;
+using Egregore.Generator.Schema;
 
-namespace Egregore.Generator.Schema;
+namespace Egregore.Generator.Resolution;
 
 /// <summary>
 /// Gives everything in a schema its name in C#. FlatBuffers reserves almost no names, but C# and the generated code

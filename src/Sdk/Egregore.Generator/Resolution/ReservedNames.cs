@@ -1,9 +1,10 @@
 using System.Text.RegularExpressions;
+using Egregore.Generator.Emit;
 using Egregore.Generator.Schema;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
-namespace Egregore.Generator.Emit;
+namespace Egregore.Generator.Resolution;
 
 /// <summary>
 /// The names that generated code needs for itself. They are read from the code that the emitters write for an example,

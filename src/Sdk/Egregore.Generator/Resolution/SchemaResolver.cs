@@ -1,6 +1,6 @@
-using Egregore.Generator.Emit;
+using Egregore.Generator.Schema;
 
-namespace Egregore.Generator.Schema;
+namespace Egregore.Generator.Resolution;
 
 /// <summary>
 /// Resolves names to declarations, assigns each field its id, default and offset, and rejects what FlatBuffers rejects.

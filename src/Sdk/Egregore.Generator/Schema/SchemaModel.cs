@@ -58,7 +58,7 @@ internal abstract class Declaration
     /// <summary>Whether only the engine uses it, although games refer to its assembly.</summary>
     public bool IsHidden => CSharpNamespace == "Egregore.Wire";
 
-    /// <summary>The name of the type in C#, assigned by <see cref="CSharpNames"/>.</summary>
+    /// <summary>The name of the type in C#, assigned when the schema is resolved.</summary>
     public string TypeName { get; set; } = "";
 
     public string FullTypeName => InNamespace(TypeName);
@@ -107,7 +107,7 @@ internal sealed class EnumValue
 {
     public string Name { get; set; } = "";
 
-    /// <summary>The name in C#, assigned by <see cref="CSharpNames"/>.</summary>
+    /// <summary>The name in C#, assigned when the schema is resolved.</summary>
     public string CSharpName { get; set; } = "";
 
     /// <summary>The name as written in generated code.</summary>
@@ -130,7 +130,7 @@ internal sealed class UnionDeclaration : Declaration
 {
     public List<UnionMember> Members { get; } = [];
 
-    /// <summary>The name of the enum in C#, assigned by <see cref="CSharpNames"/>.</summary>
+    /// <summary>The name of the enum in C#, assigned when the schema is resolved.</summary>
     public string TagsName { get; set; } = "";
 
     /// <summary>The enum as written in generated code.</summary>
@@ -143,7 +143,7 @@ internal sealed class UnionMember
 {
     public string Name { get; set; } = "";
 
-    /// <summary>The name in C#, assigned by <see cref="CSharpNames"/>.</summary>
+    /// <summary>The name in C#, assigned when the schema is resolved.</summary>
     public string CSharpName { get; set; } = "";
 
     /// <summary>The name as written in generated code when used on its own.</summary>
@@ -265,7 +265,7 @@ internal sealed class Field
 {
     public string Name { get; set; } = "";
 
-    /// <summary>The name of the C# property, assigned by <see cref="CSharpNames"/>.</summary>
+    /// <summary>The name of the C# property, assigned when the schema is resolved.</summary>
     public string Property { get; set; } = "";
 
     public TypeReference Type { get; set; } = new();
