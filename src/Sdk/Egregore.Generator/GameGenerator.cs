@@ -73,7 +73,7 @@ public sealed class GameGenerator : IIncrementalGenerator
     {
         if (
             found.SemanticModel.GetDeclaredSymbol(found.Node) is not INamedTypeSymbol type
-            || !(Symbols.IsGame(type) || Symbols.IsSystemWithDeclarations(type))
+            || !(Symbols.IsGame(type) || GameReader.IsSystemWithDeclarations(type))
             // CheckMethod reports it. The engine's own tests suppress that error.
             || type.GetMembers("Register").Length > 0
             // A class may name its base in several of its parts.
@@ -89,7 +89,7 @@ public sealed class GameGenerator : IIncrementalGenerator
     private static GameError? CheckMethod(ISymbol method)
     {
         var type = method.ContainingType;
-        var isGenerated = Symbols.IsGame(type) || Symbols.IsSystemWithDeclarations(type);
+        var isGenerated = Symbols.IsGame(type) || GameReader.IsSystemWithDeclarations(type);
         if (method.Name == "Register" && (isGenerated || (method.IsOverride && Symbols.HasRules(type))))
         {
             var advice = method.IsOverride

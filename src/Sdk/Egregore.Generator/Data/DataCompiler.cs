@@ -25,18 +25,18 @@ internal sealed class DataCompiler(TypeGraph graph, CodeWriter code)
     {
         var (type, isNullable) = TypeGraph.Unwrap(declared);
         if (isNullable && json.Token == "null")
-            return $"default({GameTypes.CSharp(declared)})";
-        if (GameTypes.ScalarOf(type) is { } scalar)
+            return $"default({TypeNames.CSharp(declared)})";
+        if (TypeNames.ScalarOf(type) is { } scalar)
             return Number(scalar, json);
         if (type.SpecialType == SpecialType.System_String)
             return Defaults.OfString(json.Text ?? throw json.Expected("a string"));
         if (type is INamedTypeSymbol { EnumUnderlyingType: not null } values)
             return Member(values, json);
         var body = CollectionShape.Of(type) is { } items ? Collection(items, json) : Record(type, json);
-        if (!_methods.TryGetValue(GameTypes.CSharp(type) + body, out var call))
+        if (!_methods.TryGetValue(TypeNames.CSharp(type) + body, out var call))
         {
-            _methods[GameTypes.CSharp(type) + body] = call = $"Value{_methods.Count}()";
-            code.Line($"private static {GameTypes.CSharp(type)} {call} => {body};");
+            _methods[TypeNames.CSharp(type) + body] = call = $"Value{_methods.Count}()";
+            code.Line($"private static {TypeNames.CSharp(type)} {call} => {body};");
         }
         return call;
     }
@@ -77,7 +77,7 @@ internal sealed class DataCompiler(TypeGraph graph, CodeWriter code)
         var chosen = isFlags && json.Text is { } text ? text.Split(',') : [json.Text ?? ""];
         return string.Join(
             " | ",
-            chosen.Select(one => $"{GameTypes.CSharp(type)}.@{names[Choose(names, one.Trim(), json)]}")
+            chosen.Select(one => $"{TypeNames.CSharp(type)}.@{names[Choose(names, one.Trim(), json)]}")
         );
     }
 
@@ -113,7 +113,7 @@ internal sealed class DataCompiler(TypeGraph graph, CodeWriter code)
             return parts.Length == 1 ? parts[0]! : $"new({parts[0]}, {parts[1]})";
         }
 
-        Json KeyOf(Json name) => GameTypes.ScalarOf(shape.Item) is null ? name : name with { Token = name.Text! };
+        Json KeyOf(Json name) => TypeNames.ScalarOf(shape.Item) is null ? name : name with { Token = name.Text! };
     }
 
     private string Record(ITypeSymbol type, Json json)
@@ -124,13 +124,13 @@ internal sealed class DataCompiler(TypeGraph graph, CodeWriter code)
                 ?? throw json.Expected($"an object with a member such as \"{CaseMember}\": \"{cases[0].Name}\"");
             type = cases[Choose(Array.ConvertAll(cases, one => one.Name), name.Text, name)];
         }
-        if (GameTypes.CSharp(type) == GameTypes.Position)
+        if (TypeNames.CSharp(type) == TypeNames.Position)
         {
             var units = type.GetMembers("At")
                 .OfType<IMethodSymbol>()
                 .First(one => one.Parameters.Length == 3)
                 .Parameters;
-            _shapes[type] = new(GameTypes.Position + ".At", [.. units.Select(Part.Of)], units.Length);
+            _shapes[type] = new(TypeNames.Position + ".At", [.. units.Select(Part.Of)], units.Length);
         }
         // The game's generator reports a type without a shape.
         var shape = _shapes.TryGetValue(type, out var known) ? known : _shapes[type] = RecordShape.Of(type);
@@ -168,7 +168,7 @@ internal sealed class DataCompiler(TypeGraph graph, CodeWriter code)
         || (
             part.Symbol is IPropertySymbol { IsRequired: false, DeclaringSyntaxReferences: var declarations }
             && (
-                GameTypes.IsFixed(part.Type)
+                RecordShape.IsFixed(part.Type)
                 || declarations.All(one => one.GetSyntax() is not PropertyDeclarationSyntax { Initializer: null })
             )
         );

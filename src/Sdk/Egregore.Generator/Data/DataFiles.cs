@@ -35,8 +35,8 @@ internal static class DataFiles
                 name,
                 GameNames.Snake(name),
                 "",
-                name + DeclarationContext.Result,
-                GameTypes.CSharp(property.Type),
+                name + GameNames.ResultSuffix,
+                TypeNames.CSharp(property.Type),
                 new([])
             )
             : null;
@@ -62,7 +62,7 @@ internal static class DataFiles
             return;
         }
         var (type, holder, space) = (
-            GameTypes.Annotated(property.Type),
+            TypeNames.Annotated(property.Type),
             HolderOf(property.Name),
             property.ContainingNamespace
         );

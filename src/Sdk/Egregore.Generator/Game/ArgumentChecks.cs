@@ -30,7 +30,7 @@ internal sealed class ArgumentChecks(TypeGraph graph)
 
     private static bool AllowsNonFinite(ISymbol parameter) => Symbols.Find(parameter, "AllowNonFinite") is not null;
 
-    private static bool IsReal(ITypeSymbol type) => GameTypes.ScalarOf(type) is { IsReal: true };
+    private static bool IsReal(ITypeSymbol type) => TypeNames.ScalarOf(type) is { IsReal: true };
 
     private string Check(ITypeSymbol type, string value, string path, bool allowsNonFinite)
     {
@@ -44,7 +44,7 @@ internal sealed class ArgumentChecks(TypeGraph graph)
         }
         if (type is INamedTypeSymbol { EnumUnderlyingType: { } underlying } named)
         {
-            var number = $"({GameTypes.CSharp(underlying)}){value}";
+            var number = $"({TypeNames.CSharp(underlying)}){value}";
             return Refuse(IsUndefined(named, number), $"{path} must be a value of {named.Name}.");
         }
         var item = $"item{_variables++}";
@@ -67,12 +67,12 @@ internal sealed class ArgumentChecks(TypeGraph graph)
     /// <summary>The name of the function that checks a record or a union, and returns the end of the reason.</summary>
     private string FunctionOf(ITypeSymbol type, bool allowsNonFinite)
     {
-        var identity = GameTypes.Annotated(type) + allowsNonFinite;
+        var identity = TypeNames.Annotated(type) + allowsNonFinite;
         if (!_functions.TryGetValue(identity, out var name))
         {
             _functions[identity] = name = $"Check{_functions.Count}";
             var body = string.Concat(RecordShape.Of(type)?.Parts.Select(OfPart) ?? graph.CasesOf(type).Select(OfCase));
-            _declarations += $"static string? {name}({GameTypes.CSharp(type)} value) {{ {body}return null; }} ";
+            _declarations += $"static string? {name}({TypeNames.CSharp(type)} value) {{ {body}return null; }} ";
         }
         return name;
 
@@ -80,7 +80,7 @@ internal sealed class ArgumentChecks(TypeGraph graph)
             Check(part.Type, "value.@" + part.Member, "." + part.Name, allowsNonFinite || AllowsNonFinite(part.Symbol));
 
         string OfCase(ITypeSymbol one, int i) =>
-            $"if (value is {GameTypes.CSharp(one)} case{i}) {{ {Check(one, $"case{i}", "", allowsNonFinite)}}} ";
+            $"if (value is {TypeNames.CSharp(one)} case{i}) {{ {Check(one, $"case{i}", "", allowsNonFinite)}}} ";
     }
 
     /// <summary>

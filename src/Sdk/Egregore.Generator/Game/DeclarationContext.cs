@@ -8,12 +8,6 @@ namespace Egregore.Generator.Game;
 /// <summary>What the readers of one game or module build together: its schema, its names and its errors.</summary>
 internal sealed class DeclarationContext
 {
-    /// <summary>The suffix of the table that holds a method's arguments.</summary>
-    public const string Arguments = "Args";
-
-    /// <summary>The suffix of the table that holds a method's return value.</summary>
-    public const string Result = "Result";
-
     private readonly GameTypes _types;
     private readonly GameSchemaText _tables = new();
     private readonly HashSet<string> _names = [];
@@ -60,7 +54,7 @@ internal sealed class DeclarationContext
         {
             _tables.Add(schema);
             var marked = members.Select((member, i) => member with { IsKey = Find(fields[i], "Key") is not null });
-            _types.Types.Add(new TypeModel(record.Name, GameTypes.CSharp(record), new(marked)));
+            _types.Types.Add(new TypeModel(record.Name, TypeNames.CSharp(record), new(marked)));
         }
     }
 
@@ -68,12 +62,12 @@ internal sealed class DeclarationContext
     /// Adds the tables of a method's arguments and, if it has one, its result. Returns false after an error.
     /// </summary>
     public bool TryAddCall(IMethodSymbol method, IEnumerable<IParameterSymbol> parameters, ITypeSymbol? result) =>
-        TryAddCallType(method, Arguments, [.. parameters.Select(Part.Of)])
+        TryAddCallType(method, GameNames.ArgumentsSuffix, [.. parameters.Select(Part.Of)])
         && (result is null || TryAddResult(method, result));
 
     /// <summary>Adds the table that holds the value of a method or property. Returns false after an error.</summary>
     public bool TryAddResult(ISymbol member, ITypeSymbol type) =>
-        TryAddCallType(member, Result, [new Part("Value", type, member)]);
+        TryAddCallType(member, GameNames.ResultSuffix, [new Part("Value", type, member)]);
 
     /// <summary>Reserves the name of a table, reducer or event. Returns false after an error.</summary>
     public bool TryReserve(string member, ISymbol symbol, string kind)
@@ -98,7 +92,7 @@ internal sealed class DeclarationContext
         var (text, errorsBefore) = (new GameSchemaText(), Errors.Count);
         _types.TryReserve(table, owner, SourceLocation.Of(owner));
         // A method's [Gone] concerns its parameters only.
-        var retiring = table == owner.Name + Result ? null : owner;
+        var retiring = table == owner.Name + GameNames.ResultSuffix ? null : owner;
         members = _types.WriteTable(text, table, retiring, parts, SourceLocation.Of(owner));
         // A query runs on a client, which has no private values.
         foreach (var part in Find(owner, "Query") is null ? parts : [])
@@ -151,7 +145,7 @@ internal sealed class DeclarationContext
         }
         _tables.Add(schema);
         var properties = members.Select(one => one with { Name = GameNames.Pascal(one.Name) });
-        _types.Types.Add(new TypeModel(name, $"{GameTypes.CSharp(Game)}.Calls.{name}", new(properties)));
+        _types.Types.Add(new TypeModel(name, $"{TypeNames.CSharp(Game)}.Calls.{name}", new(properties)));
         return true;
     }
 }

@@ -36,12 +36,12 @@ internal sealed class EffectReader(DeclarationContext context)
         {
             return;
         }
-        var arguments = parameters.Select(parameter => (GameTypes.CSharp(parameter.Type), parameter.Name)).ToArray();
-        var resultType = result is null ? "" : GameTypes.CSharp(result);
+        var arguments = parameters.Select(parameter => (TypeNames.CSharp(parameter.Type), parameter.Name)).ToArray();
+        var resultType = result is null ? "" : TypeNames.CSharp(result);
         Effects.Add(
             new EffectModel(
                 InternalCall(method, parameters),
-                result is null ? null : method.Name + DeclarationContext.Result,
+                result is null ? null : method.Name + GameNames.ResultSuffix,
                 resultType,
                 Callback(
                     method,
@@ -107,7 +107,7 @@ internal sealed class EffectReader(DeclarationContext context)
         }
 
         Effects.Add(
-            new EffectModel(InternalCall(method, parameters), null, GameTypes.CSharp(result), null, null, 0, 0)
+            new EffectModel(InternalCall(method, parameters), null, TypeNames.CSharp(result), null, null, 0, 0)
             {
                 IsTask = true,
             }
@@ -118,11 +118,11 @@ internal sealed class EffectReader(DeclarationContext context)
         new(
             method.Name,
             GameNames.Snake(method.Name),
-            method.Name + DeclarationContext.Arguments,
+            method.Name + GameNames.ArgumentsSuffix,
             IsPredicted: false,
             IsInternal: true,
             parameters.All(parameter => IsPublic(parameter.Type)),
-            ParametersOf(parameters),
+            ParameterModel.ListOf(parameters),
             Checks: ""
         );
 
@@ -145,7 +145,7 @@ internal sealed class EffectReader(DeclarationContext context)
             .FirstOrDefault(candidate =>
                 candidate is { ReturnsVoid: true, IsAsync: false, IsGenericMethod: false }
                 && !HasRefParameters(candidate)
-                && candidate.Parameters.Select(parameter => GameTypes.CSharp(parameter.Type)).SequenceEqual(types)
+                && candidate.Parameters.Select(parameter => TypeNames.CSharp(parameter.Type)).SequenceEqual(types)
             );
         if (method is null)
         {
@@ -177,25 +177,4 @@ internal sealed class EffectReader(DeclarationContext context)
         }
         return value ?? 0;
     }
-}
-
-/// <param name="Call">The internal reducer that starts it.</param>
-/// <param name="Result">The table that holds its result; null if it has none.</param>
-/// <param name="ResultType">The result's type, as code writes it.</param>
-/// <param name="OnSuccess">The game's method, or null.</param>
-/// <param name="OnFailure">The game's method, or null.</param>
-/// <param name="Attempts">0 for the server's default.</param>
-/// <param name="TimeoutSeconds">0 for the server's default.</param>
-internal sealed record EffectModel(
-    ReducerModel Call,
-    string? Result,
-    string ResultType,
-    string? OnSuccess,
-    string? OnFailure,
-    int Attempts,
-    int TimeoutSeconds
-)
-{
-    /// <summary>Whether the method is a reducer that takes a task's result, of <see cref="ResultType"/>.</summary>
-    public bool IsTask { get; init; }
 }

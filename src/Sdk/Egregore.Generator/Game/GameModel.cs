@@ -1,4 +1,5 @@
 using Egregore.Generator.Schema;
+using Microsoft.CodeAnalysis;
 
 namespace Egregore.Generator.Game;
 
@@ -215,4 +216,48 @@ internal sealed record QueryModel(
 /// <param name="Name">Its name in generated code.</param>
 /// <param name="Type">Its type, with <c>?</c> if it is nullable.</param>
 /// <param name="HasDefault">Whether a caller may leave it out.</param>
-internal sealed record ParameterModel(string Name, string Type, bool HasDefault);
+internal sealed record ParameterModel(string Name, string Type, bool HasDefault)
+{
+    public static ValueList<ParameterModel> ListOf(IEnumerable<IParameterSymbol> parameters) =>
+        new(
+            parameters.Select(parameter => new ParameterModel(
+                "@" + parameter.Name,
+                TypeNames.Annotated(parameter.Type),
+                parameter.HasExplicitDefaultValue
+            ))
+        );
+}
+
+/// <param name="Call">The internal reducer that starts it.</param>
+/// <param name="Result">The table that holds its result; null if it has none.</param>
+/// <param name="ResultType">The result's type, as code writes it.</param>
+/// <param name="OnSuccess">The game's method, or null.</param>
+/// <param name="OnFailure">The game's method, or null.</param>
+/// <param name="Attempts">0 for the server's default.</param>
+/// <param name="TimeoutSeconds">0 for the server's default.</param>
+internal sealed record EffectModel(
+    ReducerModel Call,
+    string? Result,
+    string ResultType,
+    string? OnSuccess,
+    string? OnFailure,
+    int Attempts,
+    int TimeoutSeconds
+)
+{
+    /// <summary>Whether the method is a reducer that takes a task's result, of <see cref="ResultType"/>.</summary>
+    public bool IsTask { get; init; }
+}
+
+/// <param name="Method">The game's method.</param>
+/// <param name="Record">The record of the table whose rows it returns.</param>
+/// <param name="From">The version of the rows that it takes.</param>
+/// <param name="Arguments">The name of its parameters' table.</param>
+/// <param name="Parameters">The method's parameters.</param>
+internal sealed record MigrationModel(
+    string Method,
+    string Record,
+    int From,
+    string Arguments,
+    ValueList<ParameterModel> Parameters
+);

@@ -9,6 +9,12 @@ internal static class GameNames
     /// <summary>The longest registered name of a table or reducer.</summary>
     public const int LengthMax = 48;
 
+    /// <summary>The suffix of the table that holds a method's arguments.</summary>
+    public const string ArgumentsSuffix = "Args";
+
+    /// <summary>The suffix of the table that holds a method's return value.</summary>
+    public const string ResultSuffix = "Result";
+
     /// <summary>The names that the engine registers in every game.</summary>
     public static readonly string[] Reserved =
     [

@@ -19,6 +19,21 @@ internal static class GameReader
         return (model, new(context.Errors));
     }
 
+    /// <summary>
+    /// A system without tables, reducers and queries needs no generated code, and need not be partial.
+    /// </summary>
+    public static bool IsSystemWithDeclarations(INamedTypeSymbol type) =>
+        IsSystem(type)
+        && (
+            Find(type, "RemovedTable") is not null
+            || type.GetMembers()
+                .Any(member =>
+                    DeclaringAttributes.Any(attribute => Find(member, attribute) is not null)
+                    || ManagedFields.HandlerAttributeOf(member) is not null
+                    || RoomReader.IsOnlyForGames(member)
+                )
+        );
+
     /// <summary>Checks the class itself. Returns <see cref="GameModel.Heads"/>, or null.</summary>
     private static ValueList<string>? ReadClass(DeclarationContext context)
     {
@@ -162,7 +177,7 @@ internal static class GameReader
         }
 
         var isHeldBack = Argument(attribute, "Confirmed") is true;
-        return new EventModel(record.Name, GameTypes.CSharp(record), GameNames.Snake(record.Name), isHeldBack);
+        return new EventModel(record.Name, TypeNames.CSharp(record), GameNames.Snake(record.Name), isHeldBack);
     }
 
     private static readonly SymbolDisplayFormat Minimal = new(

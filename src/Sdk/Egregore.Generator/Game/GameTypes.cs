@@ -1,6 +1,7 @@
 using System.Globalization;
 using Egregore.Generator.Schema;
 using Microsoft.CodeAnalysis;
+using static Egregore.Generator.Game.TypeNames;
 using TypeKind = Microsoft.CodeAnalysis.TypeKind;
 
 namespace Egregore.Generator.Game;
@@ -11,17 +12,6 @@ namespace Egregore.Generator.Game;
 /// </summary>
 internal sealed class GameTypes(INamedTypeSymbol game, List<GameError> errors)
 {
-    /// <summary>It is stored as its raw coordinates, under the names x, y and z.</summary>
-    public const string Position = "global::Egregore.Position";
-
-    /// <summary>Stops at a generic type that expands for ever.</summary>
-    public const int TypesMax = 512;
-
-    private static readonly SymbolDisplayFormat WithNullability =
-        SymbolDisplayFormat.FullyQualifiedFormat.AddMiscellaneousOptions(
-            SymbolDisplayMiscellaneousOptions.IncludeNullableReferenceTypeModifier
-        );
-
     private readonly Dictionary<string, string> _names = [];
     private readonly Dictionary<string, ISymbol> _reserved = [];
 
@@ -31,25 +21,6 @@ internal sealed class GameTypes(INamedTypeSymbol game, List<GameError> errors)
     public GameSchemaText Schema { get; } = new();
 
     public List<TypeModel> Types { get; } = [];
-
-    /// <summary>Returns a type's full name for generated code.</summary>
-    public static string CSharp(ITypeSymbol type) => type.ToDisplayString(SymbolDisplayFormat.FullyQualifiedFormat);
-
-    /// <summary>What <c>[Cell]</c>, <c>[Smooth]</c> and <c>[Precision]</c> apply to: of a body, its position.</summary>
-    public static string MarkedPath(ISymbol member) => member.Name + (IsBody(Symbols.TypeOf(member)) ? ".At" : "");
-
-    public static bool IsBody(ITypeSymbol type) => CSharp(type) == "global::Egregore.Body";
-
-    /// <summary>The same, with a <c>?</c> after each nullable reference type.</summary>
-    public static string Annotated(ITypeSymbol type) => type.ToDisplayString(WithNullability);
-
-    /// <summary>Whether it is a number, an enum, or a struct of such types.</summary>
-    public static bool IsFixed(ITypeSymbol type) => IsFixed(type, depthLeft: 16);
-
-    public static Scalar? ScalarOf(ITypeSymbol type) =>
-        type.SpecialType == SpecialType.None
-            ? null
-            : Array.Find(Scalar.All, scalar => scalar.CSharp == type.ToDisplayString());
 
     /// <summary>Reserves a name in the schema. Returns false after reporting a duplicate.</summary>
     public bool TryReserve(string name, ISymbol symbol, SourceLocation location)
@@ -147,8 +118,11 @@ internal sealed class GameTypes(INamedTypeSymbol game, List<GameError> errors)
             return "string";
         if (_names.TryGetValue(Annotated(type), out var known))
             return known;
-        if (_names.Count >= TypesMax)
-            return Fail(GameErrorKind.Type, place, $"{game.Name} uses over {TypesMax} types: split it into systems");
+        if (_names.Count >= TypeGraph.TypesMax)
+        {
+            var problem = $"{game.Name} uses over {TypeGraph.TypesMax} types: split it into systems";
+            return Fail(GameErrorKind.Type, place, problem);
+        }
         if (CollectionShape.Of(type) is { } collection)
             return ElementOf(type, collection, place) is { } element ? $"[{element}]" : null;
         if (type is INamedTypeSymbol { TypeKind: TypeKind.Enum } values)
@@ -231,8 +205,7 @@ internal sealed class GameTypes(INamedTypeSymbol game, List<GameError> errors)
             .Any(member =>
                 member is INamedTypeSymbol record
                     ? record.Name == name && Symbols.FieldsOf(record) is not null
-                    : name == member.Name + DeclarationContext.Arguments
-                        || name == member.Name + DeclarationContext.Result
+                    : name == member.Name + GameNames.ArgumentsSuffix || name == member.Name + GameNames.ResultSuffix
             );
 
     private void DeclareEnum(string name, INamedTypeSymbol type, SourceLocation location)
@@ -266,7 +239,7 @@ internal sealed class GameTypes(INamedTypeSymbol game, List<GameError> errors)
 
     private void DeclareRecord(string name, ITypeSymbol type, RecordShape shape, SourceLocation place)
     {
-        var members = IsFixed(type)
+        var members = RecordShape.IsFixed(type)
             ? WriteStruct(name, shape.Parts, place)
             : WriteTable(Schema, name, type, shape.Parts, place);
         var guard = type.IsValueType ? "" : $"value?.GetType() == typeof({CSharp(type)})";
@@ -313,17 +286,6 @@ internal sealed class GameTypes(INamedTypeSymbol game, List<GameError> errors)
 
     private static SourceLocation PlaceOf(Part part, SourceLocation otherwise) =>
         part.Symbol.Locations.FirstOrDefault() is { IsInSource: true } own ? SourceLocation.Of(own) : otherwise;
-
-    private static bool IsNumber(ITypeSymbol type) => ScalarOf(type) is not null || type.TypeKind == TypeKind.Enum;
-
-    private static bool IsFixed(ITypeSymbol type, int depthLeft) =>
-        IsNumber(type)
-        || (
-            type.IsValueType
-            && depthLeft > 0
-            && RecordShape.Of(type) is { Parts.Length: > 0 } shape
-            && shape.Parts.All(part => IsFixed(part.Type, depthLeft - 1))
-        );
 
     /// <summary>FlatBuffers needs a member as an enum's default, so an enum without 0 has its first one.</summary>
     private static object? DefaultOf(Part part)

@@ -46,7 +46,7 @@ internal static class ManagedFields
             : null;
         if (problem is null)
         {
-            return (last.Name, GameTypes.CSharp(TypeIn(managed!, 0)));
+            return (last.Name, TypeNames.CSharp(TypeIn(managed!, 0)));
         }
         context.Fail(GameErrorKind.ManagedField, last, problem);
         return null;
@@ -88,7 +88,7 @@ internal static class ManagedFields
                 + $"{argument.Name.ToLowerInvariant()})', with a table's record in place of Row";
         }
         var row = method.Parameters[1].Type;
-        var at = tables.FindIndex(table => table.CSharp == GameTypes.CSharp(row));
+        var at = tables.FindIndex(table => table.CSharp == TypeNames.CSharp(row));
         if (
             Find(row, "Table") is not null
             && row.ContainingType is { } owner
@@ -97,7 +97,7 @@ internal static class ManagedFields
         {
             return $"move {method.Name} into {owner.Name}, which declares {row.Name}. It can call other classes";
         }
-        if (at < 0 || tables[at].Managed?.Manager != GameTypes.CSharp(TypeIn(Managed(field)!, 0)))
+        if (at < 0 || tables[at].Managed?.Manager != TypeNames.CSharp(TypeIn(Managed(field)!, 0)))
         {
             return $"{row.Name} is not a table of {context.Game.Name} with a {field.Name} field";
         }

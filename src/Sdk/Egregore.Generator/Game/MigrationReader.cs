@@ -3,19 +3,6 @@ using static Egregore.Generator.Game.Symbols;
 
 namespace Egregore.Generator.Game;
 
-/// <param name="Method">The game's method.</param>
-/// <param name="Record">The record of the table whose rows it returns.</param>
-/// <param name="From">The version of the rows that it takes.</param>
-/// <param name="Arguments">The name of its parameters' table.</param>
-/// <param name="Parameters">The method's parameters.</param>
-internal sealed record MigrationModel(
-    string Method,
-    string Record,
-    int From,
-    string Arguments,
-    ValueList<ParameterModel> Parameters
-);
-
 /// <summary>Reads the versions and earlier names of tables, and the methods that convert stored rows.</summary>
 internal static class MigrationReader
 {
@@ -57,15 +44,9 @@ internal static class MigrationReader
             }
             else if (context.TryAddCall(method, method.Parameters, result: null))
             {
-                var parameters = ParametersOf(method.Parameters);
+                var parameters = ParameterModel.ListOf(method.Parameters);
                 migrations.Add(
-                    new(
-                        method.Name,
-                        method.ReturnType.Name,
-                        from,
-                        method.Name + DeclarationContext.Arguments,
-                        parameters
-                    )
+                    new(method.Name, method.ReturnType.Name, from, method.Name + GameNames.ArgumentsSuffix, parameters)
                 );
             }
         }

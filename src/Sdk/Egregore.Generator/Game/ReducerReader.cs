@@ -51,11 +51,11 @@ internal sealed class ReducerReader(DeclarationContext context, EffectReader eff
             new ReducerModel(
                 method.Name,
                 GameNames.Snake(method.Name),
-                method.Name + DeclarationContext.Arguments,
+                method.Name + GameNames.ArgumentsSuffix,
                 Argument(attribute, "Predicted") is true,
                 Argument(attribute, "Internal") is true,
                 parameters.All(parameter => IsPublic(parameter.Type)) && IsPublic(method.ReturnType),
-                ParametersOf(parameters),
+                ParameterModel.ListOf(parameters),
                 ArgumentChecks.Of(context.Graph, parameters, GameNames.Pascal)
             )
             {
@@ -64,8 +64,8 @@ internal sealed class ReducerReader(DeclarationContext context, EffectReader eff
                 IsForSpectators = Argument(attribute, "Spectators") is true,
                 IsWebhook = Argument(attribute, "Webhook") is true,
                 Role = RoleOf(method, attribute),
-                Result = method.ReturnsVoid ? null : method.Name + DeclarationContext.Result,
-                ResultType = GameTypes.Annotated(method.ReturnType),
+                Result = method.ReturnsVoid ? null : method.Name + GameNames.ResultSuffix,
+                ResultType = TypeNames.Annotated(method.ReturnType),
             }
         );
     }
@@ -94,10 +94,10 @@ internal sealed class ReducerReader(DeclarationContext context, EffectReader eff
             new QueryModel(
                 method.Name,
                 GameNames.Snake(method.Name),
-                method.Name + DeclarationContext.Arguments,
-                method.Name + DeclarationContext.Result,
-                GameTypes.CSharp(method.ReturnType),
-                ParametersOf(method.Parameters)
+                method.Name + GameNames.ArgumentsSuffix,
+                method.Name + GameNames.ResultSuffix,
+                TypeNames.CSharp(method.ReturnType),
+                ParameterModel.ListOf(method.Parameters)
             )
         );
     }

@@ -76,7 +76,7 @@ internal static class ReplicationReader
         foreach (var field in With("Precision"))
         {
             var step = Find(field, "Precision")!.ConstructorArguments.FirstOrDefault().Value as double? ?? 0;
-            var path = Smoothing.SchemaPath(GameTypes.MarkedPath(field));
+            var path = Smoothing.SchemaPath(TypeNames.MarkedPath(field));
             code.Append($".Precision(\"{path}\", {step.ToString("R", CultureInfo.InvariantCulture)})");
             Check(field, step is > 0 and < double.PositiveInfinity, $"the precision of {field.Name} must be above 0");
             Check(

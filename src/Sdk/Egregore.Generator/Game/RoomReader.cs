@@ -65,7 +65,7 @@ internal sealed class RoomReader(DeclarationContext context)
             && Find(method, "Reducer") is null;
         if (isValid && index == 0)
         {
-            return $"world.Bot<{GameTypes.CSharp(input)}>((ctx, seat) => @{method.Name}(ctx, seat));";
+            return $"world.Bot<{TypeNames.CSharp(input)}>((ctx, seat) => @{method.Name}(ctx, seat));";
         }
         var advice = isValid
             ? $"a game has one [Bot] method: remove the attribute, and call {method.Name} from the other one"
@@ -97,7 +97,7 @@ internal sealed class RoomReader(DeclarationContext context)
         }
         // A room can be created without options, and only these types have no default.
         foreach (
-            var field in fields.Where(one => !TypeGraph.Unwrap(one.Type).IsNullable && !GameTypes.IsFixed(one.Type))
+            var field in fields.Where(one => !TypeGraph.Unwrap(one.Type).IsNullable && !RecordShape.IsFixed(one.Type))
         )
         {
             if (field.Type.IsAbstract || RecordShape.Of(field.Type) is not null)
@@ -110,7 +110,7 @@ internal sealed class RoomReader(DeclarationContext context)
             }
         }
         var checks = ArgumentChecks.Of(context.Graph, fields, name => "@" + name);
-        return $"RegisterOptions<{GameTypes.CSharp(NotNull(method.Parameters[1].Type))}>(world, OnCreate"
+        return $"RegisterOptions<{TypeNames.CSharp(NotNull(method.Parameters[1].Type))}>(world, OnCreate"
             + $"{(checks.Length == 0 ? "" : $", static args => {{ {checks}return null; }}")});";
     }
 
@@ -132,7 +132,7 @@ internal sealed class RoomReader(DeclarationContext context)
             && Find(method, "Reducer") is null
         )
         {
-            return $"RegisterMatch<{GameTypes.CSharp(NotNull(method.Parameters[1].Type))}>(OnMatch);";
+            return $"RegisterMatch<{TypeNames.CSharp(NotNull(method.Parameters[1].Type))}>(OnMatch);";
         }
         context.Fail(
             GameErrorKind.Room,
@@ -157,7 +157,7 @@ internal sealed class RoomReader(DeclarationContext context)
         }
         return DeclareRecord(method.ReturnType, method) is null
             ? null
-            : $"RegisterListing<{GameTypes.CSharp(NotNull(method.ReturnType))}>(@{method.Name});";
+            : $"RegisterListing<{TypeNames.CSharp(NotNull(method.ReturnType))}>(@{method.Name});";
     }
 
     private static ITypeSymbol NotNull(ITypeSymbol type) =>
@@ -187,7 +187,7 @@ internal sealed class RoomReader(DeclarationContext context)
         {
             context.CheckMembers(record, fields, "sent");
             context.AddRecord(record, fields);
-            Records.Add(new RecordModel(record.Name, GameTypes.CSharp(record)));
+            Records.Add(new RecordModel(record.Name, TypeNames.CSharp(record)));
         }
         return fields;
     }

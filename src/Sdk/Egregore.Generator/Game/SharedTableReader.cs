@@ -95,7 +95,7 @@ internal static class SharedTableReader
                     member.Name,
                     Argument(ranked, "Ascending") is true,
                     per ?? "",
-                    group is null ? "" : GameTypes.CSharp(group)
+                    group is null ? "" : TypeNames.CSharp(group)
                 )
             );
         }

@@ -22,7 +22,7 @@ internal static class Smoothing
         {
             if (ManagedFields.Managed(field.Type) is { } managed)
             {
-                var (name, manager) = (field.Name, GameTypes.CSharp(ManagedFields.TypeIn(managed, 0)));
+                var (name, manager) = (field.Name, TypeNames.CSharp(ManagedFields.TypeIn(managed, 0)));
                 if (managed.ConstructorArguments[1].Values.Length > 0)
                 {
                     smooth.Add((name, $"{manager}.Blend(a.{name}, b.{name}, t, row.{name})"));
@@ -33,7 +33,7 @@ internal static class Smoothing
             if (Find(field, "Key") is null && Blend(field.Type, field.Name) is { } blend)
             {
                 smooth.Add((field.Name, blend));
-                paths.Add(GameTypes.MarkedPath(field));
+                paths.Add(TypeNames.MarkedPath(field));
                 continue;
             }
             context.Fail(
@@ -63,17 +63,17 @@ internal static class Smoothing
         {
             case SpecialType.System_Single or SpecialType.System_Double:
                 // No value lies between a number and NaN or infinity.
-                return $"double.IsFinite({between}) ? ({GameTypes.CSharp(type)})({between}) : row.{member}";
+                return $"double.IsFinite({between}) ? ({TypeNames.CSharp(type)})({between}) : row.{member}";
             case >= SpecialType.System_SByte and <= SpecialType.System_UInt32:
-                return $"({GameTypes.CSharp(type)})global::System.Math.Round({between})";
-            case SpecialType.None when GameTypes.CSharp(type) == GameTypes.Position:
+                return $"({TypeNames.CSharp(type)})global::System.Math.Round({between})";
+            case SpecialType.None when TypeNames.CSharp(type) == TypeNames.Position:
                 var axes = "XYZ".Select(axis => Between($"{member}.{axis}"));
-                return $"{GameTypes.Position}.At({string.Join(", ", axes)})";
-            case SpecialType.None when GameTypes.IsBody(type):
+                return $"{TypeNames.Position}.At({string.Join(", ", axes)})";
+            case SpecialType.None when TypeNames.IsBody(type):
                 return $"row.{member} with {{ At = {Blend(TypeOf(type.GetMembers("At")[0]), $"{member}.At")} }}";
-            case SpecialType.None when GameTypes.CSharp(type) == Rotation:
+            case SpecialType.None when TypeNames.CSharp(type) == Rotation:
                 return $"global::Egregore.World.FlatValues.Blend(a.{member}, b.{member}, t)";
-            case SpecialType.None when GameTypes.IsFixed(type) && RecordShape.Of(type) is { } shape:
+            case SpecialType.None when RecordShape.IsFixed(type) && RecordShape.Of(type) is { } shape:
                 var parts = Array.ConvertAll(shape.Parts, part => Blend(part.Type, $"{member}.{part.Member}"));
                 return parts.Contains(null) ? null : shape.Create(parts);
             default:

@@ -54,7 +54,7 @@ internal static class StepReader
         if (problem is not null || InputOf(steps[0]) is not { } input)
             return "";
         var index = key == seat.Name ? "null" : $"\"{GameNames.Snake(seat.Name)}\"";
-        return $".Controlled<{GameTypes.CSharp(input)}>(static row => row.@{seat.Name}, {index}, "
+        return $".Controlled<{TypeNames.CSharp(input)}>(static row => row.@{seat.Name}, {index}, "
             + $"(ctx, r, i) => @{steps[0].Name}({(TakesContext(steps[0]) ? "ctx, " : "")}r, i))";
     }
 

@@ -34,21 +34,6 @@ internal static class Symbols
 
     public static bool IsModule(INamedTypeSymbol? type) => DerivesFrom(type, "Module");
 
-    /// <summary>
-    /// A system without tables, reducers and queries needs no generated code, and need not be partial.
-    /// </summary>
-    public static bool IsSystemWithDeclarations(INamedTypeSymbol type) =>
-        IsSystem(type)
-        && (
-            Find(type, "RemovedTable") is not null
-            || type.GetMembers()
-                .Any(member =>
-                    DeclaringAttributes.Any(attribute => Find(member, attribute) is not null)
-                    || ManagedFields.HandlerAttributeOf(member) is not null
-                    || RoomReader.IsOnlyForGames(member)
-                )
-        );
-
     /// <summary>Whether a class is a game, a system or a module, other than the engine's base classes.</summary>
     public static bool HasRules(INamedTypeSymbol? type) =>
         DerivesFrom(type, "GameSystem") && type!.ContainingAssembly.Name != "Egregore.Game";
@@ -103,15 +88,6 @@ internal static class Symbols
 
     public static ITypeSymbol TypeOf(ISymbol member) =>
         (member as IPropertySymbol)?.Type ?? (member as IFieldSymbol)?.Type ?? ((IParameterSymbol)member).Type;
-
-    public static ValueList<ParameterModel> ParametersOf(IEnumerable<IParameterSymbol> parameters) =>
-        new(
-            parameters.Select(parameter => new ParameterModel(
-                "@" + parameter.Name,
-                GameTypes.Annotated(parameter.Type),
-                parameter.HasExplicitDefaultValue
-            ))
-        );
 
     public static bool IsPublic(ITypeSymbol type)
     {

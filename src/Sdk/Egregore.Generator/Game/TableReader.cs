@@ -64,7 +64,7 @@ internal sealed class TableReader(DeclarationContext context)
         Tables.Add(
             new TableModel(
                 record.Name,
-                GameTypes.CSharp(record),
+                TypeNames.CSharp(record),
                 property,
                 GameNames.Snake(property),
                 key?.Name ?? "",
@@ -193,9 +193,9 @@ internal sealed class TableReader(DeclarationContext context)
         var selector = $"static row => ({string.Join(", ", keys.Select(key => "row." + key.Name))})";
         if (keys.Length == 1)
         {
-            return (keys[0].Name, GameTypes.CSharp(types[0]), $"{selector}, {KeyTypes.CodecOf(types[0])}");
+            return (keys[0].Name, TypeNames.CSharp(types[0]), $"{selector}, {KeyTypes.CodecOf(types[0])}");
         }
-        var tuple = $"({string.Join(", ", keys.Select(key => $"{GameTypes.CSharp(key.Type)} {key.Name}"))})";
+        var tuple = $"({string.Join(", ", keys.Select(key => $"{TypeNames.CSharp(key.Type)} {key.Name}"))})";
         var shape = new RecordShape("", Array.ConvertAll(keys, Part.Of), keys.Length);
         return ("", tuple, $"{selector}, {KeyTypes.CodecOf(tuple, shape)}");
     }
@@ -221,7 +221,7 @@ internal sealed class TableReader(DeclarationContext context)
                     or "System.Numerics.Vector3"
         )
         {
-            return GameTypes.MarkedPath(cells[0]);
+            return TypeNames.MarkedPath(cells[0]);
         }
         context.Fail(
             GameErrorKind.Key,
@@ -237,7 +237,7 @@ internal sealed class TableReader(DeclarationContext context)
         var type = TypeOf(field);
         if (KeyTypes.CodecOf(type) is { } codec)
         {
-            return new IndexModel(GameNames.Snake(field.Name), field.Name, GameTypes.CSharp(type), codec);
+            return new IndexModel(GameNames.Snake(field.Name), field.Name, TypeNames.CSharp(type), codec);
         }
         context.Fail(
             GameErrorKind.Key,

@@ -19,8 +19,8 @@ internal sealed record CollectionShape(string Name, ITypeSymbol Item, ITypeSymbo
     /// <summary>The type that it enumerates, as code.</summary>
     public string Element =>
         Value is null
-            ? GameTypes.CSharp(Item)
-            : $"global::System.Collections.Generic.KeyValuePair<{GameTypes.CSharp(Item)}, {GameTypes.CSharp(Value)}>";
+            ? TypeNames.CSharp(Item)
+            : $"global::System.Collections.Generic.KeyValuePair<{TypeNames.CSharp(Item)}, {TypeNames.CSharp(Value)}>";
 
     /// <summary>Null for any other type.</summary>
     public static CollectionShape? Of(ITypeSymbol type)

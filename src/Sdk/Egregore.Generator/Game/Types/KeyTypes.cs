@@ -37,7 +37,7 @@ internal static class KeyTypes
     /// <summary>Code for a type's <c>KeyCodec</c>; null if it cannot be a key.</summary>
     public static string? CodecOf(ITypeSymbol type, int depth = 0)
     {
-        var name = GameTypes.CSharp(type);
+        var name = TypeNames.CSharp(type);
         if (IsBuiltIn(type))
         {
             return $"{Codec}.For<{name}>()";
@@ -45,7 +45,7 @@ internal static class KeyTypes
         var number = (type as INamedTypeSymbol)?.EnumUnderlyingType ?? type;
         if (number.SpecialType is >= SpecialType.System_SByte and <= SpecialType.System_UInt64)
         {
-            var stored = IsBuiltIn(number) ? GameTypes.CSharp(number) : "int";
+            var stored = IsBuiltIn(number) ? TypeNames.CSharp(number) : "int";
             return $"{Codec}.Converted<{name}, {stored}>({Codec}.For<{stored}>(), "
                 + $"static key => ({stored})key, static key => ({name})key)";
         }

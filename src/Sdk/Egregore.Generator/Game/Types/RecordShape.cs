@@ -38,24 +38,27 @@ internal sealed record RecordShape(string Constructor, Part[] Parts, int Paramet
         {
             return new("", [.. elements.Select(one => new Part(one.Name, one.Type, one))], elements.Length);
         }
-        if (GameTypes.CSharp(type) == GameTypes.Position)
+        if (TypeNames.CSharp(type) == TypeNames.Position)
         {
             var axes = type.GetMembers("FromRaw").OfType<IMethodSymbol>().First().Parameters;
             var raw = axes.Select(axis => Part.Of(axis) with { Member = "Raw" + GameNames.Pascal(axis.Name) });
-            return new(GameTypes.Position + ".FromRaw", [.. raw], axes.Length);
+            return new(TypeNames.Position + ".FromRaw", [.. raw], axes.Length);
         }
         // The compiler does not see the private fields of a library's class.
         var isOpaque = type is { IsReferenceType: true, IsRecord: false, DeclaringSyntaxReferences.IsEmpty: true };
         if (
             isOpaque
             || type.IsRefLikeType
-            || (TypeGraph.IsOfSystem(type) && type.Name is not ("Vector2" or "Vector3" or "Vector4" or "Quaternion"))
+            || (TypeNames.IsOfSystem(type) && type.Name is not ("Vector2" or "Vector3" or "Vector4" or "Quaternion"))
         )
         {
             return null;
         }
         return OfMembers(named, [.. StateOf(named)], out advice);
     }
+
+    /// <summary>Whether it is a number, an enum, or a struct of such types.</summary>
+    public static bool IsFixed(ITypeSymbol type) => IsFixed(type, depthLeft: 16);
 
     /// <summary>Code that creates a value. A part whose code is null keeps its default.</summary>
     public string Create(IEnumerable<string?> values)
@@ -74,6 +77,15 @@ internal sealed record RecordShape(string Constructor, Part[] Parts, int Paramet
         );
         return $"{Constructor}({string.Join(", ", arguments)}){(members.Length == 0 ? "" : $" {{ {members} }}")}";
     }
+
+    private static bool IsFixed(ITypeSymbol type, int depthLeft) =>
+        TypeNames.IsNumber(type)
+        || (
+            type.IsValueType
+            && depthLeft > 0
+            && Of(type) is { Parts.Length: > 0 } shape
+            && shape.Parts.All(part => IsFixed(part.Type, depthLeft - 1))
+        );
 
     private static RecordShape? OfMembers(INamedTypeSymbol type, ISymbol[] state, out string? advice)
     {
@@ -103,7 +115,7 @@ internal sealed record RecordShape(string Constructor, Part[] Parts, int Paramet
             .. parameters.Select(parameter => new Part(MemberOf(parameter)!.Name, parameter.Type, parameter)),
             .. others.Select(member => new Part(member.Name, Symbols.TypeOf(member), member)),
         ];
-        return new("new " + GameTypes.CSharp(type), parts, parameters.Length);
+        return new("new " + TypeNames.CSharp(type), parts, parameters.Length);
 
         ISymbol? MemberOf(IParameterSymbol parameter) =>
             Array.Find(state, member => IsAccessible(member) && Matches(member, parameter.Name, parameter.Type));

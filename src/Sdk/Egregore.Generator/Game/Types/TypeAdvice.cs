@@ -17,7 +17,7 @@ internal static class TypeAdvice
                 { Name: "DateTime" or "DateTimeOffset" or "TimeSpan" } =>
                     "use a long of milliseconds, as ctx.WorldTimeMs",
                 { Name: "Random" } => "use ctx.Random, or store a seed",
-                { IsAbstract: true } when !TypeGraph.IsOfSystem(type) =>
+                { IsAbstract: true } when !TypeNames.IsOfSystem(type) =>
                     "declare the records that derive from it, without type parameters, in this project or in its own",
                 _ =>
                     "use numbers, bool, string, enums, vectors, and records, tuples and immutable collections of these",
@@ -33,7 +33,7 @@ internal static class TypeAdvice
         var arguments = type is IArrayTypeSymbol array
             ? [array.ElementType]
             : (type as INamedTypeSymbol)?.TypeArguments ?? [];
-        var name = (TypeGraph.IsOfSystem(type) && arguments.Length > 0 ? type.Name : "") switch
+        var name = (TypeNames.IsOfSystem(type) && arguments.Length > 0 ? type.Name : "") switch
         {
             _ when type is IArrayTypeSymbol { Rank: 1 } => "ImmutableArray",
             _ when CollectionShape.Of(type) is not null => type.Name,

@@ -6,6 +6,9 @@ namespace Egregore.Generator.Game;
 /// <param name="game">The game's assembly, which may add cases to a library's union.</param>
 internal sealed class TypeGraph(IAssemblySymbol game)
 {
+    /// <summary>Stops at a generic type that expands for ever.</summary>
+    public const int TypesMax = 512;
+
     private readonly Dictionary<ISymbol, INamedTypeSymbol[]> _derived = new(SymbolEqualityComparer.Default);
 
     /// <summary>The underlying type of a nullable type.</summary>
@@ -20,7 +23,7 @@ internal sealed class TypeGraph(IAssemblySymbol game)
     /// <summary>The concrete types that derive from a type or implement it, by name.</summary>
     public INamedTypeSymbol[] CasesOf(ITypeSymbol type)
     {
-        if (type is not INamedTypeSymbol { IsSealed: false } || IsOfSystem(type))
+        if (type is not INamedTypeSymbol { IsSealed: false } || TypeNames.IsOfSystem(type))
         {
             return [];
         }
@@ -42,7 +45,7 @@ internal sealed class TypeGraph(IAssemblySymbol game)
     {
         var found = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
         var pending = new Stack<ITypeSymbol>([root]);
-        while (pending.Count > 0 && found.Count < GameTypes.TypesMax)
+        while (pending.Count > 0 && found.Count < TypesMax)
         {
             var type = Unwrap(pending.Pop()).Type;
             var inner =
@@ -60,9 +63,9 @@ internal sealed class TypeGraph(IAssemblySymbol game)
     /// <summary>Code for a value that reveals nothing; null if each value of the type holds another one.</summary>
     public string? EmptyOf(ITypeSymbol type, params ITypeSymbol[] outer)
     {
-        if (Unwrap(type).IsNullable || GameTypes.IsFixed(type))
+        if (Unwrap(type).IsNullable || RecordShape.IsFixed(type))
         {
-            return $"default({GameTypes.CSharp(type)})";
+            return $"default({TypeNames.CSharp(type)})";
         }
         if (outer.Contains(type, SymbolEqualityComparer.Default))
         {
@@ -74,12 +77,9 @@ internal sealed class TypeGraph(IAssemblySymbol game)
             return parts.Contains(null) ? null : record.Create(parts);
         }
         return type.SpecialType == SpecialType.System_String || CollectionShape.Of(type) is not null
-            ? GameTypes.CSharp(type) + ".Empty"
+            ? TypeNames.CSharp(type) + ".Empty"
             : CasesOf(type).Select(one => EmptyOf(one, [.. outer, type])).FirstOrDefault(code => code is not null);
     }
-
-    public static bool IsOfSystem(ITypeSymbol type) =>
-        type.ContainingNamespace?.ToDisplayString().Split('.')[0] == "System";
 
     public static IEnumerable<INamedTypeSymbol> TypesIn(INamespaceOrTypeSymbol scope) =>
         scope
