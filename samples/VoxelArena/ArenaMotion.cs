@@ -8,7 +8,7 @@ internal sealed class ArenaMotion(VoxelArenaGame game) : Voxel<VoxelWorld>
 {
     /// <inheritdoc/>
     protected override VoxelWorld Voxels(in StepContext step) =>
-        new(game.Terrain, step.Table<VoxelArenaGame.Block, ulong>());
+        new(game.Terrain, step.Table<Landscape.Block, ulong>());
 
     /// <inheritdoc/>
     protected override MoveState Start(PeerId peer) => VoxelArenaGame.Spawn(peer);

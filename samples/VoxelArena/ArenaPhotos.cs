@@ -2,7 +2,7 @@ using System.Numerics;
 using Egregore;
 using Egregore.Photos;
 using VoxelArena.Terrain;
-using static VoxelArena.VoxelArenaGame;
+using static VoxelArena.Landscape;
 
 namespace VoxelArena;
 
@@ -55,7 +55,7 @@ public sealed class ArenaPhotos : IPhotoSource
             {
                 VoxelWorld.CopyChunk(_game.Terrain, world.Table<Block, ulong>(), chunkX, chunkZ, _chunk);
                 Copy(bounds, chunkX << 4, chunkZ << 4, low, high, kinds);
-                foreach (var body in world.Table<VoxelArenaGame.Body, ulong>().InCell(new Cell(chunkX, chunkZ)))
+                foreach (var body in world.Table<LooseBodies.Body, ulong>().InCell(new Cell(chunkX, chunkZ)))
                     AddBody(bounds, body, kinds);
             }
         }
@@ -82,7 +82,7 @@ public sealed class ArenaPhotos : IPhotoSource
         }
     }
 
-    private static void AddBody(in PhotoBounds bounds, VoxelArenaGame.Body body, Span<byte> kinds)
+    private static void AddBody(in PhotoBounds bounds, LooseBodies.Body body, Span<byte> kinds)
     {
         (var x, var y, var z) = (
             (body.Rigid.At.RawX >> 8) - bounds.X,

@@ -1,12 +1,20 @@
 using Egregore;
 using Egregore.Npcs;
+using static VoxelArena.Progression;
+using static VoxelArena.VillageLife;
 
 namespace VoxelArena;
 
-// Tracks which players are online, and their names.
-public partial class VoxelArenaGame
+/// <summary>Tracks which players are online, and their names.</summary>
+public sealed partial class Attendance : GameSystem
 {
-    private const int WorldRadius = 65_000;
+    /// <summary>A player who has joined at least once.</summary>
+    /// <param name="Peer">The player's id.</param>
+    /// <param name="Name">The display name.</param>
+    /// <param name="Colour">0xRRGGBB.</param>
+    /// <param name="Online">Whether the player is online.</param>
+    [Table, Gone(4, 5, 6)]
+    public partial record Player([Key] PeerRef Peer, string Name, uint Colour, bool Online);
 
     /// <inheritdoc/>
     protected override void OnJoin(ReducerContext ctx)
@@ -31,17 +39,7 @@ public partial class VoxelArenaGame
     protected override void OnReturn(ReducerContext ctx) => OnJoin(ctx);
 
     /// <inheritdoc/>
-    protected override void OnLeave(ReducerContext ctx)
-    {
-        OnDrop(ctx);
-        Paces.Delete(ctx.Sender);
-        Objectives.Delete(ctx.Sender);
-        if (Errands.Find(ctx.Sender) is { } errand)
-            EndQuest(ctx, errand);
-#pragma warning disable EGGAME105 // A rate limit that has to survive rejections.
-        _validationsUntil.Remove(ctx.Sender);
-#pragma warning restore EGGAME105
-    }
+    protected override void OnLeave(ReducerContext ctx) => OnDrop(ctx);
 
     [Reducer(Predicted = true)]
     private void SetName(ReducerContext ctx, string name, uint colour)
@@ -73,4 +71,8 @@ public partial class VoxelArenaGame
             4 => 0x9B5DE5,
             _ => 0xF15BB5,
         };
+
+    public static string NameOfPlayer(PeerId player) => Players.Find(player)?.Name ?? NameOf(player);
+
+    public static bool IsAway(PeerId player) => Players.Find(player) is not { Online: true };
 }

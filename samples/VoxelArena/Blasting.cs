@@ -1,11 +1,15 @@
 using Egregore;
 using Egregore.Physics;
 using Egregore.Voxels;
+using VoxelArena.Terrain;
+using static VoxelArena.Checks;
+using static VoxelArena.LooseBodies;
+using static VoxelArena.Pacing;
 
 namespace VoxelArena;
 
-// A blast breaks blocks into bodies.
-public partial class VoxelArenaGame
+/// <summary>A blast breaks blocks into bodies.</summary>
+public sealed partial class Blasting(Landscape landscape, Law law) : GameSystem
 {
     /// <summary>How far a player's eyes may be from the centre of a blast, in blocks.</summary>
     public const int BlastReachBlocks = 24;
@@ -16,7 +20,7 @@ public partial class VoxelArenaGame
     public const int BlastBodiesMax = 200;
 
     private const int BlastRadiusMin = 3;
-    private const int BlastRadiusMax = 4;
+    public const int BlastRadiusMax = 4;
     private const long BlastCostMs = 1_000;
     private const long BlastBurstMs = 2_000;
 
@@ -40,20 +44,20 @@ public partial class VoxelArenaGame
 
         var centre = Triple.MiddleOf(middle);
         Push(centre, radius);
-        var id = NextBodyId(ctx);
+        var id = LooseBodies.NextBodyId(ctx);
         var broken = 0;
         foreach ((var dx, var dy, var dz) in Balls[radius - BlastRadiusMin])
         {
             var at = new BlockAt(middle.X + dx, middle.Y + dy, middle.Z + dz);
             // The bottom layer is indestructible, and there are no blocks above the top layer.
-            if (at.Y is < 1 or >= VoxelArena.Terrain.TerrainGenerator.Height)
+            if (at.Y is < 1 or >= TerrainGenerator.Height)
                 continue;
-            var kind = KindAt(at);
-            if (kind == BlockKind.Bedrock || VoxelWorld.Class(kind) != VoxelClass.Solid || IsBlastProof(at))
+            var kind = landscape.KindAt(at);
+            if (kind == BlockKind.Bedrock || VoxelWorld.Class(kind) != VoxelClass.Solid || VillageLife.IsBlastProof(at))
                 continue;
             if (broken == BlastBodiesMax)
                 break;
-            SetBlock(ctx, at, BlockKind.Air);
+            landscape.SetBlock(ctx, at, BlockKind.Air);
             var offset = new Triple(dx << 12, dy << 12, dz << 12);
             var spin = new Triple(dz << 12, dx << 12, -(dy << 12)).WithLength(BlastSpin);
             var rubble = Rubble(Triple.MiddleOf(at), kind) with
@@ -61,9 +65,9 @@ public partial class VoxelArenaGame
                 Velocity = BlastVelocity(offset, radius).ToPosition(),
                 Spin = spin.ToPosition(),
             };
-            Insert(ctx, id + (ulong)broken++, BodyKind.Rubble, kind, rubble);
+            LooseBodies.Insert(ctx, id + (ulong)broken++, BodyKind.Rubble, kind, rubble);
         }
-        Witness(ctx, middle, broken);
+        law.Witness(ctx, middle, broken);
         if (broken == 0)
             ctx.Reject("There is nothing to blast.");
     }
@@ -83,7 +87,7 @@ public partial class VoxelArenaGame
         };
 
     // Pushes the bodies within twice the blast's radius.
-    private void Push(Triple centre, int radius)
+    private static void Push(Triple centre, int radius)
     {
         var reach = 2 * radius * MoveState.BlockUnits;
         var cells = new CellRange(BodyBox.Around(centre, reach, reach, reach));

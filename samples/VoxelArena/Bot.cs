@@ -2,7 +2,8 @@ using Egregore;
 using Egregore.Npcs;
 using Egregore.Voxels;
 using VoxelArena.Terrain;
-using static VoxelArena.VoxelArenaGame;
+using static VoxelArena.Checks;
+using static VoxelArena.Landscape;
 
 namespace VoxelArena;
 
@@ -24,7 +25,12 @@ internal sealed class Bot : NpcKind
     {
         ThinkMs = 1_000;
         var isNamed = Fact("named", npc => npc.Recall("named") is not null);
-        Goal("say its name", npc => npc.Call(Calls.SetName(npc.Name, 0)) && npc.Remember("named"), 2, [!isNamed]);
+        Goal(
+            "say its name",
+            npc => npc.Call(Attendance.Calls.SetName(npc.Name, 0)) && npc.Remember("named"),
+            2,
+            [!isNamed]
+        );
         Goal("roam", npc =>
         {
             // It holds a heading for a second, and so runs past its goal and back.
@@ -59,8 +65,8 @@ internal sealed class Bot : NpcKind
         if (!VoxelRaycast.Look(eyes, reach, new VisibleVoxels(npc, terrain), MovementLimits.Default, out var hit))
             return null;
         return npc.Random.Chance(1, 2)
-            ? Calls.DigBlock(hit.X, hit.Y, hit.Z)
-            : Calls.PlaceBlock(hit.X + hit.NormalX, hit.Y + hit.NormalY, hit.Z + hit.NormalZ, BlockKind.Planks);
+            ? Digging.Calls.DigBlock(hit.X, hit.Y, hit.Z)
+            : Digging.Calls.PlaceBlock(hit.X + hit.NormalX, hit.Y + hit.NormalY, hit.Z + hit.NormalZ, BlockKind.Planks);
     }
 
     private readonly struct VisibleVoxels(Mind npc, TerrainCache terrain) : IVoxelSource

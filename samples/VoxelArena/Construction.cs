@@ -1,11 +1,15 @@
 using Egregore;
 using Egregore.Voxels;
 using VoxelArena.Terrain;
+using static VoxelArena.Checks;
+using static VoxelArena.Creations;
+using static VoxelArena.Landscape;
+using static VoxelArena.Pacing;
 
 namespace VoxelArena;
 
-// Maps become buildings on free ground, around the player who stands at the entry.
-public partial class VoxelArenaGame
+/// <summary>Maps become buildings on free ground, around the player who stands at the entry.</summary>
+public sealed class Construction(Landscape landscape) : GameSystem
 {
     /// <summary>The maximum number of tiles in a map that can be built.</summary>
     public const int BuildingTilesMax = 1_024;
@@ -20,7 +24,7 @@ public partial class VoxelArenaGame
     private const int ClearedBlocks = 10;
     private const long BuildingCostMs = 60_000;
 
-    private void Build(ReducerContext ctx, in MoveState body, ReadOnlyMemory<byte> map)
+    public void Build(ReducerContext ctx, in MoveState body, ReadOnlyMemory<byte> map)
     {
         var plan = Architect.Of(map);
         if (plan.Width * plan.Height > BuildingTilesMax)
@@ -47,7 +51,7 @@ public partial class VoxelArenaGame
             var (x, z) = (left + (tile % plan.Width), back + (tile / plan.Width));
             for (var y = level - SlopeMax; y < Math.Min(level + ClearedBlocks, TerrainGenerator.Height); y++)
             {
-                var natural = Terrain.At(x, y, z);
+                var natural = landscape.Terrain.At(x, y, z);
                 var wanted =
                     y >= level + column.Length ? BlockKind.Air
                     : y >= level ? (BlockKind)column[y - level]
@@ -57,7 +61,7 @@ public partial class VoxelArenaGame
                     continue;
                 if (++changed > BuildingBlocksMax)
                     ctx.Reject("The ground is too uneven here.");
-                SetBlock(ctx, new BlockAt(x, y, z), wanted);
+                landscape.SetBlock(ctx, new BlockAt(x, y, z), wanted);
             }
         }
     }
@@ -75,7 +79,7 @@ public partial class VoxelArenaGame
         {
             for (var z = back; z < front; z++)
             {
-                var ground = Terrain.Generator.GroundAt(x, z);
+                var ground = landscape.Terrain.Generator.GroundAt(x, z);
                 if (ground < TerrainGenerator.WaterLevel)
                     ctx.Reject("There is water on this ground.");
                 if (Math.Abs(ground - level) > SlopeMax)
@@ -108,7 +112,7 @@ public partial class VoxelArenaGame
             }
         }
 
-        if (TopOfBodies(box) is not null)
+        if (LooseBodies.TopOfBodies(box) is not null)
             ctx.Reject("Something is in the way.");
         // Search a radius around the centre that includes the corners.
         var middle = Position.At((left + right) / 2.0, level, (back + front) / 2.0);

@@ -2,11 +2,15 @@ using System.Collections.Immutable;
 using Egregore;
 using Egregore.Content;
 using Egregore.Voxels;
+using static VoxelArena.Checks;
+using static VoxelArena.Pacing;
 
 namespace VoxelArena;
 
-// Assets that players bring from the studio: characters, their quests and dialogs, and items on the ground.
-public partial class VoxelArenaGame
+/// <summary>
+/// Assets that players bring from the studio: characters, their quests and dialogs, and items on the ground.
+/// </summary>
+public sealed partial class Creations(Landscape landscape, Construction construction) : GameSystem
 {
     /// <summary>
     /// The maximum number of assets in the world. At the limit, a new one replaces the oldest whose maker is offline.
@@ -50,7 +54,7 @@ public partial class VoxelArenaGame
     /// <param name="Speaker">The character that it belongs to; 0 if it is independent.</param>
     /// <param name="Name">The display name.</param>
     /// <param name="Creation">The serialized asset, as defined in <c>content.fbs</c>.</param>
-    [Table(Range = ViewRange)]
+    [Table(Range = Landscape.ViewRange)]
     public partial record Thing(
         [Key] ulong Id,
         ThingKind Kind,
@@ -74,6 +78,11 @@ public partial class VoxelArenaGame
     [Table]
     public partial record Belonging([Key] ulong Id, [Index] PeerId Owner, string Name, ReadOnlyMemory<byte> Creation);
 
+#pragma warning disable EGGAME105 // A rate limit that has to survive rejections.
+    /// <inheritdoc/>
+    protected override void OnLeave(ReducerContext ctx) => _validationsUntil.Remove(ctx.Sender);
+#pragma warning restore EGGAME105
+
     // The engine's studio calls the reducer with this name (docs/guides/content.md).
     [Reducer]
     private void PutThing(ReducerContext ctx, ReadOnlyMemory<byte> creation)
@@ -94,7 +103,7 @@ public partial class VoxelArenaGame
         var kind = (ThingKind)type;
         if (kind == ThingKind.Map)
         {
-            Build(ctx, body, creation);
+            construction.Build(ctx, body, creation);
             return;
         }
 
@@ -102,7 +111,7 @@ public partial class VoxelArenaGame
         var speaker = 0ul;
         if (kind is ThingKind.Quest or ThingKind.Dialog)
         {
-            var character = NearestCharacter(ctx)
+            var character = Settling.NearestCharacter(ctx)
                 ?? throw ctx.Reject("Stand next to the character you want to give this to.");
             (speaker, at) = (character.Id, character.At);
             name = PlainContent.Texts(creation, character.Name)[0];
@@ -111,7 +120,7 @@ public partial class VoxelArenaGame
         var thing = new Thing(ctx.Transaction, kind, at, ctx.Sender, speaker, name, creation.ToArray());
         AddToWorld(ctx, thing);
         if (kind == ThingKind.Character)
-            AddInhabitant(ctx, thing);
+            Settling.AddInhabitant(ctx, thing);
     }
 
     [Reducer(Predicted = true)]
@@ -153,42 +162,40 @@ public partial class VoxelArenaGame
             ? PlainContent.Texts(thing.Creation, Things.Find(thing.Speaker)?.Name ?? "")
             : PlainContent.Texts(Belongings.Find(id)?.Creation ?? default);
 
-    private void AddToWorld(ReducerContext ctx, Thing thing)
+    private static void AddToWorld(ReducerContext ctx, Thing thing)
     {
         if (ThingsByMaker(ctx.Sender).Count >= ThingsPerPlayerMax)
             throw ctx.Reject($"You have already placed {ThingsPerPlayerMax} assets. Remove one first.");
         if (Things.Count >= ThingsMax)
         {
-            var oldest = Things.Rows.FirstOrDefault(other => IsAway(other.Maker));
+            var oldest = Things.Rows.FirstOrDefault(other => Attendance.IsAway(other.Maker));
             Remove(ctx, oldest ?? throw ctx.Reject("The world is full."));
         }
 
         Things.Insert(thing);
     }
 
-    private void AddToBag(ReducerContext ctx, Belonging item)
+    public static void AddToBag(ReducerContext ctx, Belonging item)
     {
         if (Belongings.Count >= ThingsMax)
         {
-            var oldest = Belongings.Rows.FirstOrDefault(other => IsAway(other.Owner));
+            var oldest = Belongings.Rows.FirstOrDefault(other => Attendance.IsAway(other.Owner));
             Belongings.Delete((oldest ?? throw ctx.Reject("The world has reached its limit of carried items.")).Id);
         }
 
         Belongings.Insert(item);
     }
 
-    private void Remove(ReducerContext ctx, Thing thing)
+    public static void Remove(ReducerContext ctx, Thing thing)
     {
         foreach (var spoken in ThingsBySpeaker(thing.Id).ToArray())
             Things.Delete(spoken.Id);
         Things.Delete(thing.Id);
         if (!ctx.IsPrediction)
-            RemoveInhabitant(ctx, thing);
+            Settling.RemoveInhabitant(ctx, thing);
     }
 
-    private bool IsAway(PeerId player) => Players.Find(player) is not { Online: true };
-
-    private IEnumerable<Thing> Near(Triple at, int blocks)
+    private static IEnumerable<Thing> Near(Triple at, int blocks)
     {
         var reach = blocks * MoveState.BlockUnits;
         var cells = new CellRange(BodyBox.Around(at, reach, reach, reach));
@@ -215,9 +222,11 @@ public partial class VoxelArenaGame
         foreach (var (dx, dz) in NearbyOffsets)
         {
             var (x, y, z) = (body.X + (dx << 12), body.Y >> 12, body.Z + (dz << 12));
-            if (VoxelWorld.Class(KindAt(new BlockAt(x >> 12, y, z >> 12))) == VoxelClass.Solid)
+            if (VoxelWorld.Class(landscape.KindAt(new BlockAt(x >> 12, y, z >> 12))) == VoxelClass.Solid)
                 continue;
-            while (y > 1 && VoxelWorld.Class(KindAt(new BlockAt(x >> 12, y - 1, z >> 12))) != VoxelClass.Solid)
+            while (
+                y > 1 && VoxelWorld.Class(landscape.KindAt(new BlockAt(x >> 12, y - 1, z >> 12))) != VoxelClass.Solid
+            )
                 y--;
             var at = new Triple(x, y << 12, z);
             if (!Near(at, 1).Any())

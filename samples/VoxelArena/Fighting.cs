@@ -4,11 +4,18 @@ using Egregore.Content;
 using Egregore.Npcs;
 using VoxelArena.Minds;
 using VoxelArena.Terrain;
+using static VoxelArena.Checks;
+using static VoxelArena.Creations;
+using static VoxelArena.Cues;
+using static VoxelArena.Pacing;
+using static VoxelArena.Progression;
+using static VoxelArena.Questing;
+using static VoxelArena.VillageLife;
 
 namespace VoxelArena;
 
-// Fights: goblins raid the fields at night, and guards chase players who blast the village.
-public partial class VoxelArenaGame
+/// <summary>Goblins, their bites, and the strikes of players and guards.</summary>
+public sealed partial class Fighting(Landscape landscape) : GameSystem
 {
     /// <summary>The maximum number of goblins in a world.</summary>
     public const int GoblinsMax = 24;
@@ -24,9 +31,6 @@ public partial class VoxelArenaGame
     private const int GoblinBounty = 2;
     private const int StrikeCostMs = 400;
     private const int RecoveryMs = 5_000;
-    private const int AlarmBlocks = 22;
-    private const int OutlawMs = 120_000;
-    private const int FineGold = 10;
 
     // After a bite, a player is safe from the next one for this long, however many goblins there are.
     private const int BiteGraceMs = 1_000;
@@ -43,42 +47,6 @@ public partial class VoxelArenaGame
     {
         /// <summary>Only raiders steal and have a bounty, because a player can call up ambushes at will.</summary>
         public bool IsRaider() => LeavesAtMs == 0;
-    }
-
-    /// <summary>A player that the guards chase, and that nobody trades with.</summary>
-    /// <param name="Player">The player.</param>
-    /// <param name="UntilMs">When the guards give up.</param>
-    [Table]
-    public partial record Outlaw([Key] PeerId Player, long UntilMs);
-
-    [Reducer(EveryMs = 1_000)]
-    private void PassTime(ReducerContext ctx)
-    {
-        var (village, nowMs) = (Villages.Find(0), ctx.WorldTimeMs);
-        if (village is null && Creatures.Count == 0)
-            return;
-        var isNight = village?.IsNightAt(nowMs) ?? false;
-        foreach (var goblin in Creatures.Rows.Where(one => one.IsRaider() ? !isNight : nowMs >= one.LeavesAtMs))
-            Remove(ctx, goblin);
-        foreach (var outlaw in Outlaws.Rows.Where(outlaw => nowMs >= outlaw.UntilMs))
-            Outlaws.Delete(outlaw.Player);
-        if (village is null)
-            return;
-        if (isNight && !village.IsNight)
-        {
-            Villages.Put(village = village with { IsNight = true });
-            ctx.Emit(
-                new Cue(CueKind.Dusk, VillagePlan.Well, default, "Night falls. Goblins are coming for the crops!")
-            );
-        }
-
-        if (isNight)
-            Raid(ctx, village);
-        else if (village.IsNight)
-            EndNight(ctx, village);
-        // Goals depend on the night.
-        foreach (var objective in RoundRobin(Objectives.Rows, Objectives.Count, nowMs / 1_000))
-            Save(AdventurerOf(objective.Player));
     }
 
     /// <summary>A player or a guard strikes a goblin.</summary>
@@ -107,13 +75,13 @@ public partial class VoxelArenaGame
             return;
         }
 
-        Remove(ctx, goblin);
+        RemoveGoblin(ctx, goblin);
         foreach (var attacker in goblin.Attackers)
         {
             if (goblin.IsRaider())
                 Pay(ctx, AdventurerOf(attacker), GoblinBounty, "a goblin");
             if (Errands.Find(attacker) is { } errand && errand.Next().Deed == Deed.Defend)
-                Advance(ctx, errand with { Progress = errand.Progress + 1 });
+                Questing.Advance(ctx, errand with { Progress = errand.Progress + 1 });
         }
     }
 
@@ -161,51 +129,10 @@ public partial class VoxelArenaGame
             ctx.Schedule(Calls.Recover(player), ctx.WorldTimeMs + RecoveryMs);
     }
 
-    [Reducer]
-    private void Arrest(ReducerContext ctx, PeerId player)
-    {
-        RequireNpc(ctx, "guard");
-        RequireReach(ctx, player, StrikeBlocks);
-        if (!Outlaws.Delete(player))
-            throw ctx.Reject("That player is not an outlaw.");
-        var outlaw = AdventurerOf(player);
-        var fine = Math.Min(outlaw.Gold, FineGold);
-        Save(outlaw with { Gold = outlaw.Gold - fine });
-        SendToWell(ctx, player, CueKind.Arrested, $"{NameOf(ctx.Sender)} caught you. You paid a fine of {fine} gold.");
-    }
-
-    [YarnFunction]
-    private bool IsOutlaw(ReducerContext ctx) => Outlaws.Contains(ctx.Sender);
-
-    [YarnFunction]
-    private bool IsNight(ReducerContext ctx) => Villages.Find(0) is { IsNight: true };
-
-    /// <summary>Makes a player an outlaw if its blast was in or next to the village.</summary>
-    private void Witness(ReducerContext ctx, BlockAt middle, int brokenBlocks)
-    {
-        if (brokenBlocks == 0 && IsBlastProof(middle))
-            throw ctx.Reject("The plaza is protected. Blast outside of the village.");
-        if (ctx.IsPrediction || Villages.Find(0) is not { } village)
-            return;
-        var at = Position.At(middle.X, middle.Y, middle.Z);
-        ctx.Emit(new Cue(CueKind.Blast, at, ctx.Sender, ""), at, 2 * CueBlocks);
-        if (VillagePlan.Across(at, VillagePlan.Well) > AlarmBlocks)
-            return;
-        if (!Outlaws.Contains(ctx.Sender))
-            ctx.Emit(new Cue(CueKind.Alarm, at, ctx.Sender, $"The guards are after {NameOfPlayer(ctx.Sender)}!"));
-        Outlaws.Put(new Outlaw(ctx.Sender, ctx.WorldTimeMs + OutlawMs));
-        ctx.RememberDeed(village.Smith, ctx.Sender, "blasted the village of", -40, seconds: DayLengthMs / 1_000);
-        var hit = VillagePlan.Plots.Index().Where(one => one.Item.RingOf(middle) <= Plot.Radius + BlastRadiusMax);
-        Villages.Put(village with { Damaged = village.Damaged | hit.Sum(one => 1 << one.Index) });
-        CountCrops();
-    }
-
-    private string NameOfPlayer(PeerId player) => Players.Find(player)?.Name ?? NameOf(player);
-
-    private void SpawnGoblins(ReducerContext ctx, Position around, int blocks, int count, long leavesAtMs)
+    public void SpawnGoblins(ReducerContext ctx, Position around, int blocks, int count, long leavesAtMs)
     {
         // Ambushes leave room for a raid.
-        var room = GoblinsMax - (leavesAtMs == 0 ? 0 : 2 * RaidersMax) - Creatures.Count;
+        var room = GoblinsMax - (leavesAtMs == 0 ? 0 : 2 * Nights.RaidersMax) - Creatures.Count;
         for (var i = 0; i < Math.Min(count, room); i++)
         {
             var id = ctx.Spawn<Goblin>("Goblin", FindSite(ctx, around, blocks, blocks + 2));
@@ -213,14 +140,14 @@ public partial class VoxelArenaGame
         }
     }
 
-    private void Remove(ReducerContext ctx, Creature goblin)
+    public static void RemoveGoblin(ReducerContext ctx, Creature goblin)
     {
         Creatures.Delete(goblin.Id);
         ctx.Despawn(goblin.Id);
     }
 
     /// <summary>A random point on open ground outside of the village, and on dry land if there is some.</summary>
-    private Position FindSite(ReducerContext ctx, Position around, int blocksMin, int blocksMax)
+    public Position FindSite(ReducerContext ctx, Position around, int blocksMin, int blocksMax)
     {
         const int Tries = 16;
         for (var tries = 1; ; tries++)
@@ -231,17 +158,17 @@ public partial class VoxelArenaGame
             var x = (int)around.X + (IntegerMath.Cos(angle) * blocks / IntegerMath.One);
             var z = (int)around.Z + (IntegerMath.Sin(angle) * blocks / IntegerMath.One);
             var top = new BlockAt(x, TerrainGenerator.Height - 1, z);
-            while (KindAt(top) == BlockKind.Air)
+            while (landscape.KindAt(top) == BlockKind.Air)
                 top = top with { Y = top.Y - 1 };
             var site = Position.At(x + 0.5, top.Y + 1, z + 0.5);
-            var isOpen = KindAt(top) is not (BlockKind.Leaves or BlockKind.Water) || tries >= Tries;
-            if (isOpen && VillagePlan.Across(site, VillagePlan.Well) > AlarmBlocks)
+            var isOpen = landscape.KindAt(top) is not (BlockKind.Leaves or BlockKind.Water) || tries >= Tries;
+            if (isOpen && VillagePlan.Across(site, VillagePlan.Well) > Law.AlarmBlocks)
                 return site;
         }
     }
 
     /// <summary>Returns the target's position, if it is near the sender and no block is between their heads.</summary>
-    private Position RequireReach(ReducerContext ctx, PeerId target, double blocks)
+    public Position RequireReach(ReducerContext ctx, PeerId target, double blocks)
     {
         const int Samples = 16;
         var from = ctx.Here;
@@ -254,7 +181,7 @@ public partial class VoxelArenaGame
                 Mix(from.RawY + 384, to.RawY + 384),
                 Mix(from.RawZ, to.RawZ)
             );
-            if (IsSolid(head))
+            if (landscape.IsSolid(head))
                 throw ctx.Reject("A wall is in the way.");
 
             int Mix(int start, int end) => (start + ((end - start) * i / Samples)) >> 8;
@@ -266,7 +193,7 @@ public partial class VoxelArenaGame
     /// <summary>
     /// Anybody can make any item in the studio, so a stat counts only as present or absent, whatever its value.
     /// </summary>
-    private (int Attack, int Defence, int Healing) ItemsOf(PeerId player)
+    private static (int Attack, int Defence, int Healing) ItemsOf(PeerId player)
     {
         var (attack, defence, healing) = (0, 0, 0);
         foreach (var item in BelongingsByOwner(player))
@@ -278,9 +205,9 @@ public partial class VoxelArenaGame
         return (attack, defence, healing);
     }
 
-    private static void SendToWell(ReducerContext ctx, PeerId player, CueKind kind, string text)
+    public static void SendToWell(ReducerContext ctx, PeerId player, CueKind kind, string text)
     {
-        var spawn = Spawn(player);
+        var spawn = VoxelArenaGame.Spawn(player);
         ctx.Teleport(player, Position.FromRaw(spawn.X >> 4, spawn.Y >> 4, spawn.Z >> 4));
         Notify(ctx, player, kind, text);
     }

@@ -2,11 +2,13 @@ using Egregore;
 using Egregore.Physics;
 using Egregore.Voxels;
 using VoxelArena.Terrain;
+using static VoxelArena.Checks;
+using static VoxelArena.Pacing;
 
 namespace VoxelArena;
 
-// Crates, and the logic that all bodies share: ids, the limit on their number, and removal.
-public partial class VoxelArenaGame
+/// <summary>Crates, and the logic that all bodies share: ids, the limit on their number, and removal.</summary>
+public sealed partial class LooseBodies(Landscape landscape) : GameSystem
 {
     /// <summary>
     /// The maximum number of bodies. At the limit, a new body replaces the oldest rubble or, if there is none, the
@@ -17,6 +19,9 @@ public partial class VoxelArenaGame
     /// <summary>Rubble is removed after it has been asleep for this long.</summary>
     public const long RubbleSleepMs = 30_000;
 
+    // Some overlap is allowed, because the bounding box of a rotated body is larger than the body.
+    public const int OverlapUnits = MoveState.BlockUnits / 8;
+
     private const long SweepEveryMs = 5_000;
     private const long CrateCostMs = 250;
     private const long CrateBurstMs = 1_000;
@@ -24,9 +29,6 @@ public partial class VoxelArenaGame
     private const int ThrowLift = 2 * MoveState.BlockUnits;
     private const int ThrowSpin = 2 * MoveState.BlockUnits;
     private const int StackMax = 8;
-
-    // Some overlap is allowed, because the bounding box of a rotated body is larger than the body.
-    private const int OverlapUnits = MoveState.BlockUnits / 8;
     private const int StackGapUnits = MoveState.BlockUnits / 256;
     private const int CrateHalfUnits = 1840;
 
@@ -36,6 +38,25 @@ public partial class VoxelArenaGame
     // The distances from the eyes at which a thrown crate may start, in 1/4096 block. The shorter ones are for a player
     // who faces the ground or a wall.
     private static readonly int[] ThrowFrom = [4915, 3277, 1638];
+
+    /// <summary>A rigid body: a crate or rubble. Physics moves it while it is awake.</summary>
+    /// <param name="Id">An increasing id, made of the transaction number and an index within the transaction.</param>
+    /// <param name="Kind">Whether it is a crate or rubble.</param>
+    /// <param name="Block">Its material; planks for a crate.</param>
+    /// <param name="Rigid">Its shape, pose and motion.</param>
+    /// <param name="Born">The world time of its creation, in milliseconds.</param>
+    /// <param name="By">The player who created it.</param>
+    [Table(Version = 2, Range = Landscape.ViewRange)]
+    public partial record Body([Key] ulong Id, BodyKind Kind, BlockKind Block, RigidBody Rigid, long Born, PeerRef By)
+    {
+        /// <summary>Whether it is rubble, which is removed first when the body limit is reached.</summary>
+        [Index]
+        public bool Rubble => Kind == BodyKind.Rubble;
+    }
+
+    /// <summary>The next scheduled clean-up of bodies. There is one row, or none if nothing is scheduled.</summary>
+    [Table(Private = true)]
+    private partial record Sweep([Key] uint Id, long Due);
 
     [Reducer(Predicted = true), Gone(0, 1, 2)]
     private void ThrowCrate(ReducerContext ctx, ushort yaw, sbyte pitch)
@@ -51,7 +72,7 @@ public partial class VoxelArenaGame
             var box = BodyBox.Of(crate);
             if (
                 at.Y >> 12 >= TerrainGenerator.Height
-                || IsSolidIn(box)
+                || landscape.IsSolidIn(box)
                 || TopOfBodies(box.Grown(-OverlapUnits)) is not null
             )
             {
@@ -82,7 +103,7 @@ public partial class VoxelArenaGame
             at = at with { Y = (int)top + CrateHalfUnits + StackGapUnits };
         }
         CheckReach(ctx, body, new BlockAt(cell.X, at.Y >> 12, cell.Z));
-        if (IsSolidIn(BodyBox.Of(Crate(at))))
+        if (landscape.IsSolidIn(BodyBox.Of(Crate(at))))
             ctx.Reject("There is no room.");
         ChargeCrate(ctx);
         Insert(ctx, NextBodyId(ctx), BodyKind.Crate, BlockKind.Planks, Crate(at));
@@ -104,7 +125,7 @@ public partial class VoxelArenaGame
             SweepLater(ctx);
     }
 
-    private void SweepLater(ReducerContext ctx)
+    private static void SweepLater(ReducerContext ctx)
     {
         if (ctx.IsPrediction || Sweeps.Contains(0))
             return;
@@ -115,10 +136,10 @@ public partial class VoxelArenaGame
 
     // The server's ids increase. Predicted ids are greater than all of them, and stay the same when a prediction
     // reruns.
-    private static ulong NextBodyId(ReducerContext ctx) =>
+    public static ulong NextBodyId(ReducerContext ctx) =>
         ctx.IsPrediction ? 1UL << 63 | ctx.Random.NextUInt64() >> 1 & ~0xFFUL : ctx.Transaction << 8;
 
-    private void Insert(ReducerContext ctx, ulong id, BodyKind kind, BlockKind block, RigidBody rigid)
+    public static void Insert(ReducerContext ctx, ulong id, BodyKind kind, BlockKind block, RigidBody rigid)
     {
         while (Bodies.Count >= BodiesMax)
             Bodies.Delete((BodiesByRubble(true).FirstOrDefault() ?? Bodies.Rows.First()).Id);
@@ -128,7 +149,7 @@ public partial class VoxelArenaGame
     }
 
     /// <summary>The highest point of the bodies that overlap a box; null if none does.</summary>
-    private long? TopOfBodies(in BodyBox box)
+    internal static long? TopOfBodies(in BodyBox box)
     {
         long? top = null;
         if (Bodies.Count == 0)
@@ -146,24 +167,7 @@ public partial class VoxelArenaGame
         return top;
     }
 
-    private bool IsSolidIn(in BodyBox box)
-    {
-        var voxels = Voxels;
-        for (var x = (int)(box.MinX >> 12); x <= (int)((box.MaxX - 1) >> 12); x++)
-        {
-            for (var z = (int)(box.MinZ >> 12); z <= (int)((box.MaxZ - 1) >> 12); z++)
-            {
-                for (var y = (int)(box.MinY >> 12); y <= (int)((box.MaxY - 1) >> 12); y++)
-                {
-                    if (VoxelWorld.Class(voxels.KindAt(x, y, z)) == VoxelClass.Solid)
-                        return true;
-                }
-            }
-        }
-        return false;
-    }
-
-    private void ChargeCrate(ReducerContext ctx)
+    private static void ChargeCrate(ReducerContext ctx)
     {
         var pace = PaceOf(ctx);
         StorePace(ctx, pace with { CratesUntil = BusyUntil(ctx, pace.CratesUntil, CrateCostMs, CrateBurstMs) });

@@ -3,12 +3,18 @@ using Egregore;
 using Egregore.Content;
 using Egregore.Npcs;
 using VoxelArena.Minds;
+using static VoxelArena.Creations;
+using static VoxelArena.Cues;
+using static VoxelArena.Fighting;
+using static VoxelArena.Progression;
+using static VoxelArena.VillageLife;
 
 namespace VoxelArena;
 
-// Quests. A player accepts a quest and collects its reward in a dialog. Clients never report progress: the server
-// detects it.
-public partial class VoxelArenaGame
+/// <summary>
+/// A player accepts a quest and collects its reward in a dialog. Clients never report progress: the server detects it.
+/// </summary>
+public sealed partial class Questing(Landscape landscape, Farming farming, Fighting fighting) : GameSystem
 {
     private const int VoteWeightMax = 10;
 
@@ -69,6 +75,13 @@ public partial class VoxelArenaGame
         public int StoneNeeded() => Steps.Where(step => step.Deed == Deed.Fetch).Sum(step => step.Count);
     }
 
+    /// <inheritdoc/>
+    protected override void OnLeave(ReducerContext ctx)
+    {
+        if (Errands.Find(ctx.Sender) is { } errand)
+            EndQuest(ctx, errand);
+    }
+
     [Reducer]
     private void AbandonQuest(ReducerContext ctx)
     {
@@ -97,7 +110,7 @@ public partial class VoxelArenaGame
         }
     }
 
-    private static T[] RoundRobin<T>(IEnumerable<T> rows, int count, long round) =>
+    public static T[] RoundRobin<T>(IEnumerable<T> rows, int count, long round) =>
         [.. rows.Skip((int)(round % (((count - 1) / WatchedMax) + 1)) * WatchedMax).Take(WatchedMax)];
 
     [YarnFunction]
@@ -121,15 +134,15 @@ public partial class VoxelArenaGame
     {
         var giver = ctx.TalkingTo();
         var quest = WorkOf(ctx, giver) ?? throw ctx.Reject("There is no work for you now.");
-        var (home, thing) = (ctx.PositionOf(giver)!.Value, StudioQuestOf(giver)?.Id ?? 0);
-        var site = FindSite(ctx, home, 32, 44);
+        var (home, thing) = (ctx.PositionOf(giver)!.Value, Settling.StudioQuestOf(giver)?.Id ?? 0);
+        var site = fighting.FindSite(ctx, home, 32, 44);
         ImmutableArray<QuestStep> steps =
         [
             .. quest.Steps,
             new(Deed.Return, 0, $"Go back to {NameOf(giver)}.", "", home),
         ];
         // Each step of a story from the studio has a site of its own.
-        var sites = steps.Select(step => step.At ?? (thing == 0 ? site : FindSite(ctx, home, 12, 28)));
+        var sites = steps.Select(step => step.At ?? (thing == 0 ? site : fighting.FindSite(ctx, home, 12, 28)));
         Advance(
             ctx,
             new Errand(
@@ -158,24 +171,24 @@ public partial class VoxelArenaGame
         {
             Stone = player.Stone - errand.StoneNeeded(),
             QuestsDone = player.QuestsDone + (errand.Thing == 0 ? 1 : 0),
-            WorksAtMs = isRepeatable ? ctx.WorldTimeMs + DayLengthMs : player.WorksAtMs,
+            WorksAtMs = isRepeatable ? ctx.WorldTimeMs + VillageLife.DayLengthMs : player.WorksAtMs,
         };
         Pay(ctx, player, errand.Gold, $"\"{errand.Title}\"");
         // Only the village's quests earn a vote in the studio: anybody can write an easy one.
         if (errand.Thing == 0)
             ctx.Establish(ctx.Sender, Math.Min(player.QuestsDone, VoteWeightMax));
         if (errand.Steps[0].Deed == Deed.Fence)
-            RaiseFence(ctx, VillagePlan.Fields.MinBy(plot => plot.Middle.DistanceTo(errand.Steps[0].At)));
+            farming.RaiseFence(ctx, VillagePlan.Fields.MinBy(plot => plot.Middle.DistanceTo(errand.Steps[0].At)));
         // A player with a full bag gets only the gold.
-        if (Things.Find(errand.Thing) is { } quest && BelongingsByOwner(ctx.Sender).Count < BagMax)
+        if (Things.Find(errand.Thing) is { } quest && BelongingsByOwner(ctx.Sender).Count < Creations.BagMax)
         {
             var (_, _, item, name) = PlainContent.Reward(quest.Creation, ctx.Random.NextUInt64());
-            AddToBag(ctx, new Belonging(ctx.Transaction, ctx.Sender, name, item));
+            Creations.AddToBag(ctx, new Belonging(ctx.Transaction, ctx.Sender, name, item));
         }
     }
 
     /// <summary>The quest that an NPC offers the sender. A player gets one repeatable quest a day.</summary>
-    private Quest? WorkOf(ReducerContext ctx, PeerId npc)
+    internal static Quest? WorkOf(ReducerContext ctx, PeerId npc)
     {
         var player = AdventurerOf(ctx.Sender);
         var isRested = ctx.WorldTimeMs >= player.WorksAtMs;
@@ -183,7 +196,7 @@ public partial class VoxelArenaGame
             return null;
         if (ctx.FindNpc(npc)?.Kind == "traveller")
             return isRested || player.QuestsDone < Quests.Count ? Quests.After(player.QuestsDone) : null;
-        return isRested && StudioQuestOf(npc) is { } quest ? ToDeeds(quest, NameOf(npc), quest.Id) : null;
+        return isRested && Settling.StudioQuestOf(npc) is { } quest ? ToDeeds(quest, NameOf(npc), quest.Id) : null;
     }
 
     /// <summary>A player writes the reward into such a quest, so the pay depends only on its steps.</summary>
@@ -224,7 +237,7 @@ public partial class VoxelArenaGame
                 Errands.Put(errand with { Pilgrim = pilgrim });
                 break;
             case Deed.Fence:
-                var gaps = Gaps().Select(gap => VillagePlan.At(gap.X + 0.5, gap.Z + 0.5)).ToArray();
+                var gaps = farming.Gaps().Select(gap => VillagePlan.At(gap.X + 0.5, gap.Z + 0.5)).ToArray();
                 if (gaps.Length == 0)
                     Advance(ctx, errand, hasArrived: true);
                 else if (gaps.MinBy(gap => VillagePlan.Across(here, gap)) is var nearest && nearest != step.At)
@@ -232,7 +245,7 @@ public partial class VoxelArenaGame
                 break;
             case Deed.Defend when distance <= AmbushBlocks && ctx.WorldTimeMs >= errand.AmbushAtMs:
                 var (before, untilMs) = (Creatures.Count, ctx.WorldTimeMs + AmbushMs);
-                SpawnGoblins(ctx, step.At, AmbushBlocks, step.Count - errand.Progress, untilMs);
+                fighting.SpawnGoblins(ctx, step.At, AmbushBlocks, step.Count - errand.Progress, untilMs);
                 if (Creatures.Count > before)
                     Errands.Put(errand with { AmbushAtMs = untilMs });
                 break;
@@ -240,10 +253,10 @@ public partial class VoxelArenaGame
     }
 
     /// <summary>Called before a player's change of a block is stored.</summary>
-    private void CountWork(ReducerContext ctx, BlockAt at, BlockKind kind)
+    public void CountWork(ReducerContext ctx, BlockAt at, BlockKind kind)
     {
         var (isDug, middle) = (kind == BlockKind.Air, Position.At(at.X + 0.5, at.Y, at.Z + 0.5));
-        if (isDug && YieldsStone(at) && AdventurerOf(ctx.Sender) is { Stone: < StoneMax } miner)
+        if (isDug && landscape.YieldsStone(at) && AdventurerOf(ctx.Sender) is { Stone: < StoneMax } miner)
             Save(miner with { Stone = miner.Stone + 1 });
         if (!isDug && Villages.Count > 0 && VillagePlan.PlotAt(at, margin: 1)?.Kind == PlotKind.Field)
             Save(AdventurerOf(ctx.Sender) with { HasHelped = true });
@@ -265,7 +278,7 @@ public partial class VoxelArenaGame
     }
 
     /// <summary>Stores a quest, at its next step if the current one is done.</summary>
-    private void Advance(ReducerContext ctx, Errand errand, bool hasArrived = false)
+    internal static void Advance(ReducerContext ctx, Errand errand, bool hasArrived = false)
     {
         var (player, step) = (AdventurerOf(errand.Player), errand.Next());
         if (hasArrived || (step.Count > 0 && ProgressOf(errand, player) >= step.Count))
@@ -283,7 +296,7 @@ public partial class VoxelArenaGame
         Save(player);
     }
 
-    private void EndQuest(ReducerContext ctx, Errand errand)
+    private static void EndQuest(ReducerContext ctx, Errand errand)
     {
         Errands.Delete(errand.Player);
         ctx.Despawn(errand.Pilgrim);
@@ -292,7 +305,7 @@ public partial class VoxelArenaGame
     private static int ProgressOf(Errand errand, Adventurer player) =>
         errand.Next().Deed == Deed.Fetch ? player.Stone : errand.Progress;
 
-    private static Objective ObjectiveOf(Errand errand, Adventurer player)
+    internal static Objective ObjectiveOf(Errand errand, Adventurer player)
     {
         var step = errand.Next();
         var (text, npc) = (errand.Texts[errand.Step], step.Deed == Deed.Return ? errand.Giver : default);

@@ -1,39 +1,20 @@
 using Egregore;
 using Egregore.Npcs;
 using VoxelArena.Minds;
+using static VoxelArena.Attendance;
+using static VoxelArena.Checks;
+using static VoxelArena.Cues;
+using static VoxelArena.Fighting;
+using static VoxelArena.Progression;
 
 namespace VoxelArena;
 
-// The village: its founding, its clock, its land, and its inhabitants' work.
-public partial class VoxelArenaGame
+/// <summary>The village: its founding, its clock, its land, and its inhabitants' work.</summary>
+public sealed partial class VillageLife(Landscape landscape, Farming farming) : GameSystem
 {
-    /// <summary>The number of crops when both fields are full.</summary>
-    public const int CropsMax = 16;
-
-    private const int DayLengthMs = 300_000;
+    public const int DayLengthMs = 300_000;
     private const int FirstHour = 7;
     private const int MendedBlocksMax = 48;
-    private const int CueBlocks = 32;
-
-    /// <summary>The kind of event that a cue reports.</summary>
-    public enum CueKind
-    {
-        Bought,
-        Paid,
-        Progress,
-        Struck,
-        Slain,
-        Hurt,
-        Fainted,
-        Ate,
-        Alarm,
-        Arrested,
-        Dusk,
-        Dawn,
-        Stolen,
-        Hammer,
-        Blast,
-    }
 
     /// <summary>The village. There is one row, with the key 0, or none in a world without a village.</summary>
     /// <param name="Id">Always 0.</param>
@@ -41,7 +22,7 @@ public partial class VoxelArenaGame
     /// <param name="DayMs">The length of a day and a night.</param>
     /// <param name="Smith">The smith, the target of the first objectives.</param>
     /// <param name="Traveller">A traveller, the target of later objectives.</param>
-    /// <param name="Crops">The number of crops in the fields, at most <see cref="CropsMax"/>.</param>
+    /// <param name="Crops">The number of crops in the fields, at most <see cref="Farming.CropsMax"/>.</param>
     /// <param name="IsNight">Whether the rules have begun the night.</param>
     /// <param name="RaidHour">The hour of the latest raid, counted from the first midnight.</param>
     /// <param name="Damaged">A bit for each of <see cref="VillagePlan.Plots"/> that a blast may have hit.</param>
@@ -73,14 +54,6 @@ public partial class VoxelArenaGame
         public bool IsNightAt(long timeMs) => HoursAt(timeMs) % 24 is >= 21 or < 5;
     }
 
-    /// <summary>An event for which the page plays a sound.</summary>
-    /// <param name="Kind">What has happened.</param>
-    /// <param name="At">Where it has happened.</param>
-    /// <param name="Who">The player or NPC that it has happened to, if any.</param>
-    /// <param name="Text">A sentence to show; may be empty.</param>
-    [Event]
-    public partial record Cue(CueKind Kind, Position At, PeerId Who, string Text);
-
     /// <summary>A new world gets a village.</summary>
     protected override void OnCreate(ReducerContext ctx) => ctx.Start(Calls.WantsVillage());
 
@@ -100,16 +73,16 @@ public partial class VoxelArenaGame
     {
         if (Villages.Count > 0)
             throw ctx.Reject("This world has a village already.");
-        var plots = VillagePlan.Plots.SelectMany(plot => plot.Blocks(Terrain, isNew: true));
+        var plots = VillagePlan.Plots.SelectMany(plot => plot.Blocks(landscape.Terrain, isNew: true));
         foreach (var (at, kind) in plots.Concat(VillagePlan.WellBlocks()))
         {
-            if (KindAt(at) != kind)
-                SetVillageBlock(ctx, at, kind);
+            if (landscape.KindAt(at) != kind)
+                landscape.SetVillageBlock(ctx, at, kind);
         }
 
         var (smith, traveller) = SpawnVillagers(ctx);
         var midnightMs = ctx.WorldTimeMs - (FirstHour * DayLengthMs / 24);
-        Villages.Insert(new Village(0, midnightMs, DayLengthMs, smith, traveller, CropsMax));
+        Villages.Insert(new Village(0, midnightMs, DayLengthMs, smith, traveller, Farming.CropsMax));
         foreach (var player in Players.Rows.Where(player => player.Online))
             Save(AdventurerOf(player.Peer));
     }
@@ -160,16 +133,17 @@ public partial class VoxelArenaGame
         if ((uint)index >= VillagePlan.Plots.Length || VillagePlan.Plots[index].Porch.DistanceTo(ctx.Here) > 4)
             throw ctx.Reject("That is too far away.");
         var (plot, left) = (VillagePlan.Plots[index], MendedBlocksMax);
-        var hasSeeds = Crops(ctx) < CropsMax - LostCrops(ctx) + SeedsPerDay;
-        foreach (var (at, kind) in plot.Blocks(Terrain, isNew: false))
+        var hasSeeds = Farming.Crops(ctx) < Farming.CropsMax - Farming.LostCrops(ctx) + Farming.SeedsPerDay;
+        foreach (var (at, kind) in plot.Blocks(landscape.Terrain, isNew: false))
         {
-            if (left <= 0 || KindAt(at) == kind || (kind == BlockKind.Leaves && !hasSeeds) || IsOccupied(ctx, at))
+            var lacksSeed = kind == BlockKind.Leaves && !hasSeeds;
+            if (left <= 0 || landscape.KindAt(at) == kind || lacksSeed || IsOccupied(ctx, at))
                 continue;
-            SetVillageBlock(ctx, at, kind);
+            landscape.SetVillageBlock(ctx, at, kind);
             left -= kind == BlockKind.Leaves ? MendedBlocksMax : 1;
         }
 
-        CountCrops();
+        farming.CountCrops();
         if (left < MendedBlocksMax)
             EmitSound(ctx, CueKind.Hammer, ctx.Sender);
         else if (Villages.Find(0) is { } village && (village.Damaged & (1 << index)) != 0)
@@ -197,17 +171,17 @@ public partial class VoxelArenaGame
             throw ctx.Reject("A villager can escape only to a house or to the plaza.");
         ctx.Log.Info($"{npc.Name} was trapped at {ctx.Here}.");
         var feet = new BlockAt(to.RawX >> 8, to.RawY >> 8, to.RawZ >> 8);
-        while (IsSolid(feet) || IsSolid(feet with { Y = feet.Y + 1 }))
+        while (landscape.IsSolid(feet) || landscape.IsSolid(feet with { Y = feet.Y + 1 }))
             feet = feet with { Y = feet.Y + 1 };
         ctx.Teleport(ctx.Sender, Position.At(feet.X + 0.5, feet.Y, feet.Z + 0.5));
     }
 
     /// <summary>Rejects a player's change of a block that belongs to the village.</summary>
-    private void CheckVillageBlock(ReducerContext ctx, BlockAt at, BlockKind kind)
+    public void CheckVillageBlock(ReducerContext ctx, BlockAt at, BlockKind kind)
     {
         if (Villages.Count == 0)
             return;
-        var isMined = kind == BlockKind.Air && YieldsStone(at);
+        var isMined = kind == BlockKind.Air && landscape.YieldsStone(at);
         var isQuarried = isMined && at.Y >= VillagePlan.Floor;
         var isProtected = VillagePlan.IsPlaza(at) || VillagePlan.PlotAt(at) is not null;
         if (isProtected && kind != BlockKind.Air && VillagePlan.PlotAt(at, margin: 2)?.Kind == PlotKind.Field)
@@ -220,37 +194,5 @@ public partial class VoxelArenaGame
             throw ctx.Reject("Stone needs a pickaxe. The smith sells them.");
     }
 
-    /// <summary>Placing is free, so stone that a player has placed is worth nothing.</summary>
-    private bool YieldsStone(BlockAt at) =>
-        Villages.Count > 0 && KindAt(at) == BlockKind.Stone && (Blocks.Find(at.Packed)?.By ?? default) == default;
-
-    private bool IsBlastProof(BlockAt at) => Villages.Count > 0 && VillagePlan.IsPlaza(at);
-
-    private void SetVillageBlock(ReducerContext ctx, BlockAt at, BlockKind kind)
-    {
-        if (kind == Terrain.At(at.X, at.Y, at.Z))
-            Blocks.Delete(at.Packed);
-        else
-            Blocks.Put(new Block(at.Packed, kind, By: default, ctx.WorldTimeMs));
-    }
-
-    /// <summary>An NPC calls the same reducers as a player, so a reducer for NPCs has to refuse players.</summary>
-    private static void RequireNpc(ReducerContext ctx, params string[] kinds)
-    {
-        if (!kinds.Contains(ctx.FindNpc(ctx.Sender)?.Kind))
-            throw ctx.Reject("You are not allowed to do that.");
-    }
-
-    /// <summary>Emits a sound cue for everyone near a player or an NPC.</summary>
-    private static void EmitSound(ReducerContext ctx, CueKind kind, PeerId source)
-    {
-        if (ctx.PositionOf(source) is { } at)
-            ctx.Emit(new Cue(kind, at, source, ""), at, CueBlocks);
-    }
-
-    private static void Notify(ReducerContext ctx, PeerId player, CueKind kind, string text)
-    {
-        if (ctx.PositionOf(player) is { } at)
-            ctx.Emit(new Cue(kind, at, player, text), to: player);
-    }
+    public static bool IsBlastProof(BlockAt at) => Villages.Count > 0 && VillagePlan.IsPlaza(at);
 }

@@ -1,7 +1,7 @@
 using Egregore;
 using Egregore.Voxels;
 using VoxelArena.Terrain;
-using static VoxelArena.VoxelArenaGame;
+using static VoxelArena.Landscape;
 
 namespace VoxelArena;
 

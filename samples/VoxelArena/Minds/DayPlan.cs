@@ -1,5 +1,5 @@
 using Egregore;
-using static VoxelArena.VoxelArenaGame;
+using static VoxelArena.VillageLife;
 
 namespace VoxelArena.Minds;
 

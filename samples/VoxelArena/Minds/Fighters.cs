@@ -1,7 +1,9 @@
 using Egregore;
 using Egregore.Npcs;
 using Egregore.Voxels;
-using static VoxelArena.VoxelArenaGame;
+using static VoxelArena.Fighting;
+using static VoxelArena.Law;
+using static VoxelArena.VillageLife;
 
 namespace VoxelArena.Minds;
 
@@ -18,7 +20,7 @@ internal sealed class Guard : NpcKind
 
         Goal(
             "chase",
-            npc => OutlawOf(npc) is not { } outlaw || (npc.WalkTo(outlaw.At) && npc.Call(Calls.Arrest(outlaw.Id))),
+            npc => OutlawOf(npc) is not { } outlaw || (npc.WalkTo(outlaw.At) && npc.Call(Law.Calls.Arrest(outlaw.Id))),
             weight: 3,
             [seesOutlaw]
         );
@@ -26,12 +28,12 @@ internal sealed class Guard : NpcKind
             "fight",
             npc =>
                 GoblinOf(npc) is not { } goblin
-                || (npc.WalkTo(goblin.At, within: 2) && npc.Call(Calls.Strike(goblin.Id)) && npc.Wait(1)),
+                || (npc.WalkTo(goblin.At, within: 2) && npc.Call(Fighting.Calls.Strike(goblin.Id)) && npc.Wait(1)),
             weight: 2,
             [seesGoblin]
         );
         Goal("patrol", npc => npc.WalkTo(npc.Home, within: 4) && npc.Wander(npc.Home, 2) && npc.Wait(4));
-        Goal("escape", npc => npc.Call(Calls.Escape(npc.Home)), weight: 0.01);
+        Goal("escape", npc => npc.Call(VillageLife.Calls.Escape(npc.Home)), weight: 0.01);
         AdjustInput<VoxelInput>(
             (npc, input) => npc.Goal == "chase" ? input with { Buttons = input.Buttons | MoveButtons.Sprint } : input
         );
@@ -72,7 +74,7 @@ internal sealed class Goblin : NpcKind
             );
             Goal(
                 $"raid field {index + 1}",
-                npc => npc.WalkTo(plot.Middle, within: 1.2) && npc.Wait(6) && npc.Call(Calls.Steal()),
+                npc => npc.WalkTo(plot.Middle, within: 1.2) && npc.Wait(6) && npc.Call(Farming.Calls.Steal()),
                 weight: 2,
                 [raids, isTarget]
             );
@@ -96,6 +98,8 @@ internal sealed class Goblin : NpcKind
             return true;
         return npc.WalkTo(prey.At, within: 1.3)
             && npc.Wait(0.5)
-            && (prey.At.DistanceTo(npc.Here) > BiteBlocks || (npc.Call(Calls.Bite(prey.Id)) && npc.Wait(0.75)));
+            && (
+                prey.At.DistanceTo(npc.Here) > BiteBlocks || (npc.Call(Fighting.Calls.Bite(prey.Id)) && npc.Wait(0.75))
+            );
     }
 }

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using Egregore;
 using Egregore.Npcs;
-using static VoxelArena.VoxelArenaGame;
+using static VoxelArena.Creations;
+using static VoxelArena.VillageLife;
 
 namespace VoxelArena.Minds;
 
@@ -26,9 +27,9 @@ internal abstract class Villager : NpcKind
     {
         ThinkMs = 500;
         Hosts = NpcHosts.Anyone;
-        Allow(nameof(Calls.Mend), perMinute: 20);
-        Allow(nameof(Calls.Hammer), perMinute: 30);
-        Allow(nameof(Calls.Escape), perMinute: 20);
+        Allow(nameof(VillageLife.Calls.Mend), perMinute: 20);
+        Allow(nameof(VillageLife.Calls.Hammer), perMinute: 30);
+        Allow(nameof(VillageLife.Calls.Escape), perMinute: 20);
 
         // Facts are sensed in order, so the later ones see the new plan.
         Fact("has replanned", npc => npc.Random.Chance(ThinkMs, ReplanMeanMs) && Replan(npc, job, workplace));
@@ -39,13 +40,15 @@ internal abstract class Villager : NpcKind
             PlannedGoal(errand.Name, npc => Run(npc, errand), weight: 1.5);
         Goal(job, work, weight: 1, [Fact("may work", npc => !IsNight(npc) || !Intends(npc, "sleep"))]);
         // This goal runs only when all others have failed.
-        Goal("escape", npc => npc.Call(Calls.Escape(IsNight(npc) ? npc.Home : VillagePlan.Refuge)), 0.01);
+        Goal("escape", npc => npc.Call(VillageLife.Calls.Escape(IsNight(npc) ? npc.Home : VillagePlan.Refuge)), 0.01);
     }
 
     public static bool IsNight(Mind npc) => npc.Find<Village>(0)?.IsNightAt(npc.TimeMs) ?? false;
 
     protected static bool Mend(Mind npc, Plot plot, double seconds) =>
-        npc.WalkTo(plot.Porch, within: 1) && npc.Wait(seconds) && npc.Call(Calls.Mend(VillagePlan.Plots.IndexOf(plot)));
+        npc.WalkTo(plot.Porch, within: 1)
+        && npc.Wait(seconds)
+        && npc.Call(VillageLife.Calls.Mend(VillagePlan.Plots.IndexOf(plot)));
 
     private static bool Replan(Mind npc, string job, Position workplace)
     {
@@ -79,7 +82,7 @@ internal abstract class Villager : NpcKind
 internal sealed class Smith()
     : Villager("forge", VillagePlan.Smithy.Porch, npc =>
         npc.WalkTo(VillagePlan.Smithy.Porch, within: 0.5)
-        && npc.Call(Calls.Hammer())
+        && npc.Call(VillageLife.Calls.Hammer())
         && npc.Wait(1)
         && npc.WalkTo(VillagePlan.At(-3.5, -9.5), within: 0.5)
         && npc.Wait(1)
@@ -142,7 +145,7 @@ internal sealed class Settler : NpcKind
         Goal("sleep", npc => npc.WalkTo(npc.Home) && npc.Wait(10), weight: 3, [night]);
         Goal("find company", wants: [!lonely], weight: 2, [isLocal, !night]);
         Goal("stroll", npc => npc.WalkTo(npc.Home, 8) && npc.Wander(npc.Home, 5) && npc.Wait(5), 1, [!night]);
-        Goal("escape", npc => npc.Call(Calls.Escape(npc.Home)), weight: 0.01);
+        Goal("escape", npc => npc.Call(VillageLife.Calls.Escape(npc.Home)), weight: 0.01);
     }
 }
 
@@ -155,7 +158,11 @@ internal sealed class Pilgrim : NpcKind
     {
         Sight = 24;
         Goal("follow", npc => LeaderOf(npc) is not { } at || npc.WalkTo(at, within: 2.5));
-        Goal("escape", npc => LeaderOf(npc) is not { } at || (npc.Wait(2) && npc.Call(Calls.Escape(at))), 0.01);
+        Goal(
+            "escape",
+            npc => LeaderOf(npc) is not { } at || (npc.Wait(2) && npc.Call(VillageLife.Calls.Escape(at))),
+            0.01
+        );
     }
 
     private static Position? LeaderOf(Mind npc) =>

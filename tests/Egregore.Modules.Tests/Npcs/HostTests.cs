@@ -127,7 +127,7 @@ public sealed class HostTests
         Assert.Equal(0, WrongAnswers(world));
 
         Falsify(helper, decision =>
-            [decision with { Calls = [Request(VoxelArena.VoxelArenaGame.Calls.Escape(Position.At(90, 40, 90)))] }]
+            [decision with { Calls = [Request(VoxelArena.VillageLife.Calls.Escape(Position.At(90, 40, 90)))] }]
         );
         world.AdvanceUntil(() => world.Status(hosted[0].Id).Problem.Contains("only to a house"), secondsMax: 5);
     }

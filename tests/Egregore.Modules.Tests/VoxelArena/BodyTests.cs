@@ -3,7 +3,8 @@ using Egregore;
 using Egregore.Physics;
 using Egregore.Voxels;
 using VoxelArena.Terrain;
-using static VoxelArena.VoxelArenaGame;
+using static VoxelArena.Blasting;
+using static VoxelArena.LooseBodies;
 
 namespace VoxelArena.Tests;
 
@@ -192,15 +193,15 @@ public sealed class BodyTests : IDisposable
     {
         using var remote = new BodyWorld();
         remote.Follow();
-        Assert.NotNull(remote.Cache.Act(Calls.ThrowCrate(0, 0), remote.Now));
-        var shown = Assert.Single(remote.Cache.Db.Table<VoxelArenaGame.Body, ulong>().Rows);
+        Assert.NotNull(remote.Cache.Act(LooseBodies.Calls.ThrowCrate(0, 0), remote.Now));
+        var shown = Assert.Single(remote.Cache.Db.Table<LooseBodies.Body, ulong>().Rows);
         Assert.True(shown.Id >> 63 == 1);
         // Another call reruns the prediction, and the crate keeps its id.
-        Assert.NotNull(remote.Cache.Act(Calls.DigBlock(1, Floor - 1, 1), remote.Now));
-        Assert.NotNull(remote.Cache.Db.Table<VoxelArenaGame.Body, ulong>().Find(shown.Id));
+        Assert.NotNull(remote.Cache.Act(Digging.Calls.DigBlock(1, Floor - 1, 1), remote.Now));
+        Assert.NotNull(remote.Cache.Db.Table<LooseBodies.Body, ulong>().Find(shown.Id));
         Assert.Equal("", remote.Throw(0, 0));
         remote.Answer(1);
-        var replicated = Assert.Single(remote.Cache.Db.Table<VoxelArenaGame.Body, ulong>().Rows);
+        var replicated = Assert.Single(remote.Cache.Db.Table<LooseBodies.Body, ulong>().Rows);
         Assert.Equal(shown with { Id = replicated.Id }, replicated);
         Assert.True(replicated.Id >> 63 == 0);
     }

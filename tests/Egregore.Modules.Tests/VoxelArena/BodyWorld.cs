@@ -6,7 +6,7 @@ using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
 using Egregore.World.Journal;
-using static VoxelArena.VoxelArenaGame;
+using static VoxelArena.Landscape;
 
 namespace VoxelArena.Tests;
 
@@ -42,37 +42,37 @@ internal sealed class BodyWorld : ITransactorOutput, IDisposable
     /// <summary>Ann's spawn state.</summary>
     public MoveState Feet { get; } = VoxelArenaGame.Spawn(Ann);
 
-    public Table<VoxelArenaGame.Body, ulong> Rows => Transactor.Db.Table<VoxelArenaGame.Body, ulong>();
+    public Table<LooseBodies.Body, ulong> Rows => Transactor.Db.Table<LooseBodies.Body, ulong>();
 
     public Table<Block, ulong> Blocks => Transactor.Db.Table<Block, ulong>();
 
-    public List<VoxelArenaGame.Body> Bodies => [.. Rows.Rows];
+    public List<LooseBodies.Body> Bodies => [.. Rows.Rows];
 
-    public VoxelArenaGame.Body? Find(ulong id) => Rows.Find(id);
+    public LooseBodies.Body? Find(ulong id) => Rows.Find(id);
 
     public BlockKind KindAt(BlockAt at) => new VoxelWorld(Game.Terrain, Blocks).KindAt(at.X, at.Y, at.Z);
 
     /// <summary>Sets Ann's state on the server.</summary>
     public void SetState(in MoveState body) => Transactor.Simulation.Avatars.Set(Ann, Bytes(body));
 
-    public string Throw(ushort yaw, sbyte pitch) => Run(Calls.ThrowCrate(yaw, pitch));
+    public string Throw(ushort yaw, sbyte pitch) => Run(LooseBodies.Calls.ThrowCrate(yaw, pitch));
 
     public string Stack(BlockAt at, int times = 1)
     {
         var text = "";
         for (var i = 0; i < times && text.Length == 0; i++)
         {
-            text = Run(Calls.PlaceCrate(at.X, at.Y, at.Z));
+            text = Run(LooseBodies.Calls.PlaceCrate(at.X, at.Y, at.Z));
         }
 
         return text;
     }
 
-    public string Blast(BlockAt at, byte radius) => Run(Calls.Blast(at.X, at.Y, at.Z, radius));
+    public string Blast(BlockAt at, byte radius) => Run(Blasting.Calls.Blast(at.X, at.Y, at.Z, radius));
 
-    public string Place(BlockAt at) => Run(Calls.PlaceBlock(at.X, at.Y, at.Z, BlockKind.Bricks));
+    public string Place(BlockAt at) => Run(Digging.Calls.PlaceBlock(at.X, at.Y, at.Z, BlockKind.Bricks));
 
-    public string Dig(BlockAt at) => Run(Calls.DigBlock(at.X, at.Y, at.Z));
+    public string Dig(BlockAt at) => Run(Digging.Calls.DigBlock(at.X, at.Y, at.Z));
 
     /// <summary>Answers a query from the server's own rows.</summary>
     public T Query<T>(string query, byte[] arguments)

@@ -1,4 +1,7 @@
-using static VoxelArena.VoxelArenaGame;
+using static VoxelArena.Cues;
+using static VoxelArena.Farming;
+using static VoxelArena.Fighting;
+using static VoxelArena.Progression;
 using Npc = Egregore.Npcs.NpcsModule.Npc;
 
 namespace VoxelArena.Tests;

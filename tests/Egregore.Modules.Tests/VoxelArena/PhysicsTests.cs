@@ -3,7 +3,7 @@ using Egregore.Testing;
 using Egregore.World;
 using Egregore.World.Journal;
 using VoxelArena.Terrain;
-using static VoxelArena.VoxelArenaGame;
+using static VoxelArena.LooseBodies;
 
 namespace VoxelArena.Tests;
 
@@ -21,19 +21,19 @@ public sealed class PhysicsTests(Xunit.Abstractions.ITestOutputHelper output)
     {
         var ann = _world.Join("Ann");
         var (x, z) = ((int)Math.Floor(ann.Position.X) + 2, (int)Math.Floor(ann.Position.Z));
-        ann.Call(Calls.PlaceCrate(x, Floor, z));
+        ann.Call(LooseBodies.Calls.PlaceCrate(x, Floor, z));
         Settle();
-        ann.Call(Calls.DigBlock(x, Floor - 1, z));
+        ann.Call(Digging.Calls.DigBlock(x, Floor - 1, z));
         Settle();
-        Assert.Equal(Floor - 0.55, _world.Rows<VoxelArenaGame.Body>()[0].Rigid.At.Y, 0.03);
+        Assert.Equal(Floor - 0.55, _world.Rows<LooseBodies.Body>()[0].Rigid.At.Y, 0.03);
 
-        ann.Call(Calls.Blast(x, Floor - 1, z - 12, 3));
+        ann.Call(Blasting.Calls.Blast(x, Floor - 1, z - 12, 3));
         Settle();
         _world.Advance(seconds: 25);
-        Assert.True(_world.Rows<VoxelArenaGame.Body>().Count > 10);
+        Assert.True(_world.Rows<LooseBodies.Body>().Count > 10);
         _world.Advance(seconds: 30);
 
-        Assert.Equal(BodyKind.Crate, Assert.Single(_world.Rows<VoxelArenaGame.Body>()).Kind);
+        Assert.Equal(BodyKind.Crate, Assert.Single(_world.Rows<LooseBodies.Body>()).Kind);
         Assert.Empty(_world.Log);
         var report = JournalReplay.Run(_world.World(null).Transactor.Definition, _world.Journal(""));
         Assert.True(report.IsEqual, string.Join('\n', report.Mismatches));
@@ -43,15 +43,15 @@ public sealed class PhysicsTests(Xunit.Abstractions.ITestOutputHelper output)
     public void A_frame_of_two_hundred_flying_bodies_is_small_and_gives_the_servers_positions()
     {
         var ann = _world.Join("Ann");
-        ann.Call(Calls.Blast(0, Floor - 1, 14, 4));
-        ann.Call(Calls.Blast(0, Floor - 1, -14, 4));
-        _world.AdvanceUntil(() => ann.Rows<VoxelArenaGame.Body>().All(body => body.Rigid.MovedAtMs > 0));
+        ann.Call(Blasting.Calls.Blast(0, Floor - 1, 14, 4));
+        ann.Call(Blasting.Calls.Blast(0, Floor - 1, -14, 4));
+        _world.AdvanceUntil(() => ann.Rows<LooseBodies.Body>().All(body => body.Rigid.MovedAtMs > 0));
         var (bytes, moves) = (ann.ClientCore.Stats.ServerBytesIn, 0);
         for (var frame = 0; frame < 8; frame++)
         {
-            var last = ann.Rows<VoxelArenaGame.Body>().Max(body => body.Rigid.MovedAtMs);
-            _world.AdvanceUntil(() => ann.Rows<VoxelArenaGame.Body>().Any(body => body.Rigid.MovedAtMs > last));
-            moves += ann.Rows<VoxelArenaGame.Body>().Count(body => body.Rigid.MovedAtMs > last);
+            var last = ann.Rows<LooseBodies.Body>().Max(body => body.Rigid.MovedAtMs);
+            _world.AdvanceUntil(() => ann.Rows<LooseBodies.Body>().Any(body => body.Rigid.MovedAtMs > last));
+            moves += ann.Rows<LooseBodies.Body>().Count(body => body.Rigid.MovedAtMs > last);
         }
 
         bytes = ann.ClientCore.Stats.ServerBytesIn - bytes;
@@ -60,13 +60,13 @@ public sealed class PhysicsTests(Xunit.Abstractions.ITestOutputHelper output)
         // Sent whole, they take 31,000 bytes and more.
         Assert.InRange(bytes * 200 / moves, 1, 12_500);
         Settle();
-        Assert.Equal(_world.Rows<VoxelArenaGame.Body>(), ann.Rows<VoxelArenaGame.Body>());
+        Assert.Equal(_world.Rows<LooseBodies.Body>(), ann.Rows<LooseBodies.Body>());
     }
 
     private void Settle()
     {
         _world.Advance(seconds: 0.5);
-        _world.AdvanceUntil(() => _world.Rows<VoxelArenaGame.Body>().All(body => body.Rigid.IsAsleep), secondsMax: 15);
+        _world.AdvanceUntil(() => _world.Rows<LooseBodies.Body>().All(body => body.Rigid.IsAsleep), secondsMax: 15);
         _world.Advance(seconds: 0.5);
     }
 }

@@ -3,7 +3,10 @@ using Egregore.Content;
 using Egregore.Content.Sharing;
 using Egregore.Wire;
 using Xunit.Abstractions;
-using static VoxelArena.VoxelArenaGame;
+using static VoxelArena.Creations;
+using static VoxelArena.Farming;
+using static VoxelArena.Landscape;
+using static VoxelArena.Settling;
 using Npc = Egregore.Npcs.NpcsModule.Npc;
 
 namespace VoxelArena.Tests;
@@ -60,7 +63,11 @@ public sealed class QuestTests(ITestOutputHelper output)
     {
         var world = new VillageWorld();
         world.Put(10.5, 4.5);
-        Assert.StartsWith("Stone needs a pickaxe", world.Refusal(Calls.DigBlock(13, 21, 6)), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Stone needs a pickaxe",
+            world.Refusal(Digging.Calls.DigBlock(13, 21, 6)),
+            StringComparison.Ordinal
+        );
         world.Say("Mira", "Buy a pickaxe", "Goodbye");
 
         // Stone that is put back into its hole yields nothing the second time.
@@ -88,7 +95,7 @@ public sealed class QuestTests(ITestOutputHelper output)
         Assert.All([10, 13], z =>
             Assert.EndsWith(
                 "Aim at its top.",
-                world.Refusal(Calls.PlaceBlock(z == 10 ? 7 : 8, 21, z, BlockKind.Dirt)),
+                world.Refusal(Digging.Calls.PlaceBlock(z == 10 ? 7 : 8, 21, z, BlockKind.Dirt)),
                 StringComparison.Ordinal
             )
         );
@@ -105,7 +112,7 @@ public sealed class QuestTests(ITestOutputHelper output)
         world.Advance(seconds: 0.5);
         Assert.Equal((1, 1), (world.Goal.Progress, world.Goal.At!.Value.DistanceTo(VillagePlan.At(7.5, 11.5))));
 
-        world.Ada.Call(Calls.AbandonQuest());
+        world.Ada.Call(Questing.Calls.AbandonQuest());
         Assert.Equal((16, false), (world.Purse.Gold, world.Goal.IsQuest));
     }
 
@@ -151,7 +158,7 @@ public sealed class QuestTests(ITestOutputHelper output)
         var world = new VillageWorld(hasVillage: false);
         Assert.Empty(world.Rows<Block>());
         Bring(AssetDataType.Character, "class:bard");
-        var (character, npc) = (world.Rows<VoxelArenaGame.Thing>()[0], Assert.Single(world.Ada.Rows<Npc>()));
+        var (character, npc) = (world.Rows<Creations.Thing>()[0], Assert.Single(world.Ada.Rows<Npc>()));
         Assert.Equal("settler", npc.Kind);
         world.Say(npc.Name);
         Assert.Contains(character.Name.Split(' ')[0], world.Talk.Speakers);
@@ -176,17 +183,19 @@ public sealed class QuestTests(ITestOutputHelper output)
         Assert.Equal(3, world.Rows<Npc>().Count(one => one.Kind == "guard"));
         Assert.StartsWith(
             "You have brought 4",
-            world.Refusal(Calls.PutThing(character.Creation)),
+            world.Refusal(Creations.Calls.PutThing(character.Creation)),
             StringComparison.Ordinal
         );
-        world.Ada.Call(Calls.RemoveThing(character.Id));
+        world.Ada.Call(Creations.Calls.RemoveThing(character.Id));
         world.Advance(seconds: 0.5);
-        Assert.Equal((3, 3), (world.Rows<Npc>().Count, world.Rows<VoxelArenaGame.Thing>().Count));
+        Assert.Equal((3, 3), (world.Rows<Npc>().Count, world.Rows<Creations.Thing>().Count));
         world.AssertSound();
 
         void Bring(AssetDataType kind, string tag)
         {
-            world.Ada.Call(Calls.PutThing(ContentGenerator.Make(new Recipe(kind, 3) { Wanted = [tag] }).ToArray()));
+            world.Ada.Call(
+                Creations.Calls.PutThing(ContentGenerator.Make(new Recipe(kind, 3) { Wanted = [tag] }).ToArray())
+            );
             world.Advance(seconds: 0.5);
         }
     }
@@ -215,12 +224,18 @@ public sealed class QuestTests(ITestOutputHelper output)
         else if (goal.Text.StartsWith("Dig stone", StringComparison.Ordinal))
         {
             world.Put(11.5, 7.5);
-            Try(Enumerable.Range(0, 18).Select(i => Calls.DigBlock(13 + (i / 6), 21 + (i & 1), 6 + (i / 2 % 3))));
+            Try(
+                Enumerable.Range(0, 18).Select(i => Digging.Calls.DigBlock(13 + (i / 6), 21 + (i & 1), 6 + (i / 2 % 3)))
+            );
         }
         else if (goal.Title == "A higher fence")
         {
             world.Put(VillagePlan.Fields[1].Middle);
-            Try(VillagePlan.Fields[1].FenceTops.Select(top => Calls.PlaceBlock(top.X, top.Y, top.Z, BlockKind.Dirt)));
+            Try(
+                VillagePlan
+                    .Fields[1]
+                    .FenceTops.Select(top => Digging.Calls.PlaceBlock(top.X, top.Y, top.Z, BlockKind.Dirt))
+            );
         }
         else
         {
@@ -228,9 +243,9 @@ public sealed class QuestTests(ITestOutputHelper output)
             if (goal.Text.StartsWith("Def", StringComparison.Ordinal))
                 world.Fight(IsDone);
             else if (goal.Text.StartsWith("Dig", StringComparison.Ordinal))
-                Try(spots.Select(spot => Calls.DigBlock(spot.X, spot.Y - 1, spot.Z)));
+                Try(spots.Select(spot => Digging.Calls.DigBlock(spot.X, spot.Y - 1, spot.Z)));
             else if (goal.Count > 0)
-                Try(spots.Select(spot => Calls.PlaceBlock(spot.X, spot.Y, spot.Z, BlockKind.Cobble)));
+                Try(spots.Select(spot => Digging.Calls.PlaceBlock(spot.X, spot.Y, spot.Z, BlockKind.Cobble)));
         }
 
         world.AdvanceUntil(IsDone, secondsMax: 10);

@@ -5,6 +5,8 @@ using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
 using VoxelArena.Terrain;
+using static VoxelArena.Attendance;
+using static VoxelArena.Landscape;
 using static VoxelArena.VoxelArenaGame;
 
 namespace VoxelArena.Tests;
@@ -142,7 +144,7 @@ public sealed class ReducerTests : ITransactorOutput
     public void A_name_must_be_readable(string wish, string? name, string reason)
     {
         var before = Player(Ann).Name;
-        var outcome = _transactor.Run(Calls.SetName(wish, 0), Ann, _now);
+        var outcome = _transactor.Run(Attendance.Calls.SetName(wish, 0), Ann, _now);
         Assert.Equal(reason, outcome.Text);
         Assert.Equal(name ?? before, Player(Ann).Name);
     }
@@ -151,7 +153,7 @@ public sealed class ReducerTests : ITransactorOutput
     public void A_returning_player_has_the_same_name_and_colour()
     {
         var session = _transactor.Sessions.Open(Bob, 0, _now).Session;
-        _transactor.Run(Calls.SetName("Bob", 0x00FF00), Bob, _now);
+        _transactor.Run(Attendance.Calls.SetName("Bob", 0x00FF00), Bob, _now);
         _transactor.Sessions.Disconnected(session, _now);
         _transactor.Tick(_now += 120_000);
         Assert.False(Player(Bob).Online);
@@ -208,7 +210,7 @@ public sealed class ReducerTests : ITransactorOutput
     }
 
     private string Place(BlockAt at, BlockKind kind = BlockKind.Planks) =>
-        _transactor.Run(Calls.PlaceBlock(at.X, at.Y, at.Z, kind), Ann, _now).Text;
+        _transactor.Run(Digging.Calls.PlaceBlock(at.X, at.Y, at.Z, kind), Ann, _now).Text;
 
-    private string Dig(BlockAt at) => _transactor.Run(Calls.DigBlock(at.X, at.Y, at.Z), Ann, _now).Text;
+    private string Dig(BlockAt at) => _transactor.Run(Digging.Calls.DigBlock(at.X, at.Y, at.Z), Ann, _now).Text;
 }

@@ -3,7 +3,8 @@ using Egregore.Content;
 using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
-using static VoxelArena.VoxelArenaGame;
+using static VoxelArena.Construction;
+using static VoxelArena.Creations;
 
 namespace VoxelArena.Tests;
 
@@ -32,13 +33,13 @@ public sealed class ThingTests : IDisposable
         Assert.Equal((_world.Feet.X, _world.Feet.Y, _world.Feet.Z), (asset.At.X, asset.At.Y, asset.At.Z));
         Assert.Equal(bow, asset.Creation.ToArray());
 
-        Assert.Equal("", Run(Calls.TakeThing(asset.Id), Bob));
-        Assert.Equal("Somebody was faster.", Run(Calls.TakeThing(asset.Id)));
+        Assert.Equal("", Run(Creations.Calls.TakeThing(asset.Id), Bob));
+        Assert.Equal("Somebody was faster.", Run(Creations.Calls.TakeThing(asset.Id)));
         Assert.Empty(PlacedAssets.Rows);
         Assert.Equal(Bob, Assert.Single(Belongings.Rows).Owner);
 
-        Assert.Equal("You do not have that.", Run(Calls.DropThing(asset.Id)));
-        Assert.Equal("", Run(Calls.DropThing(asset.Id), Bob));
+        Assert.Equal("You do not have that.", Run(Creations.Calls.DropThing(asset.Id)));
+        Assert.Equal("", Run(Creations.Calls.DropThing(asset.Id), Bob));
         Assert.Equal((asset.Id, Bob), (Assert.Single(PlacedAssets.Rows).Id, Assert.Single(PlacedAssets.Rows).Maker));
         Assert.True(_world.Replay().IsEqual);
     }
@@ -47,15 +48,15 @@ public sealed class ThingTests : IDisposable
     public void A_player_cannot_take_a_distant_item_or_a_character_or_overfill_its_bag()
     {
         Assert.Equal("", Put(GenerateAsset(AssetDataType.Character)));
-        Assert.Equal("Only items can be taken.", Run(Calls.TakeThing(PlacedAssets.Rows.First().Id), Bob));
+        Assert.Equal("Only items can be taken.", Run(Creations.Calls.TakeThing(PlacedAssets.Rows.First().Id), Bob));
         for (ulong seed = 0; seed <= BagMax; seed++)
         {
             Assert.Equal("", Put(GenerateAsset(AssetDataType.Item, seed)));
             var item = PlacedAssets.Rows.Last().Id;
             SetState(Bob, MoveState.AtBlock(30, 21, 0));
-            Assert.Equal("That is too far away.", Run(Calls.TakeThing(item), Bob));
+            Assert.Equal("That is too far away.", Run(Creations.Calls.TakeThing(item), Bob));
             SetState(Bob, _world.Feet);
-            Assert.Equal(seed < BagMax ? "" : "Your bag is full.", Run(Calls.TakeThing(item), Bob));
+            Assert.Equal(seed < BagMax ? "" : "Your bag is full.", Run(Creations.Calls.TakeThing(item), Bob));
         }
     }
 
@@ -78,11 +79,11 @@ public sealed class ThingTests : IDisposable
     public void Validation_is_rate_limited_even_if_the_asset_is_refused()
     {
         for (var i = 0; i < 4; i++)
-            Assert.NotEqual("Not so fast.", Run(Calls.PutThing(new byte[] { 1 })));
-        Assert.Equal("Not so fast.", Run(Calls.PutThing(GenerateAsset(AssetDataType.Item))));
-        Assert.Equal("", Run(Calls.PutThing(GenerateAsset(AssetDataType.Item)), Bob));
+            Assert.NotEqual("Not so fast.", Run(Creations.Calls.PutThing(new byte[] { 1 })));
+        Assert.Equal("Not so fast.", Run(Creations.Calls.PutThing(GenerateAsset(AssetDataType.Item))));
+        Assert.Equal("", Run(Creations.Calls.PutThing(GenerateAsset(AssetDataType.Item)), Bob));
         _world.Now += 500;
-        Assert.Equal("", Run(Calls.PutThing(GenerateAsset(AssetDataType.Item))));
+        Assert.Equal("", Run(Creations.Calls.PutThing(GenerateAsset(AssetDataType.Item))));
     }
 
     [Fact]
@@ -98,11 +99,11 @@ public sealed class ThingTests : IDisposable
         var first = PlacedAssets.Rows.First().Id;
         Assert.StartsWith(
             "Only the player who placed it",
-            Run(Calls.RemoveThing(first), Bob),
+            Run(Creations.Calls.RemoveThing(first), Bob),
             StringComparison.Ordinal
         );
-        Assert.Equal("", Run(Calls.RemoveThing(first)));
-        Assert.Equal("It has already been removed.", Run(Calls.RemoveThing(first)));
+        Assert.Equal("", Run(Creations.Calls.RemoveThing(first)));
+        Assert.Equal("It has already been removed.", Run(Creations.Calls.RemoveThing(first)));
         Assert.Equal("", Put(GenerateAsset(AssetDataType.Item)));
     }
 
@@ -140,15 +141,14 @@ public sealed class ThingTests : IDisposable
         SetState(Bob, _world.Feet);
         Assert.Equal("", Put(GenerateAsset(AssetDataType.Character)));
         Assert.Equal($"{PlacedAssets.Rows.First().Name} is in the way.", Put(bytes));
-        Assert.Equal("", Run(Calls.RemoveThing(PlacedAssets.Rows.First().Id)));
+        Assert.Equal("", Run(Creations.Calls.RemoveThing(PlacedAssets.Rows.First().Id)));
         Assert.Equal("", _world.Stack(new BlockAt((spot.X >> 12) + 1, spot.Y >> 12, (spot.Z >> 12) + 1)));
         Assert.Equal("Something is in the way.", Put(bytes));
     }
 
     public void Dispose() => _world.Dispose();
 
-    private Table<VoxelArenaGame.Thing, ulong> PlacedAssets =>
-        _world.Transactor.Db.Table<VoxelArenaGame.Thing, ulong>();
+    private Table<Creations.Thing, ulong> PlacedAssets => _world.Transactor.Db.Table<Creations.Thing, ulong>();
 
     private Table<Belonging, ulong> Belongings => _world.Transactor.Db.Table<Belonging, ulong>();
 
@@ -169,7 +169,7 @@ public sealed class ThingTests : IDisposable
     private string Put(byte[] creation)
     {
         _world.Now += 1_000;
-        return Run(Calls.PutThing(creation));
+        return Run(Creations.Calls.PutThing(creation));
     }
 
     private string Run(ReducerCall call, PeerId? player = null) =>

@@ -1,5 +1,10 @@
 using Egregore;
-using static VoxelArena.VoxelArenaGame;
+using static VoxelArena.Cues;
+using static VoxelArena.Farming;
+using static VoxelArena.Fighting;
+using static VoxelArena.Landscape;
+using static VoxelArena.Law;
+using static VoxelArena.Progression;
 using Npc = Egregore.Npcs.NpcsModule.Npc;
 using NpcStatus = Egregore.Npcs.NpcsModule.NpcStatus;
 
@@ -89,31 +94,40 @@ public sealed class VillageTests
         world.Put(-6.5, -9.5);
         Assert.StartsWith(
             "The plaza is protected",
-            world.Refusal(Calls.DigBlock(-6, 20, -9)),
+            world.Refusal(Digging.Calls.DigBlock(-6, 20, -9)),
             StringComparison.Ordinal
         );
         Assert.StartsWith(
             "The plaza is protected",
-            world.Refusal(Calls.PlaceBlock(-8, 21, -11, BlockKind.Sand)),
+            world.Refusal(Digging.Calls.PlaceBlock(-8, 21, -11, BlockKind.Sand)),
             StringComparison.Ordinal
         );
-        Assert.StartsWith("The plaza is protected", world.Refusal(Calls.Blast(0, 20, 0, 4)), StringComparison.Ordinal);
-        Assert.Equal("That belongs to the village.", world.Refusal(Calls.DigBlock(-6, 21, -12)));
+        Assert.StartsWith(
+            "The plaza is protected",
+            world.Refusal(Blasting.Calls.Blast(0, 20, 0, 4)),
+            StringComparison.Ordinal
+        );
+        Assert.Equal("That belongs to the village.", world.Refusal(Digging.Calls.DigBlock(-6, 21, -12)));
         Assert.Equal(blocks, world.Rows<Block>());
 
         var ada = world.Ada.Id;
         ReducerCall[] calls =
         [
-            Calls.Mend(3),
-            Calls.Hammer(),
-            Calls.Escape(default),
-            Calls.Steal(),
-            Calls.Bite(ada),
-            Calls.Arrest(ada),
+            VillageLife.Calls.Mend(3),
+            VillageLife.Calls.Hammer(),
+            VillageLife.Calls.Escape(default),
+            Farming.Calls.Steal(),
+            Fighting.Calls.Bite(ada),
+            Law.Calls.Arrest(ada),
         ];
         Assert.All(calls, call => Assert.Equal(NotForPlayers, world.Refusal(call)));
-        Assert.Equal("There is no goblin.", world.Refusal(Calls.Strike(world.Named("Mira"))));
-        calls = [Calls.SetHour(0), Calls.CrowdVillage(1), Calls.MovePlayer(ada, VillagePlan.Well)];
+        Assert.Equal("There is no goblin.", world.Refusal(Fighting.Calls.Strike(world.Named("Mira"))));
+        calls =
+        [
+            VillageLife.Calls.SetHour(0),
+            VillageLife.Calls.CrowdVillage(1),
+            Attendance.Calls.MovePlayer(ada, VillagePlan.Well),
+        ];
         Assert.All(calls, call => Assert.NotEqual("", world.Refusal(call)));
     }
 
@@ -124,7 +138,7 @@ public sealed class VillageTests
         var smithy = VillagePlan.Smithy;
         world.Advance(seconds: 2);
         world.Put(0.5, -30.5);
-        world.Ada.Call(Calls.Blast(smithy.X, 22, smithy.Z, 3));
+        world.Ada.Call(Blasting.Calls.Blast(smithy.X, 22, smithy.Z, 3));
         Assert.Equal(world.Ada.Id, Assert.Single(world.Ada.Rows<Outlaw>()).Player);
         Assert.False(IsIntact());
 
@@ -154,13 +168,13 @@ public sealed class VillageTests
     {
         var world = new VillageWorld();
         var smithy = VillagePlan.Smithy;
-        world.Call(Calls.SetHour(4));
+        world.Call(VillageLife.Calls.SetHour(4));
         world.Put(-6.5, -8.5);
-        world.Ada.Call(Calls.Blast(smithy.X, 19, smithy.Z, 3));
+        world.Ada.Call(Blasting.Calls.Blast(smithy.X, 19, smithy.Z, 3));
         world.Advance(seconds: 2);
         Assert.True(world.PositionOfNpc("Mira").Y < VillagePlan.Floor - 2, world.Statuses());
 
-        world.Call(Calls.SetHour(6));
+        world.Call(VillageLife.Calls.SetHour(6));
         world.AdvanceUntil(() => world.PositionOfNpc("Mira").DistanceTo(smithy.Porch) < 1, secondsMax: 10);
         Assert.Contains(world.GameLog, line => line.Contains("Mira was trapped", StringComparison.Ordinal));
         world.AssertSound();
@@ -183,7 +197,7 @@ public sealed class VillageTests
 
         // She stays behind the fence, next to it.
         world.Put(VillagePlan.At(8.5, 16.6));
-        world.Call(Calls.SetHour(3));
+        world.Call(VillageLife.Calls.SetHour(3));
         world.AdvanceUntil(() => world.Village.IsNight);
         world.AdvanceUntil(() => !world.Village.IsNight);
         world.Advance(seconds: 0.5);
@@ -201,20 +215,20 @@ public sealed class VillageTests
         var bob = world.Join("Bob");
         world.Put(VillagePlan.Fields[1].Middle);
         world.Put(VillagePlan.Fields[1].Middle, bob);
-        world.Call(Calls.SetHour(21));
+        world.Call(VillageLife.Calls.SetHour(21));
         world.AdvanceUntil(() => world.Rows<Creature>().Count == 3);
         var goblin = world.Rows<Creature>()[0].Id;
         world.Advance(seconds: 0.2);
-        Assert.Equal("That is too far away.", world.Refusal(Calls.Strike(goblin)));
+        Assert.Equal("That is too far away.", world.Refusal(Fighting.Calls.Strike(goblin)));
 
         world.AdvanceUntil(() => world.Ada.Events<Cue>().Any(cue => cue.Kind == CueKind.Hurt));
         goblin = world.Rows<Creature>().MinBy(one => world.PositionOf(one.Id)!.Value.DistanceTo(bob.Position))!.Id;
-        var calls = Enumerable.Range(0, 6).Select(_ => bob.BeginCall(Calls.Strike(goblin))).ToArray();
+        var calls = Enumerable.Range(0, 6).Select(_ => bob.BeginCall(Fighting.Calls.Strike(goblin))).ToArray();
         world.AdvanceUntil(() => calls[^1].IsDone);
         Assert.Equal([null, .. Enumerable.Repeat("Not so fast.", 5)], calls.Select(call => call.Error));
-        for (var i = 0; i < 40 && world.Refusal(Calls.Strike(goblin)) != "There is no goblin."; i++)
+        for (var i = 0; i < 40 && world.Refusal(Fighting.Calls.Strike(goblin)) != "There is no goblin."; i++)
         {
-            world.Refusal(Calls.Strike(goblin), bob);
+            world.Refusal(Fighting.Calls.Strike(goblin), bob);
             world.Advance(seconds: 0.4);
         }
 

@@ -6,7 +6,10 @@ using Egregore.World;
 using Egregore.World.Journal;
 using static Egregore.Npcs.DialogsModule;
 using static Egregore.Npcs.NpcsModule;
-using static VoxelArena.VoxelArenaGame;
+using static VoxelArena.Fighting;
+using static VoxelArena.Landscape;
+using static VoxelArena.Progression;
+using static VoxelArena.VillageLife;
 
 namespace VoxelArena.Tests;
 
@@ -56,7 +59,7 @@ internal sealed class VillageWorld : TestWorld
 
     public void Put(Position at, TestPlayer? player = null)
     {
-        Call(VoxelArenaGame.Calls.MovePlayer((player ?? Ada).Id, at));
+        Call(Attendance.Calls.MovePlayer((player ?? Ada).Id, at));
         Advance(seconds: 1);
     }
 
@@ -84,7 +87,7 @@ internal sealed class VillageWorld : TestWorld
         if (Ada.Position.DistanceTo(PositionOfNpc(name)) > 3)
         {
             // The wait is too short for the NPC to walk out of range.
-            Call(VoxelArenaGame.Calls.MovePlayer(Ada.Id, PositionOfNpc(name)));
+            Call(Attendance.Calls.MovePlayer(Ada.Id, PositionOfNpc(name)));
             Advance(seconds: 0.3);
         }
 
@@ -101,20 +104,20 @@ internal sealed class VillageWorld : TestWorld
 
     public void Dig(BlockAt at)
     {
-        Ada.Call(VoxelArenaGame.Calls.DigBlock(at.X, at.Y, at.Z));
+        Ada.Call(Digging.Calls.DigBlock(at.X, at.Y, at.Z));
         Advance(seconds: 0.1);
     }
 
     public void Place(BlockAt at, BlockKind kind = BlockKind.Cobble)
     {
-        Ada.Call(VoxelArenaGame.Calls.PlaceBlock(at.X, at.Y, at.Z, kind));
+        Ada.Call(Digging.Calls.PlaceBlock(at.X, at.Y, at.Z, kind));
         Advance(seconds: 0.1);
     }
 
     /// <summary>Moves the clock forward to an hour, and lets the rules notice.</summary>
     public void SkipTo(int hour)
     {
-        Call(VoxelArenaGame.Calls.SetHour(hour));
+        Call(VillageLife.Calls.SetHour(hour));
         Advance(seconds: 1.5);
     }
 
@@ -128,7 +131,7 @@ internal sealed class VillageWorld : TestWorld
                 Put(site);
             Assert.True(NowMs < endMs, $"The fight does not end. Ada is at {Ada.Position}. {Statuses()}");
             if (Rows<Creature>().MinBy(one => PositionOf(one.Id)?.DistanceTo(Ada.Position) ?? 999) is { } goblin)
-                Refusal(VoxelArenaGame.Calls.Strike(goblin.Id));
+                Refusal(Fighting.Calls.Strike(goblin.Id));
         }
     }
 

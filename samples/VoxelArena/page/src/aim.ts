@@ -1,7 +1,7 @@
 import type { Solid } from './bodies';
 import type { Body } from './body';
 
-/** The reach for digging, in blocks: `VoxelArenaGame.ReachBlocks`. */
+/** The reach for digging, in blocks: `Checks.ReachBlocks`. */
 export const AIM_BLOCKS = 6;
 /** A ray whose direction has a smaller component on an axis counts as parallel to that axis' faces. */
 const PARALLEL = 1e-9;

@@ -35,7 +35,7 @@ const EARLY_VIEW_DISTANCE = 2;
 const HOTBAR_SLOTS = 12;
 /** The number of frame times stored for {@link VoxelArena.takeStepTimes}: twenty seconds at 60 frames per second. */
 const STEP_TIMES_MAX = 1200;
-/** How far away a blast may be: `VoxelArenaGame.BlastReachBlocks`. */
+/** How far away a blast may be: `Blasting.BlastReachBlocks`. */
 const BLAST_BLOCKS = 24;
 const BLAST_RADIUS = 3;
 const WIDE_BLAST_RADIUS = 4;

@@ -13,7 +13,7 @@ import { sign } from './tags';
 
 /** Goblins hurt nobody this near to the well: `VillagePlan.IsSafe`. */
 export const SAFE_BLOCKS = 6.5;
-/** `VoxelArenaGame.SiteBlocks`. */
+/** `Questing.SiteBlocks`. */
 const SITE_BLOCKS = 5;
 const PLAZA_Y = 21;
 /** Nearer than this, the beam would only be in the way. */

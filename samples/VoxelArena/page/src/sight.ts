@@ -2,7 +2,7 @@ import { aimedBlock } from './aim';
 import type { Solid } from './bodies';
 import { pointAhead, distanceBetween, yawTowards, type Point } from './facing';
 
-/** As in `VoxelArenaGame.RequireReach`. */
+/** As in `Fighting.RequireReach`. */
 const HEAD_BLOCKS = 1.5;
 /** The houses and fences stand within this many blocks of the well, on level ground. */
 const VILLAGE_BLOCKS = 20;

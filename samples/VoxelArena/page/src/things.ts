@@ -9,7 +9,7 @@ import { AssetPanel, withText, type Choice } from './thingPanel';
 import type { Offer, Village } from './village';
 import './things.css';
 
-/** The distance within which the server lets players take items: `VoxelArenaGame.NearBlocks`. */
+/** The distance within which the server lets players take items: `Creations.NearBlocks`. */
 const NEAR_BLOCKS = 4;
 const SETTLE_MS = 200;
 /** The maximum number of library assets in the panel. The studio shows all of them. */

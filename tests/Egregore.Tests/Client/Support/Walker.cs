@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Egregore.Voxels;
 using VoxelArena;
-using static VoxelArena.VoxelArenaGame;
+using static VoxelArena.Attendance;
 
 namespace Egregore.Peer.Tests.Support;
 

@@ -185,7 +185,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
             var (sin, cos) = Math.SinCos(i * Math.Tau / BlastsEach);
             var (x, z) = ((int)(15 * cos), (int)(15 * sin));
             await player
-                .CallAsync(VoxelArenaGame.Calls.Blast(x, Generator.GroundAt(x, z), z, radius: 4), cancellation)
+                .CallAsync(Blasting.Calls.Blast(x, Generator.GroundAt(x, z), z, radius: 4), cancellation)
                 .ConfigureAwait(false);
         }
 

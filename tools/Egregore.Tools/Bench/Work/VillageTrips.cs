@@ -28,10 +28,7 @@ internal static class VillageTrips
             new TransactorOptions(),
             new TransactorArea.NullOutput()
         );
-        if (
-            transactor.Run(VoxelArenaGame.Calls.FoundVillage(), sender: default, nowMs: 1).Text is
-            { Length: > 0 } refusal
-        )
+        if (transactor.Run(VillageLife.Calls.FoundVillage(), sender: default, nowMs: 1).Text is { Length: > 0 } refusal)
         {
             throw new BenchException($"the village was not founded: {refusal}");
         }

@@ -37,7 +37,7 @@ internal sealed class ArenaRace(DeterministicRandom random) : Contest
     public override void Start(TestWorld world, Contestant bystander)
     {
         _startedMs = world.NowMs;
-        bystander.Call(VoxelArenaGame.Calls.SetName(Directions[_direction].Name, 0));
+        bystander.Call(Attendance.Calls.SetName(Directions[_direction].Name, 0));
     }
 
     public override void Steer(Contestant player, ReadOnlySpan<byte> state, long tick, Span<byte> input)
@@ -54,7 +54,7 @@ internal sealed class ArenaRace(DeterministicRandom random) : Contest
 
     public override bool IsDecisive(Contestant player) =>
         _startedMs != 0
-        && player.Rows.Table<VoxelArenaGame.Player, PeerId>().Rows.Any(row => row.Name == Directions[_direction].Name);
+        && player.Rows.Table<Attendance.Player, PeerId>().Rows.Any(row => row.Name == Directions[_direction].Name);
 
     public override void OnStep(Contestant player, Position from, Position to, long atMs)
     {

@@ -54,10 +54,10 @@ public sealed class Town : IServiceProvider
         // Only players attract a raid. They leave, because their clients would use this process's time.
         var players = Enumerable.Range(1, 5).Select(i => town.World.Join($"Player {i}")).ToList();
         town.World.AdvanceUntil(() => town.Count > 0);
-        town.World.Call(VoxelArenaGame.Calls.SetHour(2));
-        town.World.AdvanceUntil(() => town.World.Rows<VoxelArenaGame.Creature>().Count > 0);
+        town.World.Call(VillageLife.Calls.SetHour(2));
+        town.World.AdvanceUntil(() => town.World.Rows<Fighting.Creature>().Count > 0);
         players.ForEach(player => player.Leave());
-        town.World.Call(VoxelArenaGame.Calls.CrowdVillage(times: 110));
+        town.World.Call(VillageLife.Calls.CrowdVillage(times: 110));
         foreach (var kind in town.Module.Kinds)
             typeof(NpcKind).GetProperty(nameof(kind.ThinkMs))!.SetValue(kind, thinkMs ?? kind.ThinkMs);
         return town;
