@@ -95,7 +95,8 @@ public sealed partial class Blasting(Landscape landscape, Law law) : GameSystem
         {
             foreach (var body in Bodies.InCell(cells[i]))
             {
-                var (at, mass) = (Triple.Of(body.Rigid.At), body.Rigid.Mass);
+                var at = Triple.Of(body.Rigid.At);
+                var mass = body.Rigid.Mass;
                 if (at.SquareTo(centre) > (long)reach * reach)
                     continue;
                 var by = BlastVelocity(new Triple(at.X - centre.X, at.Y - centre.Y, at.Z - centre.Z), 2 * radius)

@@ -52,11 +52,13 @@ public sealed class Construction(Landscape landscape) : GameSystem
             for (var y = level - SlopeMax; y < Math.Min(level + ClearedBlocks, TerrainGenerator.Height); y++)
             {
                 var natural = landscape.Terrain.At(x, y, z);
-                var wanted =
-                    y >= level + column.Length ? BlockKind.Air
-                    : y >= level ? (BlockKind)column[y - level]
-                    : VoxelWorld.Class(natural) == VoxelClass.Solid ? natural
-                    : BlockKind.Cobble;
+                var height = y - level;
+                var wanted = height switch
+                {
+                    < 0 => VoxelWorld.Class(natural) == VoxelClass.Solid ? natural : BlockKind.Cobble,
+                    _ when height < column.Length => (BlockKind)column[height],
+                    _ => BlockKind.Air,
+                };
                 if (wanted == natural)
                     continue;
                 if (++changed > BuildingBlocksMax)

@@ -222,11 +222,9 @@ public sealed partial class Creations(Landscape landscape, Construction construc
         foreach (var (dx, dz) in NearbyOffsets)
         {
             var (x, y, z) = (body.X + (dx << 12), body.Y >> 12, body.Z + (dz << 12));
-            if (VoxelWorld.Class(landscape.KindAt(new BlockAt(x >> 12, y, z >> 12))) == VoxelClass.Solid)
+            if (landscape.IsSolid(new BlockAt(x >> 12, y, z >> 12)))
                 continue;
-            while (
-                y > 1 && VoxelWorld.Class(landscape.KindAt(new BlockAt(x >> 12, y - 1, z >> 12))) != VoxelClass.Solid
-            )
+            while (y > 1 && !landscape.IsSolid(new BlockAt(x >> 12, y - 1, z >> 12)))
                 y--;
             var at = new Triple(x, y << 12, z);
             if (!Near(at, 1).Any())

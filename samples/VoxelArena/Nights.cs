@@ -23,7 +23,8 @@ public sealed partial class Nights(Farming farming, Fighting fighting) : GameSys
     [Reducer(EveryMs = 1_000)]
     private void PassTime(ReducerContext ctx)
     {
-        var (village, nowMs) = (Villages.Find(0), ctx.WorldTimeMs);
+        var village = Villages.Find(0);
+        var nowMs = ctx.WorldTimeMs;
         if (village is null && Creatures.Count == 0)
             return;
         var isNight = village?.IsNightAt(nowMs) ?? false;

@@ -121,19 +121,25 @@ public sealed partial class Progression : GameSystem
     {
         if (Adventurers.Find(player.Player) != player)
             Adventurers.Put(player);
-        var (errand, village) = (Errands.Find(player.Player), Villages.Find(0));
-        var isPresent = !Attendance.IsAway(player.Player) || Objectives.Contains(player.Player);
-        var isNeeded = isPresent && player.HasPickaxe && errand?.CanWait() != false;
-        var next =
-            isNeeded && village is { IsNight: true, Target: not Nights.NoField }
-                ? NightGoal(village, player, errand is not null)
-            : errand is not null ? Questing.ObjectiveOf(errand, player)
-            : isPresent && village is not null ? NextGoal(village, player)
-            : null;
+        var next = GoalOf(player);
         if (next is null)
             Objectives.Delete(player.Player);
         else if (next != Objectives.Find(player.Player))
             Objectives.Put(next);
+    }
+
+    /// <summary>A raid comes before a quest that can wait, and a quest before the village's next goal.</summary>
+    private static Objective? GoalOf(Adventurer player)
+    {
+        var errand = Errands.Find(player.Player);
+        var village = Villages.Find(0);
+        var isPresent = !Attendance.IsAway(player.Player) || Objectives.Contains(player.Player);
+        var isNeeded = isPresent && player.HasPickaxe && errand?.CanWait() != false;
+        if (isNeeded && village is { IsNight: true, Target: not Nights.NoField })
+            return NightGoal(village, player, errand is not null);
+        if (errand is not null)
+            return Questing.ObjectiveOf(errand, player);
+        return isPresent && village is not null ? NextGoal(village, player) : null;
     }
 
     private static Objective NightGoal(Village village, Adventurer player, bool isOnQuest) =>

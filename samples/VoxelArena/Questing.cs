@@ -134,7 +134,8 @@ public sealed partial class Questing(Landscape landscape, Farming farming, Fight
     {
         var giver = ctx.TalkingTo();
         var quest = WorkOf(ctx, giver) ?? throw ctx.Reject("There is no work for you now.");
-        var (home, thing) = (ctx.PositionOf(giver)!.Value, Settling.StudioQuestOf(giver)?.Id ?? 0);
+        var home = ctx.PositionOf(giver)!.Value;
+        var thing = Settling.StudioQuestOf(giver)?.Id ?? 0;
         var site = fighting.FindSite(ctx, home, 32, 44);
         ImmutableArray<QuestStep> steps =
         [
@@ -164,7 +165,8 @@ public sealed partial class Questing(Landscape landscape, Farming farming, Fight
     {
         if (!IsWorkDone(ctx))
             throw ctx.Reject("The work is not done.");
-        var (errand, player) = (Errands.Find(ctx.Sender)!, AdventurerOf(ctx.Sender));
+        var errand = Errands.Find(ctx.Sender)!;
+        var player = AdventurerOf(ctx.Sender);
         var isRepeatable = errand.Thing != 0 || player.QuestsDone >= Quests.Count;
         EndQuest(ctx, errand);
         player = player with
@@ -244,7 +246,8 @@ public sealed partial class Questing(Landscape landscape, Farming farming, Fight
                     Advance(ctx, errand with { Steps = errand.Steps.SetItem(errand.Step, step with { At = nearest }) });
                 break;
             case Deed.Defend when distance <= AmbushBlocks && ctx.WorldTimeMs >= errand.AmbushAtMs:
-                var (before, untilMs) = (Creatures.Count, ctx.WorldTimeMs + AmbushMs);
+                var before = Creatures.Count;
+                var untilMs = ctx.WorldTimeMs + AmbushMs;
                 fighting.SpawnGoblins(ctx, step.At, AmbushBlocks, step.Count - errand.Progress, untilMs);
                 if (Creatures.Count > before)
                     Errands.Put(errand with { AmbushAtMs = untilMs });
@@ -255,7 +258,8 @@ public sealed partial class Questing(Landscape landscape, Farming farming, Fight
     /// <summary>Called before a player's change of a block is stored.</summary>
     public void CountWork(ReducerContext ctx, BlockAt at, BlockKind kind)
     {
-        var (isDug, middle) = (kind == BlockKind.Air, Position.At(at.X + 0.5, at.Y, at.Z + 0.5));
+        var isDug = kind == BlockKind.Air;
+        var middle = Position.At(at.X + 0.5, at.Y, at.Z + 0.5);
         if (isDug && landscape.YieldsStone(at) && AdventurerOf(ctx.Sender) is { Stone: < StoneMax } miner)
             Save(miner with { Stone = miner.Stone + 1 });
         if (!isDug && Villages.Count > 0 && VillagePlan.PlotAt(at, margin: 1)?.Kind == PlotKind.Field)
@@ -280,7 +284,8 @@ public sealed partial class Questing(Landscape landscape, Farming farming, Fight
     /// <summary>Stores a quest, at its next step if the current one is done.</summary>
     internal static void Advance(ReducerContext ctx, Errand errand, bool hasArrived = false)
     {
-        var (player, step) = (AdventurerOf(errand.Player), errand.Next());
+        var player = AdventurerOf(errand.Player);
+        var step = errand.Next();
         if (hasArrived || (step.Count > 0 && ProgressOf(errand, player) >= step.Count))
         {
             Notify(ctx, errand.Player, CueKind.Progress, errand.Stories[errand.Step]);
@@ -308,7 +313,8 @@ public sealed partial class Questing(Landscape landscape, Farming farming, Fight
     internal static Objective ObjectiveOf(Errand errand, Adventurer player)
     {
         var step = errand.Next();
-        var (text, npc) = (errand.Texts[errand.Step], step.Deed == Deed.Return ? errand.Giver : default);
+        var text = errand.Texts[errand.Step];
+        var npc = step.Deed == Deed.Return ? errand.Giver : default;
         return new(
             player.Player,
             errand.Title,

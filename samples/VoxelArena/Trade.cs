@@ -66,7 +66,8 @@ public sealed partial class Trade(Farming farming) : GameSystem
     [YarnCommand]
     private void Buy(ReducerContext ctx, Ware ware)
     {
-        var (buyer, price) = (AdventurerOf(ctx.Sender), Price(ctx, ware));
+        var buyer = AdventurerOf(ctx.Sender);
+        var price = Price(ctx, ware);
         if (Outlaws.Contains(ctx.Sender))
             throw ctx.Reject("Nobody trades with an outlaw.");
         if (Has(ctx, ware))
@@ -121,7 +122,8 @@ public sealed partial class Trade(Farming farming) : GameSystem
     [YarnCommand]
     private void SellStone(ReducerContext ctx)
     {
-        var (seller, count) = (AdventurerOf(ctx.Sender), SpareStone(ctx));
+        var seller = AdventurerOf(ctx.Sender);
+        var count = SpareStone(ctx);
         seller = seller with { Stone = seller.Stone - count, SellsAtMs = ctx.WorldTimeMs + VillageLife.DayLengthMs };
         Pay(ctx, seller, count, "stone");
     }

@@ -132,7 +132,8 @@ public sealed partial class VillageLife(Landscape landscape, Farming farming) : 
         RequireNpc(ctx, "mason", "farmer");
         if ((uint)index >= VillagePlan.Plots.Length || VillagePlan.Plots[index].Porch.DistanceTo(ctx.Here) > 4)
             throw ctx.Reject("That is too far away.");
-        var (plot, left) = (VillagePlan.Plots[index], MendedBlocksMax);
+        var plot = VillagePlan.Plots[index];
+        var left = MendedBlocksMax;
         var hasSeeds = Farming.Crops(ctx) < Farming.CropsMax - Farming.LostCrops(ctx) + Farming.SeedsPerDay;
         foreach (var (at, kind) in plot.Blocks(landscape.Terrain, isNew: false))
         {
