@@ -163,7 +163,8 @@ public sealed class ContentClient : ClientModule
 
     private void Save()
     {
-        (_isChanged, _saveDueMs) = (false, Host.NowMs + SaveMs);
+        _isChanged = false;
+        _saveDueMs = Host.NowMs + SaveMs;
         var assets =
             from entry in Node.Library.Held
             from round in entry.Decisions

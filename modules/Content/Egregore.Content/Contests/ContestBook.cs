@@ -118,21 +118,29 @@ internal sealed class ContestBook(ContentCatalog catalog)
         ];
     }
 
-    private string? Check(Announcement rules, long timeMs) =>
-        rules.Theme.Length is 0 or > ContentTexts.NameLengthMax || !MessageRules.IsPresentable(rules.Theme)
-            ? $"Enter a theme of 1 to {ContentTexts.NameLengthMax} characters, without offensive words."
-        : catalog.Find(rules.Kind) is null ? "This game has no such kind."
-        : (rules.EntriesUntil - timeMs, rules.VotesUntil - rules.EntriesUntil)
-            is (> 0 and <= PhaseMsMax, > 0 and <= PhaseMsMax)
+    private string? Check(Announcement rules, long timeMs)
+    {
+        if (rules.Theme.Length is 0 or > ContentTexts.NameLengthMax || !MessageRules.IsPresentable(rules.Theme))
+            return $"Enter a theme of 1 to {ContentTexts.NameLengthMax} characters, without offensive words.";
+        if (catalog.Find(rules.Kind) is null)
+            return "This game has no such kind.";
+        var enteringMs = rules.EntriesUntil - timeMs;
+        var votingMs = rules.VotesUntil - rules.EntriesUntil;
+        return enteringMs is > 0 and <= PhaseMsMax && votingMs is > 0 and <= PhaseMsMax
             ? null
-        : "Each phase must last from one second to 30 days.";
+            : "Each phase must last from one second to 30 days.";
+    }
 
-    private string? Check(Submission entry, string kind) =>
-        entry.Asset.Length > Contest.EntryBytesMax ? $"An entry may have at most {Contest.EntryBytesMax} bytes."
-        : catalog.Check(entry.Asset.Span, out var asset).FirstMessage is { } problem ? problem
-        : Voters.IsRemoved(ContentId.Of(entry.Asset.Span).A) ? ContentCatalog.TakenDownMessage
-        : catalog.KindOf(asset).Kind == kind ? null
-        : $"This contest is for the kind {kind}.";
+    private string? Check(Submission entry, string kind)
+    {
+        if (entry.Asset.Length > Contest.EntryBytesMax)
+            return $"An entry may have at most {Contest.EntryBytesMax} bytes.";
+        if (catalog.Check(entry.Asset.Span, out var asset).FirstMessage is { } problem)
+            return problem;
+        if (Voters.IsRemoved(ContentId.Of(entry.Asset.Span).A))
+            return ContentCatalog.TakenDownMessage;
+        return catalog.KindOf(asset).Kind == kind ? null : $"This contest is for the kind {kind}.";
+    }
 
     private SignedRecord? Identify(ContestRecord record) =>
         Signed.Signer(record.PublicKey, record.Signature) is { } author

@@ -32,7 +32,8 @@ public sealed record ContentCatalog(IReadOnlyList<ContentKind> Kinds, ContentOpt
 
     internal AssetInfo Describe(Asset valid)
     {
-        var (bytes, kind) = (valid.ToArray(), KindOf(valid));
+        var bytes = valid.ToArray();
+        var kind = KindOf(valid);
         return new()
         {
             Id = ContentId.Of(bytes).ToArray(),

@@ -10,7 +10,8 @@ public abstract class ContentKind : Module
     private protected ContentKind(Type record)
     {
         var name = record.Name.Split('`')[0].Select((c, i) => i > 0 && char.IsAsciiLetterUpper(c) ? $"-{c}" : $"{c}");
-        (Record, Kind) = (record, string.Concat(name).ToLowerInvariant());
+        Record = record;
+        Kind = string.Concat(name).ToLowerInvariant();
     }
 
     /// <summary>

@@ -37,13 +37,15 @@ internal sealed class AssetStore(IWorldHost world, ContentOptions options)
     /// <summary>Returns why there is no room for another asset of an author, or null.</summary>
     public string? CheckCapacity(PeerId author, Voters voters) =>
         world.ReadShared(db =>
-            Assets(db).Where("author", author).Count >= PerAuthorMax
-                ? $"The server stores at most {PerAuthorMax} assets per player."
-            : Assets(db).Count >= options.StoredMax
-            || (!voters.Has(author) && Assets(db).Rows.Count(one => !IsBacked(one, voters)) >= options.StoredMax / 2)
-                ? "The server has no room for more assets. Contact its operator."
-            : null
-        );
+        {
+            var assets = Assets(db);
+            if (assets.Where("author", author).Count >= PerAuthorMax)
+                return $"The server stores at most {PerAuthorMax} assets per player.";
+            var isFull =
+                assets.Count >= options.StoredMax
+                || (!voters.Has(author) && assets.Rows.Count(one => !IsBacked(one, voters)) >= options.StoredMax / 2);
+            return isFull ? "The server has no room for more assets. Contact its operator." : null;
+        });
 
     /// <summary>Returns why a report cannot be filed, or null. Newcomers can fill half of the queue.</summary>
     public string? CheckReport(ulong asset, PeerId player, Voters voters) =>

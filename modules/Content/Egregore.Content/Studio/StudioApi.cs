@@ -27,7 +27,9 @@ internal sealed class StudioApi
 
     public StudioApi(IClientHost host, SharingNode node, DraftGenerator drafts)
     {
-        (_host, _node, _drafts) = (host, node, drafts);
+        _host = host;
+        _node = node;
+        _drafts = drafts;
         node.Library.Changed += entry => Emit(Describe(entry));
         node.Voting.Changed += OnRoundChanged;
         node.Outbox.Added += asset =>

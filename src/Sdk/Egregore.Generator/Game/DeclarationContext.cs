@@ -12,7 +12,11 @@ internal sealed class DeclarationContext
     private readonly GameSchemaText _tables = new();
     private readonly HashSet<string> _names = [];
 
-    public DeclarationContext(INamedTypeSymbol game) => (Game, _types) = (game, new GameTypes(game, Errors));
+    public DeclarationContext(INamedTypeSymbol game)
+    {
+        Game = game;
+        _types = new GameTypes(game, Errors);
+    }
 
     public TypeGraph Graph => _types.Graph;
 
@@ -89,7 +93,8 @@ internal sealed class DeclarationContext
     /// <summary>Returns the schema of one table; null after an error.</summary>
     private GameSchemaText? Describe(string table, ISymbol owner, Part[] parts, out List<MemberModel> members)
     {
-        var (text, errorsBefore) = (new GameSchemaText(), Errors.Count);
+        var text = new GameSchemaText();
+        var errorsBefore = Errors.Count;
         _types.TryReserve(table, owner, SourceLocation.Of(owner));
         // A method's [Gone] concerns its parameters only.
         var retiring = table == owner.Name + GameNames.ResultSuffix ? null : owner;

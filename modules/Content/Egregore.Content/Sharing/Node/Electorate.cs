@@ -45,7 +45,9 @@ internal sealed class Electorate(
     public ImmutableArray<Elector> Draw(Proposal proposal)
     {
         presence.Sweep();
-        var (id, kinds, isAppeal) = (proposal.AssetId(), networks.Of(proposal), proposal.Stage > 0);
+        var id = proposal.AssetId();
+        var kinds = networks.Of(proposal);
+        var isAppeal = proposal.Stage > 0;
         var author = isAppeal ? library.FindHeld(id)?.Author : null;
         var candidates = presence
             .Peers.Where(peer => (peer.Kinds & kinds) != 0 && (isAppeal || !peer.Abstains))

@@ -75,7 +75,8 @@ internal sealed class Presence(IClientHost host, RosterSync roster, Beacon own)
     /// <summary>Drops the peers that have left the mesh, or have missed three beacons.</summary>
     public void Sweep()
     {
-        var (members, oldestMs) = (host.Players.ToHashSet(), host.NowMs - (3 * IntervalMs));
+        var members = host.Players.ToHashSet();
+        var oldestMs = host.NowMs - (3 * IntervalMs);
         foreach (var peer in _peers.Values)
         {
             if (peer.LastSeenMs < oldestMs || (peer.WasMember && !members.Contains(peer.Id)))
@@ -110,7 +111,10 @@ internal sealed class Presence(IClientHost host, RosterSync roster, Beacon own)
     public void RenewRoute()
     {
         if (host.NowMs >= _earlyBeaconDueMs)
-            (_earlyBeaconDueMs, _beaconDueMs) = (host.NowMs + IntervalMs, 0);
+        {
+            _earlyBeaconDueMs = host.NowMs + IntervalMs;
+            _beaconDueMs = 0;
+        }
     }
 
     public bool Receive(PeerId from, Beacon beacon, bool isDirect)
@@ -134,7 +138,8 @@ internal sealed class Presence(IClientHost host, RosterSync roster, Beacon own)
     private PeerState Update(PeerId id, byte kinds, bool abstains)
     {
         var peer = Touch(id);
-        (peer.Kinds, peer.Abstains) = (SubNetworks.Read(kinds), abstains);
+        peer.Kinds = SubNetworks.Read(kinds);
+        peer.Abstains = abstains;
         return peer;
     }
 

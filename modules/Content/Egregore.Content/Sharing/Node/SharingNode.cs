@@ -12,8 +12,11 @@ internal sealed class SharingNode
 
     public SharingNode(IClientHost host, ContentCatalog catalog)
     {
-        var (options, networks) = (catalog.Options, new SubNetworks(catalog));
-        (Rules, Roster, Contests) = (new(host, catalog), new(host), new(host, catalog));
+        var options = catalog.Options;
+        var networks = new SubNetworks(catalog);
+        Rules = new(host, catalog);
+        Roster = new(host);
+        Contests = new(host, catalog);
         var beacon = new Beacon
         {
             Kinds = networks.Joined,
