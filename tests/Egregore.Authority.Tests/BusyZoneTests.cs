@@ -90,5 +90,5 @@ public sealed partial class BusyZoneTests
         Assert.Contains("across a zone border", refusal.Message);
     }
 
-    private static IReadOnlyList<ZoneInfo> Zones(TestWorld world) => world.World(null).Zone!.Load.Zones;
+    private static IReadOnlyList<ZoneInfo> Zones(TestWorld world) => world.World(null).Parts.Zone!.Load.Zones;
 }

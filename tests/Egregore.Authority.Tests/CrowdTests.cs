@@ -86,7 +86,7 @@ public sealed class CrowdTests
         ada.Stop();
         world.Advance(seconds: 1);
         Assert.Equal(1, ada.Corrections);
-        Assert.Equal(LineGame.State(ada.Position.RawX, 5 * Block), world.Sessions().Find(ada.Id)!.LastState);
+        Assert.Equal(LineGame.State(ada.Position.RawX, 5 * Block), world.Sessions().Find(ada.Id)!.Seat.State);
     }
 
     [Fact]

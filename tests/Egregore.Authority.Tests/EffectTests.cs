@@ -66,7 +66,7 @@ public sealed partial class EffectTests
         Assert.Single(Keys.Distinct());
         for (var i = 0; i < 5; i++)
             Assert.InRange(times[i + 1] - times[i], 750 << i, (1_000 << i) + 200);
-        Assert.False(_world.World(null).Effects!.HasPending);
+        Assert.False(_world.World(null).Parts.Effects!.HasPending);
         Assert.DoesNotContain(_world.Log, line => line.Contains("secret-path", StringComparison.Ordinal));
     }
 
@@ -166,7 +166,7 @@ public sealed partial class EffectTests
         );
 
         _world.Restart();
-        Assert.NotNull(_world.World("den").Effects!.FailedEndsMs);
+        Assert.NotNull(_world.World("den").Parts.Effects!.FailedEndsMs);
         Assert.Equal(
             $"announce {key}: Connection refused",
             Assert.Single(_world.Call(FailedEffects.Calls.ListFailedEffects(), "den"))
@@ -175,7 +175,7 @@ public sealed partial class EffectTests
         Assert.Equal(1, _world.Call(FailedEffects.Calls.RetryEffects(), "den"));
         _world.Advance(seconds: 1);
         Assert.Equal(Enumerable.Repeat(key, 13), Keys);
-        Assert.Null(_world.World("den").Effects!.FailedEndsMs);
+        Assert.Null(_world.World("den").Parts.Effects!.FailedEndsMs);
     }
 
     [Fact]

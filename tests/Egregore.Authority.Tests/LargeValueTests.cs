@@ -204,7 +204,7 @@ public sealed partial class LargeValueTests
 
         var result = Assert.Single(eve.Drain(), message => message.Kind == Kind.CallResult).As<CallResult>();
         Assert.Equal((20u, RefusalCode.Overloaded), (result.Request, result.Code));
-        Assert.False(world.World(null).Uploads.IsBusy);
+        Assert.False(world.World(null).Parts.Uploads.IsBusy);
         Assert.Empty(world.Rows<Gallery.Drawing>());
     }
 

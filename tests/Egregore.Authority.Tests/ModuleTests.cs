@@ -97,7 +97,7 @@ public sealed class ModuleTests
         world.Advance(seconds: 10);
         Assert.Equal(
             member != nameof(WorldModule.Report),
-            world.World(null).Modules.Reports([], 0, 0).ContainsKey("probe")
+            world.World(null).Parts.Modules.Reports([], 0, 0).ContainsKey("probe")
         );
         Send(ada, "probe", "hide");
         world.AdvanceUntil(() => world.Rows<Dice.Secret>().Count == 1, secondsMax: 1);

@@ -439,7 +439,9 @@ public sealed class MovementAttackTests
         var world = LineWorld.Start();
         var eve = RawClient.Join(world);
 
-        world.World(null).Motion!.Ticks.Start(world.Sessions().Find(eve.Id)!, world.NowMs + 5_000, null, world.NowMs);
+        world
+            .World(null)
+            .Parts.Motion.Stepped.Start(world.Sessions().Find(eve.Id)!, world.NowMs + 5_000, null, world.NowMs);
         eve.Walk(Right);
 
         Assert.Equal(Step, eve.Position.RawX);
@@ -453,7 +455,7 @@ public sealed class MovementAttackTests
         var session = world.Sessions().Find(eve.Id)!;
 
         session.IsMoving = true;
-        world.World(null).Motion!.Hide(session);
+        world.World(null).Parts.Motion.Seating.Hide(session.Seat);
         eve.Walk(Right);
 
         Assert.Equal(0, eve.Position.RawX);
@@ -464,7 +466,7 @@ public sealed class MovementAttackTests
     {
         var world = LineWorld.Start();
         var eve = RawClient.Join(world);
-        var (ticks, session) = (world.World(null).Motion!.Ticks, world.Sessions().Find(eve.Id)!);
+        var (parts, session) = (world.World(null).Parts, world.Sessions().Find(eve.Id)!);
         var call = new CallRequest
         {
             Request = 1,
@@ -474,8 +476,8 @@ public sealed class MovementAttackTests
         };
 
         // They have arrived half a second after the newest tick that has run.
-        ticks.ReceiveInputs(session, call.Tick, LineGame.Inputs(Right), world.NowMs + 500);
-        ticks.ReceiveCall(session, call.ToArray(), isExcess: false, world.NowMs + 500);
+        parts.Motion.Inputs.Receive(session, call.Tick, LineGame.Inputs(Right), world.NowMs + 500);
+        parts.HeldCalls.Add(session, call.ToArray(), isExcess: false, world.NowMs + 500);
 
         world.Advance(seconds: 0.45);
         Assert.Equal((0, 0), (eve.Position.RawX, world.Rows<Mark>().Count));
@@ -518,7 +520,8 @@ public sealed class MovementAttackTests
         eve.Send(Kind.Inputs, [0, 0, 0, 0, 1, 1], sequence: (uint)eve.Tick + 1);
         world.Advance(seconds: 3);
 
-        Assert.False(world.World(null).Motion!.IsBusy);
+        var parts = world.World(null).Parts;
+        Assert.False(parts.Motion.Bodies.IsBusy || parts.Ticks.IsBusy);
     }
 
     private static SnapshotHeader HeaderOf(Received snapshot) => MemoryMarshal.Read<SnapshotHeader>(snapshot.Payload);

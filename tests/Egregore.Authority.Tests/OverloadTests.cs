@@ -1,3 +1,5 @@
+using Egregore.Authority.Movement;
+using Egregore.Authority.Replication;
 using Egregore.Authority.Tests.Support;
 using Egregore.Authority.Zones;
 using Egregore.Testing;
@@ -55,7 +57,7 @@ public sealed partial class OverloadTests
         void Reach(LoadStep step, int loadPercent)
         {
             world.Server!.Scheduler.LoadPercent = loadPercent;
-            world.AdvanceUntil(() => world.World(null).Step == step);
+            world.AdvanceUntil(() => world.World(null).Parts.Shedder.Step == step);
             world.Server.Scheduler.LoadPercent = 60;
         }
 
@@ -85,7 +87,7 @@ public sealed partial class OverloadTests
         var ada = world.Join("Ada", room: "coast");
         world.Server!.Scheduler.LoadPercent = 100;
         world.Advance(seconds: 15);
-        Assert.Equal(LoadStep.NoExtras, world.World("coast").Step);
+        Assert.Equal(LoadStep.NoExtras, world.World("coast").Parts.Shedder.Step);
 
         HashSet<Lighthouses.Lamp> seen = [];
         HashSet<long> movedMs = [];
@@ -110,14 +112,15 @@ public sealed partial class OverloadTests
         var sessions = world.Sessions().All[32..];
         Fidget(world, clients, ticks: 20);
         HashSet<PeerId> stored = [];
-        for (var tick = 0; tick < WorldAuthority.StorePositionsSeconds * 20; tick++)
+        for (var tick = 0; tick < WorldSettings.StorePositionsSeconds * 20; tick++)
         {
             Fidget(world, clients, ticks: 1);
-            var storedNow = sessions.Where(session => !session.MovedSinceStored).ToArray();
+            var storedNow = sessions.Where(session => !PositionStore.HasMoved(session.Seat)).ToArray();
             stored.UnionWith(storedNow.Select(session => session.Peer));
             Assert.InRange(storedNow.Length, 0, 2);
-            Assert.InRange(sessions.CountBy(session => session.RelevanceUpdatedMs).Max(pair => pair.Value), 1, 10);
-            Assert.InRange(sessions.CountBy(session => session.RefreshAtMs / 50).Max(pair => pair.Value), 1, 20);
+            Assert.InRange(sessions.CountBy(NeighbourSender.UpdatedMsOf).Max(pair => pair.Value), 1, 10);
+            var refreshes = sessions.CountBy(session => SnapshotSender.RefreshAtMsOf(session) / 50);
+            Assert.InRange(refreshes.Max(pair => pair.Value), 1, 20);
         }
 
         Assert.Equal(sessions.Length, stored.Count);

@@ -15,7 +15,8 @@ public sealed partial class PredictionLevelTests
         var world = new TestWorld<Orchard>();
         var (leaver, viewer) = (RawClient.Join(world), RawClient.Join(world));
         var main = world.World(null);
-        world.AdvanceUntil(() => main.Motion!.Sees(main.Sessions.Find(viewer.Id)!, main.Sessions.Find(leaver.Id)!));
+        var seats = main.Parts.Seats;
+        world.AdvanceUntil(() => main.Parts.Motion.Bodies.Sees(seats.Find(viewer.Id)!, seats.Find(leaver.Id)!));
 
         leaver.Send(Kind.PeerLeave, new PeerLeave { Peer = leaver.Id });
         viewer.Send(Kind.Prediction, [(byte)PredictionLevel.None]);
@@ -204,7 +205,7 @@ public sealed partial class PredictionLevelTests
             world.Advance(seconds: 0.05);
         }
 
-        Assert.InRange(world.World(null).Motion!.Ticks.Rollback!.Keyframes, 2, 5);
+        Assert.InRange(world.World(null).Parts.Motion.Rollback!.Keyframes, 2, 5);
     }
 
     [Fact]
@@ -353,7 +354,7 @@ public sealed partial class PredictionLevelTests
         {
             var (connection, tick) = (
                 Player.Client.Connection,
-                _world.World(null).Motion!.Ticks.Rollback!.Recorder.Tick
+                _world.World(null).Parts.Motion.Rollback!.Recorder.Tick
             );
             (_tickCostMs, Player.Prediction.Fixed) = (0, PredictionLevel.Full);
             PlayUntil(() => Player.ClientCore.Rollback?.Replica.ConfirmedTick > tick + 90);

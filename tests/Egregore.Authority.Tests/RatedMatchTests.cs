@@ -196,7 +196,7 @@ public sealed partial class RatedMatchTests
         _world.Advance(seconds: 60);
 
         Assert.Empty(_world.Rows<Cup.Profile>());
-        Assert.NotNull(_world.World(players[0].Room).Room.ClosedBecause);
+        Assert.NotNull(_world.World(players[0].Room).Parts.Room.ClosedBecause);
     }
 
     [Fact]

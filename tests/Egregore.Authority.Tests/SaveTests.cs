@@ -100,7 +100,7 @@ public sealed partial class SaveTests
         ReadOnlySpan<byte> Execute(string name, RoomOrder order)
         {
             RoomAnswer? answer = null;
-            world.World(name).Execute(order, done => answer = done);
+            world.World(name).Parts.Orders.Execute(order, done => answer = done);
             world.AdvanceUntil(() => answer is not null);
             Assert.Equal("", answer!.Text);
             return answer.Save.Span;

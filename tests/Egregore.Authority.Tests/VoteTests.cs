@@ -1,3 +1,4 @@
+using Egregore.Authority.Immunity;
 using Egregore.Authority.Telemetry;
 using Egregore.Authority.Tests.Support;
 using Egregore.Testing;
@@ -26,7 +27,7 @@ public sealed class VoteTests
 
         mallory.Send(Kind.Vote, new Vote { Peer = ada.Id });
         world.Advance(seconds: 1);
-        var suspects = world.Server!.World("").Suspects;
+        var suspects = world.Server!.World("").Parts.Suspects;
         Assert.Equal([SuspectStage.Detected], Assert.Single(suspects.Recent(world.NowMs)).Stages);
 
         // Bob has not voted, and is warned as well.
@@ -61,7 +62,7 @@ public sealed class VoteTests
         {
             voter.Send(Kind.Vote, new Vote { Peer = ada.Id });
             world.Advance(seconds: 1);
-            return Assert.Single(world.World(null).Suspects.Recent(world.NowMs)).Stages.Max();
+            return Assert.Single(world.World(null).Parts.Suspects.Recent(world.NowMs)).Stages.Max();
         }
     }
 
@@ -263,7 +264,7 @@ public sealed class VoteTests
             new[] { ada, idler, cheater }.Zip(before, (one, ms) => CreditedMs(one) > ms)
         );
 
-        long CreditedMs(TestPlayer player) => world.Sessions().Find(player.Id)!.CreditedMs;
+        long CreditedMs(TestPlayer player) => Moderation.CreditedMsOf(world.Sessions().Find(player.Id)!);
     }
 
     private static void Convict(TestWorld world, PeerId peer, int times)

@@ -120,7 +120,7 @@ public sealed class WorldFaultTests
         {
             // A second connection of the player drops the first one, with its seats.
             var session = _world.World(null).Sessions.Find(RawClient.Join(_world, mallory).Id)!;
-            session.Seats = null!;
+            session.GetType().GetProperty(nameof(session.LocalPlayers))!.SetValue(session, null);
             Assert.Throws<InvalidOperationException>(() => RawClient.Join(_world, mallory));
             AwaitRestart();
         }

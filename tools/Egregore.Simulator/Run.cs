@@ -79,7 +79,7 @@ internal sealed class Run
     private static Failure? FindLastingHandoff(ServerRows server)
     {
         foreach (var world in server.WorldsWithRefusedHandoffs)
-            world.Accounts.CallAs(device: default, address: "", Mischief.Calls.Discard(), _ => { });
+            world.Parts.Accounts.CallAs(device: default, address: "", Mischief.Calls.Discard(), _ => { });
         return server.FindPlayerInTransit();
     }
 

@@ -82,7 +82,7 @@ internal sealed class DeviceRoom : IZoneTransport
         _supervisor.Start();
         IsOpen = load is null;
         if (load is not null)
-            World.Execute(load, OnLoaded);
+            World.Parts.Orders.Execute(load, OnLoaded);
 
         WorldAuthority Open(WorldSetup instance)
         {
@@ -147,7 +147,7 @@ internal sealed class DeviceRoom : IZoneTransport
         _players.Clear();
         foreach (var session in World.Transactor.Sessions.All)
         {
-            if (!session.HasEnded && !World.Room.IsSpectator(session.Peer))
+            if (!session.HasEnded && !World.Parts.Room.IsSpectator(session.Peer))
                 _players.Add(session.Peer);
         }
 
@@ -160,8 +160,8 @@ internal sealed class DeviceRoom : IZoneTransport
         _supervisor.BeginStop();
         if (World.HasFaulted)
             return;
-        World.Effects?.Stop();
-        World.Modules.Stop();
+        World.Parts.Effects?.Stop();
+        World.Parts.Modules.Stop();
     }
 
     void IZoneTransport.Send(ZoneId zone, byte[] message, ZoneCallback done) => done(null, "zones need a server");

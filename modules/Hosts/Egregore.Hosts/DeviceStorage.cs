@@ -79,7 +79,7 @@ internal sealed class DeviceStorage
         var head = new byte[HeadBytes];
         BinaryPrimitives.WriteInt64LittleEndian(head, world.NowMs);
         host.Write(head.AsSpan(sizeof(long)));
-        head[^1] = (byte)(world.Room.ClosedBecause is null ? 0 : 1);
+        head[^1] = (byte)(world.Parts.Room.ClosedBecause is null ? 0 : 1);
         _files[Heads + _room] = head;
         return _files.TakeCommit(world.NowMs);
     }

@@ -40,7 +40,7 @@ public sealed partial class TestPlayer
         var room = _world.Server!.NewName(Authority.RoomSetup.PrivatePrefix);
         var order = image.WriteTo(_world.Journal(room), Client.Key.Peer, _world.NowMs);
         var pending = loading = new TestCall(_world, new ReducerCall("OnLoad", default));
-        _world.World(room).Execute(order, answer => pending.Settle((RefusalCode)answer.Code, answer.Text));
+        _world.World(room).Parts.Orders.Execute(order, answer => pending.Settle((RefusalCode)answer.Code, answer.Text));
         return room;
     }
 

@@ -111,7 +111,7 @@ public sealed class TestSearch
         if (_world.Server?.TryOpen("") is not { } main)
             return;
         _server = _world.Server;
-        _server.Matchmaker.Search(_request, _key.Peer, main, _wait = new MatchWait(OnResult));
+        _server.Matchmaker.Search(_request, _key.Peer, main.Game, main.Parts.Accounts, _wait = new MatchWait(OnResult));
     }
 
     private void OnResult(MatchResult result)

@@ -32,7 +32,7 @@ internal sealed partial class VirtualServer : IMatchHost
             }
             else
             {
-                world.Execute(order, answer => After(0, () => done(name, answer)));
+                world.Parts.Orders.Execute(order, answer => After(0, () => done(name, answer)));
             }
         });
 

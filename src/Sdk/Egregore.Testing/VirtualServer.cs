@@ -104,7 +104,7 @@ internal sealed partial class VirtualServer : IZoneTransport
 
     /// <summary>The worlds that a real server would restart automatically, to finish their effects.</summary>
     public string[] WorldsWithEffects =>
-        [.. _worlds.Where(one => one.Value.Latest.Effects?.HasPending == true).Select(one => one.Key)];
+        [.. _worlds.Where(one => one.Value.Latest.Parts.Effects?.HasPending == true).Select(one => one.Key)];
 
     /// <summary>Opens a world unless it is open. While it restarts, this is its newest instance.</summary>
     /// <param name="name">The name of a room or a zone; empty for the main world.</param>
@@ -222,7 +222,7 @@ internal sealed partial class VirtualServer : IZoneTransport
         if (_test.Server != this)
             done(null, "the server is stopping");
         else if (TryOpen(zone == default ? "" : zone.ToString()) is { } world)
-            world.Zone!.Receive(message, done);
+            world.Parts.Zone!.Receive(message, done);
         else
             done(null, "the zone cannot open");
     }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Egregore.Authority.Telemetry;
 using Egregore.World;
 using Egregore.World.Journal;
 
@@ -20,7 +21,7 @@ internal sealed class CarriedRows
 
     public void Clear() => _worlds.Clear();
 
-    public void Save(WorldAuthority world)
+    public void Save(WorldSettings world, Database db)
     {
         if (!IsReloading)
             return;
@@ -28,7 +29,7 @@ internal sealed class CarriedRows
             _worlds.Clear();
         _worlds[world.RoomName] =
         [
-            .. TablesOf(world)
+            .. TablesOf(world.Game, db)
                 .Select(table => new CarriedTable(
                     table.Definition.Name,
                     LayoutOf(table).Bytes,
@@ -44,23 +45,23 @@ internal sealed class CarriedRows
     }
 
     /// <summary>Restores each table, unless one of its fields has changed its meaning.</summary>
-    public void Restore(WorldAuthority world)
+    public void Restore(WorldSettings world, Transactor transactor, WorldLog log)
     {
         if (!_worlds.TryRemove(world.RoomName, out var saved))
             return;
-        foreach (var table in TablesOf(world))
+        foreach (var table in TablesOf(world.Game, transactor.Db))
         {
             if (Array.Find(saved, one => one.Name == table.Definition.Name) is not { } carried)
                 continue;
             if (LayoutOf(table).FindMismatch(carried.Layout.Span) is { } changed)
             {
-                world.Log.LogNotCarried(carried.Name, carried.Rows.Length, changed);
+                log.LogNotCarried(carried.Name, carried.Rows.Length, changed);
                 continue;
             }
 
-            world.Transactor.Write(() =>
+            transactor.Write(() =>
             {
-                world.Transactor.Db.AllowChanges(table.Count + carried.Rows.Length);
+                transactor.Db.AllowChanges(table.Count + carried.Rows.Length);
                 table.DeleteAll();
                 foreach (var row in carried.Rows)
                     table.TryPutBytes(row);
@@ -71,15 +72,15 @@ internal sealed class CarriedRows
     private static GameLayouts LayoutOf(Table table) => new([table.Definition], [], []);
 
     /// <summary>The tables of the engine's modules describe objects in memory, so they start afresh.</summary>
-    private static IEnumerable<Table> TablesOf(WorldAuthority world) =>
-        world
-            .Transactor.Db.Tables.ToArray()
+    private static IEnumerable<Table> TablesOf(Game game, Database db) =>
+        db
+            .Tables.ToArray()
             .Where(table => table.Definition is { IsDurable: false, IsDerived: false, IsShared: false })
             .Where(table =>
                 table.Definition.GetType().GenericTypeArguments[0] is var row
                 && (
                     row == typeof(KeyCounter)
-                    || row.Assembly == world.Game.GetType().Assembly
+                    || row.Assembly == game.GetType().Assembly
                     || !row.Assembly.FullName!.StartsWith("Egregore.", StringComparison.Ordinal)
                 )
             );

@@ -1,14 +1,17 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Authority;
 
 /// <summary>The world parts of a game's modules. They are called in the order of the game's list.</summary>
-internal sealed class ModuleSet(WorldLog log)
+internal sealed class ModuleSet(Database db, SessionSender sender, WorldLog log)
 {
-    private readonly List<ModuleHost> _modules = [];
+    private readonly List<GuardedModule> _modules = [];
 
     public bool AreIdle => _modules.TrueForAll(static module => module.IsIdle);
 
@@ -20,12 +23,16 @@ internal sealed class ModuleSet(WorldLog log)
             NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
         };
 
-    public void Start(WorldAuthority world, AuthorityServices services)
+    /// <summary>Creates the modules' world parts.</summary>
+    /// <param name="modules">The game's.</param>
+    /// <param name="hostOf">Creates what a module sees of its world.</param>
+    public void Start(IEnumerable<Module> modules, Func<GuardedModule, Modules.IWorldHost> hostOf)
     {
-        foreach (var module in world.Game.ActiveModules)
+        foreach (var module in modules)
         {
-            if (ModuleHost.Create(module, world, services) is { } created)
-                _modules.Add(created);
+            var guarded = new GuardedModule(module.Name, db, log);
+            if (guarded.TryStart(module, hostOf(guarded)))
+                _modules.Add(guarded);
         }
     }
 
@@ -38,6 +45,25 @@ internal sealed class ModuleSet(WorldLog log)
 
     public void PlayerJoined(PeerId player) =>
         CallAll(nameof(PlayerJoined), player, static (part, player) => part.PlayerJoined(player));
+
+    /// <summary>Passes a client's message to the module that it names.</summary>
+    public void Receive(Session session, ReadOnlySpan<byte> payload, long nowMs)
+    {
+        if (ModuleMessageView.TryRead(payload, out var message) != VerifyError.None)
+            return;
+        if (Find(message.NameUtf8) is not { } module)
+        {
+            ServerMeter.Refused(RefusalCode.UnknownTarget);
+            var text = "the server has no module of that name";
+            var refusal = new Refusal { Code = RefusalCode.UnknownTarget, Text = text };
+            sender.Send(session, Kind.Refusal, refusal.ToArray());
+        }
+        else if (!module.TryReceive(session.Peer, message.Body, nowMs))
+        {
+            var text = $"module {module.Name} failed";
+            session.Connection?.Refuse(RefusalCode.Internal, text, CloseStatus.InternalError);
+        }
+    }
 
     public void ReceiveFromZone(ReadOnlySpan<byte> payload, long nowMs)
     {
@@ -52,7 +78,7 @@ internal sealed class ModuleSet(WorldLog log)
 
     public void Stop() => CallAll(nameof(Stop), 0, static (part, _) => part.Stop());
 
-    public ModuleHost? Find(ReadOnlySpan<byte> nameUtf8)
+    private GuardedModule? Find(ReadOnlySpan<byte> nameUtf8)
     {
         foreach (var module in _modules)
         {
@@ -68,7 +94,7 @@ internal sealed class ModuleSet(WorldLog log)
     {
         var reports = new Dictionary<string, JsonElement>();
         foreach (var module in _modules)
-            Add(module.ModuleName, () => module.Report(nowMs));
+            Add(module.Name, () => module.Report(nowMs));
         foreach (var (name, report) in ofHost)
             Add(reports.ContainsKey(name) ? name + "-server" : name, () => report(players, nowMs));
         return reports;

@@ -4,6 +4,7 @@ using Egregore.Authority.Sessions;
 using Egregore.Authority.Shared;
 using Egregore.World;
 using Egregore.World.Journal;
+using Egregore.World.Zones;
 
 namespace Egregore.Authority;
 
@@ -45,6 +46,18 @@ internal sealed record WorldSetup(
 
     /// <summary>The console reports of the host's modules. Null: the world collects no statistics.</summary>
     public IReadOnlyList<HostReport>? HostReports { get; init; }
+
+    /// <summary>Its place among the zones; the default for the main world and for rooms.</summary>
+    public ZoneId Zone => Room is null && ZoneId.TryParse(Options.World, out var zone) ? zone : default;
+
+    public WorldKind Kind =>
+        Room switch
+        {
+            null => Zone == default ? WorldKind.Main : WorldKind.Zone,
+            { IsMatch: true } => WorldKind.Match,
+            { IsPrivate: true } => WorldKind.PrivateRoom,
+            _ => WorldKind.PublicRoom,
+        };
 }
 
 /// <summary>The console report of one of the host's modules.</summary>

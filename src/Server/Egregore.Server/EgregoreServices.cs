@@ -117,7 +117,7 @@ public static class EgregoreServices
         services.TryAddSingleton<RoomSchemas>();
         services.TryAddSingleton(WorldStorage.OpenWorld);
         // Each restart of the main world has statistics of its own.
-        services.TryAddTransient(s => s.GetRequiredService<WorldSupervisor>().Latest.Statistics!);
+        services.TryAddTransient(s => s.GetRequiredService<WorldSupervisor>().Latest.Parts.Statistics!);
         services.TryAddSingleton(_ => AuthorityServices.SlotsFor(options));
         services.TryAddSingleton<IZoneTransport, ZoneTransport>();
         services.AddGameServices();

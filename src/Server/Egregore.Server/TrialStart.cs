@@ -34,7 +34,7 @@ internal static class TrialStart
             builder.Services.AddEgregore(game, new() { DataFolder = folder.FullName, Configuration = configuration });
             await using var services = builder.Services.BuildServiceProvider();
             services.GetRequiredService<GameFiles>();
-            services.GetRequiredService<WorldSupervisor>().Latest.Modules.Stop();
+            services.GetRequiredService<WorldSupervisor>().Latest.Parts.Modules.Stop();
         }
         finally
         {

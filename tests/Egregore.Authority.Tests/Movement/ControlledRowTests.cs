@@ -43,7 +43,7 @@ public sealed partial class ControlledRowTests
 
         Assert.Equal(world.Rows<Hero>(), ada.Rows<Hero>());
         Assert.Equal(world.Rows<Hero>(), bob.Rows<Hero>());
-        Assert.Equal((0, 0), (ada.Corrections, world.World(null).Motion!.Ticks.Corrections));
+        Assert.Equal((0, 0), (ada.Corrections, world.World(null).Parts.Motion.Corrections.Count));
         Assert.Empty(world.Log);
     }
 
@@ -413,7 +413,7 @@ public sealed partial class ControlledRowTests
         world.Advance(seconds: 0.05);
         Assert.True(ada.Position.X > start.X);
         world.Advance(seconds: 2);
-        Assert.Equal(0, world.World(null).Motion!.Ticks.Corrections);
+        Assert.Equal(0, world.World(null).Parts.Motion.Corrections.Count);
         var end = ada.Position;
         ada.BeginCall(Shoves.Calls.Lunge(isAllowed: false));
         world.Advance(seconds: 0.4);

@@ -365,7 +365,7 @@ public sealed class DatagramTests
         _world.Call(Yard.Calls.Send(ada.Id, 50, 60, fails: false));
         _world.Advance(seconds: 1.3);
 
-        Assert.True(_world.World(null).Motion!.IsBusy);
+        Assert.True(_world.World(null).Parts.Motion.Bodies.IsBusy);
     }
 
     private void Walk(TestPlayer player, double seconds)

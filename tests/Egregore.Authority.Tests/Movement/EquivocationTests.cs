@@ -23,7 +23,7 @@ public sealed class EquivocationTests
     {
         var liar = Play(witnesses: 5, honestTurns);
 
-        var suspect = Assert.Single(_world.World(null).Suspects.Recent(_world.NowMs));
+        var suspect = Assert.Single(_world.World(null).Parts.Suspects.Recent(_world.NowMs));
         var incident = Assert.Single(_world.Reputation().Incidents);
         Assert.Equal([SuspectStage.Detected, SuspectStage.Outvoted, SuspectStage.Isolated], suspect.Stages.Order());
         Assert.True(incident.HasEvidence);

@@ -124,7 +124,7 @@ public sealed class InputChangeTests
         };
 
     private static bool IsHeld(TestWorld world, TestPlayer player) =>
-        world.Sessions().Find(player.Id)!.LastState[^player.ClientCore.World.Motion!.InputSizeBytes] != 0;
+        world.Sessions().Find(player.Id)!.Seat.State[^player.ClientCore.World.Motion!.InputSizeBytes] != 0;
 
     private static void WaitFor(TestWorld world, TestPlayer player, bool isHeld)
     {

@@ -39,9 +39,9 @@ public sealed class LingerTests
         bob.IsOffline = true;
         world.AdvanceUntil(() => states.Find(bob.Id).IsEmpty, secondsMax: 70);
 
-        var expected = Math.Min(lingerSeconds, WorldAuthority.GraceSecondsDefault);
+        var expected = Math.Min(lingerSeconds, WorldSettings.GraceSecondsDefault);
         Assert.InRange((world.NowMs - sinceMs) / 1_000.0, expected, expected + 1);
-        Assert.Equal(1, world.World(null).Motion!.Bodies);
+        Assert.Equal(1, world.World(null).Parts.Motion.Bodies.Count);
     }
 
     [Fact]

@@ -188,7 +188,7 @@ public sealed class ModifiedClientTests
         public long Tick => Clock.TickAt(_world.NowMs);
 
         public Position OnServer =>
-            _world.World(null).Definition.Motion!.Position(_world.Sessions().Find(Id)!.LastState);
+            _world.World(null).Definition.Motion!.Position(_world.Sessions().Find(Id)!.Seat.State);
 
         public void Connect(bool resumes)
         {

@@ -75,7 +75,7 @@ public sealed class NetworkInspectorTests
         Assert.Equal(0, core.Stats.ServerMessagesRefused);
 
         (int, int, double, long) Estimates() =>
-            (session.RttMs, session.ViewDelayMs, core.ServerRttMs, core.ServerOffsetMs);
+            (session.RttMs, session.Report.ViewDelayMs, core.ServerRttMs, core.ServerOffsetMs);
     }
 
     private static TestWorld StartYard() => Yard.Start(() => new() { Spawn = Position.At(50, 50) }, network: Far);

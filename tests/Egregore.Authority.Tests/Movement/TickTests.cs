@@ -186,7 +186,7 @@ public sealed partial class TickTests
         world.Join("Ada");
         var before = world.Rows<Hopper.Tally>()[0].Ticks;
 
-        world.World(null).Motion!.Ticks.RunUntil(world.NowMs + 60_000, isSlow: false);
+        world.World(null).Parts.Ticks.RunUntil(world.NowMs + 60_000);
 
         Assert.Equal(before + 40, world.Rows<Hopper.Tally>()[0].Ticks);
     }

@@ -141,7 +141,9 @@ public sealed class TriggerTests
         var eve = RawClient.Join(world);
         world.Advance(seconds: 2);
         // As after a handoff.
-        world.World(null).Motion!.Ticks.Start(world.Sessions().Find(eve.Id)!, world.NowMs - 1_500, null, world.NowMs);
+        world
+            .World(null)
+            .Parts.Motion.Stepped.Start(world.Sessions().Find(eve.Id)!, world.NowMs - 1_500, null, world.NowMs);
         if (!isTrap)
             world.Call(Yard.Calls.Send(eve.Id, 1, 50, fails: false));
         world.NextTick();

@@ -152,7 +152,7 @@ internal static class YardWorld
     public static TopDownInput Left { get; } = new(-127, 0);
 
     public static Position OnServer(this TestWorld world, TestPlayer player) =>
-        world.World(null).Definition.Motion!.Position(world.World(null).Sessions.Find(player.Id)!.LastState);
+        world.World(null).Definition.Motion!.Position(world.World(null).Sessions.Find(player.Id)!.Seat.State);
 
     public static Position LastNote(this TestWorld world) =>
         world.Rows<Yard.Note>()[^1] is var note ? Position.FromRaw(note.X, note.Y, 0) : default;

@@ -557,7 +557,7 @@ public sealed class RollbackTests
         return (world, ada, bob);
     }
 
-    private static RollbackMatch HostOf(TestWorld world) => world.World(null).Motion!.Ticks.Rollback!;
+    private static RollbackMatch HostOf(TestWorld world) => world.World(null).Parts.Motion.Rollback!;
 
     private static Rink.Puck PuckOf(TestWorld world) => world.Rows<Rink.Puck>()[0];
 

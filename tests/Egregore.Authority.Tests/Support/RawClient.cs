@@ -45,13 +45,13 @@ internal sealed class RawClient : IVirtualClient
     public long Tick => LineGame.Clock.TickAt(_world.NowMs);
 
     /// <summary>The player's handle on the server.</summary>
-    public ushort Handle => _world.Sessions().Find(Id)!.Handle;
+    public ushort Handle => _world.Sessions().Find(Id)!.Seat.Handle;
 
     /// <summary>The player's position on the server.</summary>
     public Position Position => _world.World(null).Definition.Motion!.Position(State);
 
     /// <summary>The player's state on the server.</summary>
-    public byte[] State => _world.Sessions().Find(Id)!.LastState;
+    public byte[] State => _world.Sessions().Find(Id)!.Seat.State;
 
     /// <summary>Connects, says hello and waits for the welcome.</summary>
     public static RawClient Join(

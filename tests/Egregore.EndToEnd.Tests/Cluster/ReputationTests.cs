@@ -105,7 +105,7 @@ public sealed class ReputationTests(Postgres postgres) : IClassFixture<Postgres>
     }
 
     private static void Convict(ReputationService reputation, PeerId player, long nowMs) =>
-        reputation.Convict(new Session(1, player, "Eve", nowMs) { Address = "" }, Offence.Movement, nowMs);
+        reputation.Convict(new Session(1, player, "Eve", SeatKind.Player, address: "", nowMs), Offence.Movement, nowMs);
 
     private static async Task ShareAsync(params Node[] nodes)
     {

@@ -211,7 +211,7 @@ public sealed class CallApiTests
             {
                 var sweep = rooms.NextSweepAsync();
                 // Time must not pass while the response is in flight, or the attempt would time out.
-                if (!world.Effects!.HasPending)
+                if (!world.Parts.Effects!.HasPending)
                     server.Time.Advance(TimeSpan.FromSeconds(60));
                 await sweep.WaitAsync(timeout.Token);
             }

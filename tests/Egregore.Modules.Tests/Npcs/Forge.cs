@@ -233,7 +233,7 @@ internal static class ForgeWorlds
     public static long Counter(this TestWorld world, string name) =>
         world
             .World(null)
-            .Modules.Reports([], 0, world.NowMs)["npcs"]
+            .Parts.Modules.Reports([], 0, world.NowMs)["npcs"]
             .GetProperty("counters")
             .GetProperty(name)
             .GetInt64();

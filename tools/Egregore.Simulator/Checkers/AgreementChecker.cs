@@ -73,7 +73,7 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Server
             return true;
         var world = test.World(device.WorldName);
         var taken = world.Sessions.All.Count(session => session.IsSpectator == isSpectator);
-        return taken >= (isSpectator ? world.SpectatorsMax : MatrixGame.RoomSeats);
+        return taken >= (isSpectator ? world.Settings.SpectatorsMax : MatrixGame.RoomSeats);
     }
 
     private (string, string)? FindDisagreement(HonestDevice device, TestPlayer player)

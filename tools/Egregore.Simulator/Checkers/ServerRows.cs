@@ -11,7 +11,7 @@ internal sealed class ServerRows(TestWorld test)
 {
     /// <summary>All but the rooms whose load has failed, which nobody can join.</summary>
     public IEnumerable<(string Name, WorldAuthority World)> Worlds =>
-        test.Stored.Select(name => (name, world: test.World(name))).Where(one => !one.world.Room.AwaitsLoad);
+        test.Stored.Select(name => (name, world: test.World(name))).Where(one => !one.world.Parts.Room.AwaitsLoad);
 
     public bool HasRefusedHandoffs =>
         Worlds.Any(one => one.World.Transactor.Zone?.Players.Moved.Rows.Any(player => player.Refused > 0) == true);

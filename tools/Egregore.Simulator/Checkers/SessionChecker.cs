@@ -24,11 +24,11 @@ internal static class SessionChecker
     private static string? FindProblem(WorldAuthority world, Visits.Visitor visitor)
     {
         var player = visitor.Player;
-        var isComputer = world.Sessions.FindBody(player)?.Bot is not null;
-        var mayHaveBeenBot = world.Bots is not null && Robots.KeepsSeatOf(player);
+        var isComputer = world.Parts.Seats.FindBot(player) is not null;
+        var mayHaveBeenBot = world.Parts.Bots is not null && Robots.KeepsSeatOf(player);
         if (isComputer || mayHaveBeenBot)
             return null;
-        var hasSeat = world.Transactor.Sessions.Find(player) is not null && !world.Room.IsSpectator(player);
+        var hasSeat = world.Transactor.Sessions.Find(player) is not null && !world.Parts.Room.IsSpectator(player);
         if (visitor.Joins != (hasSeat ? 1 : 0))
             return "OnJoin and OnLeave do not match the sessions";
         var isConnected = hasSeat && world.Sessions.Find(player)?.Connection is not null;

@@ -1,3 +1,4 @@
+using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Effects;
 using Egregore.Wire;
@@ -34,7 +35,8 @@ internal sealed partial class EffectRunner
     private const int ErrorLengthMax = 500;
     private const long DayMs = 86_400_000;
 
-    private readonly WorldAuthority _world;
+    private readonly WorldSettings _settings;
+    private readonly SessionTable _sessions;
     private readonly Transactor _transactor;
     private readonly EffectOptions _options;
     private readonly AuthorityServices _services;
@@ -50,15 +52,21 @@ internal sealed partial class EffectRunner
     private long _failedEndsMs;
 
     public EffectRunner(
-        WorldAuthority world,
-        EffectOptions options,
+        WorldSettings settings,
+        Transactor transactor,
+        SessionTable sessions,
         AuthorityServices services,
         GameLogWriter gameLog,
         ILogger log
     )
     {
-        (_world, _options, _services, _gameLog, _log) = (world, options, services, gameLog, log);
-        _transactor = world.Transactor;
+        _settings = settings;
+        _options = settings.Options.Effects;
+        _transactor = transactor;
+        _sessions = sessions;
+        _services = services;
+        _gameLog = gameLog;
+        _log = log;
         foreach (var call in Outbox.Calls(_transactor.Db).Rows)
             OnCallChanged(null, call);
         _transactor.Replicator.CallChanged = OnCallChanged;
@@ -173,7 +181,7 @@ internal sealed partial class EffectRunner
             if (entry.State == EffectState.Running && !entry.IsQueued)
             {
                 entry.IsQueued = true;
-                var isTask = EffectDefinition.Find(_world.Definition, effect.Effect)?.OnTask is not null;
+                var isTask = EffectDefinition.Find(_settings.Definition, effect.Effect)?.OnTask is not null;
                 (isTask ? _dueTasks : _due).Enqueue(entry);
             }
         }
@@ -185,14 +193,14 @@ internal sealed partial class EffectRunner
     private Attempt Start(Entry entry, long nowMs)
     {
         var (effect, sender) = (entry.Effect, entry.Sender);
-        var name = _world.Sessions.Find(sender)?.Name;
-        var definition = EffectDefinition.Find(_world.Definition, effect.Effect);
+        var name = _sessions.Find(sender)?.Name;
+        var definition = EffectDefinition.Find(_settings.Definition, effect.Effect);
         var cancel = new CancellationTokenSource();
         var context = new EffectContext(_services.Game.Effects, _options.ResponseBytesMax)
         {
             IdempotencyKey = effect.Key,
             Attempt = effect.Attempts + 1,
-            Room = _world.Name,
+            Room = _settings.Name,
             Sender = sender,
             Log = new GameLog((level, text) => _gameLog.Write(level, effect.Effect, sender, name, text)),
             Cancellation = cancel.Token,
@@ -251,8 +259,7 @@ internal sealed partial class EffectRunner
         var effect = attempt.Entry.Effect;
         step ??= attempt.Definition?.OnFailure is null && !attempt.IsTask ? EffectStep.Keep : EffectStep.Fail;
         error = GameLogWriter.Clean(error, ErrorLengthMax);
-        var isMain = _world.Seats is null && !ZoneId.TryParse(_world.Name, out _);
-        var room = isMain ? "" : $" --room {_world.Name}";
+        var room = _settings.Kind == WorldKind.Main ? "" : $" --room {_settings.Name}";
         var next =
             step == EffectStep.Fail
                 ? "The game's OnFailure method runs"

@@ -59,8 +59,7 @@ internal sealed record FaultedMessage(PeerId Player, string Address, Kind Kind)
 
     public static FaultedMessage Of(Session session, Kind kind, ReadOnlySpan<byte> payload)
     {
-        var address = session.Connection?.Address ?? session.Address;
-        var message = new FaultedMessage((session.Owner ?? session).Peer, address, kind);
+        var message = new FaultedMessage(session.Device.Peer, session.CurrentAddress, kind);
         if (kind != Kind.Call || CallRequestView.TryRead(payload, out var call) != VerifyError.None)
             return message;
         var reducer = GameLogWriter.Clean(call.Reducer, ReducerLengthMax);

@@ -35,7 +35,7 @@ internal sealed partial class WorldSupervisor : IDisposable
         _reopen = reopen;
         _faults = first.Faults;
         _time = time;
-        _log = first.Log.Logger;
+        _log = first.Parts.Log.Logger;
     }
 
     /// <summary>Raised when the world cannot recover, or another process has taken it. The log says which.</summary>
@@ -55,7 +55,7 @@ internal sealed partial class WorldSupervisor : IDisposable
 
     /// <summary>Describes a problem without the world's name; null if it runs, or is about to.</summary>
     public string? CheckHealth() =>
-        _serving is null && _faults.HasFailedRecovery ? CannotRecover : _latest.Health.Check();
+        _serving is null && _faults.HasFailedRecovery ? CannotRecover : _latest.Parts.Health.Check();
 
     public void Start()
     {

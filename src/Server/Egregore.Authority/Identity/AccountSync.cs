@@ -1,4 +1,6 @@
 using Egregore.Authority.Faults;
+using Egregore.Authority.Leaving;
+using Egregore.Authority.Loop;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Modules;
@@ -11,11 +13,23 @@ namespace Egregore.Authority.Identity;
 /// Synchronizes a world with its players' accounts: reducers see the current roles, and a revoked device or a banned
 /// player is disconnected.
 /// </summary>
-/// <param name="world">The world.</param>
-/// <param name="accounts">Null in a game without accounts.</param>
-internal sealed class AccountSync(WorldAuthority world, AccountDirectory? accounts)
+/// <remarks>In a game without accounts, it has no directory, and each device is a player.</remarks>
+internal sealed class AccountSync(
+    Game game,
+    AccountDirectory? accounts,
+    Transactor transactor,
+    SessionTable sessions,
+    HostRequests requests,
+    Bans bans,
+    Kicks kicks,
+    Departures departures,
+    TimeProvider time
+)
 {
-    private readonly IAccountRules? _rules = world.Game.AccountRules;
+    private readonly IAccountRules? _rules = game.AccountRules;
+
+    /// <summary>Records the login with which a session's newest connection was admitted.</summary>
+    public static void SignIn(Session session, Login login) => session.Login = login;
 
     /// <summary>Why a device may not play as this player, or null if it may.</summary>
     public (RefusalCode Code, string Text)? RefusalOf(Login login, PeerId player, long nowMs) =>
@@ -31,15 +45,15 @@ internal sealed class AccountSync(WorldAuthority world, AccountDirectory? accoun
     {
         if (accounts is null)
             return;
-        StoredAccounts.Evict(world.Transactor, player => world.Sessions.Find(player) is not null, nowMs);
-        StoredAccounts.Keep(world.Transactor, login.Player, login.Account, nowMs);
+        StoredAccounts.Evict(transactor, player => sessions.Find(player) is not null, nowMs);
+        StoredAccounts.Keep(transactor, login.Player, login.Account, nowMs);
     }
 
     /// <summary>A write is undone if the journal fails, and that must not bring back a revoked role.</summary>
     public void Restore(Session session, long nowMs)
     {
         if (accounts is not null && session.Login is { } login)
-            StoredAccounts.Keep(world.Transactor, session.Peer, login.Account, nowMs);
+            StoredAccounts.Keep(transactor, session.Peer, login.Account, nowMs);
     }
 
     /// <summary>
@@ -53,9 +67,9 @@ internal sealed class AccountSync(WorldAuthority world, AccountDirectory? accoun
     public void CallAs(PeerId device, string address, ReducerCall call, Action<CallOutcome> done)
     {
         if (accounts is null || device.IsNone)
-            world.Requests.Run(nowMs => RunAs(device, nowMs), done);
+            requests.Run(nowMs => RunAs(device, nowMs), done);
         else
-            accounts.Find(device, login => world.Requests.Run(nowMs => Run(login, nowMs), done));
+            accounts.Find(device, login => requests.Run(nowMs => Run(login, nowMs), done));
 
         CallOutcome Run(Login? login, long nowMs)
         {
@@ -69,11 +83,11 @@ internal sealed class AccountSync(WorldAuthority world, AccountDirectory? accoun
 
         CallOutcome RunAs(PeerId player, long nowMs)
         {
-            if (world.Admission.FindFaultRefusal(player, address, nowMs) is { } keptOut)
+            if (bans.FindForFaults(player, address, nowMs) is { } keptOut)
                 return new CallOutcome(RefusalCode.Removed, keptOut, 0);
             try
             {
-                return world.Transactor.Run(call, player, nowMs);
+                return transactor.Run(call, player, nowMs);
             }
             catch (Exception e) when (!player.IsNone && MessageFaultException.ShouldWrap(e))
             {
@@ -87,9 +101,9 @@ internal sealed class AccountSync(WorldAuthority world, AccountDirectory? accoun
     {
         if (accounts is null)
             return;
-        foreach (var session in world.Sessions.All)
+        foreach (var session in sessions.All)
         {
-            if (session.Login is not { } login || session.IsReloadingLogin)
+            if (session.Login is not { } login || session.PartState<State>().IsReloading)
                 continue;
             Restore(session, nowMs);
             if (!accounts.IsCurrent(login))
@@ -99,30 +113,35 @@ internal sealed class AccountSync(WorldAuthority world, AccountDirectory? accoun
 
     private void ReloadLogin(Session session, Login old)
     {
-        session.IsReloadingLogin = true;
-        accounts!.Find(old.Device, login =>
-            world.Requests.Post(() => Apply(login), _ => session.IsReloadingLogin = false)
-        );
+        var state = session.PartState<State>();
+        state.IsReloading = true;
+        accounts!.Find(old.Device, login => requests.Post(() => Apply(login), _ => state.IsReloading = false));
 
         void Apply(Login? login)
         {
-            session.IsReloadingLogin = false;
+            state.IsReloading = false;
             // While the store does not answer, the player keeps playing, and the next sweep retries.
             if (login is null || !session.IsOpen || !ReferenceEquals(session.Login, old))
                 return;
-            if (RefusalOf(login, session.Peer, world.NowMs) is not var (code, text))
+            if (RefusalOf(login, session.Peer, time.NowMs()) is not var (code, text))
             {
                 session.Login = login;
-                Restore(session, world.NowMs);
+                Restore(session, time.NowMs());
             }
             else if (code == RefusalCode.Removed)
             {
-                world.Departures.Kick(session.Peer, text, world.NowMs);
+                kicks.Add(session.Peer, text);
             }
             else
             {
-                world.Departures.End(session, code, text, CloseStatus.Policy, world.NowMs);
+                departures.End(session, code, text, CloseStatus.Policy, time.NowMs());
             }
         }
+    }
+
+    private sealed class State
+    {
+        /// <summary>Whether its login is being looked up again.</summary>
+        public bool IsReloading { get; set; }
     }
 }

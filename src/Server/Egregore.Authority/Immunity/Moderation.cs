@@ -1,4 +1,5 @@
 using Egregore.Authority.Movement;
+using Egregore.Authority.Replication;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Wire;
@@ -17,7 +18,9 @@ internal sealed class Moderation(
     Transactor transactor,
     SessionTable sessions,
     ReputationService reputation,
-    MotionHost movement,
+    SeatBodies bodies,
+    SeatChanges changes,
+    KickQueue kicks,
     Suspects suspects
 )
 {
@@ -31,14 +34,10 @@ internal sealed class Moderation(
     private const int FutureInputForgivenMs = 10_000;
     private const int FutureInputsMax = 4;
 
-    private readonly Queue<(PeerId Player, string Reason)> _kicked = [];
     private long _checkedMs;
 
-    /// <summary>Queues a player's removal, which must not happen in the middle of a transaction.</summary>
-    public void Kick(PeerId player, string reason) => _kicked.Enqueue((player, reason));
-
-    /// <summary>The next player who has to leave, or null.</summary>
-    public (PeerId Player, string Reason)? TakeKicked() => _kicked.TryDequeue(out var kicked) ? kicked : null;
+    /// <summary>When a player's reputation was last credited for fair play, or else when it joined.</summary>
+    public static long CreditedMsOf(Session session) => session.PartState<State>().CreditedMs ?? session.OpenedMs;
 
     /// <summary>Handles an automatic vote, or a person's report, that a nearby player is breaking the rules.</summary>
     public void ReceiveVote(Session voter, ReadOnlySpan<byte> payload, long nowMs)
@@ -47,17 +46,17 @@ internal sealed class Moderation(
             Vote.TryRead(payload, out var vote) != VerifyError.None
             || !Enum.IsDefined((Offence)vote!.Offence)
             || sessions.Find(vote.Peer) is not { } seat
-            || seat.Owner == voter
-            || !movement.Sees(voter, seat)
+            || (seat.IsLocalPlayer && seat.Device == voter)
+            || !bodies.Sees(voter.Seat, seat.Seat)
         )
         {
             return;
         }
 
         // A device has one vote and one reputation, however many seats it has.
-        var accused = seat.Owner ?? seat;
+        var accused = seat.Device;
         var couldSee = sessions.All.Where(other =>
-            other is { IsSpectator: false, Owner: null } && other != accused && movement.Sees(other, seat)
+            other.IsPlayer && other != accused && bodies.Sees(other.Seat, seat.Seat)
         );
         if (reputation.Accuse(voter, accused, vote, couldSee.Select(other => other.Peer), nowMs) is not { } round)
         {
@@ -83,7 +82,7 @@ internal sealed class Moderation(
         // A third is enough for a warning, since only neighbours that have seen a contradiction heed it.
         if (round.YesWeight == 0 || 3 * round.YesWeight < round.Weight)
             return;
-        accused.SuspectedUntilMs = nowMs + SuspectedMs;
+        accused.PartState<State>().SuspectedUntilMs = nowMs + SuspectedMs;
         Enforce(accused, nowMs);
     }
 
@@ -96,7 +95,7 @@ internal sealed class Moderation(
         if (
             sessions.Find(PeerId.FromPublicKey(signed.PublicKey.Span)) is not { Inputs: { } inputs } accused
             // Another connection of the same player may have had other inputs for these ticks.
-            || (signed.WorldId, signed.WelcomeTick) != (movement.Id, inputs.WelcomeTick)
+            || (signed.WorldId, signed.WelcomeTick) != (bodies.Id, inputs.WelcomeTick)
             || !inputs.Contradicts(new InputReader(signed.Inputs.Span, motion.InputSizeBytes, signed.LastTick))
         )
         {
@@ -120,16 +119,8 @@ internal sealed class Moderation(
         _checkedMs = nowMs;
         foreach (var session in sessions.All)
         {
-            if (
-                session.Owner is null
-                && !Enforce(session, nowMs)
-                && nowMs - session.CreditedMs >= CreditMs
-                && session.MovedMs > session.CreditedMs
-            )
-            {
-                session.CreditedMs = nowMs;
-                reputation.RecordPlay(session.Peer, nowMs);
-            }
+            if (!session.IsLocalPlayer && !Enforce(session, nowMs))
+                Credit(session, nowMs);
         }
     }
 
@@ -138,20 +129,19 @@ internal sealed class Moderation(
     /// </summary>
     public bool Enforce(Session session, long nowMs)
     {
+        var state = session.PartState<State>();
         if (reputation.FindPenalty(session.Peer, nowMs) is not { } penalty)
         {
-            movement.SetReputation(
-                session,
-                nowMs < session.SuspectedUntilMs ? AvatarMarks.Suspected : AvatarMarks.None
-            );
+            var isSuspected = nowMs < state.SuspectedUntilMs;
+            changes.SetReputation(session.Seat, isSuspected ? AvatarMarks.Suspected : AvatarMarks.None);
             return false;
         }
 
         reputation.Corrected(session.Peer, nowMs);
-        movement.SetReputation(session, AvatarMarks.ServerOnly);
-        if (session.SanctionedUntilMs != penalty.UntilMs)
+        changes.SetReputation(session.Seat, AvatarMarks.ServerOnly);
+        if (state.SanctionedUntilMs != penalty.UntilMs)
         {
-            session.SanctionedUntilMs = penalty.UntilMs;
+            state.SanctionedUntilMs = penalty.UntilMs;
             suspects.Advance(session, SuspectStage.Isolated, penalty.Reason, nowMs);
             Sanctions.Announce(transactor, session.Peer, new Sanction((int)penalty.Step + 1, penalty.Reason), nowMs);
         }
@@ -159,7 +149,7 @@ internal sealed class Moderation(
         if (reputation.TextFor(session.Peer, nowMs) is { } text)
         {
             suspects.Advance(session, SuspectStage.Removed, penalty.Reason, nowMs);
-            Kick(session.Peer, text);
+            kicks.Add(session.Peer, text);
         }
 
         return true;
@@ -171,19 +161,19 @@ internal sealed class Moderation(
     /// </summary>
     public void OnInputFromFuture(Session session, long nowMs)
     {
-        var (count, countedMs, lastMs) = session.FutureInputs;
+        var state = session.PartState<State>();
+        var sinceCountedMs = nowMs - state.FutureInputCountedMs;
+        var isNewRun = nowMs - state.LastFutureInputMs >= FutureInputQuietMs;
+        state.LastFutureInputMs = nowMs;
         // A continuous run of them is counted only occasionally, since the network may keep an honest client from
         // noticing.
-        if (nowMs - lastMs >= FutureInputQuietMs || nowMs - countedMs >= IntervalMs)
-        {
-            (count, countedMs) = (
-                Math.Max(0, count - ((double)(nowMs - countedMs) / FutureInputForgivenMs)) + 1,
-                nowMs
-            );
-        }
-        session.FutureInputs = (count > FutureInputsMax ? 0 : count, countedMs, nowMs);
-        if (count <= FutureInputsMax)
+        if (!isNewRun && sinceCountedMs < IntervalMs)
             return;
+        state.FutureInputs = Math.Max(0, state.FutureInputs - ((double)sinceCountedMs / FutureInputForgivenMs)) + 1;
+        state.FutureInputCountedMs = nowMs;
+        if (state.FutureInputs <= FutureInputsMax)
+            return;
+        state.FutureInputs = 0;
         reputation.Convict(session, Offence.Pace, nowMs);
         Enforce(session, nowMs);
     }
@@ -193,12 +183,45 @@ internal sealed class Moderation(
     /// </summary>
     public void RecordObservation(Session session, int? hitAfterMs, bool? wasVisible, long nowMs)
     {
-        if (hitAfterMs is { } visibleMs && session.Suspicions.Aim.Add(visibleMs < ReactionMsMin, nowMs))
+        var state = session.PartState<State>();
+        if (hitAfterMs is { } visibleMs && state.Aim.Add(visibleMs < ReactionMsMin, nowMs))
             reputation.Suspect(session, Offence.Aim, nowMs);
-        if (wasVisible is not { } isKnown || !session.Suspicions.Knowledge.Add(!isKnown, nowMs))
+        if (wasVisible is not { } isKnown || !state.Knowledge.Add(!isKnown, nowMs))
             return;
         reputation.Convict(session, Offence.Clairvoyance, nowMs);
         // This runs within a reducer call, so the next tick enforces it.
         _checkedMs = 0;
+    }
+
+    /// <summary>Credits a player for each minute in which it has moved.</summary>
+    private void Credit(Session session, long nowMs)
+    {
+        var creditedMs = CreditedMsOf(session);
+        if (nowMs - creditedMs < CreditMs || session.Seat.MovedMs <= creditedMs)
+            return;
+        session.PartState<State>().CreditedMs = nowMs;
+        reputation.RecordPlay(session.Peer, nowMs);
+    }
+
+    private sealed class State
+    {
+        // The detectors that the game's reducers feed.
+        public Suspicion Aim;
+        public Suspicion Knowledge;
+
+        /// <summary>When its neighbours' vote against it expires.</summary>
+        public long SuspectedUntilMs { get; set; }
+
+        /// <summary>The end of the last sanction that the game has been notified of.</summary>
+        public long SanctionedUntilMs { get; set; }
+
+        public long? CreditedMs { get; set; }
+
+        /// <summary>How often it has recently sent inputs from the future.</summary>
+        public double FutureInputs { get; set; }
+
+        public long FutureInputCountedMs { get; set; }
+
+        public long LastFutureInputMs { get; set; }
     }
 }

@@ -1,4 +1,3 @@
-using Egregore.Authority.Rollback;
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
 using Egregore.World;
@@ -40,7 +39,9 @@ internal sealed class PlayerInputs : IInputSource
 
     public PlayerInputs(Session session, IMotion motion, Simulation simulation, long welcomeTick)
     {
-        (_session, _simulation, _inputBytes) = (session, simulation, motion.InputSizeBytes);
+        _session = session;
+        _simulation = simulation;
+        _inputBytes = motion.InputSizeBytes;
         _latch = new InputLatch(motion);
         _entries = new Entry[HistorySeconds * motion.TickRateHz];
         _inputs = new byte[_entries.Length * _inputBytes];
@@ -74,31 +75,13 @@ internal sealed class PlayerInputs : IInputSource
     /// <summary>When <see cref="NewestTick"/> was last acknowledged to the client.</summary>
     public long AckSentMs { get; set; }
 
-    /// <summary>Whether the client's prediction differs from the avatar's state.</summary>
-    public bool NeedsCorrection { get; set; }
-
-    public long CorrectedMs { get; set; }
-
-    /// <summary>Since when a correction has waited for the other rows of its transaction.</summary>
-    public long? HeldSinceMs { get; set; }
-
-    /// <summary>The start of the current series of corrections.</summary>
-    public long MispredictedSinceMs { get; set; }
+    public CorrectionState Correction { get; } = new();
 
     /// <summary>The last call that ran with a checksum. After a correction, the client repeats later ones.</summary>
     public uint PredictedCall { get; private set; }
 
-    /// <summary>The earliest tick for the player's next call. Its calls keep their order.</summary>
-    public long CallTick { get; set; }
-
-    /// <summary>The last tick in which the player's calls had to wait for its address's share of the loop.</summary>
-    public long PostponedTick { get; set; }
-
-    /// <summary>In a rollback room, what the connection has been sent; null until it simulates.</summary>
-    public RollbackViewer? Viewer { get; set; }
-
-    /// <summary>Whether any inputs are waiting for their tick.</summary>
-    public bool IsWaiting => _latchedTick < NewestTick;
+    /// <summary>Whether inputs are waiting for their tick, or the client for an answer.</summary>
+    public bool IsBusy => _latchedTick < NewestTick || Correction.IsNeeded || NeedsAck;
 
     /// <summary>Whether an input differs from that of <see cref="NewestTick"/>.</summary>
     public bool IsChange(ReadOnlySpan<byte> input) => !input.SequenceEqual(InputAt(NewestTick));
@@ -148,13 +131,15 @@ internal sealed class PlayerInputs : IInputSource
         _isUnverified |= hasChanged;
         if (_entries[SlotOf(tick)] is var entry && entry.RunTick == tick && entry.Checksum is { } checksum)
         {
-            NeedsCorrection |= checksum != 0 && checksum != _simulation.ChecksumOf(_session.Avatar!);
+            if (checksum != 0 && checksum != _simulation.ChecksumOf(_session.Seat.Avatar!))
+                Correction.Request();
             (_verifiedTick, _isUnverified) = (tick, false);
         }
         // A client that predicts a change sends heartbeats.
         else if (_isUnverified && tick - _verifiedTick > _uncheckedTicks)
         {
-            (NeedsCorrection, _isUnverified) = (true, false);
+            Correction.Request();
+            _isUnverified = false;
         }
     }
 
@@ -163,12 +148,12 @@ internal sealed class PlayerInputs : IInputSource
     {
         if (CallRequestView.TryRead(request, out var call) != VerifyError.None || call.Checksum == 0)
             return;
-        var avatar = _session.Avatar!;
+        var avatar = _session.Seat.Avatar!;
         PredictedCall = call.Request;
         if (call.Tick == (uint)tick && call.Checksum == _simulation.ChecksumOf(avatar))
             (avatar.IsMispredicted, _verifiedTick) = (false, tick);
         else
-            NeedsCorrection = true;
+            Correction.Request();
     }
 
     /// <summary>Whether the client has sent a different input for one of these ticks.</summary>

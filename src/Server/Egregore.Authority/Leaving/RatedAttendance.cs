@@ -89,7 +89,7 @@ internal sealed class RatedAttendance
         }
     }
 
-    private static Connection? ConnectionOf(Session session) => (session.Owner ?? session).Connection;
+    private static Connection? ConnectionOf(Session session) => session.Device.Connection;
 
     private static Absence? SilenceOf(Connection connection, long nowMs) =>
         nowMs - connection.LastReceivedMs > RatedMatches.SilenceMs
@@ -119,7 +119,7 @@ internal sealed class RatedAttendance
         if (session.IsSpectator)
             return;
         Record(session.Peer, absence);
-        foreach (var seat in session.Seats)
+        foreach (var seat in session.LocalPlayers)
         {
             if (seat?.Session is { } seated && seated.Connection == seat)
                 Record(seated.Peer, absence);

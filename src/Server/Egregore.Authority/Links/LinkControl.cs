@@ -13,7 +13,12 @@ namespace Egregore.Authority.Links;
 /// It also decides who may link at all; see docs/decisions/0131-strangers-link-by-consent.md. It belongs to the world's
 /// loop, but any thread may call <see cref="Allows"/> and <see cref="MayRelay"/>.
 /// </remarks>
-internal sealed class LinkControl(WorldAuthority world, LinkPolicy policy, RoomSetup? room, AuthorityServices services)
+internal sealed class LinkControl(
+    WorldSettings settings,
+    Database db,
+    SessionTable sessions,
+    AuthorityServices services
+)
 {
     /// <summary>Twice the long links that a client wants, since some players have no room for another link.</summary>
     private const int RandomPeersMax = 8;
@@ -24,12 +29,15 @@ internal sealed class LinkControl(WorldAuthority world, LinkPolicy policy, RoomS
     private volatile bool _isRated;
     private bool _hadStrangers;
 
-    public LinkPolicy Policy { get; private set; } = policy;
+    public LinkPolicy Policy { get; private set; } = PolicyOf(settings.Game, settings.Definition, settings.Options);
 
-    public bool HasMeshModules => world.Game.ActiveModules.Any(module => module.NeedsMesh);
+    public bool HasMesh => Policy != LinkPolicy.None;
+
+    public bool HasMeshModules => settings.Game.ActiveModules.Any(module => module.NeedsMesh);
 
     /// <summary>Whether a link could show a player's address to an uninvited player.</summary>
-    public bool HasStrangers => !services.IsLocal && room is not { IsPrivate: true } && Policy != LinkPolicy.Hidden;
+    public bool HasStrangers =>
+        !services.IsLocal && settings.Kind != WorldKind.PrivateRoom && Policy != LinkPolicy.Hidden;
 
     public static LinkPolicy PolicyOf(Game game, WorldDefinition definition, AuthorityOptions options)
     {
@@ -57,9 +65,10 @@ internal sealed class LinkControl(WorldAuthority world, LinkPolicy policy, RoomS
     }
 
     /// <summary>Call it before each welcome. Matchmaking stores a room's terms before it names the room.</summary>
-    public void OnJoining()
+    public void OnJoining(Session session, bool linksWithStrangers)
     {
-        _isRated = room is { IsMatch: true } && Matches.TermsOf(world.Transactor.Db) is { Rated: true };
+        session.LinksWithStrangers = linksWithStrangers;
+        _isRated = settings.Kind == WorldKind.Match && Matches.TermsOf(db) is { Rated: true };
         if (_isRated && Policy != LinkPolicy.None)
             Policy = HasMeshModules ? LinkPolicy.Relayed : LinkPolicy.None;
         Tick();
@@ -71,7 +80,7 @@ internal sealed class LinkControl(WorldAuthority world, LinkPolicy policy, RoomS
         if (_hadStrangers || !HasStrangers)
             return;
         _hadStrangers = true;
-        foreach (var session in world.Sessions.All)
+        foreach (var session in sessions.All)
             WarnOfStrangers(session);
     }
 
@@ -81,18 +90,18 @@ internal sealed class LinkControl(WorldAuthority world, LinkPolicy policy, RoomS
             session.Send(Kind.Strangers, []);
     }
 
-    public void SetConsent(Session session, bool linksWithStrangers)
+    /// <summary>Records a player's choice. Returns whether its viewers have to learn of it.</summary>
+    public bool SetConsent(Session session, bool linksWithStrangers)
     {
         var wasAllowed = Allows(session);
         session.LinksWithStrangers = linksWithStrangers;
-        if (Allows(session) != wasAllowed && Policy != LinkPolicy.None && !session.IsSpectator)
-            world.Motion?.Reintroduce(session);
+        return Allows(session) != wasAllowed && HasMesh && !session.IsSpectator;
     }
 
     /// <summary>Introduces a player and a few random others to each other. The player cannot choose them.</summary>
     public void Introduce(Session session, long nowMs)
     {
-        var all = world.Sessions.All;
+        var all = sessions.All;
         if (
             Policy == LinkPolicy.None
             || all.Length <= SmallWorld
@@ -107,10 +116,10 @@ internal sealed class LinkControl(WorldAuthority world, LinkPolicy policy, RoomS
         var drawn = new List<Session>();
         for (var i = 0; i < RandomPeersMax; i++)
         {
-            var other = all[world.Random.Next(all.Length)];
+            var other = all[services.Random.Next(all.Length)];
             if (
                 other != session
-                && other is { Connection: not null, IsSpectator: false, IsThin: false, Owner: null }
+                && other is { Connection: not null, IsPlayer: true, IsThin: false }
                 && !drawn.Contains(other)
             )
             {

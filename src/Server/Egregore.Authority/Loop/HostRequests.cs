@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Shared;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -8,9 +10,16 @@ namespace Egregore.Authority.Loop;
 /// Reads and reducer calls of the host, which come from other threads and run between two transactions. Each one is
 /// answered exactly once, and a call only when it is refused or durable.
 /// </summary>
-internal sealed class HostRequests(WorldAuthority world, int countMax)
+internal sealed class HostRequests(
+    Transactor transactor,
+    WorldLoop loop,
+    RoomState room,
+    RoomStatus status,
+    WaitingCalls waiting,
+    TimeProvider time,
+    int countMax
+)
 {
-    private readonly Transactor _transactor = world.Transactor;
     private readonly ConcurrentQueue<(Action Run, Action<string> Fail)> _requests = new();
     private readonly Queue<(ulong Transaction, CallOutcome Outcome, Action<CallOutcome> Done)> _calls = new();
     private Action<string>? _failRunning;
@@ -28,28 +37,19 @@ internal sealed class HostRequests(WorldAuthority world, int countMax)
         }
 
         _requests.Enqueue((run, fail));
-        world.Loop.Wake();
+        loop.Wake();
         if (_hasStopped)
             FailQueued();
     }
 
     /// <summary>Runs a reducer as the server. Any thread.</summary>
-    public void Call(ReducerCall call, Action<CallOutcome> done) =>
-        Run(
-            nowMs =>
-                world.Room.ClosedBecause is { } reason && !IsForFailedEffects(call)
-                    ? new CallOutcome(RefusalCode.RoomClosed, reason, 0)
-                : world.Room.Create(default, creator: default, nowMs) is { Code: not RefusalCode.None } refused
-                    ? refused
-                : _transactor.Run(call, sender: default, nowMs),
-            done
-        );
+    public void Call(ReducerCall call, Action<CallOutcome> done) => Run(nowMs => Call(call, nowMs), done);
 
     /// <summary>Runs the game's <c>OnCreate</c> as the server, unless it has run. Any thread.</summary>
     /// <param name="options">The result of <see cref="Game.EncodeOptions"/>.</param>
     /// <param name="done">The transaction is 0 if nothing has run.</param>
     public void Create(byte[] options, Action<CallOutcome> done) =>
-        Run(nowMs => world.Room.Create(options, creator: default, nowMs), done);
+        Run(nowMs => room.Create(options, creator: default, nowMs), done);
 
     /// <summary>Queues a function of the current time that may run transactions. Any thread.</summary>
     /// <remarks>It runs again if its last transaction has to wait for shared rows.</remarks>
@@ -57,8 +57,8 @@ internal sealed class HostRequests(WorldAuthority world, int countMax)
         Post(
             () =>
             {
-                world.Status.OnPlay(world.NowMs);
-                world.Waiting.Run(owner: null, () => run(world.NowMs), outcome => Finish(outcome, done));
+                status.OnPlay(time.NowMs());
+                waiting.Run(owner: null, () => run(time.NowMs()), outcome => Finish(outcome, done));
             },
             why => done(new CallOutcome(RefusalCode.Overloaded, why, 0))
         );
@@ -80,7 +80,7 @@ internal sealed class HostRequests(WorldAuthority world, int countMax)
     {
         while (_calls.TryPeek(out var call))
         {
-            var isDurable = call.Transaction <= _transactor.DurableTransaction;
+            var isDurable = call.Transaction <= transactor.DurableTransaction;
             if (!isDurable && failure is null)
                 return;
             _calls.Dequeue();
@@ -97,13 +97,21 @@ internal sealed class HostRequests(WorldAuthority world, int countMax)
         _failRunning?.Invoke(why);
     }
 
+    private CallOutcome Call(ReducerCall call, long nowMs)
+    {
+        if (room.ClosedBecause is { } reason && !IsForFailedEffects(call))
+            return new CallOutcome(RefusalCode.RoomClosed, reason, 0);
+        var creation = room.Create(default, creator: default, nowMs);
+        return creation.Code != RefusalCode.None ? creation : transactor.Run(call, sender: default, nowMs);
+    }
+
     private void Finish(CallOutcome outcome, Action<CallOutcome> done)
     {
-        world.Status.OnHostCall(outcome.Code);
-        if (outcome.Code != RefusalCode.None || _transactor.Transaction == _transactor.DurableTransaction)
+        status.OnHostCall(outcome.Code);
+        if (outcome.Code != RefusalCode.None || transactor.Transaction == transactor.DurableTransaction)
             done(outcome);
         else
-            _calls.Enqueue((_transactor.Transaction, outcome, done));
+            _calls.Enqueue((transactor.Transaction, outcome, done));
     }
 
     private void FailQueued()
@@ -114,6 +122,6 @@ internal sealed class HostRequests(WorldAuthority world, int countMax)
 
     /// <summary>Whether a call is one of <see cref="FailedEffects"/>, which a closed room still accepts.</summary>
     private bool IsForFailedEffects(ReducerCall call) =>
-        world.Definition.FindReducer(KeyedCalls.ReducerOf(call))?.ResultType?.DeclaringType
+        transactor.Definition.FindReducer(KeyedCalls.ReducerOf(call))?.ResultType?.DeclaringType
         == typeof(FailedEffects.Calls);
 }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Egregore.Authority.Identity;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
@@ -54,9 +55,9 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
     private long NowMs => time.NowMs();
 
     /// <summary>Begins a search by the rules that the main world's <c>OnMatch</c> returns, or continues one.</summary>
-    public void Search(MatchRequest request, PeerId device, WorldAuthority main, MatchWait wait)
+    public void Search(MatchRequest request, PeerId device, Game game, AccountSync main, MatchWait wait)
     {
-        if (ProblemOf(request, main.Game) is { } problem)
+        if (ProblemOf(request, game) is { } problem)
         {
             wait.Answer(problem, NowMs);
             return;
@@ -69,7 +70,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         }
 
         var call = new ReducerCall(Game.MatchName, new MatchWish { Options = request.Options }.ToArray());
-        main.Accounts.CallAs(device, request.Address, call, outcome =>
+        main.CallAs(device, request.Address, call, outcome =>
         {
             if (
                 outcome.Code == RefusalCode.None

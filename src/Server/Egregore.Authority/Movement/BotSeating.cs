@@ -1,4 +1,6 @@
+using Egregore.Authority.Inputs;
 using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
 using Egregore.World;
 
 namespace Egregore.Authority.Movement;
@@ -13,25 +15,49 @@ internal sealed class BotSeating
     // After a restart, players have this long to return before bots stand in.
     private const int ReturnMs = 10_000;
 
-    private readonly WorldAuthority _world;
-    private readonly MotionHost _motion;
+    private readonly SessionTable _sessions;
+    private readonly SeatTable _all;
+    private readonly RoomState _room;
+    private readonly Seating _seating;
+    private readonly PositionStore _positions;
+    private readonly InputReceiver _inputs;
+    private readonly TimeProvider _time;
     private readonly Transactor _transactor;
     private readonly Simulation _simulation;
     private readonly Table<KeptBot, PeerId> _rows;
 
     // The seats that have had a row since the last update, each with its body unless it has a session.
-    private readonly OrderedDictionary<PeerId, Session?> _seats = [];
+    private readonly OrderedDictionary<PeerId, BotSeat?> _seats = [];
 
     // Kicked players whose OnLeave may not be durable yet. Each still has a session in the journal.
     private readonly List<PeerId> _kicked = [];
     private long? _returnUntilMs;
 
-    public BotSeating(WorldAuthority world, MotionHost motion)
+    public BotSeating(
+        Transactor transactor,
+        SessionTable sessions,
+        SeatTable seats,
+        RoomState room,
+        RoomSeats? roomSeats,
+        Seating seating,
+        PositionStore positions,
+        InputReceiver inputs,
+        WorldLog log,
+        TimeProvider time
+    )
     {
-        (_world, _motion, _transactor, _simulation) = (world, motion, world.Transactor, world.Transactor.Simulation);
+        _transactor = transactor;
+        _simulation = transactor.Simulation;
+        _sessions = sessions;
+        _all = seats;
+        _room = room;
+        _seating = seating;
+        _positions = positions;
+        _inputs = inputs;
+        _time = time;
         _rows = BotSeats.Rows(_transactor.Db);
-        _returnUntilMs = world.NowMs + ReturnMs;
-        _simulation.Bots!.Failed = exception => world.Log.RuleFailed("the [Bot] method", exception);
+        _returnUntilMs = time.NowMs() + ReturnMs;
+        _simulation.Bots!.Failed = exception => log.RuleFailed("the [Bot] method", exception);
         foreach (var row in _rows.Rows.OrderBy(row => row.Order))
             _seats.Add(Presence.IdOf(row.Id), null);
         _transactor.Db.RowChanged += (_, before, after) =>
@@ -39,20 +65,20 @@ internal sealed class BotSeating
             if (after is KeptBot row)
                 _seats.TryAdd(Presence.IdOf(row.Id), null);
             if (before is KeptBot { IsHeld: true } || after is KeptBot { IsHeld: true })
-                world.Seats?.Invalidate();
+                roomSeats?.Invalidate();
         };
     }
 
-    public bool IsBusy => _seats.Count > 0 && _world.Sessions.Count > 0;
+    public bool IsBusy => _seats.Count > 0 && _sessions.Count > 0;
 
     /// <summary>Takes over for a player who has lost its connection, unless the game declines.</summary>
     public void StandIn(Session session)
     {
-        if (session.Avatar is not { IsPresent: true } avatar || _transactor.Sessions.PeerOf(session.Id) is null)
+        if (session.Seat.Avatar is not { IsPresent: true } avatar || _transactor.Sessions.PeerOf(session.Id) is null)
             return;
         avatar.RunsBot = avatar.RunsBot || Accepts(avatar);
         if (avatar.RunsBot)
-            _motion.Ticks.EndCatchUp(session);
+            _inputs.EndCatchUp(session);
     }
 
     /// <summary>Whether a bot plays the seat of a player who has left, and who may take it back.</summary>
@@ -66,8 +92,8 @@ internal sealed class BotSeating
     {
         if (_seats.GetValueOrDefault(player) is not { } body)
             return;
-        _motion.StoreNow(body);
-        _motion.RemoveBody(body);
+        _positions.Store(body);
+        _seating.RemoveBot(body);
         _seats[player] = null;
     }
 
@@ -75,20 +101,20 @@ internal sealed class BotSeating
     {
         foreach (var (seat, body) in _seats)
         {
-            if (body is { MovedSinceStored: true } && _rows.Contains(seat))
-                _motion.StoreNow(body);
+            if (body is not null && PositionStore.HasMoved(body) && _rows.Contains(seat))
+                _positions.Store(body);
         }
     }
 
     public void Update()
     {
-        foreach (var session in _world.Sessions.All)
+        foreach (var session in _sessions.All)
         {
             if (session.DetachedMs != 0)
                 FollowDropped(session);
         }
 
-        if (_world.NowMs >= _returnUntilMs)
+        if (_time.NowMs() >= _returnUntilMs)
         {
             _returnUntilMs = null;
             StandInAfterRestart(_transactor.Sessions.All.Select(session => session.Peer));
@@ -119,8 +145,8 @@ internal sealed class BotSeating
     {
         StandIn(session);
         if (_transactor.Sessions.PeerOf(session.Id) is null)
-            _world.Departures.Remove(session);
-        else if (session.Avatar is { RunsBot: true } && !_rows.Contains(session.Peer))
+            _seating.Remove(session);
+        else if (session.Seat.Avatar is { RunsBot: true } && !_rows.Contains(session.Peer))
             Run(BotSeats.StandInName, session.Peer);
     }
 
@@ -129,12 +155,12 @@ internal sealed class BotSeating
     {
         foreach (var player in players.Where(player => _transactor.Sessions.Find(player) is { HasEnded: false }))
         {
-            var isAway = _world.Sessions.FindBody(player) is null && !_world.Room.IsSpectator(player);
+            var isAway = _all.FindLocal(player) is null && !_room.IsSpectator(player);
             if (!isAway || AddBody(player, name: "") is not { } body)
                 continue;
             if (Accepts(body.Avatar!))
                 Run(BotSeats.StandInName, player);
-            _motion.RemoveBody(body);
+            _seating.RemoveBot(body);
         }
     }
 
@@ -142,12 +168,9 @@ internal sealed class BotSeating
     private bool FollowRow(PeerId seat)
     {
         var body = _seats[seat];
-        var person = _world.Sessions.Find(seat) is { IsSpectator: false } session ? session : null;
-        if (body is { Bot.IsKicked: true })
-        {
-            body.Bot.IsKicked = false;
+        var person = _sessions.Find(seat) is { IsSpectator: false } session ? session : null;
+        if (body?.TakeKick() == true)
             Run(BotSeats.RemoveName, seat);
-        }
 
         var isDropped = _rows.Find(seat) is { IsStandIn: true };
         if (isDropped && (person is null ? _transactor.Sessions.Find(seat) is null : person.DetachedMs == 0))
@@ -155,7 +178,7 @@ internal sealed class BotSeating
         if (_rows.Find(seat) is not { } row)
         {
             if (body is not null)
-                _motion.RemoveBody(body);
+                _seating.RemoveBot(body);
             else if (person is null)
                 _simulation.Avatars.Remove(seat);
             return false;
@@ -165,20 +188,20 @@ internal sealed class BotSeating
         {
             // Its removal may have been undone.
             playing.Avatar!.IsPresent = true;
-            if (playing.NeedsStoring)
-                _motion.StoreNow(playing);
+            if (PositionStore.IsUrgent(playing))
+                _positions.Store(playing);
         }
 
         return true;
     }
 
     /// <summary>Null if the motion fails, or the world is full.</summary>
-    private Session? AddBody(PeerId seat, string name)
+    private BotSeat? AddBody(PeerId seat, string name)
     {
         var created = _simulation.Avatars.Get(seat);
-        if ((created?.State ?? _motion.Restore(seat).ToArray()) is not { Length: > 0 } state)
+        if ((created?.State ?? _seating.Restore(seat).ToArray()) is not { Length: > 0 } state)
             return null;
-        if (_motion.AddBody(seat, name, at: null, state) is not { } body)
+        if (_seating.AddBot(seat, name, at: null, state) is not { } body)
             return null;
         body.Avatar!.RunsBot = true;
         if (created is null)

@@ -1,7 +1,8 @@
 using System.Runtime.InteropServices;
-using Egregore.Authority.Loop;
+using Egregore.Authority.Inputs;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
@@ -40,8 +41,13 @@ internal sealed class RollbackMatch
     // After a restart, the match waits this long for its players. A client's pause between two attempts is shorter.
     private const int ReturnMsMax = 10_000;
 
-    private readonly WorldAuthority _world;
-    private readonly TickRunner _ticks;
+    private readonly WorldSettings _settings;
+    private readonly Transactor _transactor;
+    private readonly SessionTable _sessions;
+    private readonly SessionSender _sender;
+    private readonly InputReceiver _inputs;
+    private readonly WorldLog _log;
+    private readonly TimeProvider _time;
     private readonly MotionClock _clock;
     private readonly MatchJournal _journal;
     private readonly PartWriter _message = new();
@@ -49,15 +55,29 @@ internal sealed class RollbackMatch
     private readonly Dictionary<PeerId, Avatar> _recoveredBots = [];
     private long _awaitedUntilMs;
 
-    public RollbackMatch(WorldAuthority world, TickRunner ticks, Action<long> runCalls)
+    public RollbackMatch(
+        WorldSettings settings,
+        Transactor transactor,
+        SessionTable sessions,
+        SessionSender sender,
+        InputReceiver inputs,
+        WorldLog log,
+        TimeProvider time
+    )
     {
-        (_world, _ticks) = (world, ticks);
-        _clock = new MotionClock(world.Definition.Motion!.TickRateHz);
-        world.Transactor.Simulation.Recorder = Recorder = new TickRecorder(world.Transactor, runCalls)
+        _settings = settings;
+        _transactor = transactor;
+        _sessions = sessions;
+        _sender = sender;
+        _inputs = inputs;
+        _log = log;
+        _time = time;
+        _clock = settings.Clock;
+        transactor.Simulation.Recorder = Recorder = new TickRecorder(transactor)
         {
-            TickUsedSecret = (rule, secret) => world.Log.TickUsedSecret(rule, secret, world.NowMs),
+            TickUsedSecret = (rule, secret) => log.TickUsedSecret(rule, secret, time.NowMs()),
         };
-        _journal = new MatchJournal(world.Transactor, Recorder, world.Game.ReplaySeconds);
+        _journal = new MatchJournal(transactor, Recorder, settings.Game.ReplaySeconds);
     }
 
     public TickRecorder Recorder { get; }
@@ -69,10 +89,25 @@ internal sealed class RollbackMatch
     public static bool Simulates(Session session) =>
         session is { IsThin: false, Prediction: PredictionLevel.Full, Inputs: not null };
 
+    /// <summary>Notes how many seconds of the match a client wants to watch.</summary>
+    public static void RequestReplay(Session session, uint seconds) =>
+        session.PartState<State>().ReplaySeconds = seconds;
+
+    /// <summary>Prepares for a player's new connection.</summary>
+    public void OnAttached(Session session)
+    {
+        var state = session.PartState<State>();
+        // The ticks that the last connection has missed come before the keyframe, so that their events play.
+        state.Viewer =
+            Simulates(session) && state.Viewer is { } before ? new(before.AckedTick) { WantsKeyframe = true } : null;
+        if (state.Viewer is null)
+            _transactor.Sessions.Find(session.Id)!.Viewer.SimulatedTicks = default;
+    }
+
     /// <summary>Switches between ticks and rows, after a player's level of prediction has changed.</summary>
     public void ChangeView(Session session, bool hasSimulated)
     {
-        if (session.Inputs is not { } inputs || _world.Transactor.Sessions.Find(session.Id)?.Viewer is not { } rows)
+        if (session.IsSpectator || _transactor.Sessions.Find(session.Id)?.Viewer is not { } rows)
             return;
         if (Simulates(session))
         {
@@ -86,16 +121,18 @@ internal sealed class RollbackMatch
         if (!hasSimulated)
             return;
         // The client emits the events up to this tick itself, and is sent the later ones.
-        if (inputs.Viewer is { } viewer && !Recorder.HasLostState && Recorder.Covers(viewer.SafeTick))
+        var state = session.PartState<State>();
+        if (state.Viewer is { } viewer && !Recorder.HasLostState && Recorder.Covers(viewer.SafeTick))
         {
             var header = new SnapshotHeader((uint)Recorder.Tick);
-            _ticks.Acknowledge(session, ref header, isDue: true, _world.NowMs);
+            _inputs.Acknowledge(session, ref header, isDue: true, _time.NowMs());
             WriteConfirmation(header, viewer.SafeTick);
             SendOnSocket(session, Kind.Confirmation);
         }
 
         rows.SimulatedTicks = (rows.SimulatedTicks.After, Math.Min(rows.SimulatedTicks.Last, Recorder.Tick));
-        (inputs.Viewer, rows.Skips) = (null, null);
+        state.Viewer = null;
+        rows.Skips = null;
         Publisher.Reset(rows);
     }
 
@@ -103,15 +140,15 @@ internal sealed class RollbackMatch
 
     /// <summary>Continues the stored match. Its players find their avatars when they return.</summary>
     /// <remarks>It does not wait for the players who are <paramref name="gone"/>.</remarks>
-    public void Recover(IMotion motion, PeerId[] gone, long nowMs)
+    public void Recover(PeerId[] gone, long nowMs)
     {
-        foreach (var avatar in _journal.Recover(_world.Log.MatchLost)?.All ?? [])
+        foreach (var avatar in _journal.Recover(_log.MatchLost)?.All ?? [])
         {
             if (avatar.IsBot)
                 _recoveredBots[avatar.Id] = avatar;
-            if (_world.Transactor.Sessions.Find(avatar.Id) is null)
+            if (_transactor.Sessions.Find(avatar.Id) is null)
                 continue;
-            motion.Keep(_world.Transactor, avatar.Id, avatar.State, nowMs);
+            _settings.Motion.Keep(_transactor, avatar.Id, avatar.State, nowMs);
             if (avatar is { IsPresent: true, RunsBot: false } && !gone.Contains(avatar.Id))
                 _awaited.Add(avatar.Id);
         }
@@ -125,7 +162,7 @@ internal sealed class RollbackMatch
     /// <summary>Whether the recovered match is still paused, so that no player misses a part of it.</summary>
     public bool AwaitsPlayers(long nowMs)
     {
-        while (_awaited is [.., var player] && (nowMs >= _awaitedUntilMs || _world.Sessions.Find(player) is not null))
+        while (_awaited is [.., var player] && (nowMs >= _awaitedUntilMs || _sessions.Find(player) is not null))
             _awaited.RemoveAt(_awaited.Count - 1);
         return _awaited.Count > 0;
     }
@@ -137,7 +174,7 @@ internal sealed class RollbackMatch
         var confirmedTick = MotionClock.Expand(digest.ConfirmedTick, Recorder.Tick);
         // Digests from before the last keyframe, and those that were overtaken, contain nothing new.
         if (
-            session.Inputs?.Viewer is { } viewer
+            session.PartState<State>().Viewer is { } viewer
             && digest.State != ReplicaState.Loading
             && confirmedTick >= viewer.AckedTick
             && confirmedTick <= viewer.SentTick
@@ -154,7 +191,7 @@ internal sealed class RollbackMatch
     /// <summary>
     /// Call it after a player's call. Its rows must not arrive after its response, which uses the WebSocket.
     /// </summary>
-    public static void OnCall(Session session) => session.Inputs?.Viewer?.NeedsSocket = true;
+    public static void OnCall(Session session) => session.PartState<State>().Viewer?.NeedsSocket = true;
 
     /// <summary>
     /// Sends the confirmations and keyframes that are due. Call it after each tick, before the deltas.
@@ -165,12 +202,15 @@ internal sealed class RollbackMatch
             return;
         if (Recorder.HasHeldEvent)
             Store();
-        foreach (var session in _world.Sessions.All)
+        foreach (var session in _sessions.All)
         {
-            if (session is { WantedReplaySeconds: { } seconds, Connection: not null } && nowMs >= session.NextReplayMs)
-                SendReplay(session, seconds, nowMs);
-            if (Simulates(session) && session is { Connection: { } connection, Backlog: null, Owner: null })
-                Send(session, connection, session.Inputs!.Viewer ??= new RollbackViewer(), nowMs);
+            if (session.Connection is not { } connection)
+                continue;
+            var state = session.PartState<State>();
+            if (state.ReplaySeconds is { } seconds && nowMs >= state.NextReplayMs)
+                SendReplay(session, state, seconds, nowMs);
+            if (session.IsPlayer && Simulates(session) && !_sender.HasBacklogFor(session))
+                Send(session, connection, state.Viewer ??= new RollbackViewer(), nowMs);
         }
     }
 
@@ -189,7 +229,7 @@ internal sealed class RollbackMatch
             || LacksInputs(viewer, knownTick, overdueTick: _clock.TickAt(nowMs - session.RttMs - ReportMs));
         var header = new SnapshotHeader((uint)Recorder.Tick);
         // With the ticks up to a keyframe, a client can tell what it mispredicted.
-        if (isCovered && _ticks.Acknowledge(session, ref header, isDue, nowMs))
+        if (isCovered && _inputs.Acknowledge(session, ref header, isDue, nowMs))
         {
             // A datagram must not overtake a keyframe.
             viewer.NeedsSocket |= needsKeyframe || !viewer.HasLoaded;
@@ -206,14 +246,14 @@ internal sealed class RollbackMatch
         if (!needsKeyframe)
             return;
         if (viewer is { WantsKeyframe: true, HasLoaded: true })
-            _world.Log.ChecksumDiffered(session.Peer, viewer.AckedTick, nowMs);
+            _log.ChecksumDiffered(session.Peer, viewer.AckedTick, nowMs);
         _message.Clear();
         Recorder.WriteKeyframe(_message);
         SendOnSocket(session, Kind.Keyframe);
         Keyframes++;
-        if (_world.Transactor.Sessions.Find(session.Id)?.Viewer is { SimulatedTicks.Last: < long.MaxValue } rows)
+        if (_transactor.Sessions.Find(session.Id)?.Viewer is { SimulatedTicks.Last: < long.MaxValue } rows)
             rows.SimulatedTicks = (Recorder.Tick, long.MaxValue);
-        session.Inputs!.Viewer = new RollbackViewer(Recorder.Tick, nowMs);
+        session.PartState<State>().Viewer = new RollbackViewer(Recorder.Tick, nowMs);
     }
 
     /// <summary>The stored match as a replay file; empty if there is none.</summary>
@@ -224,17 +264,17 @@ internal sealed class RollbackMatch
         return file.Written.ToArray();
     }
 
-    private void SendReplay(Session session, uint seconds, long nowMs)
+    private void SendReplay(Session session, State state, uint seconds, long nowMs)
     {
         _message.Clear();
-        var delayMs = session.IsSpectator ? _world.Game.SpectatorDelaySeconds * 1_000L : 0;
+        var delayMs = session.IsSpectator ? _settings.Game.SpectatorDelaySeconds * 1_000L : 0;
         var isWritten = _journal.TryWriteReplay(seconds, delayMs > 0 ? nowMs - delayMs : null, _message);
-        session.NextReplayMs = nowMs + Math.Max(1_000, _message.Length * 1_000L / ReplayBytesPerSecond);
+        state.NextReplayMs = nowMs + Math.Max(1_000, _message.Length * 1_000L / ReplayBytesPerSecond);
         // A delayed spectator waits for the start of the match.
         if (!isWritten)
             return;
         SendOnSocket(session, Kind.Replay);
-        session.WantedReplaySeconds = null;
+        state.ReplaySeconds = null;
     }
 
     /// <summary>Whether the server has to cover for one of a viewer's links, or for a missing one.</summary>
@@ -295,8 +335,19 @@ internal sealed class RollbackMatch
         Recorder.WriteConfirmation(from, _message);
     }
 
-    private void SendOnSocket(Session session, Kind kind) =>
-        _world.Sender.SendInParts(session, kind, _message.Written.Span);
+    private void SendOnSocket(Session session, Kind kind) => _sender.SendInParts(session, kind, _message.Written.Span);
+
+    private sealed class State
+    {
+        /// <summary>What its connection has been sent; null until that simulates.</summary>
+        public RollbackViewer? Viewer { get; set; }
+
+        /// <summary>How much of the match it has asked to watch; null if no request waits.</summary>
+        public uint? ReplaySeconds { get; set; }
+
+        /// <summary>The earliest time of its next replay.</summary>
+        public long NextReplayMs { get; set; }
+    }
 }
 
 /// <summary>What one connection to a rollback room has been sent, since its last keyframe.</summary>

@@ -18,6 +18,23 @@ internal enum CloseStatus : ushort
     TryAgainLater = 1013,
 }
 
+/// <summary>What a connection's host remembers between two of its messages. For the reading thread only.</summary>
+internal sealed class ReadState
+{
+    /// <summary>When it was last told that a message was refused.</summary>
+    public long RefusedMs;
+
+    /// <summary>When it was last told that a message was dropped, and has to be sent again.</summary>
+    public long DroppedMs;
+
+    /// <summary>The time of the last trust snapshot that it was sent.</summary>
+    public long TrustMs { get; set; }
+
+    public bool IsInBatch { get; set; }
+
+    public bool HasSentHello { get; set; }
+}
+
 /// <summary>
 /// A reliable, ordered connection to one client, with its rate limits. A host derives from it to supply the transport.
 /// </summary>
@@ -26,18 +43,8 @@ internal enum CloseStatus : ushort
 /// </remarks>
 internal abstract class Connection(string address, AuthorityOptions limits, long nowMs)
 {
-    // Used by the reading thread only.
-    public long RefusedMs;
-    public long DroppedMs;
-
-    /// <summary>The time of the last trust snapshot sent on this connection.</summary>
-    public long TrustMs;
-
     /// <summary>When a report of its links last counted for the share of relayed traffic.</summary>
     public long LinksCountedMs = nowMs;
-
-    /// <summary>Whether a batch is being read.</summary>
-    public bool IsInBatch;
 
     /// <summary>Whether a datagram is being read.</summary>
     public bool IsInDatagram;
@@ -84,8 +91,7 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
     /// <summary>For an <see cref="IConnectionHost"/> whose clients are not players.</summary>
     public object? HostState { get; set; }
 
-    /// <summary>Whether a hello has arrived.</summary>
-    public bool HasSentHello { get; set; }
+    public ReadState ReadState { get; } = new();
 
     /// <summary>Its messages that were dropped because their receivers read too slowly.</summary>
     public RelayLosses Losses { get; } = new();

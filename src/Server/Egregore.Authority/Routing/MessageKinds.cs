@@ -1,4 +1,5 @@
 using System.Text.Unicode;
+using Egregore.Authority.Rollback;
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
 
@@ -44,7 +45,7 @@ internal sealed record MessageKind(Kind Kind, string Noun)
         ReadOnlySpan<byte> payload
     );
 
-    public delegate void LoopHandler(WorldAuthority world, Session session, ReadOnlySpan<byte> payload, long nowMs);
+    public delegate void LoopHandler(MessageHandlers parts, ClientMessage message);
 
     public string Malformed { get; } = $"not a valid {Noun}";
 
@@ -81,10 +82,23 @@ internal static class MessageKinds
 {
     private static readonly MessageKind?[] ByKind = Index(
         new(Kind.Batch, "batch") { OnConnection = MessageRouter.OnBatch, IsForSpectators = true },
-        new(Kind.Inputs, "run of inputs") { OnConnection = MessageRouter.OnInputs },
-        new(Kind.RollbackInputs, "run of inputs") { OnConnection = MessageRouter.OnInputs },
+        new(Kind.Inputs, "run of inputs")
+        {
+            OnConnection = MessageRouter.OnInputs,
+            OnLoop = (parts, message) => ReceiveInputs(parts, message, message.Payload),
+        },
+        new(Kind.RollbackInputs, "run of inputs")
+        {
+            OnConnection = MessageRouter.OnInputs,
+            OnLoop = (parts, message) =>
+                ReceiveInputs(parts, message, parts.Rollback!.ReceiveDigest(message.Sender, message.Payload)),
+        },
         new(Kind.SnapshotAck, "acknowledgement") { OnConnection = MessageRouter.OnSnapshotAck, IsForSpectators = true },
-        new(Kind.Seat, "seat message") { OnConnection = MessageRouter.OnSeat, OnLoop = SeatConnection.Receive },
+        new(Kind.Seat, "seat message")
+        {
+            OnConnection = MessageRouter.OnSeat,
+            OnLoop = (parts, message) => parts.LocalJoins.Receive(message.Sender, message.Payload, message.NowMs),
+        },
         new(Kind.Signal, "offer")
         {
             Budget = Budget.Reports,
@@ -101,28 +115,27 @@ internal static class MessageKinds
             Budget = Budget.Reports,
             Signatures = 1,
             OnConnection = MessageRouter.OnEvidence,
-            OnLoop = (world, _, payload, nowMs) => world.Moderation?.ReceiveEvidence(payload, nowMs),
+            OnLoop = (parts, message) => parts.Moderation.ReceiveEvidence(message.Payload, message.NowMs),
         },
         new(Kind.Call, "action")
         {
             Budget = Budget.Calls,
-            OnLoop = (world, session, payload, nowMs) =>
-                world.Commands.OnCall(session, payload, isExcess: false, nowMs),
-            OnExcess = (world, session, payload, nowMs) =>
-                world.Commands.OnCall(session, payload, isExcess: true, nowMs),
+            OnLoop = (parts, message) => ReceiveCall(parts, message, isExcess: false),
+            OnExcess = (parts, message) => ReceiveCall(parts, message, isExcess: true),
             IsForSpectators = true,
         },
         new(Kind.Piece, "piece of a call")
         {
             IsValid = (session, payload) => PieceView.TryRead(payload, out _) == VerifyError.None,
-            OnLoop = (world, session, payload, nowMs) => world.Commands.OnPiece(session, payload, nowMs),
+            OnLoop = (parts, message) =>
+                parts.Calls.ReceivePiece(message.Sender, message.Payload, message.ArrivedMs, message.NowMs),
             IsForSpectators = true,
         },
         new(Kind.DeltaAck, "acknowledgement")
         {
             IsValid = (_, payload) => payload.Length == sizeof(uint),
-            OnLoop = (_, session, payload, nowMs) =>
-                session.Connection?.Window.Acknowledge(BitConverter.ToUInt32(payload), nowMs),
+            OnLoop = (_, message) =>
+                message.Sender.Connection?.Window.Acknowledge(BitConverter.ToUInt32(message.Payload), message.NowMs),
             Urgency = Urgency.NextTick,
             IsForSpectators = true,
         },
@@ -132,43 +145,43 @@ internal static class MessageKinds
                 ModuleMessageView.TryRead(payload, out var message) == VerifyError.None
                 && message.Body.Length <= ProtocolLimits.ModuleBytesMax,
             Budget = Budget.Calls,
-            OnLoop = (world, session, payload, nowMs) => world.Commands.OnModuleMessage(session, payload, nowMs),
+            OnLoop = (parts, message) => parts.Modules.Receive(message.Sender, message.Payload, message.NowMs),
         },
         new(Kind.Chat, "chat message")
         {
             IsValid = (_, text) => text.Length is > 0 and <= ProtocolLimits.ChatBytesMax && Utf8.IsValid(text),
             Budget = Budget.Chat,
             IsForSpectators = true,
-            OnLoop = (world, session, text, _) => world.Chat.OnChat(world, session, text),
+            OnLoop = (parts, message) => parts.Chat.OnChat(message.Sender, message.Payload),
         },
         new(Kind.Introductions, "introduction request")
         {
             IsValid = (_, payload) => payload.IsEmpty,
             Budget = Budget.Reports,
-            OnLoop = (world, session, _, nowMs) => world.Links.Introduce(session, nowMs),
+            OnLoop = (parts, message) => parts.Links.Introduce(message.Sender, message.NowMs),
             Urgency = Urgency.NextTick,
         },
         new(Kind.Strangers, "consent")
         {
             IsValid = (_, payload) => payload is [0 or 1],
             Budget = Budget.Reports,
-            OnLoop = (world, session, payload, _) => world.Links.SetConsent(session, payload[0] == 1),
+            OnLoop = ReceiveConsent,
             // The choice still counts, but other players are not told.
-            OnExcess = (_, session, payload, _) => session.LinksWithStrangers = payload[0] == 1,
+            OnExcess = (parts, message) => parts.Links.SetConsent(message.Sender, message.Payload[0] == 1),
             IsForSpectators = true,
         },
         new(Kind.PeerLeave, "goodbye")
         {
             IsValid = (session, payload) =>
                 PeerLeaveView.TryRead(payload, out var leave) == VerifyError.None && leave.Peer == session.Peer,
-            OnLoop = (world, session, payload, nowMs) => world.Departures.OnLeave(session, payload, nowMs),
+            OnLoop = ReceiveGoodbye,
             IsForSpectators = true,
         },
         new(Kind.Camera, "camera position")
         {
             IsValid = (session, payload) =>
                 session.IsSpectator && CameraView.TryRead(payload, out _) == VerifyError.None,
-            OnLoop = (world, session, payload, _) => world.Motion?.MoveCamera(session, payload),
+            OnLoop = (parts, message) => parts.Seating.MoveCamera(message.Sender, message.Payload),
             Urgency = Urgency.NextTick,
             IsForSpectators = true,
         },
@@ -176,13 +189,14 @@ internal static class MessageKinds
         {
             IsValid = (_, payload) => payload.Length == sizeof(uint),
             Budget = Budget.Reports,
-            OnLoop = (_, session, payload, _) => session.WantedReplaySeconds = BitConverter.ToUInt32(payload),
+            OnLoop = (_, message) =>
+                RollbackMatch.RequestReplay(message.Sender, BitConverter.ToUInt32(message.Payload)),
             IsForSpectators = true,
         },
         new(Kind.Prediction, "prediction level")
         {
             IsValid = (_, payload) => payload is [<= (byte)PredictionLevel.None],
-            OnLoop = (world, session, payload, _) => world.Motion?.SetPrediction(session, (PredictionLevel)payload[0]),
+            OnLoop = (parts, message) => parts.Levels.Request(message.Sender, (PredictionLevel)message.Payload[0]),
             Urgency = Urgency.NextTick,
             IsForSpectators = true,
         },
@@ -192,12 +206,33 @@ internal static class MessageKinds
                 VoteView.TryRead(payload, out var vote) == VerifyError.None
                 && vote.ReasonUtf8.Length <= ProtocolLimits.ReasonBytesMax,
             Budget = Budget.Reports,
-            OnLoop = (world, session, payload, nowMs) => world.Moderation?.ReceiveVote(session, payload, nowMs),
+            OnLoop = (parts, message) => parts.Moderation.ReceiveVote(message.Sender, message.Payload, message.NowMs),
         }
     );
 
     /// <summary>Returns null if players may not send this kind to the server.</summary>
     public static MessageKind? Find(Kind kind) => ByKind[(byte)kind];
+
+    private static void ReceiveInputs(MessageHandlers parts, ClientMessage message, ReadOnlySpan<byte> runs) =>
+        parts.Inputs.Receive(message.Sender, message.Sequence, runs, message.ArrivedMs);
+
+    private static void ReceiveCall(MessageHandlers parts, ClientMessage message, bool isExcess) =>
+        parts.Calls.Receive(message.Sender, message.Payload, isExcess, message.ArrivedMs, message.NowMs);
+
+    private static void ReceiveConsent(MessageHandlers parts, ClientMessage message)
+    {
+        if (parts.Links.SetConsent(message.Sender, message.Payload[0] == 1))
+            parts.Neighbours.Reintroduce(message.Sender);
+    }
+
+    private static void ReceiveGoodbye(MessageHandlers parts, ClientMessage message)
+    {
+        PeerLeaveView.TryRead(message.Payload, out var leave);
+        var mayReturn = leave.ReasonUtf8.SequenceEqual("reload"u8);
+        if (!mayReturn)
+            parts.HeldCalls.RunAllOf(message.Sender);
+        parts.Departures.Leave(message.Sender, mayReturn, message.NowMs);
+    }
 
     private static MessageKind?[] Index(params MessageKind[] kinds)
     {

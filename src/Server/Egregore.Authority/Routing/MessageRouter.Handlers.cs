@@ -23,14 +23,14 @@ internal sealed partial class MessageRouter
         ReadOnlySpan<byte> payload
     )
     {
-        if (connection.IsInBatch)
+        if (connection.ReadState.IsInBatch)
             return false;
         var batch = new BatchReader(payload);
-        connection.IsInBatch = true;
+        connection.ReadState.IsInBatch = true;
         // The batch itself has paid for its first message.
         for (var isPaid = true; batch.TryNext(out var envelope); isPaid = false)
             router.Route(connection, envelope, isPaid);
-        connection.IsInBatch = false;
+        connection.ReadState.IsInBatch = false;
         return batch.Error == VerifyError.None;
     }
 
@@ -126,18 +126,7 @@ internal sealed partial class MessageRouter
     {
         if (PingView.TryRead(payload, out var ping) != VerifyError.None)
             return false;
-        // A probe reports no measurements, and must not change the session's lag compensation.
-        if (ping.RttMs > 0)
-            session.RttMs = ping.RttMs;
-        if (ping.ViewMs > 0)
-        {
-            session.ViewDelayMs = ping.ViewMs;
-            var linked = new SeenPlayer[Math.Min(ping.Linked.Count, ProtocolLimits.SeenPlayersMax)];
-            for (var i = 0; i < linked.Length; i++)
-                linked[i] = ping.Linked[i];
-            session.DrawnSooner = linked;
-        }
-
+        session.Report.Record(ping);
         var pong = new Pong
         {
             Id = ping.Id,
@@ -164,11 +153,12 @@ internal sealed partial class MessageRouter
         if (MeshReportView.TryRead(payload, out var view) != VerifyError.None || view.Links.Count > ReportedLinksMax)
             return false;
         MeshReport.TryRead(payload, out var report);
-        session.Links = [.. report!.Links];
+        MeshLink[] links = [.. report!.Links];
+        session.Report.SetLinks(links);
         // A relay that a player has chosen is nothing that the operator could repair.
         if (router._links.Allows(session))
-            router._services.Relays.Add(connection, Array.FindAll(session.Links, router.CouldBeDirect));
-        foreach (var link in session.Links)
+            router._services.Relays.Add(connection, Array.FindAll(links, router.CouldBeDirect));
+        foreach (var link in links)
         {
             // Invented players would push real ones out of the reputation table.
             if (link.Type == LinkType.Direct && router._sessions.Find(link.Peer) is not null)
@@ -193,14 +183,14 @@ internal sealed partial class MessageRouter
         if (TrustSnapshotView.TryRead(payload, out var known) != VerifyError.None)
             return false;
         var snapshot = router._services.Trust.Current(router.NowMs);
-        if (snapshot.Time != known.Time && snapshot.Time != connection.TrustMs)
+        if (snapshot.Time != known.Time && snapshot.Time != connection.ReadState.TrustMs)
         {
             var bytes = snapshot.ToArray();
             connection.Allowance.Bytes.Charge(bytes.Length);
             connection.Send(Kind.Trust, 0, bytes);
         }
 
-        connection.TrustMs = snapshot.Time;
+        connection.ReadState.TrustMs = snapshot.Time;
         return true;
     }
 

@@ -13,8 +13,7 @@ namespace Egregore.Authority.Routing;
 /// at once, and queues the rest for the world's loop.
 /// </summary>
 internal sealed partial class MessageRouter(
-    AuthorityOptions options,
-    WorldDefinition game,
+    WorldSettings settings,
     SessionTable sessions,
     CommandQueue commands,
     AuthorityServices services,
@@ -28,19 +27,19 @@ internal sealed partial class MessageRouter(
     // How far a message's timestamp may be ahead of the server's clock.
     private const int ClockSkewMsMax = 5_000;
 
-    private readonly WorldDefinition _game = game;
+    private readonly WorldDefinition _game = settings.Definition;
     private readonly SessionTable _sessions = sessions;
     private readonly CommandQueue _commands = commands;
     private readonly AuthorityServices _services = services;
     private readonly LinkControl _links = links;
     private readonly bool _hasMeshModules = links.HasMeshModules;
-    private readonly string _gameId = GameId(game);
+    private readonly string _gameId = settings.GameId;
     private volatile string? _stopReason;
 
     /// <summary>The server's clock, in milliseconds since the Unix epoch.</summary>
     public long NowMs => _services.Time.NowMs();
 
-    public AuthorityOptions Limits => options;
+    public AuthorityOptions Limits => settings.Options;
 
     public AddressSlots Slots => _services.Slots;
 
@@ -74,9 +73,6 @@ internal sealed partial class MessageRouter(
         _sessions.Remove(connection);
         _commands.TryAdd(Command.Closed(connection));
     }
-
-    /// <summary>A game as Hello and Welcome name it: <c>NAME/VERSION</c>.</summary>
-    public static string GameId(WorldDefinition game) => $"{game.Name}/{game.Version}";
 
     /// <summary>Handles one binary message: an envelope, or a batch of them.</summary>
     public void Receive(Connection connection, ReadOnlySpan<byte> message, int frameBytes)
@@ -197,16 +193,16 @@ internal sealed partial class MessageRouter(
 
     private void OnHello(Connection connection, in Header header, ReadOnlySpan<byte> payload)
     {
-        if (header.Kind != Kind.Hello || connection.HasSentHello)
+        if (header.Kind != Kind.Hello || connection.ReadState.HasSentHello)
         {
             connection.Refuse(
                 RefusalCode.Unauthenticated,
-                connection.HasSentHello ? "wait for the welcome" : "the first message must be a hello"
+                connection.ReadState.HasSentHello ? "wait for the welcome" : "the first message must be a hello"
             );
             return;
         }
 
-        connection.HasSentHello = true;
+        connection.ReadState.HasSentHello = true;
         if (Hello.TryRead(payload, out var hello) is var error and not VerifyError.None)
         {
             connection.Refuse(RefusalCode.Malformed, Texts.Of(error));
@@ -307,7 +303,7 @@ internal sealed partial class MessageRouter(
         if (!_links.MayRelay(session, envelope) || (other is not null && !_links.MayRelay(other, envelope)))
             return;
         // Invented targets are not charged: they would crowd real ones out of the table.
-        var isKnown = other is not null || ghosts?.Find(target) is not null;
+        var isKnown = other is not null || ghosts?.Contains(target) == true;
         if (
             isKnown && !_services.Budgets.TryRelay(connection.Address, target, envelope.Payload.Length, _hasMeshModules)
         )
@@ -350,7 +346,7 @@ internal sealed partial class MessageRouter(
             return;
         }
 
-        connection.Allowance.Messages.Charge(Math.Max(1, options.MessagesPerSecond / 20));
+        connection.Allowance.Messages.Charge(Math.Max(1, Limits.MessagesPerSecond / 20));
         Refuse(connection, RefusalCode.Overloaded, sequence, Text, target);
     }
 
@@ -408,7 +404,7 @@ internal sealed partial class MessageRouter(
         ServerMeter.Refused(code);
         // These refusals make the client resend unanswered messages, so no other refusal may suppress them.
         var isDrop = target is null && code is RefusalCode.RateLimited or RefusalCode.Overloaded;
-        ref var sentMs = ref isDrop ? ref connection.DroppedMs : ref connection.RefusedMs;
+        ref var sentMs = ref isDrop ? ref connection.ReadState.DroppedMs : ref connection.ReadState.RefusedMs;
         if (connection.LastReceivedMs - sentMs < RefusalIntervalMs)
             return;
         sentMs = connection.LastReceivedMs;

@@ -1,4 +1,3 @@
-using Egregore.Authority.Identity;
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
 
@@ -17,15 +16,19 @@ internal sealed class SeatConnection : Connection
     public TokenBucket Inputs;
 
     private readonly Connection _device;
-    private readonly SeatHeader _header;
     private volatile bool _isClosed;
 
-    private SeatConnection(Connection device, SeatHeader header, AuthorityOptions limits, long nowMs)
+    public SeatConnection(Connection device, SeatHeader header, AuthorityOptions limits, long nowMs)
         : base(device.Address, limits, nowMs)
     {
-        (_device, _header, Allowance) = (device, header, device.Allowance);
+        _device = device;
+        Header = header;
+        Allowance = device.Allowance;
         Inputs = new TokenBucket(2 * limits.TickRateHz, 2 * limits.TickRateHz, nowMs);
     }
+
+    /// <summary>That of the hello which has opened it.</summary>
+    public SeatHeader Header { get; }
 
     /// <summary>The session of the device's own player.</summary>
     public Session Owner => _device.Session!;
@@ -39,38 +42,6 @@ internal sealed class SeatConnection : Connection
     public override int BytesWaiting => 0;
 
     public override bool IsClosing => _isClosed || Owner.Connection != _device;
-
-    /// <summary>Handles a seat's validated hello or goodbye, in the world's loop.</summary>
-    public static void Receive(WorldAuthority world, Session owner, ReadOnlySpan<byte> payload, long nowMs)
-    {
-        var (header, device) = (SeatHeader.Read(payload), owner.Connection!);
-        ref var seat = ref device.Seats[header.Number];
-        // A client repeats its hello until it has an answer.
-        if (seat?._header == header)
-            return;
-        if (seat?.Session is { } session && session.Connection == seat)
-            world.Departures.Leave(session, mayReturn: false, nowMs);
-        seat?.Abort();
-        if (header.Kind != Kind.Hello)
-            return;
-
-        seat = new SeatConnection(device, header, world.Router.Limits, nowMs);
-        var max = world.Game.LocalPlayersMax;
-        if (header.Number >= max)
-        {
-            seat.Refuse(RefusalCode.Rejected, $"This device has no more seats: the game's LocalPlayersMax is {max}.");
-            return;
-        }
-
-        Hello.TryRead(payload[SeatHeader.SizeBytes..], out var asked);
-        var hello = new Hello
-        {
-            Ticket = "",
-            Name = asked!.Name,
-            Session = asked.Session,
-        };
-        world.Admission.Open(seat, new VerifiedHello(Login.OfGuest(owner.Peer.LocalSeat(header.Number)), hello));
-    }
 
     public override void Flush() => _device.Flush();
 
@@ -95,7 +66,7 @@ internal sealed class SeatConnection : Connection
 
     private void Tunnel(Kind kind, uint sequence, ReadOnlySpan<byte> payload)
     {
-        ReadOnlySpan<byte> message = [_header.Number, _header.Attempt, (byte)kind, .. payload];
+        ReadOnlySpan<byte> message = [Header.Number, Header.Attempt, (byte)kind, .. payload];
         if (kind == Kind.Snapshot && _device.Datagrams is { IsOpen: true } datagrams)
             datagrams.TrySend(Kind.Seat, sequence, message);
         else

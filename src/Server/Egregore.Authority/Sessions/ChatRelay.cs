@@ -1,5 +1,6 @@
 using System.Text;
 using Egregore.Authority.Routing;
+using Egregore.Authority.Shared;
 using Egregore.Authority.Telemetry;
 using Egregore.Authority.Zones;
 using Egregore.Language;
@@ -15,6 +16,8 @@ internal sealed class ChatRelay(
     SessionTable sessions,
     Transactor transactor,
     OperatorSanctions sanctions,
+    WaitingCalls waiting,
+    ZoneGhosts? ghosts,
     bool isFiltered,
     TimeProvider time
 )
@@ -33,9 +36,6 @@ internal sealed class ChatRelay(
     /// The language filter, or null if it is disabled. Its lists load with the world, so that no player waits for them.
     /// </summary>
     public LanguageFilter? Language { get; } = options.FiltersLanguage ? LanguageFilter.Default : null;
-
-    /// <summary>Whether the game's <c>OnChat</c> sees each message. Its sender then receives the result, too.</summary>
-    public bool IsFiltered => isFiltered;
 
     /// <summary>
     /// Queues a message from this world or a neighbouring zone for every player but its sender. A player with a full
@@ -72,21 +72,21 @@ internal sealed class ChatRelay(
     public string? FindMute(PeerId player, long nowMs) =>
         sanctions.FindMute(player, nowMs) ?? Sanctions.FindMute(transactor, player);
 
-    public void OnChat(WorldAuthority world, Session sender, ReadOnlySpan<byte> text)
+    public void OnChat(Session sender, ReadOnlySpan<byte> text)
     {
-        if (FindMute(sender.Peer, world.NowMs) is { } mute)
+        if (FindMute(sender.Peer, time.NowMs()) is { } mute)
         {
             Refuse(sender, mute);
             return;
         }
 
         if (isFiltered)
-            Filter(world, sender, new ChatText { Text = Encoding.UTF8.GetString(text) });
+            Filter(sender, new ChatText { Text = Encoding.UTF8.GetString(text) });
         else
-            Publish(sender, text, world.Zone?.Ghosts, world.NowMs);
+            Publish(sender, text, time.NowMs());
     }
 
-    private void Publish(Session sender, ReadOnlySpan<byte> text, ZoneGhosts? ghosts, long nowMs)
+    private void Publish(Session sender, ReadOnlySpan<byte> text, long nowMs)
     {
         if (text.IsEmpty)
             return;
@@ -104,6 +104,7 @@ internal sealed class ChatRelay(
         }
 
         ghosts?.RelayToZones(bytes, sender.Address);
+        // The game may have changed the text, so its sender gets the result too.
         if (!isFiltered)
             return;
         EnvelopeCodec.TryRead(bytes, out var envelope);
@@ -115,15 +116,15 @@ internal sealed class ChatRelay(
         sender.Send(Kind.Refusal, new Refusal { Code = RefusalCode.Rejected, Text = text }.ToArray());
 
     /// <summary>Publishes the text that the game lets through.</summary>
-    private void Filter(WorldAuthority world, Session sender, ChatText chat) =>
-        world.Waiting.Run(
+    private void Filter(Session sender, ChatText chat) =>
+        waiting.Run(
             sender,
-            () => transactor.Calls.RunFor(sender.Id, new ReducerCall(Game.ChatName, chat.ToArray()), world.NowMs),
+            () => transactor.Calls.RunFor(sender.Id, new ReducerCall(Game.ChatName, chat.ToArray()), time.NowMs()),
             outcome =>
             {
                 if (outcome.Code == RefusalCode.None)
                 {
-                    Publish(sender, outcome.Value.Span, world.Zone?.Ghosts, world.NowMs);
+                    Publish(sender, outcome.Value.Span, time.NowMs());
                 }
                 else
                 {

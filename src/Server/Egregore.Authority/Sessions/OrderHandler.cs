@@ -1,3 +1,5 @@
+using Egregore.Authority.Identity;
+using Egregore.Authority.Loop;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -6,20 +8,28 @@ namespace Egregore.Authority.Sessions;
 /// <summary>
 /// Executes commands for a room (<c>RoomOrder</c>), from any node: to save, to load, or to hold seats.
 /// </summary>
-internal static class OrderHandler
+internal sealed class OrderHandler(
+    Transactor transactor,
+    RoomState room,
+    RoomStatus status,
+    RoomSeats? roomSeats,
+    HostRequests requests,
+    AccountSync accounts,
+    Checkpoints checkpoints,
+    RandomSource random
+)
 {
     /// <summary>Executes a command. Any thread.</summary>
-    /// <param name="world">The room.</param>
     /// <param name="order">From this server or from another node.</param>
     /// <param name="done">Called once, when the command is refused or durable.</param>
-    public static void Execute(this WorldAuthority world, RoomOrder order, Action<RoomAnswer> done)
+    public void Execute(RoomOrder order, Action<RoomAnswer> done)
     {
         if (!order.Load.IsEmpty)
-            world.Accounts.CallAs(new(order.DeviceHigh, order.DeviceLow), "", new(Saves.LoadName, order.Load), Answer);
+            accounts.CallAs(new(order.DeviceHigh, order.DeviceLow), "", new(Saves.LoadName, order.Load), Answer);
         else if (order.SaveBytesMax > 0)
-            world.Requests.Run(nowMs => Save(world, order.SaveBytesMax, nowMs), Answer);
+            requests.Run(nowMs => Save(order.SaveBytesMax, nowMs), Answer);
         else
-            world.Requests.Run(nowMs => Reserve(world.Transactor, world.Seats!, order.Placement.Span, nowMs), Answer);
+            requests.Run(nowMs => Reserve(roomSeats!, order.Placement.Span, nowMs), Answer);
 
         void Answer(CallOutcome outcome) =>
             done(
@@ -27,26 +37,26 @@ internal static class OrderHandler
                 {
                     Code = (int)outcome.Code,
                     Text = outcome.Text,
-                    Vacancy = world.Seats?.Occupancy.Vacancy,
+                    Vacancy = roomSeats?.Occupancy.Vacancy,
                     Save = outcome.Value,
                 }
             );
     }
 
-    private static CallOutcome Save(WorldAuthority world, int bytesMax, long nowMs)
+    private CallOutcome Save(int bytesMax, long nowMs)
     {
-        if (world.Status.IsBlank || !world.Room.IsCreated)
+        if (status.IsBlank || !room.IsCreated)
             return new CallOutcome(RefusalCode.Rejected, "nobody has created it yet", 0);
-        world.Transactor.Tick(nowMs);
-        world.StorePositions();
-        var file = new SaveFile { Id = (long)(world.Random.NextUInt64() >> 11) };
-        var save = Saves.Write(file, world.Transactor.Db, world.Transactor.Transaction, world.Transactor.WorldTimeMs);
+        transactor.Tick(nowMs);
+        checkpoints.StorePositions();
+        var file = new SaveFile { Id = (long)(random.NextUInt64() >> 11) };
+        var save = Saves.Write(file, transactor.Db, transactor.Transaction, transactor.WorldTimeMs);
         return save.Length <= bytesMax
             ? new CallOutcome(RefusalCode.None, "", 0) { Value = save }
             : new CallOutcome(RefusalCode.TooLarge, $"it takes {save.Length} bytes; raise SaveFileBytesMax", 0);
     }
 
-    private static CallOutcome Reserve(Transactor transactor, RoomSeats seats, ReadOnlySpan<byte> bytes, long nowMs)
+    private CallOutcome Reserve(RoomSeats seats, ReadOnlySpan<byte> bytes, long nowMs)
     {
         if (MatchPlacement.TryRead(bytes, out var placement) != VerifyError.None)
             return new CallOutcome(RefusalCode.Malformed, "this node does not support that command", 0);

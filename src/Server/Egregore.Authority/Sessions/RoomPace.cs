@@ -80,7 +80,7 @@ internal sealed class RoomPace(
     private int CountRooms()
     {
         var sites = sessions
-            .All.Select(session => session.Owner is null ? session.Connection?.Address : null)
+            .All.Select(session => session.IsLocalPlayer ? null : session.Connection?.Address)
             .OfType<string>()
             .GroupBy(AddressPrefix.SiteOf);
         return sites.Select(RoomsOf).DefaultIfEmpty(Math.Max(_price, ManyRooms)).Min();

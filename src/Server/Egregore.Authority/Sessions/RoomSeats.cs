@@ -61,6 +61,9 @@ internal sealed class RoomSeats(
 
     private int Capacity => Math.Min(options.SessionsMax, Matches.TermsOf(transactor.Db)?.PlayersMax ?? int.MaxValue);
 
+    /// <summary>Records that a client has joined, moved, called or chatted.</summary>
+    public static void OnActivity(Session session, long nowMs) => session.PartState<Activity>().LastMs = nowMs;
+
     /// <summary>The players who have a seat or a reservation.</summary>
     public HashSet<PeerId> SeatHolders() => [.. _occupancy.Players, .. Reserved()];
 
@@ -96,6 +99,7 @@ internal sealed class RoomSeats(
     /// <summary>Records that a session was opened or resumed.</summary>
     public void Joined(Session session, long nowMs)
     {
+        OnActivity(session, nowMs);
         _hasRejected &= session.IsSpectator || _occupancy.Players.Contains(session.Peer);
         Invalidate();
         Update(nowMs);
@@ -149,8 +153,10 @@ internal sealed class RoomSeats(
 
     private IEnumerable<PeerId> Reserved() => state.Reservations.Rows.Select(seat => new PeerId(seat.High, seat.Low));
 
+    private static long ActiveMsOf(Session session) => session.PartState<Activity>().LastMs;
+
     private bool IsIdle(Session session, long nowMs) =>
-        session.Connection is not null && nowMs - (session.Owner ?? session).ActiveMs >= idleSeconds * 1_000L;
+        session.Connection is not null && nowMs - ActiveMsOf(session.Device) >= idleSeconds * 1_000L;
 
     private void CountIdle(long nowMs)
     {
@@ -177,7 +183,7 @@ internal sealed class RoomSeats(
             Enumerable
                 .Range(0, players.Length)
                 .Where(seat => isAbsent(players[seat]))
-                .OrderBy(seat => players[seat].ActiveMs)
+                .OrderBy(seat => ActiveMsOf(players[seat]))
                 .GroupBy(seat => AddressPrefix.SiteOf(players[seat].Address))
                 .SelectMany(seats => seats.SkipLast(allowed));
     }
@@ -282,5 +288,10 @@ internal sealed class RoomSeats(
             return;
         _occupancy = _occupancy with { Listing = listing };
         room.SeatsChanged(_occupancy);
+    }
+
+    private sealed class Activity
+    {
+        public long LastMs { get; set; }
     }
 }

@@ -23,10 +23,12 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
     private const int BacklogBytesPerSecond = 4 << 20;
 
     private readonly List<Session> _unflushed = [];
-    private readonly List<Session> _backlogged = [];
+    private readonly OrderedDictionary<Session, DeltaBacklog> _backlogs = [];
     private long _backlogBytes;
 
-    public bool HasBacklog => _backlogged.Count > 0;
+    public bool HasBacklog => _backlogs.Count > 0;
+
+    public bool HasBacklogFor(Session session) => HasBacklog && _backlogs.ContainsKey(session);
 
     public bool Send(Session session, Kind kind, ReadOnlySpan<byte> payload)
     {
@@ -43,21 +45,20 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
         if (
             kind is not (Kind.Delta or Kind.Event or Kind.Part)
             || session.Connection is not { IsClosing: false } connection
-            || (session.Backlog is null && HasQueueSpace(connection))
+            || (!HasBacklogFor(session) && HasQueueSpace(connection))
         )
         {
             Send(session, kind, payload);
             return;
         }
 
-        if (session.Backlog is null)
-            _backlogged.Add(session);
-        var backlog = session.Backlog ??= new DeltaBacklog { ProgressMs = time.NowMs() };
+        if (!_backlogs.TryGetValue(session, out var backlog))
+            _backlogs.Add(session, backlog = new DeltaBacklog { ProgressMs = time.NowMs() });
         backlog.Messages.Enqueue((kind, payload.ToArray()));
         backlog.Bytes += payload.Length;
         _backlogBytes += payload.Length;
         if (_backlogBytes > BacklogBytesMax)
-            Disconnect(_backlogged.MaxBy(other => other.Backlog!.Bytes)!, "the world's send backlog is full");
+            Disconnect(_backlogs.MaxBy(other => other.Value.Bytes).Key, "the world's send backlog is full");
     }
 
     /// <summary>Sends a message of any length, in order with deltas and events.</summary>
@@ -95,9 +96,9 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
 
     public void SendBacklogs(long nowMs)
     {
-        for (var i = _backlogged.Count - 1; i >= 0; i--)
+        for (var i = _backlogs.Count - 1; i >= 0; i--)
         {
-            var (session, backlog) = (_backlogged[i], _backlogged[i].Backlog!);
+            var (session, backlog) = _backlogs.GetAt(i);
             var budget = BacklogBytesPerSecond / options.TickRateHz;
             while (
                 budget > 0
@@ -125,18 +126,15 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
 
     public void DropBacklog(Session session)
     {
-        if (session.Backlog is not { } backlog)
-            return;
-        _backlogged.Remove(session);
-        _backlogBytes -= backlog.Bytes;
-        session.Backlog = null;
+        if (_backlogs.Remove(session, out var backlog))
+            _backlogBytes -= backlog.Bytes;
     }
 
     private bool HasQueueSpace(Connection connection) => connection.BytesWaiting < options.SendQueueBytesMax / 2;
 
     private void Disconnect(Session session, string reason)
     {
-        log.LogCutOff(session.Peer, session.Backlog!.Bytes, reason);
+        log.LogCutOff(session.Peer, _backlogs[session].Bytes, reason);
         DropBacklog(session);
         session.Connection?.CloseSlow();
     }

@@ -13,13 +13,12 @@ internal sealed class SessionTable(AuthorityOptions options, DepartedAllowances 
     private const int UnphasedMax = 32;
 
     // The step is near the golden section of the longest period, so consecutive phases fill the period evenly.
-    private const int PhasePeriodMs = WorldAuthority.StorePositionsSeconds * 1_000;
+    private const int PhasePeriodMs = WorldSettings.StorePositionsSeconds * 1_000;
     private const int PhaseStepMs = 6_181;
 
     private readonly ConcurrentDictionary<PeerId, Session> _byPeer = new();
     private readonly ConcurrentDictionary<ulong, Session> _byId = new();
     private readonly ConcurrentDictionary<long, Connection> _connections = new();
-    private readonly Dictionary<PeerId, Session> _bots = [];
     private long _lastConnection;
     private int _phaseMs;
     private volatile Session[] _all = [];
@@ -45,13 +44,6 @@ internal sealed class SessionTable(AuthorityOptions options, DepartedAllowances 
 
     public Session? Find(ulong id) => _byId.GetValueOrDefault(id);
 
-    /// <summary>A player's session, or a bot's. No other member returns bots. For the world's loop only.</summary>
-    public Session? FindBody(PeerId peer) => _bots.GetValueOrDefault(peer) ?? Find(peer);
-
-    public void AddBot(Session session) => _bots.Add(session.Peer, session);
-
-    public void RemoveBot(Session session) => _bots.Remove(session.Peer);
-
     /// <summary>Whether an address may have another session.</summary>
     public SlotResult CheckSlot(string address) => _slots.Check(address);
 
@@ -62,6 +54,7 @@ internal sealed class SessionTable(AuthorityOptions options, DepartedAllowances 
     {
         Invariant.Check(Find(session.Id) is null && Find(session.Peer) is null);
         WasUsed = true;
+        session.IsOpen = true;
         if (_all.Length >= UnphasedMax)
             session.PhaseMs = _phaseMs = (_phaseMs + PhaseStepMs) % PhasePeriodMs;
         if (!session.IsSpectator)
@@ -81,6 +74,7 @@ internal sealed class SessionTable(AuthorityOptions options, DepartedAllowances 
 
     public void Remove(Session session)
     {
+        session.IsOpen = false;
         if (_byId.TryRemove(session.Id, out _))
         {
             if (!session.IsSpectator)

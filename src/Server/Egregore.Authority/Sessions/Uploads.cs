@@ -1,5 +1,6 @@
 using Egregore.Authority.Telemetry;
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Authority.Sessions;
 
@@ -7,7 +8,7 @@ namespace Egregore.Authority.Sessions;
 /// Fetches the arguments of large calls, one call for each session. A client announces their size, and then sends only
 /// the pieces that it is asked for, so the server alone sets the pace. For the world's loop only.
 /// </summary>
-internal sealed class Uploads(WorldAuthority world, AuthorityOptions options)
+internal sealed class Uploads(WorldSettings settings, Transactor transactor, SessionSender sender)
 {
     private const int StalledMs = 30_000;
     private const string Stalled = "the call's arguments have stopped arriving";
@@ -21,7 +22,7 @@ internal sealed class Uploads(WorldAuthority world, AuthorityOptions options)
     private readonly Dictionary<Session, Upload> _uploads = [];
 
     // Pieces take at most a quarter of a player's messages.
-    private readonly int _intervalMs = Math.Max(IntervalMsMin, 4_000 / options.MessagesPerSecond);
+    private readonly int _intervalMs = Math.Max(IntervalMsMin, 4_000 / settings.Options.MessagesPerSecond);
 
     public bool IsBusy => _uploads.Count > 0;
 
@@ -34,7 +35,7 @@ internal sealed class Uploads(WorldAuthority world, AuthorityOptions options)
         if (
             CallRequestView.TryRead(payload, out var call) != VerifyError.None
             || call.Size == 0
-            || world.Definition.FindReducer(call.Reducer) is not { IsInternal: false } reducer
+            || settings.Definition.FindReducer(call.Reducer) is not { IsInternal: false } reducer
             || call.Size > reducer.BytesMax
             || (session.IsSpectator && !reducer.IsForSpectators)
             || !IsUnanswered(session.Id, call.Request)
@@ -46,7 +47,7 @@ internal sealed class Uploads(WorldAuthority world, AuthorityOptions options)
         // A client announces its call again after a reconnect, and if the server has dropped a message.
         if (Find(session, call.Request) is not { } upload || upload.IsComplete)
         {
-            var queuingMs = world.Motion is { Ticks.HasTicks: true } ? InputQueuingMs : QueuingMs;
+            var queuingMs = settings.HasTicks ? InputQueuingMs : QueuingMs;
             _uploads[session] = upload = new Upload(session.Id, call.ToRecord(), queuingMs, nowMs);
         }
 
@@ -74,7 +75,7 @@ internal sealed class Uploads(WorldAuthority world, AuthorityOptions options)
             {
                 _uploads.Remove(session);
                 if (connection is not null && !upload.IsComplete)
-                    world.Transactor.Calls.Decline(upload.Session, upload.Request, RefusalCode.Overloaded, Stalled);
+                    transactor.Calls.Decline(upload.Session, upload.Request, RefusalCode.Overloaded, Stalled);
             }
             else if (
                 connection is not null
@@ -82,7 +83,7 @@ internal sealed class Uploads(WorldAuthority world, AuthorityOptions options)
                 && upload.Ask(ref connection.Allowance.Pieces, nowMs) is { } piece
             )
             {
-                world.Sender.Send(session, Kind.Piece, piece.ToArray());
+                sender.Send(session, Kind.Piece, piece.ToArray());
             }
         }
     }
@@ -92,6 +93,5 @@ internal sealed class Uploads(WorldAuthority world, AuthorityOptions options)
             ? upload
             : null;
 
-    private bool IsUnanswered(ulong session, uint request) =>
-        request > world.Transactor.Sessions.Find(session)?.Request;
+    private bool IsUnanswered(ulong session, uint request) => request > transactor.Sessions.Find(session)?.Request;
 }

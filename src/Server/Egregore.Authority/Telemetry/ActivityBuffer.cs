@@ -30,7 +30,7 @@ internal sealed class ActivityBuffer
     /// <summary>Records a join. Call it on the session's loop.</summary>
     public void AddVisit(Session session, string room, long nowMs)
     {
-        session.VisitRecordedMs = nowMs;
+        session.PartState<State>().RecordedMs = nowMs;
         lock (_lock)
         {
             if (_visits.Count < VisitsMax)
@@ -41,7 +41,7 @@ internal sealed class ActivityBuffer
     /// <summary>Records a connected player again every ten minutes, so that it counts on each day it plays.</summary>
     public void KeepPresent(Session session, string room, long nowMs)
     {
-        if (session.Connection is not null && nowMs - session.VisitRecordedMs >= VisitIntervalMs)
+        if (session.Connection is not null && nowMs - session.PartState<State>().RecordedMs >= VisitIntervalMs)
             AddVisit(session, room, nowMs);
     }
 
@@ -66,5 +66,10 @@ internal sealed class ActivityBuffer
         }
 
         return taken;
+    }
+
+    private sealed class State
+    {
+        public long RecordedMs { get; set; }
     }
 }

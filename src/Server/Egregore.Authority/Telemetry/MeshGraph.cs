@@ -16,7 +16,7 @@ internal static class MeshGraph
             new Dictionary<(PeerId, PeerId), (LinkType Type, double Rtt, int RttReports, double Bytes, int Reports)>();
         foreach (var session in sessions)
         {
-            foreach (var link in session.Links)
+            foreach (var link in session.Report.Links)
             {
                 if (links.Count >= LinksShownMax || link.Peer == session.Peer || link.Peer.IsNone)
                     continue;

@@ -1,35 +1,19 @@
-using Egregore.Authority.Routing;
+using Egregore.Authority.Loop;
+using Egregore.Authority.Replication;
+using Egregore.Authority.Sessions;
 using Egregore.Wire;
 
 namespace Egregore.Authority.Telemetry;
 
-/// <summary>Counts of messages and bytes.</summary>
-internal readonly record struct Traffic(long MessagesIn, long MessagesOut, long BytesIn, long BytesOut)
-{
-    public static Traffic operator +(Traffic a, Traffic b) =>
-        new(a.MessagesIn + b.MessagesIn, a.MessagesOut + b.MessagesOut, a.BytesIn + b.BytesIn, a.BytesOut + b.BytesOut);
-
-    public static Traffic operator -(Traffic a, Traffic b) =>
-        new(a.MessagesIn - b.MessagesIn, a.MessagesOut - b.MessagesOut, a.BytesIn - b.BytesIn, a.BytesOut - b.BytesOut);
-
-    public static Traffic Of(Connection connection) =>
-        new(
-            connection.MessagesReceived,
-            connection.MessagesSent,
-            connection.BytesReceived + (connection.Datagrams?.BytesReceived ?? 0),
-            connection.BytesSent + (connection.Datagrams?.BytesSent ?? 0)
-        );
-}
-
-/// <summary>What worlds have used in some period.</summary>
-internal readonly record struct Usage(Traffic Traffic, long Ticks, double TickMs, double TickMsMax)
-{
-    public static Usage operator +(Usage a, Usage b) =>
-        new(a.Traffic + b.Traffic, a.Ticks + b.Ticks, a.TickMs + b.TickMs, Math.Max(a.TickMsMax, b.TickMsMax));
-}
-
 /// <summary>Measures one world once a second, on its loop and without allocating.</summary>
-internal sealed class WorldMeter(WorldAuthority world, ActivityBuffer activity)
+internal sealed class WorldMeter(
+    string roomName,
+    WorldLoop loop,
+    SessionTable sessions,
+    SeatBodies bodies,
+    ActivityBuffer activity,
+    long startedMs
+)
 {
     /// <summary>The time constant of the CPU's moving average, which keeps a sorted list of rooms steady.</summary>
     private const double SmoothingMs = 4_000;
@@ -39,7 +23,7 @@ internal sealed class WorldMeter(WorldAuthority world, ActivityBuffer activity)
     private Usage _usage;
     private TimeSpan _busy;
     private long _journalBytes;
-    private long _measuredMs = world.NowMs;
+    private long _measuredMs = startedMs;
 
     /// <summary>The last measurement. Any thread.</summary>
     public WorldLoad Load
@@ -58,12 +42,13 @@ internal sealed class WorldMeter(WorldAuthority world, ActivityBuffer activity)
 
     public void Measure(long nowMs)
     {
-        var (sessions, traffic, links, direct) = (world.Sessions, default(Traffic), 0, 0);
+        var traffic = default(Traffic);
+        var (links, direct) = (0, 0);
         foreach (var session in sessions.All)
         {
-            activity.KeepPresent(session, world.RoomName, nowMs);
-            links += session.Links.Length;
-            foreach (var link in session.Links)
+            activity.KeepPresent(session, roomName, nowMs);
+            links += session.Report.Links.Length;
+            foreach (var link in session.Report.Links)
                 direct += link.Type == LinkType.Relay ? 0 : 1;
             if (session.Connection is not { } connection)
                 continue;
@@ -73,11 +58,11 @@ internal sealed class WorldMeter(WorldAuthority world, ActivityBuffer activity)
         }
 
         double ms = Math.Max(1, nowMs - _measuredMs);
-        var cpuPercent = 100 * (world.Loop.Busy - _busy).TotalMilliseconds / ms;
+        var cpuPercent = 100 * (loop.Busy - _busy).TotalMilliseconds / ms;
         var load = new WorldLoad(
             sessions.Count,
             sessions.ConnectionCount,
-            world.Motion?.Bodies ?? 0,
+            bodies.Count,
             double.Lerp(_load.CpuPercent, cpuPercent, Math.Min(1, ms / SmoothingMs)),
             _usage.TickMsMax,
             1_000 * traffic.MessagesIn / ms,
@@ -91,8 +76,11 @@ internal sealed class WorldMeter(WorldAuthority world, ActivityBuffer activity)
             _load = load;
         LastUsage = _usage with { Traffic = traffic };
         activity.Add(LastUsage);
-        var journalBytes = world.Loop.Statistics.Bytes;
+        var journalBytes = loop.Statistics.Bytes;
         ServerMeter.JournalBytes.Add(journalBytes - _journalBytes);
-        (_usage, _busy, _journalBytes, _measuredMs) = (default, world.Loop.Busy, journalBytes, nowMs);
+        _usage = default;
+        _busy = loop.Busy;
+        _journalBytes = journalBytes;
+        _measuredMs = nowMs;
     }
 }

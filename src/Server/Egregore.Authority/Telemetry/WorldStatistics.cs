@@ -1,26 +1,47 @@
-using System.Text.Json;
+using Egregore.Authority.Calling;
 using Egregore.Authority.Immunity;
-using Egregore.Authority.Movement;
-using Egregore.Authority.Routing;
+using Egregore.Authority.Inputs;
+using Egregore.Authority.Loop;
+using Egregore.Authority.Replication;
 using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Authority.Zones;
+using Egregore.World;
 
 namespace Egregore.Authority.Telemetry;
 
 /// <summary>
 /// Builds a <see cref="WorldReport"/> once a second on the world's loop and publishes it to readers and waiters.
 /// </summary>
-internal sealed class WorldStatistics
+internal sealed class WorldStatistics(
+    WorldSettings settings,
+    Transactor transactor,
+    WorldLoop loop,
+    SessionTable sessions,
+    SeatBodies bodies,
+    Corrections corrections,
+    CallRunner calls,
+    WorldMeter meter,
+    ZoneLoad? zoneLoad,
+    ReputationService reputation,
+    ModuleSet modules,
+    IReadOnlyList<HostReport> hostReports
+)
 {
     private const int SessionsShownMax = 1000;
 
     /// <summary>How many complete reports follow a request for one.</summary>
     private const int FullReportsPerRequest = 10;
 
-    private readonly WorldAuthority _authority;
-    private readonly WorldInfo _world;
-    private readonly Func<long, IReadOnlyDictionary<string, JsonElement>> _modules;
-    private readonly ReputationService _reputation;
+    private readonly WorldInfo _world = new(
+        settings.Name,
+        settings.GameId,
+        settings.Options.DirectLinks,
+        settings.Options.Seed.ToString(),
+        settings.Options.TickRateHz,
+        [.. settings.Definition.Tables.Select(table => table.Name)],
+        [.. settings.Definition.Reducers.Where(reducer => !reducer.IsInternal).Select(reducer => reducer.Name)]
+    );
+
     private volatile WorldReport? _latest;
     private volatile bool _isLatestFull;
     private int _fullReportsLeft = 1;
@@ -30,29 +51,6 @@ internal sealed class WorldStatistics
     private long _lastTick;
     private double _tickLateMsMax;
     private long _callsBefore;
-
-    public WorldStatistics(
-        WorldAuthority authority,
-        AuthorityOptions options,
-        ReputationService reputation,
-        Func<long, IReadOnlyDictionary<string, JsonElement>> modules
-    )
-    {
-        (_authority, _reputation, _modules) = (authority, reputation, modules);
-        var game = authority.Definition;
-        _world = new WorldInfo(
-            options.World,
-            MessageRouter.GameId(game),
-            options.DirectLinks,
-            options.Seed.ToString(),
-            options.TickRateHz,
-            [.. game.Tables.Select(table => table.Name)],
-            [.. game.Reducers.Where(reducer => !reducer.IsInternal).Select(reducer => reducer.Name)]
-        );
-    }
-
-    /// <summary>Reducer calls since the start.</summary>
-    public long Calls { get; set; }
 
     /// <summary>
     /// The last report. Its sessions, links and modules may be old: <see cref="FullReportAsync"/> has new ones.
@@ -81,14 +79,13 @@ internal sealed class WorldStatistics
     /// <summary>Cancels all waits for a report, since this instance of the world makes no more.</summary>
     public void Stop() => _next.TrySetCanceled();
 
-    public void TickDone() => _tickLateMsMax = Math.Max(_tickLateMsMax, _authority.Loop.Clock.LateMs);
+    public void TickDone() => _tickLateMsMax = Math.Max(_tickLateMsMax, loop.Clock.LateMs);
 
     public void Refresh(int commands, int relayedPercent, long nowMs)
     {
-        var (loop, sessions, motion) = (_authority.Loop, _authority.Sessions, _authority.Motion);
         _startMs = _startMs == 0 ? nowMs : _startMs;
         var journal = loop.Statistics;
-        var (load, usage) = (_authority.Meter.Load, _authority.Meter.LastUsage);
+        var (load, usage) = (meter.Load, meter.LastUsage);
         var seconds = Math.Max(0.001, (nowMs - _lastMs) / 1000.0);
         var stats = new WorldStats(
             nowMs,
@@ -101,17 +98,17 @@ internal sealed class WorldStatistics
             _tickLateMsMax,
             sessions.Count,
             sessions.ConnectionCount,
-            motion?.Bodies ?? 0,
+            bodies.Count,
             load.MessagesInPerSecond,
             load.MessagesOutPerSecond,
             load.BytesInPerSecond,
             load.BytesOutPerSecond,
-            (Calls - _callsBefore) / seconds,
-            _authority.Transactor.Simulation.Steps,
-            motion?.Ticks.Corrections ?? 0,
+            (calls.Count - _callsBefore) / seconds,
+            transactor.Simulation.Steps,
+            corrections.Count,
             commands,
-            _authority.Transactor.Transaction,
-            _authority.Transactor.DurableTransaction,
+            transactor.Transaction,
+            transactor.DurableTransaction,
             journal.Groups,
             journal.Transactions,
             journal.Bytes,
@@ -127,7 +124,7 @@ internal sealed class WorldStatistics
         var infos = isFull
             ? sessions
                 .All.Take(SessionsShownMax)
-                .Select(session => Describe(session, motion is { HidesPlayers: true } ? null : motion))
+                .Select(session => Describe(session, bodies.HidesPlayers ? null : bodies))
                 .OrderBy(info => info.Peer, StringComparer.Ordinal)
                 .ToArray()
             : _latest!.Sessions;
@@ -136,11 +133,11 @@ internal sealed class WorldStatistics
             stats,
             infos,
             isFull ? MeshGraph.Of(sessions.All.Take(SessionsShownMax), infos) : _latest!.Mesh,
-            isFull ? _modules(nowMs) : _latest!.Modules,
-            _reputation.Incidents,
-            _authority.Zone?.Load.Zones ?? []
+            isFull ? modules.Reports(hostReports, sessions.Count, nowMs) : _latest!.Modules,
+            reputation.Incidents,
+            zoneLoad?.Zones ?? []
         );
-        _callsBefore = Calls;
+        _callsBefore = calls.Count;
         _lastMs = nowMs;
         _lastTick = loop.Clock.Tick;
         _tickLateMsMax = 0;
@@ -150,12 +147,14 @@ internal sealed class WorldStatistics
             Interlocked.Exchange(ref _next, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult(report);
     }
 
-    public static SessionInfo Describe(Session session, MotionHost? motion)
+    /// <param name="session">The session.</param>
+    /// <param name="positions">Null to leave its position out.</param>
+    public static SessionInfo Describe(Session session, SeatBodies? positions)
     {
         int x = 0,
             y = 0,
             z = 0;
-        var hasPosition = !session.IsSpectator && motion?.TryPosition(session, out x, out y, out z) == true;
+        var hasPosition = !session.IsSpectator && positions?.TryPosition(session.Seat, out x, out y, out z) == true;
         var totals = session.Connection is { } connection ? Traffic.Of(connection) : default;
         return new SessionInfo(
             session.Peer.ToString(),
@@ -170,7 +169,7 @@ internal sealed class WorldStatistics
             totals.MessagesOut,
             totals.BytesIn,
             totals.BytesOut,
-            session.Corrections,
+            Corrections.CountOf(session),
             session.Connection?.ThrottledFor
         );
     }

@@ -13,8 +13,8 @@ internal interface IZoneTransport
     string Node { get; }
 
     /// <summary>
-    /// Delivers a message to <see cref="ZoneRunner.Receive"/>, and wakes the zone if it sleeps. It must not block. After
-    /// a failure, the zone may or may not have the message.
+    /// Delivers a message to <see cref="ZoneRunner.Receive"/>, and wakes the zone if it sleeps. It must not block.
+    /// After a failure, the zone may or may not have the message.
     /// </summary>
     void Send(ZoneId zone, byte[] message, ZoneCallback done);
 }

@@ -34,7 +34,7 @@ internal sealed partial class ZoneRunner
 
     private void UpdateNeighbours(long nowMs)
     {
-        var relays = Ghosts.TakeRelays();
+        var relays = _ghosts.TakeRelays();
         foreach (var (next, neighbour) in _neighbours)
         {
             if (neighbour.Watch is not null && nowMs - neighbour.WatchedMs > WatchedForMs)
@@ -69,11 +69,11 @@ internal sealed partial class ZoneRunner
             // A player who has just arrived may still be on its old zone's list.
             var peer = Read(body.Peer);
             if (_sessions.Find(peer) is null && _partition.Players.WhereIs(peer) is not { Zone: "" })
-                Ghosts.Show(peer, body.Name, from, body.State.Span, body.Teleports, nowMs);
+                _ghosts.Show(peer, body.Name, from, body.State.Span, body.Teleports, nowMs);
         }
 
         foreach (var peer in message.Gone)
-            Ghosts.Forget(from, Read(peer));
+            _ghosts.Forget(from, Read(peer));
         foreach (var relay in message.Relays)
             Relay(relay, nowMs);
     }
@@ -100,12 +100,12 @@ internal sealed partial class ZoneRunner
     /// <summary>No zone keeps their rows up to date any more, as when nobody here is near the border.</summary>
     private void ForgetSilentGhosts(long nowMs)
     {
-        if (Ghosts.Sweep(nowMs) is not [_, ..] silent)
+        if (_ghosts.Sweep(nowMs) is not [_, ..] silent)
             return;
-        _partition.Borders.RemoveGhosts(silent.Select(ghost => ghost.Peer), nowMs);
+        _partition.Borders.RemoveGhosts(silent.Select(ghost => ghost.Id), nowMs);
         // A neighbour that has only stalled must send them again.
-        foreach (var (_, zone) in silent.Where(ghost => ghost.Zone != _map.Here))
-            Find(zone).RequestedMs = NeverMs;
+        foreach (var ghost in silent.Where(ghost => ghost.Zone != _map.Here))
+            Find(ghost.Zone).RequestedMs = NeverMs;
     }
 
     /// <summary>Subscribes to the neighbouring zones that players here can see.</summary>
@@ -118,7 +118,7 @@ internal sealed partial class ZoneRunner
             foreach (var neighbour in _neighbours.Values)
                 neighbour.RequestedMs = NeverMs;
             // So may the deletion of copies.
-            _partition.Borders.RemoveGhosts(_partition.Players.Known.Where(peer => Ghosts.Find(peer) is null), nowMs);
+            _partition.Borders.RemoveGhosts(_partition.Players.Known.Where(peer => !_ghosts.Contains(peer)), nowMs);
             Resume();
         }
 
@@ -201,8 +201,8 @@ internal sealed partial class ZoneRunner
             if (cells > _borderCells)
                 continue;
             _borderPlayers.Add(session.Peer);
-            latest = Math.Max(latest, session.MovedMs);
-            var mayWait = cells > _sightCells && session.PhaseMs != 0 && session.EditedMs < sentMs;
+            latest = Math.Max(latest, session.Seat.MovedMs);
+            var mayWait = cells > _sightCells && session.PhaseMs != 0 && session.Seat.EditedMs < sentMs;
             if (!mayWait || nowMs >= session.NextTurnMs(sentMs, GhostIntervalMs))
                 _dueGhosts.Add(session);
         }
@@ -229,8 +229,8 @@ internal sealed partial class ZoneRunner
         {
             Peer = Write(session.Peer),
             Name = session.Name,
-            State = session.LastState,
-            Teleports = session.Avatar?.Teleports ?? 0,
+            State = session.Seat.State,
+            Teleports = session.Seat.Avatar?.Teleports ?? 0,
         };
 
     private static ZonePeer Write(PeerId peer) => new(peer.High, peer.Low);

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using Egregore.Authority.Leaving;
 using Egregore.Authority.Links;
+using Egregore.Authority.Loop;
 using Egregore.Authority.Movement;
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
@@ -13,7 +15,7 @@ namespace Egregore.Authority.Zones;
 /// Runs one zone of a divided world. A player who crosses a border is handed to the next zone together with its rows,
 /// and players on both sides see each other.
 /// </summary>
-/// <remarks>Belongs to the world's loop, except for <see cref="Receive"/> and <see cref="Ghosts"/>.</remarks>
+/// <remarks>Belongs to the world's loop, except for <see cref="Receive"/>.</remarks>
 internal sealed partial class ZoneRunner
 {
     // A player has to be a whole cell beyond the border, or it would change zones with each step along it.
@@ -45,7 +47,11 @@ internal sealed partial class ZoneRunner
     private readonly Transactor _transactor;
     private readonly ZonePartition _partition;
     private readonly ZoneMap _map;
-    private readonly MotionHost _motion;
+    private readonly WorldLoop _loop;
+    private readonly Seating _seating;
+    private readonly PositionStore _positions;
+    private readonly ZoneGhosts _ghosts;
+    private readonly Departures _sessionEnds;
     private readonly SessionTable _sessions;
     private readonly Uploads _uploads;
     private readonly ModuleSet _modules;
@@ -53,8 +59,6 @@ internal sealed partial class ZoneRunner
     private readonly ChatRelay _chat;
     private readonly AuthorityServices _services;
     private readonly ZoneMessenger _messenger;
-    private readonly Action<Session, Handoff> _moved;
-    private readonly Action _wake;
     private readonly Action<long> _updateNeighbours;
     private readonly int _borderCells;
     private readonly int _sessionsMax;
@@ -77,50 +81,59 @@ internal sealed partial class ZoneRunner
     private long _tickedMs;
 
     public ZoneRunner(
-        WorldAuthority world,
+        WorldSettings settings,
         ZoneId zone,
-        AuthorityOptions options,
+        Transactor transactor,
+        WorldLoop loop,
+        SessionTable sessions,
+        Seating seating,
+        PositionStore positions,
+        ZoneGhosts ghosts,
+        Departures departures,
+        Uploads uploads,
+        ModuleSet modules,
+        LinkControl links,
+        ChatRelay chat,
+        LoadShedder shedder,
         AuthorityServices services,
         ILogger log
     )
     {
-        var nowMs = world.NowMs;
-        _transactor = world.Transactor;
-        _partition = _transactor.EnterZone(zone, nowMs);
+        var options = settings.Options;
+        _startedMs = services.Time.NowMs();
+        _transactor = transactor;
+        _partition = transactor.EnterZone(zone, _startedMs);
         _map = _partition.Map;
-        _motion = world.Motion!;
-        _sessions = world.Sessions;
-        _uploads = world.Uploads;
-        _modules = world.Modules;
-        _links = world.Links;
-        _chat = world.Chat;
+        _loop = loop;
+        _sessions = sessions;
+        _seating = seating;
+        _positions = positions;
+        _ghosts = ghosts;
+        _sessionEnds = departures;
+        _uploads = uploads;
+        _modules = modules;
+        _links = links;
+        _chat = chat;
         _services = services;
         _borderCells = options.BorderCells;
         // A neighbour's players may stand beyond its border, and keep seeing a body a little beyond their range.
-        _sightCells = (int)Math.Ceiling((double)world.Game.SightRange / CellUnits) + HysteresisCells + 1;
+        _sightCells = (int)Math.Ceiling((double)settings.Game.SightRange / CellUnits) + HysteresisCells + 1;
         _sessionsMax = options.SessionsMax;
-        _startedMs = nowMs;
         _announces = options.HelloTimeoutMs >= HelloTimeoutMsMin;
-        _wake = world.Loop.Wake;
-        _moved = world.Departures.HandOff;
         _updateNeighbours = UpdateNeighbours;
         _log = log;
-        Ghosts = new ZoneGhosts(_motion, world.Definition.Motion!.StateSizeBytes) { Woken = _wake };
-        _messenger = new ZoneMessenger(world.Definition, zone, services.Zones, _wake);
-        Load = new ZoneLoad(new LoadShedder(options.ZoneLoad, dilatesTime: true), zone, _messenger);
+        _messenger = new ZoneMessenger(settings.Definition, zone, services.Zones, loop.Wake);
+        Load = new ZoneLoad(shedder, zone, _messenger);
         _partition.Redirect = (session, other) =>
             _sessions.Find(session) is { } found && !MustStay(found.Peer) && Begin(found, other);
         Resume();
     }
 
-    /// <summary>Players of other zones who can be seen here.</summary>
-    public ZoneGhosts Ghosts { get; }
-
     /// <summary>How busy the zone is, and its level of load shedding.</summary>
     public ZoneLoad Load { get; }
 
     /// <summary>Whether the next tick has something to do.</summary>
-    public bool IsBusy => _departures.Count > 0 || _arrivals.Count > 0 || Ghosts.HasRelays;
+    public bool IsBusy => _departures.Count > 0 || _arrivals.Count > 0 || _ghosts.HasRelays;
 
     /// <summary>
     /// Finds a joining player's zone, as the path of its WebSocket; null for this zone. False while the player is in a
@@ -150,7 +163,7 @@ internal sealed partial class ZoneRunner
     public bool IsLeaving(Session session) =>
         session.IsMoving
         || (
-            _partition.CellOf(session.LastState) is { } cell
+            _partition.CellOf(session.Seat.State) is { } cell
             && _map.Outside(_map.Here, cell) > HysteresisCells
             && !MustStay(session.Peer)
             && !(_partition.Players.AwaitsCall(session.Id) && _nowMs - session.OpenedMs < AwaitMsOf(session))
@@ -169,7 +182,7 @@ internal sealed partial class ZoneRunner
         }
 
         _inbox.Enqueue((message!, new PendingReply(done)));
-        _wake();
+        _loop.Wake();
         // The loop may have ended in between.
         if (_isStopped)
             Cancel();
@@ -277,7 +290,7 @@ internal sealed partial class ZoneRunner
     }
 
     /// <summary>A player's cell; null if it is not in the world.</summary>
-    private Cell? CellOf(Session session) => session.Handle == 0 ? null : _partition.CellOf(session.LastState);
+    private Cell? CellOf(Session session) => session.Seat.Handle == 0 ? null : _partition.CellOf(session.Seat.State);
 
     private int AwaitMsOf(Session session) => _uploads.Has(session) ? AwaitLargeCallMs : AwaitCallMs;
 
@@ -289,20 +302,15 @@ internal sealed partial class ZoneRunner
     /// </summary>
     private void Announce(Session session, long nowMs)
     {
-        if (
-            nowMs - session.Announced.AtMs < AnnounceEveryMs
-            || CellOf(session) is not { } cell
-            || _map.Outside(_map.Here, cell) == 0
-        )
-        {
+        if (CellOf(session) is not { } cell || _map.Outside(_map.Here, cell) == 0)
             return;
-        }
-
-        var (next, position) = (_map.Of(cell), _transactor.Definition.Motion!.Position(session.LastState));
-        if (position == session.Announced.Position)
+        var last = session.PartState<Announcement>();
+        var position = _transactor.Definition.Motion!.Position(session.Seat.State);
+        if (nowMs - last.AtMs < AnnounceEveryMs || position == last.Position)
             return;
-        session.Announced = (nowMs, position);
-        Announce(session, next);
+        last.AtMs = nowMs;
+        last.Position = position;
+        Announce(session, _map.Of(cell));
     }
 
     private void Announce(Session session, ZoneId next)
@@ -339,12 +347,9 @@ internal sealed partial class ZoneRunner
     private bool Depart(PeerId peer, ZoneId next, long nowMs)
     {
         var session = _sessions.Find(peer);
+        // The next zone continues from the time of the stored state.
         if (session is not null)
-        {
-            // The next zone continues from the time of the stored state.
-            session.MovedSinceStored = true;
-            _motion.Store(session);
-        }
+            _positions.Store(session.Seat);
 
         var transaction = _partition.Players.Depart(peer, next, nowMs);
         if (transaction == 0)
@@ -361,7 +366,8 @@ internal sealed partial class ZoneRunner
     }
 
     /// <summary>Cancels a handoff: the client reconnects here, and repeats its unanswered calls.</summary>
-    private void CancelHandoff(Session session) => _moved(session, new Handoff { Path = PathOf(_map.Here.ToString()) });
+    private void CancelHandoff(Session session) =>
+        _sessionEnds.HandOff(session, new Handoff { Path = PathOf(_map.Here.ToString()) });
 
     /// <summary>Resumes the handoffs that the next zone may not have received yet.</summary>
     private void Resume()
@@ -381,7 +387,7 @@ internal sealed partial class ZoneRunner
             Number = whereabouts.Number,
             Bytes = whereabouts.Handoff,
             Device = departure.Session?.Login is { } login ? Write(login.Device) : null,
-            Name = departure.Session is { Handle: not 0 } session ? session.Name : "",
+            Name = departure.Session is { Seat.Handle: not 0 } session ? session.Name : "",
         };
         _messenger.Post(
             next,
@@ -428,9 +434,12 @@ internal sealed partial class ZoneRunner
             _departures.Remove(peer);
         if (departure.Session is not { } session)
             return;
-        Ghosts.Replace(session, next, nowMs);
+        _ghosts.Replace(session, next, nowMs);
         var handoff = new Handoff { Path = PathOf(next.ToString()) };
-        _moved(session, reply.Ticket.Length == 0 ? handoff : handoff with { Ticket = reply.Ticket, Node = reply.Node });
+        _sessionEnds.HandOff(
+            session,
+            reply.Ticket.Length == 0 ? handoff : handoff with { Ticket = reply.Ticket, Node = reply.Node }
+        );
     }
 
     private void Process(ZoneMessage message, PendingReply done, long nowMs)
@@ -477,7 +486,7 @@ internal sealed partial class ZoneRunner
             : _partition.Players.Reject(peer, handoff.Number, from, nowMs);
         // A client must not keep its player out of reach by connecting late.
         if (isAccepted && !isRepeated && handoff.Name.Length > 0 && _sessions.Find(peer) is null)
-            Ghosts.Show(peer, handoff.Name, _map.Here, _motion.Restore(peer), teleports: null, nowMs);
+            _ghosts.Show(peer, handoff.Name, _map.Here, _seating.Restore(peer), teleports: null, nowMs);
         // A ticket names a device. Without one, the client logs in as it does on joining.
         PeerId? device =
             _services.Accounts is null ? peer
@@ -491,6 +500,14 @@ internal sealed partial class ZoneRunner
 
     [LoggerMessage(Level = LogLevel.Information, Message = "player {Peer} waits for zone {Zone}: {Why}")]
     private static partial void LogWaits(ILogger log, PeerId peer, ZoneId zone, string why);
+
+    /// <summary>When a client was last told of a zone ahead, and where its player stood then.</summary>
+    private sealed class Announcement
+    {
+        public long AtMs { get; set; }
+
+        public Position Position { get; set; }
+    }
 
     private sealed record Arrival(
         PeerId Peer,

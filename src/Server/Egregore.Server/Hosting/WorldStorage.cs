@@ -39,7 +39,7 @@ internal static class WorldStorage
         var options = services.GetRequiredService<ServerOptions>();
         var definition = services.GetRequiredService<WorldDefinition>();
         // A node reopens the journal on each attempt, since another node may have used it in between.
-        var store = services.GetService<INodes>()?.OpenJournal(WorldAuthority.MainName)
+        var store = services.GetService<INodes>()?.OpenJournal(WorldSettings.MainName)
             ?? services.GetRequiredService<IJournalStore>();
         var log = services.GetRequiredService<ILoggerFactory>().CreateLogger("Egregore.Server");
         // Before the main world adopts the new schema: after a refusal, the previous version must still start.

@@ -10,7 +10,7 @@ namespace Egregore.Server.Nodes;
 public sealed partial class HostedWorlds
 {
     /// <summary>Names the main world; no room can have this name.</summary>
-    public const string Main = Authority.WorldAuthority.MainName;
+    public const string Main = Authority.WorldSettings.MainName;
 
     private const int DrainPollMs = 500;
 
@@ -102,9 +102,9 @@ public sealed partial class HostedWorlds
         var running = (world == Main ? _main.World : _rooms.Visit(world))
             ?? throw new InvalidOperationException($"{world} does not run here");
         var done = new TaskCompletionSource<byte[]>(TaskCreationOptions.RunContinuationsAsynchronously);
-        if (running.Zone is not { } zone)
+        if (running.Parts.Zone is not { } zone)
         {
-            running.Execute(
+            running.Parts.Orders.Execute(
                 RoomOrder.TryRead(message, out var order) == VerifyError.None ? order! : new RoomOrder(),
                 answer => done.SetResult(answer.ToArray())
             );

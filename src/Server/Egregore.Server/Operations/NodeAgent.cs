@@ -80,11 +80,11 @@ public sealed class NodeAgent
     internal NodeLoad Load()
     {
         var worlds = Worlds(null);
-        var loads = Array.ConvertAll(worlds, world => world.Meter.Load);
+        var loads = Array.ConvertAll(worlds, world => world.Parts.Meter.Load);
         return new NodeLoad(
             Url,
             WorldLoad.Sum(loads),
-            worlds.Count(world => world.RoomName != HostedWorlds.Main),
+            worlds.Count(world => world.Settings.RoomName != HostedWorlds.Main),
             loads.Select(load => load.CpuPercent).DefaultIfEmpty().Max(),
             _shared.Relays.Percent,
             Environment.WorkingSet,
@@ -115,7 +115,7 @@ public sealed class NodeAgent
             (NodeOperation.Rows, var world) => await WorldInspector.RowsAsync(world, request.Text, request.Player),
             (NodeOperation.Modules, var world) => await ReportModulesAsync(world),
             (NodeOperation.Replay, var world) => await world.ReadAsync(_ =>
-                world.Motion?.Ticks.Rollback?.ReadReplay() ?? []
+                world.Parts.Motion.Rollback?.ReadReplay() ?? []
             ),
             _ => null,
         };
@@ -127,7 +127,7 @@ public sealed class NodeAgent
             let player = PeerId.TryParse(id, out var parsed) ? parsed : default
             from world in worlds
             where world.Sessions.Find(player) is not null
-            select new PlayerLocation(id, world.RoomName),
+            select new PlayerLocation(id, world.Settings.RoomName),
         ];
 
     private static async Task<PlayerLocation[]> KickAsync(WorldAuthority[] worlds, string id, string reason)
@@ -139,8 +139,8 @@ public sealed class NodeAgent
                 .Select(world =>
                     world.ReadAsync(_ =>
                     {
-                        world.Departures.Kick(player, reason, world.NowMs);
-                        return new PlayerLocation(id, world.RoomName);
+                        world.Parts.Kicks.Add(player, reason);
+                        return new PlayerLocation(id, world.Settings.RoomName);
                     })
                 )
         );
@@ -167,11 +167,11 @@ public sealed class NodeAgent
 
     private RoomSummary Summarize(WorldAuthority world) =>
         new(
-            world.RoomName,
+            world.Settings.RoomName,
             Url,
-            world.Meter.Load,
-            _logs.ErrorsOf(world.RoomName),
-            world.Suspects.Recent(world.NowMs).Length
+            world.Parts.Meter.Load,
+            _logs.ErrorsOf(world.Settings.RoomName),
+            world.Parts.Suspects.Recent(world.NowMs).Length
         );
 
     private async Task<object?> RefreshSanctionsAsync()
@@ -182,9 +182,9 @@ public sealed class NodeAgent
 
     private async Task<ModuleReports> ReportModulesAsync(WorldAuthority world)
     {
-        var reports = world.Statistics is { } statistics
+        var reports = world.Parts.Statistics is { } statistics
             ? (await statistics.FullReportAsync().WaitAsync(TimeSpan.FromMilliseconds(WorldHealth.StuckMs))).Modules
-            : await world.ReadAsync(_ => world.Modules.Reports([], 0, world.NowMs));
+            : await world.ReadAsync(_ => world.Parts.Modules.Reports([], 0, world.NowMs));
         return new ModuleReports(reports, [.. reports.Keys.Where(_pages.HasPanel)], world.Sessions.Count, world.NowMs);
     }
 }

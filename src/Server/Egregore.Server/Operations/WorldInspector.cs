@@ -81,14 +81,17 @@ internal sealed class WorldInspector(WorldDefinition game, ReputationService rep
 
     public Task<RoomDetails> DescribeAsync(WorldAuthority world, RoomSummary summary, string? viewer)
     {
-        var (tables, suspects) = (_tables.Value, world.Suspects.Recent(world.NowMs));
+        var (tables, suspects) = (_tables.Value, world.Parts.Suspects.Recent(world.NowMs));
         IncidentInfo[] incidents = suspects is []
             ? []
             : [.. reputation.Incidents.Where(one => suspects.Any(suspect => suspect.Peer == one.Peer))];
         return world.ReadAsync(transactor =>
         {
             var sessions = world.Sessions.All.Take(PlayersMax);
-            SessionInfo[] players = [.. sessions.Select(session => WorldStatistics.Describe(session, world.Motion))];
+            SessionInfo[] players =
+            [
+                .. sessions.Select(session => WorldStatistics.Describe(session, world.Parts.Motion.Bodies)),
+            ];
             return new RoomDetails(
                 summary,
                 transactor.Transaction,
@@ -105,8 +108,8 @@ internal sealed class WorldInspector(WorldDefinition game, ReputationService rep
                 MeshGraph.Of(sessions, players),
                 suspects,
                 incidents,
-                world.Statistics?.Latest.Zones ?? [],
-                world.Game.ReplaySeconds > 0 && world.Motion?.Ticks.Rollback is not null
+                world.Parts.Statistics?.Latest.Zones ?? [],
+                world.Game.ReplaySeconds > 0 && world.Parts.Motion.Rollback is not null
             );
         });
     }

@@ -95,7 +95,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     public PeerId[] Peers => Volatile.Read(ref _awake) is { } awake ? Seats?.Players ?? awake.Sessions.Peers : [];
 
     /// <summary>Whether it is a zone, or the game keeps it for good. Nobody can wait for such a world to end.</summary>
-    public bool IsPersistent => World is { Zone: not null } or { Status.IsPersistent: true };
+    public bool IsPersistent => World is { Parts.Zone: not null } or { Status.IsPersistent: true };
 
     /// <summary>Whether a move to another node costs its players only a short pause, and ends no round.</summary>
     public bool IsMovable =>

@@ -127,13 +127,14 @@ internal sealed partial class RoomWaker(
     /// </summary>
     public long? WakeTimeOf(WorldAuthority room, long nowMs)
     {
-        if (room.Effects is { HasPending: true })
+        if (room.Parts.Effects is { HasPending: true })
             return nowMs;
         var hours = RoomNames.IsForMatch(room.Name) ? Math.Min(1, options.RoomWakeHours) : options.RoomWakeHours;
         // Nobody can abandon a zone, or a room that no player has entered.
         var status = room.Status;
-        var isAbandoned = status.VisitedMs != 0 && room.Zone is null && nowMs - status.VisitedMs >= hours * HourMs;
-        return hours == 0 || isAbandoned || status.IsClosed ? room.Effects?.FailedEndsMs : status.WakeAtMs;
+        var isAbandoned =
+            status.VisitedMs != 0 && room.Parts.Zone is null && nowMs - status.VisitedMs >= hours * HourMs;
+        return hours == 0 || isAbandoned || status.IsClosed ? room.Parts.Effects?.FailedEndsMs : status.WakeAtMs;
     }
 
     /// <summary>Stores when to wake a room, so that another run of the server or another node can.</summary>

@@ -40,7 +40,7 @@ internal static class HealthApi
     {
         if (drain.IsDraining)
             return "draining";
-        var statistics = main.World?.Statistics;
+        var statistics = main.World?.Parts.Statistics;
         // The main world is restarting, or another node runs it. This node serves players of other worlds.
         if (statistics is null && (main.IsHere || !main.IsAlone))
             return "ok";

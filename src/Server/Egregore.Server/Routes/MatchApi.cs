@@ -83,7 +83,7 @@ internal static class MatchApi
         var wait = new MatchWait(done.SetResult);
         var address = RateLimits.AddressOf(context);
         var request = new MatchRequest(player, address, body.Search ?? "", body.Options ?? [], body.Party);
-        matchmaker.Search(request with { Seats = body.Seats }, device, world, wait);
+        matchmaker.Search(request with { Seats = body.Seats }, device, world.Game, world.Parts.Accounts, wait);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(
             context.RequestAborted,
             drain.StartedOrStopping

@@ -63,9 +63,9 @@ public sealed class ModuleSocket
         {
             _connection.Close(code, "too many refused messages: " + text, CloseStatus.Policy);
         }
-        else if (nowMs - _connection.RefusedMs >= RefusalIntervalMs)
+        else if (nowMs - _connection.ReadState.RefusedMs >= RefusalIntervalMs)
         {
-            _connection.RefusedMs = nowMs;
+            _connection.ReadState.RefusedMs = nowMs;
             Send(Kind.Refusal, new Refusal { Code = code, Text = text }.ToArray());
         }
     }

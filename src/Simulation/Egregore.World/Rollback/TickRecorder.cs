@@ -57,6 +57,7 @@ internal sealed class TickRecorder : ISimulationHost
     // The avatars as clients have them at this point of the record, and their current state.
     private PartWriter _knownAvatars = new();
     private PartWriter _avatars = new();
+    private Action<long>? _runPlayersCalls;
     private long _oldestTick;
     private long _undone;
     private uint _checksum;
@@ -65,8 +66,7 @@ internal sealed class TickRecorder : ISimulationHost
     private bool _wasSimulated;
 
     /// <param name="transactor">The room's transactor.</param>
-    /// <param name="runCalls">Runs the players' calls of a tick.</param>
-    public TickRecorder(Transactor transactor, Action<long> runCalls)
+    public TickRecorder(Transactor transactor)
     {
         (_transactor, _simulation, _host) = (transactor, transactor.Simulation, transactor.Scheduler);
         _state = new PublicState(_simulation);
@@ -76,7 +76,7 @@ internal sealed class TickRecorder : ISimulationHost
         _runCalls = tick =>
         {
             _isInCalls = true;
-            runCalls(tick);
+            _runPlayersCalls!(tick);
             WritePatch(TickEntry.Patch);
             Inputs.Predict(tick);
             (_isInCalls, IsInStep, _isStepSimulated) = (false, true, true);
@@ -121,8 +121,10 @@ internal sealed class TickRecorder : ISimulationHost
     public bool HasLostState => _simulation.Tick != Tick || _transactor.Journal.Undone != _undone;
 
     /// <summary>Runs the next tick.</summary>
-    public void Step()
+    /// <param name="runCalls">Runs the players' calls of that tick.</param>
+    public void Step(Action<long> runCalls)
     {
+        _runPlayersCalls = runCalls;
         var tick = _simulation.Tick + 1;
         if (HasLostState)
             (_oldestTick, _undone) = (tick, _transactor.Journal.Undone);

@@ -77,9 +77,9 @@ internal sealed class TransportServer : IConnectionHost, IStartupFilter
             return;
         }
 
-        if (!connection.HasSentHello)
+        if (!connection.ReadState.HasSentHello)
             _connections.Enqueue(connection);
-        connection.HasSentHello = true;
+        connection.ReadState.HasSentHello = true;
         Interlocked.Increment(ref _inputs);
     }
 

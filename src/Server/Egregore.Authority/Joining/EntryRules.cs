@@ -1,0 +1,124 @@
+using Egregore.Authority.Leaving;
+using Egregore.Authority.Movement;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Joining;
+
+/// <summary>Decides whether a world has a place for a player or a spectator.</summary>
+/// <remarks>Belongs to the world's loop.</remarks>
+internal sealed class EntryRules(
+    WorldSettings settings,
+    Transactor transactor,
+    SessionTable sessions,
+    RoomState room,
+    RoomSeats? roomSeats,
+    RoomStatus status,
+    Bans bans,
+    Kicks kicks,
+    Departures departures,
+    BotSeating? bots
+)
+{
+    private bool IsMatch => settings.Kind == WorldKind.Match;
+
+    /// <summary>
+    /// Why the world does not let a peer in; null if it does. It may end another session to make room.
+    /// </summary>
+    public (RefusalCode Code, string Text)? RefusalOf(JoinAttempt attempt, bool hasSession, long nowMs)
+    {
+        var peer = attempt.Peer;
+        var address = attempt.Connection.Address;
+        var resumes = attempt.Hello.Session != 0;
+        if (bans.Find(peer, nowMs) is { } ban)
+            return (RefusalCode.Removed, ban);
+        if (room.ClosedBecause is { } reason)
+            return (RefusalCode.RoomClosed, reason);
+        if (kicks.TakeReason(peer) is { } kick && resumes)
+            return (RefusalCode.Removed, kick);
+        if (attempt.Kind == SeatKind.Spectator)
+            return SpectatorRefusal(peer, address, mayCreate: !IsMatch && !resumes);
+        if (IsLockedOut(peer, nowMs))
+            return (RefusalCode.RoomLocked, "This room is locked and does not accept new players.");
+        if (roomSeats is not null)
+            return SeatRefusal(roomSeats, peer, address, nowMs);
+        return hasSession ? null : SlotRefusal(address, nowMs);
+    }
+
+    private bool IsSeated(PeerId peer) => transactor.Sessions.Find(peer) is not null && !room.IsSpectator(peer);
+
+    private bool IsLockedOut(PeerId peer, long nowMs)
+    {
+        var hasSeat = IsSeated(peer) || room.Reservations.Contains(peer) || bots?.HoldsSeatOf(peer) == true;
+        if (room.Lock != RoomLock.Locked || hasSeat)
+            return false;
+        if (IsMatch || transactor.Sessions.All.Any(other => !other.HasEnded && !room.IsSpectator(other.Peer)))
+            return true;
+        // Nobody is left who could unlock it.
+        Rooms.SetLock(transactor, RoomLock.Open, nowMs);
+        return false;
+    }
+
+    private (RefusalCode, string)? SpectatorRefusal(PeerId peer, string address, bool mayCreate)
+    {
+        if (settings.SpectatorsMax == 0)
+            return (RefusalCode.Rejected, "This world does not allow spectators.");
+        if (IsSeated(peer))
+            return (RefusalCode.Rejected, "You have a seat here. Join as a player, or leave before you watch.");
+        if (!mayCreate && (status.IsBlank || !room.IsCreated))
+            return (RefusalCode.RoomNotFound, "Nobody has created this room yet.");
+        if (room.IsSpectator(peer))
+            return null;
+        var free = settings.SpectatorsMax - room.Spectators;
+        if (free <= 0)
+            return (RefusalCode.Overloaded, $"the room is full: SpectatorsMax is {settings.SpectatorsMax}");
+        var own = sessions.All.Count(other =>
+            other.IsSpectator && AddressPrefix.SiteOf(address).Contains(other.Address)
+        );
+        return Occupancy.IsWithinShare(own, free, roomSeats?.IsVisitor(address) == true, settings.Options)
+            ? null
+            : (RefusalCode.Overloaded, "too many spectators from this address");
+    }
+
+    private (RefusalCode, string)? SeatRefusal(RoomSeats seats, PeerId player, string address, long nowMs)
+    {
+        foreach (var session in sessions.All)
+        {
+            if (session.DetachedMs != 0 && transactor.Sessions.PeerOf(session.Id) is null)
+                departures.Forget(session);
+        }
+
+        seats.Update(nowMs);
+        var refusal = seats.Refusal(player, address, out var displaced);
+        if (refusal is null && displaced is { } idle)
+            departures.End(idle, RefusalCode.Removed, "You were idle, and another player needed the seat.", nowMs);
+        return refusal;
+    }
+
+    /// <summary>
+    /// An address without a free slot gives up its session that disconnected longest ago: the new client is present,
+    /// and the old one may be gone for good. A rollback world has so few slots that, when it is full, any address does.
+    /// </summary>
+    private (RefusalCode, string)? SlotRefusal(string address, long nowMs)
+    {
+        var slot = sessions.CheckSlot(address);
+        if (slot == SlotResult.Taken)
+            return null;
+        var isScarce = slot == SlotResult.Full && settings.IsRollback;
+        var lost = sessions
+            .All.Where(session => session.DetachedMs != 0 && (isScarce || session.Address == address))
+            .MinBy(session => session.DetachedMs);
+        if (lost is null)
+        {
+            return slot == SlotResult.Full
+                ? (RefusalCode.Overloaded, $"the world is full: {settings.Options.SessionsMax} sessions")
+                : (RefusalCode.Overloaded, "too many sessions from this address");
+        }
+
+        transactor.Sessions.End(lost.Id, nowMs);
+        departures.Forget(lost);
+        return null;
+    }
+}

@@ -1,0 +1,63 @@
+using Egregore.Authority.Identity;
+using Egregore.Authority.Inputs;
+using Egregore.Authority.Links;
+using Egregore.Authority.Movement;
+using Egregore.Authority.Replication;
+using Egregore.Authority.Sessions;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Joining;
+
+/// <summary>
+/// Writes the <see cref="Welcome"/>, from which a client learns its session, its limits and its state.
+/// </summary>
+/// <remarks>Belongs to the world's loop.</remarks>
+internal sealed class Welcomes(
+    WorldSettings settings,
+    Transactor transactor,
+    LinkControl links,
+    IceLogins ice,
+    SeatBodies bodies,
+    PositionStore positions,
+    Corrections corrections,
+    AuthorityServices services
+)
+{
+    public void Send(Session session)
+    {
+        var options = settings.Options;
+        var turn = session.IsPlayer ? ice.CreateLogin(session.Peer) : new TurnLogin("", "");
+        ice.ScheduleRenewal(session);
+        var callsPerSecond = Math.Min(options.CallsPerSecond, options.MessagesPerSecond / 4);
+        var welcome = new Welcome
+        {
+            Session = session.Id,
+            Peer = session.Peer,
+            World = options.World,
+            Game = settings.GameId,
+            Seed = options.Seed,
+            TickRateHz = (byte)settings.SendRateHz,
+            Time = (ulong)services.Time.NowMs(),
+            Transaction = session.IsLocalPlayer ? transactor.Transaction : transactor.DurableTransaction,
+            CallsPerSecond = (ushort)Math.Clamp(callsPerSecond, 1, WorldLimits.AnswersMax),
+            MessagesPerSecond = (uint)options.MessagesPerSecond,
+            BytesPerSecond = (uint)options.BytesPerSecond,
+            ArgumentBytesMax = WorldLimits.ArgumentBytesMax,
+            IceServers = [.. options.IceServers],
+            Links = session.IsSpectator ? LinkPolicy.None : links.Policy,
+            HasStrangers = links.HasStrangers,
+            FiltersChat = settings.Game.Hooks.FiltersChat,
+            StunPort = session.Connection?.StunPort ?? 0,
+            TakesDatagrams = session.Connection?.Datagrams is not null && settings.HasTicks,
+            State = session.Seat.State,
+            Rows = corrections.EncodeRows(session),
+            StateTick = positions.TickOf(session.Seat),
+            WorldId = bodies.Id,
+            ServerKey = services.Accounts is null ? default : services.Trust.PublicKey,
+            TurnUsername = turn.Username,
+            TurnPassword = turn.Password,
+        };
+        session.Send(Kind.Welcome, welcome.ToArray());
+    }
+}

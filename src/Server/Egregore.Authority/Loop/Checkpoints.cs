@@ -1,0 +1,73 @@
+using Egregore.Authority.Movement;
+using Egregore.Authority.Rollback;
+using Egregore.Authority.Sessions;
+using Egregore.World;
+
+namespace Egregore.Authority.Loop;
+
+/// <summary>
+/// Stores what changes too often for a transaction of its own: positions, and a rollback room's ticks.
+/// </summary>
+/// <remarks>Belongs to the world's loop.</remarks>
+internal sealed class Checkpoints(
+    Game game,
+    Transactor transactor,
+    SessionTable sessions,
+    TickSchedule schedule,
+    PositionStore positions,
+    BotSeating? bots,
+    RollbackMatch? rollback,
+    bool isHostedByPlayer
+)
+{
+    private ulong _heartbeatGroup;
+
+    public void Tick(long nowMs)
+    {
+        // A player's device often stops without warning.
+        if (isHostedByPlayer && schedule.IsNewQuarter)
+            StoreMovement();
+        foreach (var session in sessions.All)
+        {
+            if (schedule.IsDueEvery(WorldSettings.StorePositionsSeconds, session.PhaseMs))
+                positions.StoreChanged(session);
+        }
+
+        if (!schedule.IsDueEvery(WorldSettings.StorePositionsSeconds))
+            return;
+        StoreRowsAndBots();
+        // An outage is measured from the journal's last entry.
+        if (transactor.Journal.NextGroup == _heartbeatGroup)
+            Outages.Heartbeat(game, transactor, nowMs);
+        _heartbeatGroup = transactor.Journal.NextGroup;
+    }
+
+    public void StorePositions()
+    {
+        foreach (var session in sessions.All)
+            positions.StoreChanged(session);
+        StoreRowsAndBots();
+    }
+
+    /// <summary>Stores everything, for a world that stops.</summary>
+    public void StoreLast(long nowMs)
+    {
+        StorePositions();
+        Outages.Heartbeat(game, transactor, nowMs);
+        rollback?.Store(isLast: true);
+    }
+
+    private void StoreMovement()
+    {
+        if (rollback is not null)
+            rollback.Store();
+        else
+            StorePositions();
+    }
+
+    private void StoreRowsAndBots()
+    {
+        transactor.Journal.StoreSteps();
+        bots?.StorePositions();
+    }
+}

@@ -1,0 +1,93 @@
+using Egregore.Authority.Inputs;
+using Egregore.Authority.Leaving;
+using Egregore.Authority.Movement;
+using Egregore.Authority.Replication;
+using Egregore.Authority.Rollback;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Zones;
+using Egregore.World;
+
+namespace Egregore.Authority.Loop;
+
+/// <summary>Sends each session what a tick has changed, in one write and in the order that its client needs.</summary>
+/// <remarks>Belongs to the world's loop.</remarks>
+internal sealed class UpdateSender(
+    WorldSettings settings,
+    Transactor transactor,
+    SessionTable sessions,
+    SessionSender sender,
+    TickSchedule schedule,
+    LoadShedder shedder,
+    SeatBodies bodies,
+    SteppedSeats stepped,
+    NeighbourSender neighbours,
+    SnapshotSender snapshots,
+    Corrections corrections,
+    RollbackMatch? rollback,
+    Kicks kicks,
+    SessionSweeper sweeper
+)
+{
+    /// <summary>
+    /// A larger world commits in every tick, so sending after each commit would double its writes to the sockets.
+    /// </summary>
+    private const int SecondFlushSessionsMax = 256;
+
+    // The tick's rows were not durable when it sent its deltas.
+    private bool _sendsAfterCommit;
+
+    public void Send(long nowMs)
+    {
+        var isDilated = shedder.Step == LoadStep.TimeDilation;
+        var isDue = schedule.IsDueAt(isDilated ? Math.Max(1, settings.SendRateHz / 2) : settings.SendRateHz);
+        // A call's result must not arrive before the tick in which it has run.
+        rollback?.Send(nowMs);
+        if (isDue)
+            SendRows(nowMs);
+        sender.SendBacklogs(nowMs);
+        // Snapshots get what the rows have left of each budget.
+        if (isDue)
+            snapshots.Send(nowMs);
+        corrections.Send(nowMs);
+        // A player who has to leave gets the rows that say why.
+        kicks.Execute(nowMs);
+        if (isDue)
+            sweeper.EndAllIfClosed(nowMs);
+        sender.FlushAll(sessions);
+    }
+
+    /// <summary>Calls run in the tick, so their outcomes would otherwise wait for the next one.</summary>
+    public void OnCommitted(long nowMs)
+    {
+        if (!_sendsAfterCommit)
+            return;
+        _sendsAfterCommit = false;
+        var hasControlledRows = transactor.Simulation.Rows is not null;
+        // The flush has the steps of newer ticks too, which fog must have seen.
+        if (bodies.HidesPlayers && hasControlledRows)
+            UpdateNeighbours(nowMs);
+        transactor.Replicator.Flush();
+        SessionSender.FlushDatagrams(sessions);
+        if (hasControlledRows)
+            corrections.Send(nowMs);
+    }
+
+    private void SendRows(long nowMs)
+    {
+        // Some rows follow the players that a viewer sees.
+        UpdateNeighbours(nowMs);
+        transactor.Replicator.Flush();
+        _sendsAfterCommit =
+            settings.HasTicks
+            && transactor.DurableTransaction < transactor.Transaction
+            && sessions.Count <= SecondFlushSessionsMax;
+    }
+
+    private void UpdateNeighbours(long nowMs)
+    {
+        // A reducer may have moved a player's rows since the last tick.
+        if (bodies.HidesPlayers)
+            stepped.CollectChanges(hasStepped: false);
+        neighbours.Update(nowMs);
+    }
+}
