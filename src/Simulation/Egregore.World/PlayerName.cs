@@ -38,6 +38,13 @@ public static class PlayerName
     /// </summary>
     public static string Clean(string name)
     {
+        // A removal can expose a space or a joiner at either end. Each further pass shortens the name.
+        var clean = CleanOnce(name);
+        return clean == name ? clean : Clean(clean);
+    }
+
+    private static string CleanOnce(string name)
+    {
         var clean = new StringBuilder(LengthMax);
         var runes = name.Trim().EnumerateRunes().ToArray();
         var before = default(Rune);

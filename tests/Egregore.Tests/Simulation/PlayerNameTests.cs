@@ -56,6 +56,7 @@ public sealed class PlayerNameTests
     [InlineData("<b>River", "bRiver")]
     [InlineData("River\ud83d", "River")] // half a character
     [InlineData("River\ue000", "River")] // private use
+    [InlineData("\u202e River", "River")] // the removal exposes a space
     public void Invisible_characters_are_removed_from_a_name(string name, string clean)
     {
         Assert.NotNull(PlayerName.Problem(name));
@@ -76,5 +77,13 @@ public sealed class PlayerNameTests
         var tooLong = new string('a', PlayerName.LengthMax - 1) + "\U0001e900";
         Assert.Equal("A name can have at most 32 characters.", PlayerName.Problem(tooLong));
         Assert.Equal(tooLong[..^2], PlayerName.Clean(tooLong));
+    }
+
+    [Fact]
+    public void A_name_that_is_cut_after_a_joiner_loses_the_joiner()
+    {
+        var start = new string('a', PlayerName.LengthMax - 3) + "\U0001f469";
+
+        Assert.Equal(start, PlayerName.Clean(start + "\u200d\U0001f680"));
     }
 }
