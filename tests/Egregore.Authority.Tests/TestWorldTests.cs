@@ -175,6 +175,20 @@ public sealed class TestWorldTests
     }
 
     [Fact]
+    public void A_world_that_nobody_writes_to_is_healthy_again_once_its_disk_has_room()
+    {
+        var world = new TestWorld<Dice> { IsDiskFull = true };
+        Assert.Throws<InvalidOperationException>(() => world.Call(Dice.Calls.Hide(1)));
+        world.Advance(2 * WorldSettings.StorePositionsSeconds);
+        Assert.Equal("the journal cannot be written", world.World(null).Parts.Health.Check());
+
+        world.IsDiskFull = false;
+        world.Advance(WorldSettings.StorePositionsSeconds + 1);
+
+        Assert.Null(world.World(null).Parts.Health.Check());
+    }
+
+    [Fact]
     public void Rooms_are_separate_worlds_with_seats_that_a_reload_keeps()
     {
         var world = new TestWorld<Dice>();

@@ -96,6 +96,7 @@ internal sealed class WorldParts
         output.Observed += (session, hitAfterMs, wasVisible) =>
             motion.Moderation.RecordObservation(session, hitAfterMs, wasVisible, time.NowMs());
         if (setup.Definition.Bot is not null)
+        {
             Bots = new BotSeating(
                 transactor,
                 Sessions,
@@ -108,6 +109,7 @@ internal sealed class WorldParts
                 Log,
                 time
             );
+        }
 
         // Leaving.
         var bans = new Bans(game, transactor, services.Sanctions, setup.Faults);
@@ -161,6 +163,7 @@ internal sealed class WorldParts
             Checkpoints = new Checkpoints(
                 game,
                 transactor,
+                Loop,
                 Sessions,
                 Schedule,
                 motion.Positions,
@@ -191,6 +194,7 @@ internal sealed class WorldParts
                 time
             );
             if (!OperatingSystem.IsBrowser() && ghosts is not null)
+            {
                 Zone = new ZoneRunner(
                     settings,
                     setup.Zone,
@@ -209,6 +213,7 @@ internal sealed class WorldParts
                     services,
                     setup.Log
                 );
+            }
 
             // Calls and ticks.
             var loopTime = new LoopTime(Loop, services.Budgets, time);
@@ -292,6 +297,7 @@ internal sealed class WorldParts
             Load = new LoadMonitor(settings, transactor, Loop, Sessions, Shedder, Zone, Pace, Log);
             Meter = new WorldMeter(settings.RoomName, Loop, Sessions, motion.Bodies, services.Activity, time.NowMs());
             if (!OperatingSystem.IsBrowser() && setup.HostReports is { } reports)
+            {
                 Statistics = new WorldStatistics(
                     settings,
                     transactor,
@@ -306,6 +312,7 @@ internal sealed class WorldParts
                     Modules,
                     reports
                 );
+            }
 
             var bots = new ModuleBots(
                 motion.ModuleBotsMax,

@@ -12,6 +12,7 @@ namespace Egregore.Authority.Loop;
 internal sealed class Checkpoints(
     Game game,
     Transactor transactor,
+    WorldLoop loop,
     SessionTable sessions,
     TickSchedule schedule,
     PositionStore positions,
@@ -40,6 +41,9 @@ internal sealed class Checkpoints(
         if (transactor.Journal.NextGroup == _heartbeatGroup)
             Outages.Heartbeat(game, transactor, nowMs);
         _heartbeatGroup = transactor.Journal.NextGroup;
+        // Only a write shows that the journal works again, and a world without players makes none.
+        if (loop.Statistics.LastError is not null)
+            transactor.Journal.Probe();
     }
 
     public void StorePositions()
