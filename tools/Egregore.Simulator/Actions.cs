@@ -18,7 +18,8 @@ internal sealed record ScriptAction(int Weight, Action<Turn> Play)
 /// <summary>Everything that can happen in a script. No action knows of another, or of a particular bug.</summary>
 internal static class Actions
 {
-    public static IReadOnlyList<ScriptAction> All { get; } = [.. Time(), .. Faults(), .. Messages(), .. Calls()];
+    public static IReadOnlyList<ScriptAction> All { get; } =
+    [.. Time(), .. Faults(), .. Operations(), .. Messages(), .. Calls()];
 
     private static ScriptAction[] Time() =>
         [
@@ -44,16 +45,44 @@ internal static class Actions
             Fault(2, "commit shared rows in ms", turn => turn.Machine.SetSharedCommitTime(turn.Number(1, 150))),
             Fault(2, "write snapshots", turn => turn.Machine.RequestSnapshots()),
             Fault(1, "set the load", turn => turn.Machine.SetLoad(turn.Number(0, 1) * 100)),
-            Fault(2, "disturb zones", turn => turn.Machine.ZoneFaultsPercent = turn.Number(0, 2) * 20) with
-            {
-                Needs = Features.Zones,
-            },
+            Fault(2, "disturb zones", turn => turn.Machine.ZoneFaultsPercent = turn.Number(0, 2) * 20, Features.Zones),
+            Fault(
+                1,
+                "fail effects",
+                turn => turn.Stage.Courier.FailuresPercent = turn.Number(0, 2) * 50,
+                Features.Effects
+            ),
+            Fault(
+                2,
+                "deploy",
+                turn => turn.Machine.Restart(turn.Flip(), downSeconds: 0, isDeploy: true),
+                Features.Migrations
+            ),
+        ];
+
+    private static ScriptAction[] Operations() =>
+        [
+            Fault(2, "operator: call", turn => turn.Operator.Call(turn.Room(), repeatMs: turn.Number(0, 3_000))),
+            Fault(1, "operator: dry run", turn => turn.Operator.PreviewOtherRelease()),
+            Fault(1, "operator: ban or mute", turn =>
+                turn.Operator.Sanction(turn.Player(), turn.Flip(), turn.Number(0, 2))
+            ),
+            Fault(2, "operator: appeal", turn => turn.Operator.HearAppeal(turn.Attacker(), turn.Flip())),
+            Fault(1, "operator: retry effects", turn => turn.Operator.RetryEffects(), Features.Effects),
+            Fault(
+                4,
+                "operator: role",
+                turn => turn.Operator.SetRole(turn.Actor(), turn.Number(0, 2) > 0),
+                Features.Accounts
+            ),
+            Fault(1, "operator: sign out", SignOut, Features.Accounts),
         ];
 
     private static ScriptAction[] Messages() =>
         [
             new(3, turn => Join(turn, turn.Room())),
             Message(4, turn => turn.Device.Search(turn.Random), Features.Rooms),
+            new(1, SearchTogether) { Needs = Features.Rooms },
             Message(4, turn => turn.Device.Leave(mayReturn: false)),
             Message(3, turn => turn.Device.Leave(mayReturn: true)),
             Message(3, turn => turn.Device.Cut(turn.Random)),
@@ -66,6 +95,8 @@ internal static class Actions
             Message(3, turn => turn.Device.LookAt(turn.Place()), Features.Spectators),
             Message(2, turn => turn.Device.Consent(turn.Flip())),
             Message(2, turn => turn.Device.Say()),
+            Message(4, turn => turn.Device.SendToRadio(), Features.WorldModules),
+            Message(5, turn => (turn.Device as HonestDevice)?.ToggleLeaderboard(), Features.SharedTables),
             Message(4, SaveOrLoad, Features.Saves),
             Message(12, turn => (turn.Device as HostileDevice)?.Send(HostileMessages.Draw(turn))),
             new(2, Flood),
@@ -80,6 +111,7 @@ internal static class Actions
             Call(4, (turn, token) => Economy.Calls.GiveIfLocal(token, turn.Player(), turn.Number(1, 30))),
             Call(4, (turn, token) => Economy.Calls.Bury(token, turn.Place(), turn.Number(1, 30))),
             Call(4, (turn, token) => Economy.Calls.Dig(token, turn.TokenOf("bury"))),
+            Call(2, (turn, token) => Economy.Calls.Survey(token, turn.Place(), turn.Place())),
             Call(5, (turn, token) => Timers.Calls.Lend(token, turn.Number(1, 30), turn.Number(0, 6_000))),
             Call(2, (turn, token) => Timers.Calls.Withdraw(token, turn.TokenOf("lend"))),
             Call(3, (turn, token) => Timers.Calls.Plant(token, turn.Place(), turn.Number(0, 6_000))),
@@ -117,22 +149,30 @@ internal static class Actions
             ),
             Call(3, (turn, token) => Bank.Calls.Bet(token, turn.Number(-20, 20)), Features.SharedTables),
             Call(3, (turn, token) => Bank.Calls.Promise(token, turn.Number(0, 3_000)), Features.SharedTables),
+            Call(3, (turn, token) => Bank.Calls.Boast(token, turn.Number(-5, 5)), Features.SharedTables),
             Call(3, (turn, token) => Referee.Calls.Rule(token, turn.Number(0, 11)), Features.Rooms),
             Call(2, (_, token) => Robots.Calls.Hire(token), Features.Bots),
             Call(2, (turn, token) => Robots.Calls.Fire(token, turn.Player()), Features.Bots),
             Call(3, (turn, token) => Crates.Calls.Toss(token, turn.Place()), Features.Physics),
             Call(2, (turn, token) => Traders.Calls.Summon(token, turn.Place()), Features.Npcs),
             Call(1, (turn, token) => Traders.Calls.Dismiss(token, turn.Player()), Features.Npcs),
+            Call(6, (turn, token) => Post.Calls.Ship(token, turn.Flip()), Features.Effects),
+            Call(4, (_, token) => Passports.Calls.Proclaim(token), Features.Accounts),
+            Call(6, (turn, token) => Snipers.Calls.Shoot(token, turn.Player()), Features.LagCompensation),
+            Call(3, (_, token) => Lottery.Calls.Buy(token), Features.AutoKeys),
+            Call(3, (turn, token) => Flocks.Calls.Herd(token, turn.Number(0, 20)), Features.Crowds),
+            Call(8, (turn, token) => FirstArchive.Calls.Archive(token, turn.Number(0, 6_000)), Features.Migrations),
         ];
 
-    private static ScriptAction Fault(int weight, string name, Action<Turn> play) => new(weight, turn =>
+    private static ScriptAction Fault(int weight, string name, Action<Turn> play, Features needs = Features.None) =>
+        new(weight, turn =>
         {
             var line = turn.Stage.Log.Story.Count;
             turn.Stage.Log.Tell(name);
             turn.Stage.Log.Count(name);
             play(turn);
             turn.Stage.Log.Story[line] = $"{name} {turn.Drawn}";
-        });
+        }) { Needs = needs };
 
     /// <summary>A device that is not in the game joins it instead.</summary>
     private static ScriptAction Message(int weight, Action<Turn> play, Features needs = Features.None) =>
@@ -160,6 +200,25 @@ internal static class Actions
     {
         var isSpectator = turn.Stage.Features.Has(Features.Spectators) && turn.Random.Chance(1, 6);
         turn.Device.Join(room, isSpectator, turn.Random);
+    }
+
+    /// <summary>Several devices search at once, some as parties whose members may disagree about their size.</summary>
+    private static void SearchTogether(Turn turn)
+    {
+        var random = turn.Random;
+        foreach (var device in turn.Stage.Devices.Where(_ => random.Chance(1, 2)))
+        {
+            var party = new MatchParty(random.Pick(["red-party", "blue-party"]), random.Pick([2, 2, 2, 3]));
+            var seats = turn.Stage.Features.Has(Features.LocalSeats) && random.Chance(1, 4) ? 2 : 1;
+            device.Search(random, random.Chance(1, 2) ? party : null, seats);
+        }
+    }
+
+    /// <summary>A revoked key never plays again, so most of these steps do nothing.</summary>
+    private static void SignOut(Turn turn)
+    {
+        if (turn.Number(0, 3) == 0)
+            turn.Operator.SignOut(turn.Actor());
     }
 
     private static void SaveOrLoad(Turn turn)

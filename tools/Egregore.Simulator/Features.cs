@@ -37,6 +37,22 @@ internal enum Features
 
     /// <summary>The server's budgets for rows and chat are small enough to be reached.</summary>
     TightBudgets = 1 << 22,
+    Effects = 1 << 23,
+    Accounts = 1 << 24,
+    LagCompensation = 1 << 25,
+    AutoKeys = 1 << 26,
+
+    /// <summary>A deploy migrates tables with every kind of field, and keeps the game's version.</summary>
+    Migrations = 1 << 27,
+
+    /// <summary>More rows move than a tight budget can carry.</summary>
+    Crowds = 1 << 28,
+
+    /// <summary>A module has a part on the server, filters chat, and has a bug that makes its world fault.</summary>
+    WorldModules = 1 << 29,
+
+    /// <summary>Strangers link only if they agree, and there is a TURN server.</summary>
+    PublicServer = 1 << 30,
 }
 
 /// <summary>Which features a game can combine.</summary>
@@ -55,6 +71,8 @@ internal static class Matrix
                         Features.Rooms or Features.Replays or Features.DelayedSpectators => 70,
                         Features.Rollback or Features.ControlledRows or Features.ClickToMove => 30,
                         Features.Physics or Features.Npcs or Features.TightBudgets => 25,
+                        Features.Effects or Features.Accounts or Features.WorldModules => 30,
+                        Features.Migrations or Features.Crowds or Features.PublicServer => 20,
                         _ => 50,
                     }
                 )
@@ -78,6 +96,9 @@ internal static class Matrix
         (Features.FastRows, Features.Motion, Features.None),
         (Features.Areas, Features.Motion, Features.None),
         (Features.Saves, Features.Rooms, Features.Zones),
+        (Features.LagCompensation, Features.FastRows, Features.None),
+        (Features.AutoKeys, Features.None, Features.Zones),
+        (Features.Crowds, Features.Motion, Features.Rollback),
         (Features.Npcs, Features.Motion, Features.ControlledRows | Features.ClickToMove),
     ];
 

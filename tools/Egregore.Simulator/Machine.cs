@@ -20,7 +20,7 @@ internal sealed class Machine
     private double _sharedCommitMs;
     private int _writes;
 
-    public Machine(ulong seed, Features features, RunLog log)
+    public Machine(ulong seed, Features features, Courier courier, RunLog log)
     {
         _log = log;
         _random = new DeterministicRandom(~seed);
@@ -30,6 +30,9 @@ internal sealed class Machine
         {
             Server = OptionsOf(features),
             ChecksDeterminism = features.Has(Features.Rollback) && _random.Chance(1, 4),
+            IsPublic = features.Has(Features.PublicServer),
+            Services = courier,
+            HasStatistics = true,
         };
         World = new TestWorld(() => new MatrixGame { Features = features, Release = _release }, seed, options)
         {
@@ -124,6 +127,15 @@ internal sealed class Machine
             LingerSeconds = 2,
             ZoneLoad = new() { BusySeconds = 1, CalmSeconds = 1 },
         };
+        if (features.Has(Features.PublicServer))
+        {
+            options = options with
+            {
+                IceServers = ["stun:stun.example:3478", "turn:turn.example", "turns:[2001:db8::1]:443?transport=tcp"],
+                TurnSecret = Secret.For(reader: default, token: 0),
+            };
+        }
+
         return features.Has(Features.TightBudgets)
             ? options with
             {
@@ -187,12 +199,12 @@ internal sealed class Machine
         }
     }
 
-    /// <summary>A world may stop on purpose if its storage fails. It then restarts, or moves to another node.</summary>
+    /// <summary>A world may stop on purpose if its storage fails, or by a planted fault. It must open again.</summary>
     private void OnWorldFaulted(string world, Exception exception)
     {
-        if (exception is JournalStoreException)
+        if (exception is JournalStoreException or PlantedFault)
         {
-            _log.Count("worlds stopped by their storage");
+            _log.Count(exception is PlantedFault ? "worlds stopped by a message" : "worlds stopped by their storage");
             Starts++;
         }
         else
@@ -204,7 +216,8 @@ internal sealed class Machine
     /// <summary>The engine logs its own exceptions where it takes them for those of a game or a module.</summary>
     private void OnLogged(LogLevel level, Exception? exception)
     {
-        var isExpected = exception is null or StepBudgetException or PlantedException or JournalStoreException;
+        var isExpected =
+            exception is null or StepBudgetException or PlantedException or PlantedFault or JournalStoreException;
         if (level >= LogLevel.Error && !isExpected)
             _log.Fail(Failure.Of(exception!));
     }

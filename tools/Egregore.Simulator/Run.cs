@@ -49,11 +49,11 @@ internal sealed class Run
     private void Finish()
     {
         var server = new ServerRows(_stage.World);
-        var agreement = new AgreementChecker(_stage.World, _stage.Features, server);
+        var agreement = new AgreementChecker(_stage.World, _stage.Features, _stage.Operator, server);
         _log.Tell("(the faults stop)");
         _stage.EndFaults();
 
-        Eventually(() => server.FindClosedWorld() ?? FindLastingHandoff(server) ?? TimerChecker.Check(server));
+        Eventually(() => server.FindClosedWorld() ?? FindLastingHandoff(server) ?? FindLastingTimer(server));
         foreach (var device in _stage.HonestDevices)
             Eventually(() => agreement.Check(device));
         if (_log.Failure is not null)
@@ -61,12 +61,13 @@ internal sealed class Run
         _log.Tell("(everybody plays)");
         _stage.PlayOnce();
         Eventually(_stage.Ledger.FindUnansweredProbe);
+        Eventually(new OperatorChecker(_stage, server).Check);
         Eventually(() =>
             SessionChecker.Check(server) ?? server.FindPlayerInTransit() ?? server.FindUnstoredTransaction()
         );
         if (server.HasRefusedHandoffs)
             _log.Count("runs with a refused handoff");
-        _log.Fail(_stage.Ledger.Check(server));
+        _log.Fail(_stage.Ledger.Check(server) ?? ArchiveChecker.Check(server));
         if (_log.Failure is not null)
             return;
         _log.Tell("(the last kill)");
@@ -81,6 +82,13 @@ internal sealed class Run
         foreach (var world in server.WorldsWithRefusedHandoffs)
             world.Parts.Accounts.CallAs(device: default, address: "", Mischief.Calls.Discard(), _ => { });
         return server.FindPlayerInTransit();
+    }
+
+    /// <summary>An effect that has failed waits for the operator.</summary>
+    private Failure? FindLastingTimer(ServerRows server)
+    {
+        _stage.Operator.RetryEffects();
+        return TimerChecker.Check(server);
     }
 
     /// <summary>Lets time pass until a check holds. Rules keep running, so it need not hold at every instant.</summary>

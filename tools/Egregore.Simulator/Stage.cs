@@ -16,8 +16,10 @@ internal sealed class Stage
     {
         Features = features;
         Log = log;
-        Machine = new Machine(seed, features, log);
         Ledger = new Ledger(log);
+        Courier = new Courier(seed, Ledger, log);
+        Machine = new Machine(seed, features, Courier, log);
+        Operator = new Operator(World, Ledger, log);
         var wiretap = new Wiretap(new SecretChecker(World, features, log), new LimitChecker(Machine, log), log);
         var context = new DeviceContext(World, Ledger, wiretap, log);
 
@@ -40,6 +42,10 @@ internal sealed class Stage
 
     public Machine Machine { get; }
 
+    public Courier Courier { get; }
+
+    public Operator Operator { get; }
+
     public TestWorld World => Machine.World;
 
     public Ledger Ledger { get; }
@@ -58,13 +64,17 @@ internal sealed class Stage
         Log.Tell(FormattableString.Invariant($"wait {seconds} s"));
         World.Advance(seconds);
         foreach (var device in HonestDevices)
+        {
             device.ReportObservations();
+            device.Draw();
+        }
     }
 
     /// <summary>Repairs the machine and all lines. Attackers go away, and players stand still.</summary>
     public void EndFaults()
     {
         Machine.Repair();
+        Courier.FailuresPercent = 0;
         foreach (var device in HostileDevices)
             device.Disconnect();
         foreach (var device in HonestDevices)

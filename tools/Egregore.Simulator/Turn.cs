@@ -9,12 +9,28 @@ internal sealed record Turn(Stage Stage, Device Device, DeterministicRandom Rand
 
     public Machine Machine => Stage.Machine;
 
+    public Operator Operator => Stage.Operator;
+
     /// <summary>The values that were drawn for a call, for the story.</summary>
     public string Drawn => string.Join(", ", _drawn);
 
     public bool Flip() => Note(Random.Chance(1, 2));
 
     public int Number(int min, int max) => Note(Random.Next(min, max + 1));
+
+    /// <summary>The step's device, for a step that does not tell its name by itself.</summary>
+    public Device Actor()
+    {
+        _drawn.Add(Device.Name);
+        return Device;
+    }
+
+    public PeerId Attacker()
+    {
+        var attacker = Random.Pick(Stage.HostileDevices);
+        _drawn.Add(attacker.Name);
+        return attacker.Id;
+    }
 
     /// <summary>Usually a device's player. Otherwise a further seat, a bot, an NPC, or an id that nobody has.</summary>
     public PeerId Player()

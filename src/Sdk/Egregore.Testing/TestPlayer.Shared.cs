@@ -21,4 +21,7 @@ public sealed partial class TestPlayer
         _world.AdvanceUntil(() => board.IsLoaded);
         return board;
     }
+
+    /// <summary>Watches a leaderboard without advancing time.</summary>
+    internal Leaderboard BeginLeaderboard(string name, int top) => base.Leaderboard(name, top);
 }

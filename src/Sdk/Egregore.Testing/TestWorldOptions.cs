@@ -34,6 +34,9 @@ public sealed record TestWorldOptions
     /// Services for modules and effects, in addition to those that modules provide for tests. Default null.
     /// </summary>
     public IServiceProvider? Services { get; init; }
+
+    /// <summary>Whether the main world builds the console's reports, as on a real server.</summary>
+    internal bool HasStatistics { get; init; }
 }
 
 /// <summary>

@@ -143,6 +143,7 @@ internal sealed partial class VirtualServer : IZoneTransport
             Room = isRoom ? RoomSetup.Of(name, seats => _seats[name] = seats) : null,
             ReachableSinceMs = name.Length > 0 ? reachableSinceMs : null,
             Faults = faults,
+            HostReports = name.Length == 0 && _test.Options.HasStatistics ? [] : null,
         };
         var world = new WorldAuthority(setup, Services);
         world.Faulted += fault => _test.Fail(name, fault.Exception);

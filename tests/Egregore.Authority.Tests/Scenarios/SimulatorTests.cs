@@ -23,6 +23,8 @@ public sealed class SimulatorTests
             "secrets delivered",
             "bytes relayed to a player",
             "calls that exceed the step budget",
+            "attempts of effects",
+            "worlds stopped by a message",
             "deploy",
             "kill",
         ];

@@ -6,7 +6,7 @@ using Egregore.Wire;
 namespace Egregore.Simulator.Checkers;
 
 /// <summary>Checks <see cref="Property.Liveness"/>: what one client has, against what its server has.</summary>
-internal sealed class AgreementChecker(TestWorld test, Features features, ServerRows server)
+internal sealed class AgreementChecker(TestWorld test, Features features, Operator admin, ServerRows server)
 {
     // Neighbours are sent with less precision, and relevance has a margin.
     private const double PositionErrorMax = 0.5;
@@ -56,7 +56,8 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Server
         var isRight = refusal?.Code switch
         {
             RefusalCode.Replaced or RefusalCode.RoomLocked or RefusalCode.RoomClosed => true,
-            RefusalCode.VersionMismatch => player.ClientCore.World.Version != test.Server!.Definition.Version,
+            RefusalCode.VersionMismatch => device.Release != ((MatrixGame)test.NewGame()).Release,
+            RefusalCode.SignedOut => admin.SignedOut.Contains(device.Id),
             RefusalCode.Removed => refusal.Text.EndsWith(Mischief.Reason, StringComparison.Ordinal),
             RefusalCode.RoomNotFound => player.ClientCore.IsSpectator,
             RefusalCode.Rejected => player.ClientCore.IsSpectator || IsMatch(device.Room),
@@ -86,7 +87,23 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Server
             return ("a call is never answered", "");
         if ((isSpectator && features.Has(Features.DelayedSpectators)) || IsStranded(world, device.Id))
             return null;
-        return FindWrongRow(device, player, world) ?? (isSpectator ? null : FindWrongPosition(device, player, world));
+        return FindWrongRow(device, player, world)
+            ?? FindWrongLeaderboard(device)
+            ?? (isSpectator ? null : FindWrongPosition(device, player, world));
+    }
+
+    private (string, string)? FindWrongLeaderboard(HonestDevice device)
+    {
+        if (device.Leaderboard is not { } board)
+            return null;
+        var scores = server.Shared<Bank.Wallet>().Select(wallet => (double)wallet.Coins).OrderDescending().ToArray();
+        var own = server.Shared<Bank.Wallet>().FirstOrDefault(wallet => wallet.Player == device.Id);
+        var isRight =
+            board.IsLoaded
+            && board.Count == scores.Length
+            && board.Top.Select(entry => entry.Score).SequenceEqual(scores.Take(HonestDevice.LeaderboardTop))
+            && board.Own?.Rank == (own is null ? null : 1 + scores.Count(score => score > own.Coins));
+        return isRight ? null : ("a leaderboard is wrong", $"{string.Join(", ", board.Top)} of {board.Count}");
     }
 
     private (string, string)? FindWrongRow(HonestDevice device, TestPlayer player, WorldAuthority world)
@@ -97,6 +114,11 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Server
         var letters = ServerRows
             .In<Secrets.Letter>(db)
             .Where(letter => device.IsOwn(confidants.GetValueOrDefault(letter.Author)));
+        var briefings = ServerRows
+            .In<Secrets.Briefing>(db)
+            .Where(briefing => device.IsOwn(briefing.Player) && Secrets.TeamOf(briefing.Player) is not null);
+        var rumours = ServerRows.In<Secrets.Rumour>(db).Where(rumour => device.IsOwn(rumour.Player));
+        var flock = ServerRows.In<Flocks.Sheep>(db).ToDictionary(sheep => sheep.Id);
         var homes = server.Owned<Economy.Purse>().Where(one => ServerRows.RoomOf(one.World) == device.Room);
         return Whole<Economy.Purse>()
             ?? Whole<Economy.Receipt>()
@@ -104,6 +126,10 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Server
             ?? Whole<Visits.Visitor>()
             ?? Whole<Sparks.Flare>()
             ?? Whole<Press.Bulletin>()
+            ?? Whole<Lottery.Lot>()
+            ?? Whole<SecondArchive.SecondAlbum>()
+            ?? Compare(device.Draw(), ServerRows.In<Sparks.Flare>(db), _ => true)
+            ?? Compare(ServerRows.In<Flocks.Sheep>(client).Select(Unrounded), flock.Values, sheep => IsNear(sheep.At))
             ?? Part<Economy.Pile>(pile => IsNear(pile.At))
             ?? Part<Timers.Tree>(tree => IsNear(tree.At))
             ?? Resting<Pawns.Hero>(hero => hero.Player, hero => hero.At)
@@ -111,6 +137,8 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Server
             ?? Part<Badges.Badge>(badge => IsViewer(badge.Player) || IsNeighbour(badge.Player))
             ?? Seen(cards.Select(card => card with { Back = "" }), card => IsSeated(card.Player))
             ?? Seen(letters, letter => IsSeated(confidants[letter.Author]))
+            ?? Seen(briefings, briefing => IsViewer(briefing.Player))
+            ?? Seen(rumours, rumour => IsViewer(rumour.Player))
             ?? Seen(server.Shared<Bank.Wallet>(), wallet => IsSeated(wallet.Player))
             ?? Seen(server.Shared<Bank.Jackpot>(), _ => true)
             // A zone's copies of its neighbours' rows.
@@ -133,6 +161,15 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Server
                 ServerRows.In<TRow>(db),
                 row => IsViewer(seatOf(row)) && (player.ClientCore.Cache.Predictor.IsOn || IsNear(placeOf(row)))
             );
+
+        // A client's extrapolation may be off by one step, and is rounded.
+        Flocks.Sheep Unrounded(Flocks.Sheep seen) =>
+            flock.GetValueOrDefault(seen.Id) is { } exact && seen.At.DistanceTo(exact.At) < 3 * Flocks.Precision
+                ? seen with
+                {
+                    At = exact.At,
+                }
+                : seen;
 
         bool IsSeated(PeerId seat) =>
             !player.ClientCore.IsSpectator

@@ -89,12 +89,13 @@ internal sealed class Ledger(RunLog log)
             server.Owned<Economy.Pile>().Sum(one => one.Row.Coins),
             server.Owned<Timers.Deposit>().Sum(one => one.Row.Coins),
             server.Owned<Mischief.Keepsake>().Count,
+            server.Owned<Lottery.Lot>().Count,
             server.Shared<Bank.Wallet>().Sum(wallet => wallet.Coins),
             server.Shared<Bank.Jackpot>().Sum(jackpot => jackpot.Coins),
             -server.Owned<Referee.Opening>().Sum(one => one.Row.Coins),
         ];
         var detail =
-            $"purses, piles, deposits, keepsakes, wallets, jackpot and loaded rooms: {string.Join(", ", sums)}";
+            $"purses, piles, deposits, keepsakes, lots, wallets, jackpot and loaded rooms: {string.Join(", ", sums)}";
         return sums.Sum() == 0 ? null : new(Property.Durability, "coins are not conserved", detail);
     }
 

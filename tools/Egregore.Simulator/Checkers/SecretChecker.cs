@@ -52,14 +52,9 @@ internal sealed class SecretChecker(TestWorld world, Features features, RunLog l
         }
     }
 
-    public void CheckNeighbours(Device device, ReadOnlySpan<byte> payload)
+    public void CheckNeighbour(Device device, PeerId peer)
     {
-        if (!features.Has(Features.Fog) || Neighbours.TryRead(payload, out var neighbours) != VerifyError.None)
-            return;
-        foreach (var peer in neighbours!.Peers.Select(one => one.Peer))
-        {
-            if (MatrixGame.IsCloaked(peer) && !IsSeatOf(device.Id, peer))
-                log.Fail(new(Property.Secrecy, "a client sees through the fog", $"{device.Name} was told of {peer}"));
-        }
+        if (features.Has(Features.Fog) && MatrixGame.IsCloaked(peer) && !IsSeatOf(device.Id, peer))
+            log.Fail(new(Property.Secrecy, "a client sees through the fog", $"{device.Name} was told of {peer}"));
     }
 }

@@ -55,6 +55,8 @@ internal sealed class ServerRows(TestWorld test)
                 .. Encoded<Timers.Deposit>(),
                 .. Encoded<Timers.Tree>(),
                 .. Encoded<Secrets.Card>(),
+                .. Encoded<Lottery.Lot>(),
+                .. Encoded<Post.Shipment>(),
                 .. Shared<Bank.Wallet>().Select(row => $"{row}"),
             ],
             StringComparer.Ordinal

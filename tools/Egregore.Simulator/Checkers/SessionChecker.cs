@@ -14,6 +14,8 @@ internal static class SessionChecker
                 return new(Property.Durability, problem, $"{visitor} in '{name}'");
         }
 
+        if (server.Owned<Radio.Founding>().Find(one => one.Row.Runs > 1) is { World: { } founded })
+            return new(Property.Durability, "a world was created twice", $"'{founded}'");
         return server
             .Owned<Referee.Ending>()
             .Where(one => one.Row.Runs > 1)

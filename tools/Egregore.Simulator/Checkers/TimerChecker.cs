@@ -8,6 +8,7 @@ internal static class TimerChecker
             .Owned<Timers.Deposit>()
             .Select(one => Check(one.Row.Runs, "a player's", one))
             .Concat(server.Owned<Timers.Tree>().Select(one => Check(one.Row.Runs, "a zone's", one)))
+            .Concat(server.Owned<Post.Shipment>().Select(one => Check(one.Row.Runs, "an effect's", one)))
             .FirstOrDefault(failure => failure is not null);
 
     private static Failure? Check(int runs, string home, object row) =>

@@ -21,6 +21,19 @@ internal sealed record Wiretap(SecretChecker Secrets, LimitChecker Limits, RunLo
         if (envelope.HasSender)
             Limits.OnForwarded(device, envelope);
         else if (envelope.Header.Kind == Kind.Neighbours)
-            Secrets.CheckNeighbours(device, envelope.Payload);
+            CheckNeighbours(device, envelope.Payload);
+    }
+
+    private void CheckNeighbours(Device device, ReadOnlySpan<byte> payload)
+    {
+        if (Neighbours.TryRead(payload, out var neighbours) != VerifyError.None)
+            return;
+        foreach (var neighbour in neighbours!.Peers)
+        {
+            Secrets.CheckNeighbour(device, neighbour.Peer);
+            var name = neighbour.Name;
+            if (name.Length > 0 && PlayerName.Problem(name) is not null)
+                Log.Fail(new(Property.Limits, "a player is shown an invalid name", Uri.EscapeDataString(name)));
+        }
     }
 }

@@ -41,11 +41,11 @@ internal abstract class Device(string name, EcdsaP256 key, DeviceContext context
     }
 
     /// <summary>Searches for a match, and joins it as soon as it has a seat. Sometimes it never shows up.</summary>
-    public void Search(DeterministicRandom random)
+    public void Search(DeterministicRandom random, MatchParty? party = null, int seats = 1)
     {
         const int PollMs = 100;
-        Tell("search");
-        var search = new TestSearch(World, Name, Key, options: null, party: null) { IsNoShow = true };
+        Tell($"search with {seats} seats{(party is null ? "" : $" in {party}")}");
+        var search = new TestSearch(World, Name, Key, options: null, party, seats) { IsNoShow = true };
         var giveUpMs = World.NowMs + 8_000;
         var showsUp = random.Chance(7, 8);
         World.Clock.After(PollMs, Poll);
@@ -115,6 +115,8 @@ internal abstract class Device(string name, EcdsaP256 key, DeviceContext context
     public abstract void Consent(bool linksWithStrangers);
 
     public abstract void Say();
+
+    public abstract void SendToRadio();
 
     public virtual TestNetwork Network { get; set; } = new();
 

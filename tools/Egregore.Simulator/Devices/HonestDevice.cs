@@ -11,10 +11,18 @@ namespace Egregore.Simulator.Devices;
 internal sealed class HonestDevice(string name, EcdsaP256 key, Features features, DeviceContext context)
     : Device(name, key, context)
 {
+    public const int LeaderboardTop = 3;
+
     private Dictionary<uint, Ledger.Entry> _calls = [];
 
     /// <summary>Its newest client; null before its first join.</summary>
     public TestPlayer? Player { get; private set; }
+
+    /// <summary>The release of the game that its newest client runs.</summary>
+    public int Release { get; private set; }
+
+    /// <summary>Null unless its newest client watches one.</summary>
+    public Peer.Leaderboard? Leaderboard { get; private set; }
 
     public override bool IsIn => Player is { Client.HasEnded: false, Refusal: null };
 
@@ -111,6 +119,30 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
         Client.Say("hello");
     }
 
+    public override void SendToRadio()
+    {
+        Tell("radio");
+        Client.SendToModule(Radio.ModuleName, "hello"u8);
+    }
+
+    /// <summary>Opens the leaderboard, or closes it.</summary>
+    public void ToggleLeaderboard()
+    {
+        if (IsSpectator)
+            return;
+        Tell(Leaderboard is null ? "open the leaderboard" : "close the leaderboard");
+        Leaderboard?.Dispose();
+        Leaderboard = Leaderboard is null ? Client.BeginLeaderboard("wallets.coins", LeaderboardTop) : null;
+    }
+
+    /// <summary>Interpolates the rows with smoothed fields, as for a frame, and returns the flares.</summary>
+    public IReadOnlyList<Sparks.Flare> Draw()
+    {
+        if (Player is not null && features.Has(Features.ControlledRows))
+            Player.Smoothed<Pawns.Hero, PeerId>();
+        return Player is not null && features.Has(Features.FastRows) ? Player.Smoothed<Sparks.Flare, PeerId>() : [];
+    }
+
     /// <summary>Starts a room from its save slot, and joins it, if that is possible.</summary>
     public void LoadSave()
     {
@@ -174,8 +206,9 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
     {
         ReportObservations();
         Player?.Drop();
-        var player = Player = World.Add("Guest", Room, Network, Key, entry: new(isSpectator));
+        var player = Player = World.Add(Names.Draw(random), Room, Network, Key, entry: new(isSpectator));
         var calls = _calls = [];
+        Leaderboard = null;
         var core = player.ClientCore;
         player.Client.Arriving = (from, message) => Context.Wiretap.Hear(this, from, message);
         core.Cache.Settled += result =>
@@ -186,6 +219,7 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
         core.Cache.PredictionFailed += (_, exception) => Context.Log.Fail(Failure.Of(exception));
         // A replay may still be on its way when the next release starts.
         var game = World.NewGame();
+        Release = ((MatrixGame)game).Release;
         core.ReplayReceived += file => Context.Log.Fail(ReplayChecker.CheckMatch(game, file, Context.Log));
     }
 

@@ -2,6 +2,7 @@ using Egregore.Simulator.Checkers;
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Immunity;
 using Egregore.World.Journal;
 using Egregore.World.Replication;
 
@@ -29,7 +30,7 @@ internal sealed class HostileDevice(string name, EcdsaP256 key, string address, 
     private string _world = "";
     private Hello _hello = new() { Ticket = "" };
     private bool _isWelcome;
-    private ulong _session;
+    private Welcome _welcome = new();
     private uint _sequence;
 
     public override bool IsIn => _connection is { IsClosing: false };
@@ -77,6 +78,29 @@ internal sealed class HostileDevice(string name, EcdsaP256 key, string address, 
         Send(HostileMessage.Of(Kind.Strangers, [linksWithStrangers ? (byte)1 : (byte)0]));
 
     public override void Say() => Send(HostileMessage.Of(Kind.Chat, [.. "hello"u8]));
+
+    public override void SendToRadio() =>
+        Send(HostileMessage.Of(Kind.Module, new ModuleMessage { Name = Radio.ModuleName, Body = Radio.Jam }));
+
+    /// <summary>Sends inputs, and then others for the same ticks as signed evidence against a device.</summary>
+    /// <param name="accused">Itself, or a device whose signature it cannot make.</param>
+    /// <param name="inputBytes">The size of one input.</param>
+    public void Equivocate(Device accused, int inputBytes)
+    {
+        var tick = World.NowMs * MatrixGame.TickRateHz / 1_000;
+        var signed = new SignedInputs
+        {
+            WorldId = _welcome.WorldId,
+            WelcomeTick = _welcome.StateTick,
+            LastTick = tick + 4,
+            Inputs = Runs(1),
+            PublicKey = World.PlayerKeyOf(accused.Key),
+        };
+        Send(Kind.Inputs, Runs(0), sequence: (uint)signed.LastTick);
+        Send(Kind.SignedInputs, (signed with { Signature = Key.Sign(InputProof.SigningBytes(signed)) }).ToArray());
+
+        byte[] Runs(byte value) => [0, 0, 0, 0, 4, .. Enumerable.Repeat(value, inputBytes)];
+    }
 
     public void Disconnect()
     {
@@ -152,7 +176,7 @@ internal sealed class HostileDevice(string name, EcdsaP256 key, string address, 
                 break;
             case Kind.Handoff when Read<Handoff>(view.Payload) is { IsAhead: false } next && _random.Chance(9, 10):
                 Context.Log.Count("hostile handoffs");
-                Open(next.Path["/ws".Length..].TrimStart('/'), _hello with { Session = _session });
+                Open(next.Path["/ws".Length..].TrimStart('/'), _hello with { Session = _welcome.Session });
                 break;
         }
     }
@@ -165,8 +189,8 @@ internal sealed class HostileDevice(string name, EcdsaP256 key, string address, 
         {
             Ticket = "",
             Protocol = ProtocolLimits.Version,
-            Session = random.Chance(1, 2) ? _session : 0,
-            Name = "Guest",
+            Session = random.Chance(1, 2) ? _welcome.Session : 0,
+            Name = Names.Draw(random),
             IsSpectator = isSpectator,
             IsThin = random.Chance(1, 3),
             LinksWithStrangers = random.Chance(1, 2),
@@ -228,13 +252,13 @@ internal sealed class HostileDevice(string name, EcdsaP256 key, string address, 
 
     private void OnWelcome(Welcome welcome)
     {
-        if (welcome.Session != _session)
+        if (welcome.Session != _welcome.Session)
         {
             _calls.Clear();
             _answered.Clear();
         }
 
-        _session = welcome.Session;
+        _welcome = welcome;
         _isWelcome = true;
         RepeatCalls();
         while (_unsent.TryDequeue(out var message))

@@ -1,5 +1,6 @@
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Immunity;
 
 namespace Egregore.Simulator.Devices;
 
@@ -38,7 +39,7 @@ internal static class HostileMessages
     {
         var random = turn.Random;
         var game = turn.Stage.World.Server!.Definition;
-        return random.Next(16) switch
+        return random.Next(18) switch
         {
             0 => HostileMessage.Of(Kind.Vote, new Vote { Peer = turn.Player(), Offence = (byte)random.Next(8) }),
             1 => HostileMessage.Of(Kind.Introductions, []),
@@ -58,18 +59,21 @@ internal static class HostileMessages
             12 => new("repeat calls", device => device.RepeatCalls()),
             13 => ModuleMessage(game, random),
             14 => HostileMessage.Of(Kind.Signal, new Signal { Type = random.Pick(Enum.GetValues<SignalType>()) }),
+            15 => Equivocation(turn, game.Motion!.InputSizeBytes),
+            16 => HostileMessage.Of(Kind.Vote, new Vote { Peer = turn.Player(), Offence = (byte)Offence.Reported }),
             _ => Inputs((IMotion)game.Motion!, random, (uint)Number(random)),
         };
     }
 
-    /// <summary>Half of them are messages whose cost depends on the sender.</summary>
+    /// <summary>Most of them are messages whose cost depends on the sender.</summary>
     public static HostileMessage DrawForFlood(Turn turn) =>
-        turn.Random.Next(10) switch
+        turn.Random.Next(11) switch
         {
             0 or 1 or 2 => Relayed(turn, turn.Random.Pick([200, 1_000, 4_000])),
             3 => HostileMessage.Of(Kind.Chat, [.. Enumerable.Repeat((byte)'a', ProtocolLimits.ChatBytesMax)]),
             4 => Call(Mischief.Calls.Fail(token: 0, runsAway: true)),
             5 => Call(Mischief.Calls.Idle()),
+            6 => Call(Mischief.Calls.Peek()),
             _ => Draw(turn),
         };
 
@@ -110,6 +114,14 @@ internal static class HostileMessages
         var payload = bytes < 10 ? ReducerDefinition.NoArguments.ToArray() : Bytes(turn.Random, bytes);
         var message = HostileMessage.Of(kind, payload, target);
         return message with { Text = $"{message.Text} to {turn.Stage.NameOf(target)}" };
+    }
+
+    private static HostileMessage Equivocation(Turn turn, int inputBytes)
+    {
+        Device? victim = turn.Random.Chance(1, 3) ? turn.Random.Pick(turn.Stage.HonestDevices) : null;
+        return new($"evidence against {victim?.Name ?? "itself"}", device =>
+            device.Equivocate(victim ?? device, inputBytes)
+        );
     }
 
     private static HostileMessage LinkReport(Turn turn)

@@ -1,3 +1,5 @@
+using Egregore.Wire;
+
 namespace Egregore.Simulator;
 
 /// <summary>Coins in a world's own tables, and the receipts of all calls.</summary>
@@ -66,6 +68,37 @@ internal sealed partial class Economy : GameSystem
         Piles.Delete(pileToken);
         Pay(ctx.Sender, pile.Coins);
     }
+
+    /// <summary>Compares the spatial queries with a scan of all rows.</summary>
+    [Reducer(Predicted = true)]
+    private static void Survey(ReducerContext ctx, long token, Position from, Position to)
+    {
+        const double Radius = 30.5;
+        Record(ctx, token);
+        var all = Piles.Rows.OrderBy(pile => pile.At.DistanceTo(from)).ToArray();
+        var near = all.Where(pile => pile.At.DistanceTo(from) < Radius).ToArray();
+        var odd = all.FirstOrDefault(pile => pile.Coins % 2 == 1);
+        Invariant.Check(Piles.Near(from, Radius).SequenceEqual(near));
+        Invariant.Check(Piles.Nearest(from, where: pile => pile.Coins % 2 == 1) == odd);
+        Invariant.Check(!near.Except(Piles.Along(from, to, Radius)).Any());
+    }
+}
+
+/// <summary>Rows with automatic keys. Each is worth one coin.</summary>
+internal sealed partial class Lottery : GameSystem
+{
+    [Table]
+    public partial record Lot([Key(Auto = true)] int Id, PeerId Player);
+
+    public static int CoinsIn(ReducerContext ctx) => ctx.Db.Find("lots")?.Count ?? 0;
+
+    [Reducer(Predicted = true)]
+    private static void Buy(ReducerContext ctx, long token)
+    {
+        Economy.Record(ctx, token);
+        Economy.Pay(ctx.Sender, -1);
+        Lots.Insert(new Lot(Id: 0, ctx.Sender));
+    }
 }
 
 /// <summary>Coins in shared tables.</summary>
@@ -117,6 +150,20 @@ internal sealed partial class Bank : GameSystem
     {
         Economy.Record(ctx, token);
         Stake(ctx.Sender, coins);
+    }
+
+    /// <summary>Compares the ranking with a scan of all rows.</summary>
+    [Reducer(Predicted = true)]
+    private static void Boast(ReducerContext ctx, long token, int coins)
+    {
+        Economy.Record(ctx, token);
+        Economy.Pay(ctx.Sender, -coins);
+        Credit(ctx.Sender, coins);
+        var rank = WalletsByCoins.RankOf(ctx.Sender);
+        var top = WalletsByCoins.Top(3).Select(ranked => ranked.Row.Coins).ToArray();
+        var all = Wallets.Rows.Select(wallet => wallet.Coins).OrderDescending().ToList();
+        Invariant.Check(rank == 1 + all.IndexOf(Wallets.Find(ctx.Sender)!.Coins));
+        Invariant.Check(top.SequenceEqual(all.Take(3)) && WalletsByCoins.Count == all.Count);
     }
 
     [Reducer]

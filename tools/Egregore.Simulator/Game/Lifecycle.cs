@@ -44,7 +44,8 @@ internal sealed partial class Referee : GameSystem
             Economy.Purses.Rows.Sum(purse => purse.Coins)
             + Economy.Piles.Rows.Sum(pile => pile.Coins)
             + Timers.Deposits.Rows.Sum(deposit => deposit.Coins)
-            + Mischief.Keepsakes.Count;
+            + Mischief.Keepsakes.Count
+            + Lottery.CoinsIn(ctx);
         Openings.Put(new Opening(0, coins));
     }
 
@@ -120,6 +121,14 @@ internal sealed partial class Mischief : GameSystem
 
     [Reducer]
     private static void Idle(ReducerContext ctx) { }
+
+    /// <summary>Feeds the detectors of cheats. Only attackers call it.</summary>
+    [Reducer]
+    private static void Peek(ReducerContext ctx)
+    {
+        ctx.ReportHit(visibleMs: 10);
+        ctx.ReportTarget(wasVisible: false);
+    }
 
     [Reducer]
     private static void Expel(ReducerContext ctx, long token, PeerId player, int how)

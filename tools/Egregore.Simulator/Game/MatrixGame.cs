@@ -27,7 +27,7 @@ internal sealed partial class MatrixGame : Game
     /// <summary>1, or 2 after a deploy.</summary>
     public int Release { get; init; } = 1;
 
-    public override int Version => Release;
+    public override int Version => Has(Features.Migrations) ? 1 : Release;
 
     public override int PlayersMax => RoomSeats;
 
@@ -55,6 +55,8 @@ internal sealed partial class MatrixGame : Game
         [
             .. Has(Features.Physics) ? [new PhysicsModule()] : Array.Empty<Module>(),
             .. Has(Features.Npcs) ? [new NpcsModule(new Traders.Trader())] : Array.Empty<Module>(),
+            .. Has(Features.Accounts) ? [new Passports()] : Array.Empty<Module>(),
+            .. Has(Features.WorldModules) ? [new Radio { HasFog = Has(Features.Fog) }] : Array.Empty<Module>(),
         ];
 
     protected override Netcode Netcode => Has(Features.Rollback) ? Netcode.Rollback : Netcode.Replicated;
@@ -63,7 +65,11 @@ internal sealed partial class MatrixGame : Game
         Features switch
         {
             _ when !Has(Features.Motion) => new Still(),
-            _ when Has(Features.ControlledRows) => new Controls<TopDownInput> { TickRateHz = TickRateHz },
+            _ when Has(Features.ControlledRows) => new Controls<TopDownInput>
+            {
+                TickRateHz = TickRateHz,
+                RewindMs = RewindMs,
+            },
             _ when Has(Features.ClickToMove) => new ClickToMove(Walking),
             _ => Walking,
         };
@@ -95,28 +101,43 @@ internal sealed partial class MatrixGame : Game
             .. With(Features.Bots, new Robots()),
             .. With(Features.Physics, new Crates()),
             .. With(Features.Npcs, new Traders()),
+            .. With(Features.Effects, new Post()),
+            .. With(Features.LagCompensation, new Snipers()),
+            .. With(Features.AutoKeys, new Lottery()),
+            .. With(Features.Crowds, new Flocks()),
+            .. With(Features.Migrations, Release == 1 ? new FirstArchive() : new SecondArchive()),
         ];
 
-    private static TopDown Walking =>
+    private int RewindMs => Has(Features.LagCompensation) ? 250 : 0;
+
+    private TopDown Walking =>
         new()
         {
             Speed = 20,
             Width = Size,
             Height = Size,
             TickRateHz = TickRateHz,
-            RewindMs = 0,
+            RewindMs = RewindMs,
         };
 
     /// <summary>Under fog, nobody ever sees such a player.</summary>
     public static bool IsCloaked(PeerId player) => player.Low % 4 == 0;
+
+    protected override int? TeamOf(PeerId player) => Secrets.TeamOf(player);
 
     protected override MatchRules OnMatch(ReducerContext ctx) =>
         Has(Features.RatedMatches)
             ? new()
             {
                 Rated = true,
-                Players = 2,
+                Players = 4,
+                PlayersMin = 2,
+                FillSeconds = 0.5,
                 Teams = 2,
+                Skill = ctx.Sender.Low % 8,
+                SkillWindow = 3,
+                SkillWindowPerSecond = 8,
+                TimeoutSeconds = 6,
             }
             : new()
             {

@@ -32,6 +32,7 @@ internal sealed partial class Walkers : GameSystem
     private void Dash(ReducerContext ctx, long token, int speed)
     {
         Economy.Record(ctx, token);
+        ctx.Emit(new Economy.Thanks(token), near: ctx.Here, radius: MatrixGame.Sight);
         if (AreRows)
             Place(ctx, ctx.Sender, Position.At(Math.Clamp(ctx.Here.X + speed, 1, MatrixGame.Size), ctx.Here.Y));
         else
@@ -129,6 +130,66 @@ internal sealed partial class Sparks : GameSystem
                 Flares.Delete(flare.Player);
             else
                 Flares.Put(flare with { Height = flare.Height + 1, StepsLeft = flare.StepsLeft - 1 });
+        }
+    }
+}
+
+/// <summary>Stores what players have seen, which a replay of the journal has to see too.</summary>
+internal sealed partial class Snipers : GameSystem
+{
+    [Table]
+    public partial record Shot([Key] PeerId Player, Position Target, Position? Shooter, float? Height);
+
+    [Reducer]
+    private static void Shoot(ReducerContext ctx, long token, PeerId target)
+    {
+        var seen = ctx.SeenBySender(target) ?? throw ctx.Reject("That player is not here.");
+        var flare = Sparks.Flares.Rows.Select(ctx.SeenBySender).FirstOrDefault();
+        Economy.Record(ctx, token);
+        Shots.Put(new Shot(ctx.Sender, seen, ctx.SeenBy(target, ctx.Sender), flare?.Height));
+    }
+}
+
+/// <summary>Many quantized rows that move for a while, and compete for a client's budget.</summary>
+internal sealed partial class Flocks : GameSystem
+{
+    public const double Precision = 1 / 16.0;
+
+    private const int FlockSize = 60;
+    private const int SheepMax = 120;
+
+    [Table(Name = "Flock", Durable = false, Range = Economy.PileRange)]
+    public partial record Sheep(
+        [Key] long Id,
+        [Cell, Smooth, Precision(Precision)] Position At,
+        [Priority] int Weight,
+        string Wool,
+        [Private] int StepsLeft
+    );
+
+    [Reducer]
+    private static void Herd(ReducerContext ctx, long token, int steps)
+    {
+        Economy.Record(ctx, token);
+        foreach (var sheep in Flock.Rows.Where(Flock.IsLocal).Take(Flock.Count + FlockSize - SheepMax).ToArray())
+            Flock.Delete(sheep.Id);
+        for (var i = 0; i < FlockSize; i++)
+        {
+            var at = Position.At(ctx.Here.X + (i % 8), ctx.Here.Y + (i / 8));
+            var sheep = new Sheep((token * FlockSize) + i, at, Weight: i % 4, new string('w', 100), steps);
+            if (Flock.IsLocal(sheep))
+                Flock.Insert(sheep);
+        }
+    }
+
+    [Reducer(EveryMs = 100)]
+    private static void Graze(ReducerContext ctx)
+    {
+        foreach (var sheep in Flock.Rows.Where(sheep => sheep.StepsLeft > 0 && Flock.IsLocal(sheep)).ToArray())
+        {
+            var stride = sheep.StepsLeft % 6 < 3 ? 0.3 : -0.3;
+            var moved = sheep with { At = Position.At(sheep.At.X + stride, sheep.At.Y) };
+            Flock.Put((Flock.IsLocal(moved) ? moved : sheep) with { StepsLeft = sheep.StepsLeft - 1 });
         }
     }
 }

@@ -49,8 +49,26 @@ internal sealed partial class Secrets : GameSystem
     [Table]
     public partial record Confidant([Key] PeerId Author, PeerId Reader);
 
+    /// <summary>Only its player's team sees it.</summary>
+    [Table]
+    public partial record Briefing([Key] PeerId Player, string Text);
+
+    /// <summary>A method selects it for its player.</summary>
+    [Table]
+    public partial record Rumour([Key] PeerId Player, string Text);
+
     [Event]
     public partial record Whisper(string Text);
+
+    /// <summary>A secret has one reader, so each team has one player. Some players have none.</summary>
+    public static int? TeamOf(PeerId player) => player.High % 4 == 0 ? null : (int)(player.Low ^ player.High);
+
+    [Visibility]
+    private static bool Sees(int team, Briefing briefing) => TeamOf(briefing.Player) == team;
+
+    [Visibility]
+    private static IEnumerable<Rumour> SeenBy(ReducerContext ctx, PeerId viewer) =>
+        Rumours.Rows.Where(rumour => rumour.Player == viewer);
 
     [Visibility]
     private static bool Sees(PeerId viewer, Letter letter) => Confidants.Find(letter.Author)?.Reader == viewer;
@@ -61,6 +79,8 @@ internal sealed partial class Secrets : GameSystem
         Economy.Record(ctx, token);
         Cards.Insert(new Card(token, player, Secret.For(player, token), Secret.For(default, token)));
         Vaults.Put(new Vault(player, Secret.For(default, token)));
+        Briefings.Put(new Briefing(player, Secret.For(player, token)));
+        Rumours.Put(new Rumour(player, Secret.For(player, token)));
         ctx.Emit(new Whisper(Secret.For(player, token)), to: player);
         return Secret.For(ctx.Sender, token);
     }
