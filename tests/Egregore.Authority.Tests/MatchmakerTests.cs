@@ -232,6 +232,28 @@ public sealed class MatchmakerTests : IMatchHost
     }
 
     [Fact]
+    public void Rated_searches_that_waited_for_their_address_do_not_pass_a_waiting_stranger()
+    {
+        var rules = new MatchRules { Players = 2, Rated = true };
+        for (var i = 0; i < 40; i++)
+            Add(rules, size: 1, skill: 0, i % 2 == 0 ? "eve" : "mallory");
+        _queue.Round([]);
+        _matches.Clear();
+        foreach (var (key, address) in (ReadOnlySpan<(ulong, string)>)[(1, "eve"), (2, "mallory")])
+            _queue.Add(new(new PeerId(1, key), address, "1", [], null), rules.ToTerms([], 100), new(_results.Add));
+        _clock.Run(_clock.NowUs + 1_000_000);
+        Add(rules, size: 1, skill: 0);
+
+        for (var second = 0; second < 10; second++)
+        {
+            _clock.Run(_clock.NowUs + 1_000_000);
+            _queue.Round([]);
+        }
+
+        Assert.Contains(Assert.Single(_matches), member => member.Low > 2);
+    }
+
+    [Fact]
     public void A_crowd_fills_its_own_matches_which_open_to_others_in_time()
     {
         var rules = new MatchRules

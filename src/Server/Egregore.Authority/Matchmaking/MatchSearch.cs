@@ -58,9 +58,6 @@ internal sealed class MatchSearch(MatchRequest request, double skill, long since
 
     public long SinceMs => sinceMs;
 
-    /// <summary>When a round has last found its client away; 0 if none has.</summary>
-    public long AwayMs { get; set; }
-
     public SearchParty Party => party;
 
     public MatchWait Wait { get; set; } = wait;
@@ -88,6 +85,9 @@ internal sealed class SearchParty(MatchTerms terms, string pool, int size)
 
     /// <summary>Whether a room has been asked for its seats, and has not answered yet.</summary>
     public bool IsBeingPlaced { get; set; }
+
+    /// <summary>The last round in which it could not be matched, for any reason; 0 if there was none.</summary>
+    public long UnreadyMs { get; set; }
 
     /// <summary>When to retry after a room could not be created, and the reason for the failure.</summary>
     public (long AtMs, string Why)? Retry { get; set; }

@@ -278,8 +278,6 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         foreach (var search in _searches.Values)
         {
             var (party, endedMs) = (search.Party, search.Wait.EndedMs);
-            if (endedMs != 0)
-                search.AwayMs = nowMs;
             if (endedMs != 0 && nowMs - endedMs > PollTimeoutMs)
                 Cancel(search);
             else if (search.Result is null && !party.IsBeingPlaced && nowMs - search.SinceMs >= party.Terms.TimeoutMs)
@@ -294,13 +292,15 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
             if (search.Result is not null || party.Members[0] != search)
                 continue;
             _needsVacancies |= party.Terms.Backfill;
-            // The room that is being created may have a seat for it.
-            if (
-                (party.Terms.Backfill && _placing.ContainsKey(party.Pool)) || CandidateOf(party, nowMs) is not { } ready
-            )
+            if (CandidateOf(party, nowMs) is not { } ready)
             {
+                party.UnreadyMs = nowMs;
                 continue;
             }
+
+            // The room that is being created may have a seat for it.
+            if (party.Terms.Backfill && _placing.ContainsKey(party.Pool))
+                continue;
             var pool = (party.Pool, IsolationOf(party.Members));
             (CollectionsMarshal.GetValueRefOrAddDefault(pools, pool, out _) ??= []).Add(ready);
         }
@@ -321,8 +321,8 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         }
 
         var window = party.Terms.Window + (party.Terms.WindowPerSecond * Math.Max(0, nowMs - sinceMs) / 1_000);
-        // Otherwise two keys could grow old while they are away, and return together at the head of the queue.
-        var queuedMs = party.Terms.Rated ? Math.Max(sinceMs, party.Members.Max(member => member.AwayMs)) : sinceMs;
+        // Otherwise two keys could grow old while nobody can meet them, and enter together at the head of the queue.
+        var queuedMs = party.Terms.Rated ? Math.Max(sinceMs, party.UnreadyMs) : sinceMs;
         return new Candidate(party, skill / party.Size, queuedMs, Math.Min(window, party.Terms.WindowMax));
     }
 
