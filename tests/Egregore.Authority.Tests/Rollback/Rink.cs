@@ -127,6 +127,9 @@ internal sealed partial class Rink : Game
         ctx.Emit(new Ping(0));
     }
 
+    [Reducer(Predicted = true)]
+    private void Sign(ReducerContext ctx, string name) => Marks.Put(new Mark(1, ctx.Sender, name[0]));
+
     [Reducer]
     private void Travel(ReducerContext ctx, int x) => ctx.Teleport(ctx.Sender, Position.At(Math.Min(x, Size), 10));
 

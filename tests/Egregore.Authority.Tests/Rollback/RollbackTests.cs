@@ -235,6 +235,20 @@ public sealed class RollbackTests
     }
 
     [Fact]
+    public void A_call_whose_arguments_are_larger_than_its_changes_reaches_others_as_those_changes()
+    {
+        var (world, eve, ada) = StartPair();
+        var bytes = 0;
+        ada.Client.Arriving = (_, message) => bytes += message.Length;
+
+        eve.Call(Rink.Calls.Sign(new string('e', 4_000)));
+        world.Advance(seconds: 1);
+
+        Assert.All([eve, ada], player => Assert.Equal('e', player.Sees<Rink.Mark>(1)!.Value));
+        Assert.InRange(bytes, 1, 2_000);
+    }
+
+    [Fact]
     public void The_loser_of_a_race_has_its_call_and_its_event_rolled_back()
     {
         var (world, ada, bob) = StartPair();

@@ -42,6 +42,9 @@ internal enum TickEntry : byte
 /// </remarks>
 internal sealed class TickRecorder : ISimulationHost
 {
+    /// <summary>Arguments up to this size are always passed on. A patch is seldom smaller.</summary>
+    private const int SmallArgumentsBytes = 128;
+
     private readonly Transactor _transactor;
     private readonly Simulation _simulation;
     private readonly ISimulationHost _host;
@@ -171,7 +174,7 @@ internal sealed class TickRecorder : ISimulationHost
     {
         var (db, events) = (_simulation.Db, _simulation.Context.Events!);
         var caller =
-            _isInCalls && call is { Request: not 0, Reducer.IsPredicted: true }
+            _isInCalls && call is { Request: not 0, Reducer.IsPredicted: true } && !IsLargerThanItsEffects(call)
                 ? _simulation.Avatars.Get(call.Sender)
                 : null;
         _wasSimulated =
@@ -284,6 +287,19 @@ internal sealed class TickRecorder : ISimulationHost
         _wasSimulated = false;
         _host.CommitSteps(changes);
         _isStepSimulated &= _wasSimulated;
+    }
+
+    /// <summary>Such a call is recorded as a patch, so that its caller cannot pad what all clients are sent.</summary>
+    private bool IsLargerThanItsEffects(in TransactionCall call)
+    {
+        var excessBytes = call.ArgumentBytes.Length - SmallArgumentsBytes;
+        if (excessBytes <= 0)
+            return false;
+        foreach (var change in _simulation.Db.Changes)
+            excessBytes -= change.After is { } row && PublicState.IsPublic(change) ? change.Table.RowSizeMax(row) : 0;
+        foreach (var emitted in _simulation.Context.Events!)
+            excessBytes -= emitted.Message.Length;
+        return excessBytes > 0;
     }
 
     private void WriteCall(Avatar caller, in TransactionCall call)
