@@ -1,4 +1,5 @@
 using Egregore.Authority.Sessions;
+using Egregore.Authority.Tests.Support;
 using Egregore.Games;
 using Egregore.Testing;
 using Egregore.Wire;
@@ -197,6 +198,39 @@ public sealed partial class SaveTests
                 "no space for more saves",
                 Assert.Throws<ReducerRejectedException>(() => players[5].Call(Cellar.Calls.Save(0, ""))).Message
             );
+    }
+
+    [Fact]
+    public void One_address_fills_only_its_share_of_the_space_for_saves()
+    {
+        var world = new TestWorld<Cellar>(options: new() { Server = new() { Shared = new() { SavesMiBMax = 4 } } });
+        var ada = world.Join("Ada");
+        ada.Call(Cellar.Calls.Fill(60, 1_000));
+
+        var answers = Enumerable.Range(0, 25).Select(_ => SaveWithNewKey()).ToArray();
+
+        Assert.Equal(RefusalCode.None, answers[0].Code);
+        Assert.Contains("from this address", answers[^1].Text, StringComparison.Ordinal);
+        ada.Call(Cellar.Calls.Save(0, ""));
+
+        CallResult SaveWithNewKey()
+        {
+            var eve = RawClient.Join(world, address: "198.19.0.1");
+            var call = Cellar.Calls.Save(0, "");
+            eve.Send(
+                Kind.Call,
+                new CallRequest
+                {
+                    Request = 1,
+                    Reducer = call.Reducer,
+                    Arguments = call.Arguments,
+                }
+            );
+            var answer = eve.Receive(Kind.CallResult).As<CallResult>();
+            eve.Send(Kind.PeerLeave, new PeerLeave { Peer = eve.Id });
+            world.Advance(seconds: 1);
+            return answer;
+        }
     }
 
     [Fact]

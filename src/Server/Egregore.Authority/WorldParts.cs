@@ -50,7 +50,13 @@ internal sealed class WorldParts
         var transactor = Transactor = Recover(setup, services, output);
         Downtime = new Downtime(transactor.WorldTimeMs, time.NowMs());
         if (setup.Shared is var (data, name) && SharedData.IsUsedBy(setup.Definition))
-            Shared = new SharedLink(data, transactor, name, setup.Store, options.Shared);
+        {
+            Shared = new SharedLink(data, transactor, name, setup.Store, options.Shared)
+            {
+                AddressOf = player => Sessions.Find(player)?.Address,
+            };
+        }
+
         Waiting = new WaitingCalls(time);
         Modules = new ModuleSet(transactor.Db, Sender, Log);
         Attendance = new RatedAttendance(transactor, Sessions);

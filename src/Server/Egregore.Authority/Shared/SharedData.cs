@@ -1,4 +1,5 @@
 using Egregore.Authority.Loop;
+using Egregore.Authority.Routing;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
@@ -12,6 +13,11 @@ namespace Egregore.Authority.Shared;
 /// </summary>
 internal sealed partial class SharedData : IDisposable
 {
+    // In an hour, one address may add this fraction of the space for saves, or else fill the slots of a few players.
+    private const int SaveShares = 64;
+    private const int SavingPlayersMin = 4;
+    private const double SaveShareSeconds = 3_600;
+
     /// <summary>How long a call waits for its rows or for the write lease, before it is refused.</summary>
     public const int WaitMsMax = 10_000;
 
@@ -20,6 +26,7 @@ internal sealed partial class SharedData : IDisposable
 
     private readonly ISharedStore _store;
     private readonly long _saveBytesMax;
+    private readonly AddressRate _saveGrowth;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly Lock _opening = new();
@@ -41,7 +48,15 @@ internal sealed partial class SharedData : IDisposable
         ILogger log
     )
     {
-        (_store, _saveBytesMax, _time, _log) = (store, (long)options.Shared.SavesMiBMax << 20, time, log);
+        _store = store;
+        _time = time;
+        _log = log;
+        _saveBytesMax = (long)options.Shared.SavesMiBMax << 20;
+        var shareBytes = Math.Max(
+            _saveBytesMax / SaveShares,
+            SavingPlayersMin * game.SaveSlots * (long)game.SaveBytesMax
+        );
+        _saveGrowth = new AddressRate(shareBytes / SaveShareSeconds, SaveShareSeconds, time);
         Rows = new SharedRows(SharedSchema.Define(game, options.Seed), options.Shared.RowsMax);
         Sync = new SharedSync(Gate, Rows, store, options.Shared.PollMs, time, scheduler, log);
     }
@@ -165,6 +180,18 @@ internal sealed partial class SharedData : IDisposable
             return;
         Report($"a save was rejected, because all saves would exceed {_saveBytesMax >> 20} MiB (Shared:SavesMiBMax)");
         throw new ReducerRejectedException("The server has no space for more saves. Replace or delete one.");
+    }
+
+    /// <summary>Charges an address for what the open transaction adds to the saves. Hold <see cref="Gate"/>.</summary>
+    /// <param name="addressOf">Finds the address of a save's owner; null if that player is not there.</param>
+    /// <exception cref="ReducerRejectedException">The address has used its share.</exception>
+    public void ChargeSaves(Func<PeerId, string?> addressOf)
+    {
+        if (Rows.SaveGrowth is not (> 0 and var bytes))
+            return;
+        var part = Rows.Db.Changes.Select(change => change.After).OfType<SavePart>().First();
+        if (addressOf(new PeerId(part.High, part.Low)) is { } address && !_saveGrowth.TryTake(address, bytes))
+            throw new ReducerRejectedException("Too many new saves have come from this address. Try again later.");
     }
 
     /// <summary>Logs an error, at most once a second. Hold <see cref="Gate"/>.</summary>

@@ -83,6 +83,9 @@ internal sealed class SharedLink : ISharedTables
 
     public NameSharing? Names { get; }
 
+    /// <summary>Finds the address of a player who is in this world.</summary>
+    public Func<PeerId, string?> AddressOf { get; init; } = static _ => null;
+
     /// <summary>Wakes the world's loop, from another thread.</summary>
     public Action? Wake { get; set; }
 
@@ -354,6 +357,7 @@ internal sealed class SharedLink : ISharedTables
         if (Rooms.IsCopy(_transactor.Db))
             CheckCopy(db.Changes);
         _shared.CheckSaves();
+        _shared.ChargeSaves(AddressOf);
         HashSet<(Table, PeerId)>? counted = null;
         for (int i = 0, count = db.Changes.Count; i < count; i++)
         {

@@ -52,6 +52,9 @@ internal sealed class SharedRows
 
     public bool HasChanges => Db.Changes.Count > 0 || Cache.Writes.Any();
 
+    /// <summary>The bytes that the open transaction adds to the saves; negative if it frees some.</summary>
+    public long SaveGrowth => Db.Changes.Sum(change => SaveBytesOf(change.After) - SaveBytesOf(change.Before));
+
     private static long SaveBytesOf(object? row) =>
         row is SavePart part ? part.Bytes.Length + SavePartBytesEstimate : 0;
 
@@ -72,7 +75,7 @@ internal sealed class SharedRows
     /// <summary>Counts the saves of the open transaction. Returns false if all saves would exceed a size.</summary>
     public bool TryCountSaves(long bytesMax)
     {
-        var growth = Db.Changes.Sum(change => SaveBytesOf(change.After) - SaveBytesOf(change.Before));
+        var growth = SaveGrowth;
         if (growth == 0)
             return true;
         var before = Cache.Find(EntryKeys.SaveBytes)?.Value;
