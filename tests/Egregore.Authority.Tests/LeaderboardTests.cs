@@ -10,6 +10,18 @@ public sealed class LeaderboardTests
     private readonly TestWorld<League> _world = new();
 
     [Fact]
+    public void A_leaderboard_does_not_name_a_player_who_is_in_a_private_field()
+    {
+        var (ada, eve) = (_world.Join("Ada"), _world.Join("Eve"));
+        ada.Call(League.Calls.Whisper(likes: 3));
+
+        var entry = Assert.Single(eve.Leaderboard("rumours.likes").Top);
+
+        Assert.Equal((3, "1"), (entry.Score, entry.Name));
+        Assert.NotEqual(ada.Id, entry.Player);
+    }
+
+    [Fact]
     public void A_player_sees_the_top_and_its_neighbours_live_across_rooms_and_restarts()
     {
         var players = "ABCDEF".Select(name => _world.Join($"{name}", room: $"room-{name % 3}")).ToArray();

@@ -407,6 +407,8 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     internal override PeerId? PlayerOf(object row) =>
         Owner is { } ownerOf && ownerOf((TRow)row) is { IsNone: false } owner ? owner : null;
 
+    internal override PeerId? PublicPlayerOf(object row) => PlayerOf(Typed.ForClients((TRow)row));
+
     internal override TRow? ReadRow(ReadOnlySpan<byte> row)
     {
         try

@@ -149,6 +149,9 @@ public abstract class Table
     /// </summary>
     internal abstract PeerId? PlayerOf(object row);
 
+    /// <summary>Like <see cref="PlayerOf"/>, but null if that player is in a private field.</summary>
+    internal abstract PeerId? PublicPlayerOf(object row);
+
     internal abstract IEnumerable<object> RowsOfPlayer(PeerId owner);
 
     internal abstract int CountOfPlayer(PeerId owner);

@@ -26,6 +26,9 @@ internal sealed partial class League : Game
     [Table(Scope = Scope.Game)]
     public partial record Clan([Key] string Name, [Ranked] int Points);
 
+    [Table(Scope = Scope.Account)]
+    public partial record Rumour([Key] int Id, [Private, Index] PeerId Author, [Ranked] int Likes);
+
     [Table]
     public partial record Note([Key] int Id, string Text);
 
@@ -43,6 +46,9 @@ internal sealed partial class League : Game
     [Reducer]
     private void WinLater(ReducerContext ctx, PeerId player) =>
         ctx.Schedule(Calls.Win(player, RecordOf(player).Wins + 1), ctx.WorldTimeMs + 1_000);
+
+    [Reducer]
+    private void Whisper(ReducerContext ctx, int likes) => Rumours.Put(new Rumour(1, ctx.Sender, likes));
 
     [Reducer]
     private long Loot(ReducerContext ctx, string kind) => Items.Insert(new Item(0, ctx.Sender, kind)).Id;

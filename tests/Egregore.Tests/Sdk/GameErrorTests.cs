@@ -73,6 +73,12 @@ public sealed class GameErrorTests
         "no field Y",
         "[Table(Scope = Scope.Game)] public partial record A([Key] int Id, [Ranked(Per = \"Y\")] int |X);"
     )]
+    [InlineData(
+        "EGGAME074",
+        "would reveal Y",
+        "[Table(Scope = Scope.Game)] public partial record A([Key] int Id, [Private] int Y, "
+            + "[Ranked(Per = \"Y\")] int |X);"
+    )]
     [InlineData("EGGAME012", "[Gone(3)]", "[Table, Gone(3)] public partial record |Coin([Key] int Id);")]
     [InlineData("EGGAME009", "a member Coins", "private int Coins; [Table] public partial record |Coin([Key] int Id);")]
     [InlineData("EGGAME009", "a member Calls", "[Table] public partial record |Call([Key] int Id);")]

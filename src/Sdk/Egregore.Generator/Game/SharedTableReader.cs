@@ -71,20 +71,9 @@ internal static class SharedTableReader
                 continue;
             }
             var per = Argument(ranked, "Per") as string;
-            var group = members.FirstOrDefault(other => other.Name == per) is { } found ? TypeOf(found) : null;
-            var problem =
-                scope.Length == 0
-                    ? $"only shared tables are ranked: write [Table(Scope = Scope.Account)] on {record.Name}"
-                : !IsInteger(TypeOf(member))
-                && TypeOf(member).SpecialType is not (SpecialType.System_Single or SpecialType.System_Double)
-                    ? $"{member.Name} cannot be ranked: use an integer, float or double"
-                : Find(member, "Index") is not null ? $"{member.Name} has [Index] and [Ranked]: remove one"
-                : per is not null && group is null ? $"{record.Name} has no field {per}: name one in Per"
-                : group is { TypeKind: not TypeKind.Enum, SpecialType: not SpecialType.System_String }
-                && !IsInteger(group)
-                    ? $"{per} cannot group a ranking: use an integer, an enum or a string"
-                : null;
-            if (problem is not null)
+            var groupField = members.FirstOrDefault(other => other.Name == per);
+            var group = groupField is null ? null : TypeOf(groupField);
+            if ((ProblemOfScore(member) ?? ProblemOfGroup(per, groupField)) is { } problem)
             {
                 context.Fail(GameErrorKind.Ranked, member, problem);
                 continue;
@@ -100,6 +89,28 @@ internal static class SharedTableReader
             );
         }
         return rankings.ToImmutable();
+
+        string? ProblemOfScore(ISymbol member)
+        {
+            if (scope.Length == 0)
+                return $"only shared tables are ranked: write [Table(Scope = Scope.Account)] on {record.Name}";
+            var type = TypeOf(member);
+            if (!IsInteger(type) && type.SpecialType is not (SpecialType.System_Single or SpecialType.System_Double))
+                return $"{member.Name} cannot be ranked: use an integer, float or double";
+            return Find(member, "Index") is not null ? $"{member.Name} has [Index] and [Ranked]: remove one" : null;
+        }
+
+        string? ProblemOfGroup(string? per, ISymbol? field)
+        {
+            if (field is null)
+                return per is null ? null : $"{record.Name} has no field {per}: name one in Per";
+            var type = TypeOf(field);
+            if (type is { TypeKind: not TypeKind.Enum, SpecialType: not SpecialType.System_String } && !IsInteger(type))
+                return $"{per} cannot group a ranking: use an integer, an enum or a string";
+            return Find(field, "Private") is not null
+                ? $"a leaderboard would reveal {per}, which is [Private]: remove one of the two"
+                : null;
+        }
 
         static bool IsInteger(ITypeSymbol type) =>
             type.SpecialType is >= SpecialType.System_SByte and <= SpecialType.System_UInt64;

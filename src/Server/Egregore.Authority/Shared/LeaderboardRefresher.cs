@@ -65,7 +65,7 @@ internal sealed class LeaderboardRefresher(SharedData shared, SharedLink link, T
         var top = entries.Count;
         if (best is not null)
             entries.AddRange(ranking.Around(best, view.Around));
-        var players = entries.ConvertAll(entry => table.PlayerOf(entry.Row));
+        var players = entries.ConvertAll(entry => table.PublicPlayerOf(entry.Row));
         return view with
         {
             Count = ranking.CountOf(view.Per),
