@@ -140,15 +140,17 @@ public sealed partial class RecordBudgetTests
         Assert.Equal("the reducer failed", call.Error);
     }
 
-    [Fact]
-    public void A_client_keeps_a_row_whose_constructor_refuses_its_rounded_update()
+    [Theory]
+    [InlineData(0.01f)]
+    [InlineData(2.01f)]
+    public void A_client_keeps_a_row_whose_constructor_or_index_refuses_its_rounded_update(float size)
     {
         var (eve, ada) = (_world.Join("Eve"), _world.Join("Ada"));
         List<string> failures = [];
         ada.ClientCore.Cache.PredictionFailed = (rule, _) => failures.Add(rule);
         eve.Call(Compass.Calls.Reef(1));
 
-        eve.Call(Compass.Calls.Reef(0.01f));
+        eve.Call(Compass.Calls.Reef(size));
         _world.Advance(seconds: 1);
 
         Assert.Equal(1, ada.Sees<Compass.Canvas>(1)!.Size);
@@ -268,6 +270,9 @@ public sealed partial class RecordBudgetTests
         public partial record Canvas([Key] int Id, [Precision(0.25)] float Size)
         {
             public float Size { get; init; } = Size > 0 ? Size : throw new ArgumentException("too small");
+
+            [Index]
+            public int Slack => 100 / (int)((Size - 2) * 1_000);
         }
 
         public readonly record struct Course(int Laps, int Boats)

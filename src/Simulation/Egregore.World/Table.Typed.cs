@@ -635,6 +635,20 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
             ProbeVersion(before is null ? null : Typed.ForClients((TRow)before), AsClientsReadIt((TRow)after));
     }
 
+    internal override bool CanHold(object row)
+    {
+        try
+        {
+            if (Typed.HasCustomCode)
+                ProbeVersion(before: null, (TRow)row);
+            return true;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return false;
+        }
+    }
+
     private void ProbeVersion(TRow? before, TRow row)
     {
         using var scope = Database.Meter.BeginRecord(StepMeter.ShortDivisor);

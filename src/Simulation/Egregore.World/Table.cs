@@ -192,6 +192,9 @@ public abstract class Table
     /// <summary>Whether a row's bytes are well-formed, but one of its constructors throws.</summary>
     internal abstract bool RefusesValues(ReadOnlySpan<byte> row);
 
+    /// <summary>Whether a row's computed properties and indexes run without an exception.</summary>
+    internal abstract bool CanHold(object row);
+
     /// <summary>The rows that move between zones with a player.</summary>
     internal IEnumerable<object> RowsOf(PeerId owner) =>
         Definition.IsDerived ? []

@@ -94,7 +94,7 @@ public sealed class ClientCache
 
     /// <summary>
     /// Gets the reducer's name and the exception when a prediction throws anything but a rejection; once for each call.
-    /// It also gets the first exception of the motion, of simulated code, or of a received row's constructor.
+    /// It also gets the first exception of the motion, of simulated code, or of a received row's own code.
     /// </summary>
     public Action<string, Exception>? PredictionFailed { get; set; }
 
@@ -515,7 +515,7 @@ public sealed class ClientCache
 
     private void OnRowSkipped(Table table)
     {
-        const string Advice = "A constructor has refused a rounded or smoothed value. Let it clamp the value instead.";
+        const string Advice = "A row's code has failed on a rounded or smoothed value. Let it clamp that value.";
         _deltas.Skipped = null;
         PredictionFailed?.Invoke(table.Definition.Name, new InvalidOperationException(Advice));
     }

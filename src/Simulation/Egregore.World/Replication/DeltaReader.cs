@@ -72,7 +72,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
     /// <summary>Gets what each delta changes in the tables that have a <see cref="Table.Unpack"/>.</summary>
     public Action<ReadOnlyMemory<byte>>? Forwarded { get; set; }
 
-    /// <summary>Gets the table of a row whose constructor has refused its rounded values.</summary>
+    /// <summary>Gets the table of a row whose code has failed on its rounded values.</summary>
     public Action<Table>? Skipped { get; set; }
 
     /// <summary>Applies a delta's sections as one transaction.</summary>
@@ -333,7 +333,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
             table.Put(row.Row);
     }
 
-    /// <summary>False if the row is malformed. A row that its constructor refuses keeps its last version.</summary>
+    /// <summary>False if the row is malformed. A row on which its own code fails keeps its last version.</summary>
     private bool TryDecode(Section section, Held row)
     {
         var (layout, newest) = (section.Layout, row.Newest);
@@ -341,15 +341,16 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         _row = _row.Length < size ? new byte[2 * size] : _row;
         layout.Build(section.ValuesOf(newest), newest.Tail, _row);
         var (table, bytes) = (section.Table!, _row.AsMemory(0, size));
-        if (table.ReadRow(bytes.Span) is { } decoded)
+        var decoded = table.ReadRow(bytes.Span);
+        // Rounding and dead reckoning give values that the server never had, and so could not try.
+        var isInexact = table.Definition.Precisions.Count > 0 || table.Definition.SmoothFields.Count > 0;
+        if (decoded is not null && (!isInexact || table.CanHold(decoded)))
         {
             row.Row = decoded;
             return true;
         }
 
-        // Rounding and dead reckoning give values that the server never had, and so could not try.
-        var isInexact = table.Definition.Precisions.Count > 0 || table.Definition.SmoothFields.Count > 0;
-        if (!isInexact || !table.RefusesValues(bytes.Span))
+        if (decoded is null && !(isInexact && table.RefusesValues(bytes.Span)))
             return false;
         Skipped?.Invoke(table);
         return true;
