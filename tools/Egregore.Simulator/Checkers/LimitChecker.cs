@@ -18,12 +18,18 @@ internal sealed class LimitChecker(Machine machine, RunLog log)
     private const int OverrunsPerSecond = 1;
     private const int OverrunBurst = 3;
 
-    private readonly Dictionary<(int Start, string Limit, string Account), double> _paidAtSeconds = [];
+    private readonly Dictionary<
+        (int Start, bool IsNewConnection, string Limit, string Account),
+        double
+    > _paidAtSeconds = [];
+    private readonly Dictionary<Device, int> _welcomedInStart = [];
 
     /// <summary>The keys of the address that is metered.</summary>
     public HashSet<PeerId> Attackers { get; } = [];
 
     private Authority.AuthorityOptions Options => machine.World.Options.Server;
+
+    public void OnWelcome(Device device) => _welcomedInStart[device] = machine.Starts;
 
     /// <summary>The server has passed on a player's message.</summary>
     public void OnForwarded(Device receiver, in EnvelopeView envelope)
@@ -33,30 +39,46 @@ internal sealed class LimitChecker(Machine machine, RunLog log)
         var bytes = envelope.Payload.Length;
         if (envelope.Header.Kind != Kind.Chat)
         {
-            Charge("bytes relayed to a player", $"{receiver.Id}", bytes, RelayedBytesPerSecond, RelayedBurstBytes);
+            Charge(
+                receiver,
+                "bytes relayed to a player",
+                $"{receiver.Id}",
+                bytes,
+                RelayedBytesPerSecond,
+                RelayedBurstBytes
+            );
             return;
         }
 
         var pair = $"{envelope.Sender} to {receiver.Name} in '{receiver.Room}'";
-        Charge("chat messages of a key", pair, 1, ProtocolLimits.ChatPerSecond, ProtocolLimits.ChatBurst);
+        Charge(receiver, "chat messages of a key", pair, 1, ProtocolLimits.ChatPerSecond, ProtocolLimits.ChatBurst);
         // One message to everybody may exceed the burst.
         var rate = ChatShareOfAddress * Options.ChatBytesPerSecond;
-        Charge("bytes of chat in a world", receiver.WorldName, bytes, rate, (2 * rate) + (Stage.DeviceCount * bytes));
+        Charge(
+            receiver,
+            "bytes of chat in a world",
+            receiver.WorldName,
+            bytes,
+            rate,
+            (2 * rate) + (Stage.DeviceCount * bytes)
+        );
     }
 
     /// <summary>The server has answered a call that has run.</summary>
     public void OnCallRun(HostileDevice caller, CallResult result)
     {
         var account = $"{caller.Name} in '{caller.Room}'";
-        Charge("calls of a key", account, 1, Options.CallsPerSecond, 2 * Options.CallsPerSecond);
+        Charge(caller, "calls of a key", account, 1, Options.CallsPerSecond, 2 * Options.CallsPerSecond);
         if (result.Text.Contains("step budget", StringComparison.Ordinal))
-            Charge("calls that exceed the step budget", account, 1, OverrunsPerSecond, OverrunBurst);
+            Charge(caller, "calls that exceed the step budget", account, 1, OverrunsPerSecond, OverrunBurst);
     }
 
-    private void Charge(string limit, string account, double cost, double perSecond, double burst)
+    private void Charge(Device receiver, string limit, string account, double cost, double perSecond, double burst)
     {
         log.Count(limit);
-        var key = (machine.Starts, limit, account);
+        // An older connection may still deliver what was sent before the start that has refilled the limits.
+        var isNewConnection = _welcomedInStart.GetValueOrDefault(receiver) == machine.Starts;
+        var key = (machine.Starts, isNewConnection, limit, account);
         var nowSeconds = machine.World.Clock.NowUs / 1e6;
         var paidAt = _paidAtSeconds[key] =
             Math.Max(nowSeconds, _paidAtSeconds.GetValueOrDefault(key)) + (cost / perSecond);
