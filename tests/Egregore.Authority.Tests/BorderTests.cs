@@ -124,6 +124,15 @@ public sealed partial class BorderTests
         Assert.Equal("Out.", bob.Refusal);
     }
 
+    [Fact]
+    public void The_end_of_a_sanction_reaches_a_player_of_another_zone()
+    {
+        var (ada, bob) = (JoinAt("Ada", 240), JoinAt("Bob", 600));
+        bob.Call(Marches.Calls.Silence(bob.Id));
+
+        Assert.True(ada.Call(Marches.Calls.Pardon(bob.Id)));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -370,6 +379,12 @@ public sealed partial class BorderTests
 
         [Reducer]
         private static void Expel(ReducerContext ctx, PeerId player) => ctx.Kick(player, "Out.");
+
+        [Reducer]
+        private static void Silence(ReducerContext ctx, PeerId player) => ctx.Mute(player, minutes: 5);
+
+        [Reducer]
+        private static bool Pardon(ReducerContext ctx, PeerId player) => ctx.Unmute(player);
 
         [Reducer]
         private static void RaiseShield(ReducerContext ctx)

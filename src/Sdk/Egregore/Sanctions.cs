@@ -54,8 +54,7 @@ public static class Sanctions
     }
 
     /// <summary>Ends a ban. Returns false if the player has none.</summary>
-    public static bool Unban(this ReducerContext ctx, PeerId player) =>
-        !ctx.IsPrediction && ctx.Db.Table<KeptBan, PeerId>().Delete(player);
+    public static bool Unban(this ReducerContext ctx, PeerId player) => End<KeptBan>(ctx, player);
 
     /// <summary>
     /// Refuses the chat messages of a player or spectator in this world or room for a time. The mute survives leaving
@@ -77,8 +76,7 @@ public static class Sanctions
     }
 
     /// <summary>Ends a mute. Returns false if the player has none.</summary>
-    public static bool Unmute(this ReducerContext ctx, PeerId player) =>
-        !ctx.IsPrediction && ctx.Db.Table<KeptMute, PeerId>().Delete(player);
+    public static bool Unmute(this ReducerContext ctx, PeerId player) => End<KeptMute>(ctx, player);
 
     /// <summary>The message shown to a muted player; null if the player is not muted.</summary>
     internal static string? FindMute(Transactor transactor, PeerId player) =>
@@ -108,6 +106,16 @@ public static class Sanctions
     {
         var notice = new SanctionNotice { Level = sanction.Level, Reason = sanction.Reason };
         transactor.Scheduler.RunHook(new ReducerCall(ReducerName, notice.ToArray()), player, nowMs);
+    }
+
+    private static bool End<TRow>(ReducerContext ctx, PeerId player)
+        where TRow : class, IFlatTable<TRow>
+    {
+        if (ctx.IsPrediction)
+            return false;
+        // Only the player's own zone has the row.
+        ctx.Db.GuardPlayer?.Invoke(player);
+        return ctx.Db.Table<TRow, PeerId>().Delete(player);
     }
 
     private static string TextOf(KeptBan ban, long nowMs) =>
