@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
@@ -141,11 +142,13 @@ public sealed partial class TakeoverTests : IAsyncLifetime, IDisposable
     {
         var old = await StartAsync("one");
         await old.Server.Services.GetRequiredService<HostedWorlds>().DrainAsync();
+        var wasToldOfMove = NextRequestAsync(new("http.response.status_code", 421));
         var joining = JoinAsync("next");
-        await Task.Delay(500);
+        await wasToldOfMove;
         // For a moment, neither version has the port.
+        var wasRefused = NextRequestAsync(new("error.type", "connection_error"));
         await old.Server.Services.GetRequiredService<Listeners>().UnbindPublicAsync();
-        await Task.Delay(500);
+        await wasRefused;
         await StartAsync("two");
         Assert.Equal("two", await VersionOfAsync(await joining));
     }
@@ -358,6 +361,27 @@ public sealed partial class TakeoverTests : IAsyncLifetime, IDisposable
         await UntilAsync(() => joining.IsCompleted);
         _players.Add(await joining);
         return _players[^1];
+    }
+
+    /// <summary>Completes when a request of this process to the public port has ended with an outcome.</summary>
+    private async Task NextRequestAsync(KeyValuePair<string, object?> outcome)
+    {
+        var hasEnded = false;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Name == "http.client.request.duration")
+                listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<double>(
+            (_, _, tags, _) =>
+            {
+                if (tags.ToArray().Intersect([outcome, new("server.port", _port)]).Count() == 2)
+                    hasEnded = true;
+            }
+        );
+        listener.Start();
+        await UntilAsync(() => hasEnded);
     }
 
     private async Task LeaveAsync(params GameClient[] players)
