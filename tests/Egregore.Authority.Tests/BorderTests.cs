@@ -1,4 +1,5 @@
 using Egregore.Authority.Tests.Support;
+using Egregore.Authority.Zones;
 using Egregore.Npcs;
 using Egregore.Testing;
 using Egregore.Wire;
@@ -69,6 +70,38 @@ public sealed partial class BorderTests
 
         var copy = _world.Rows<Marches.Purse>("z-1-0").Single(purse => purse.Player == bob.Id);
         Assert.Equal((100, 100), (copy.Coins, CoinsOf(ada)));
+    }
+
+    [Fact]
+    public void An_update_that_timed_out_and_arrives_late_does_not_replace_a_newer_one()
+    {
+        List<Action> late = [];
+        var timesOut = false;
+        _world = new TestWorld<Marches> { ZoneLine = Carry };
+        var (ada, bob) = (JoinAt("Ada", Near), JoinAt("Bob", 240));
+        timesOut = true;
+        bob.Call(Marches.Calls.Give(new PeerId(1, 2), 10));
+        _world.Advance(seconds: 0.2);
+        timesOut = false;
+        bob.Call(Marches.Calls.Give(new PeerId(1, 2), 10));
+        _world.Advance(seconds: 3);
+
+        late.ForEach(deliver => deliver());
+        _world.Advance(seconds: 3);
+
+        Assert.Equal(80, ada.Sees<Marches.Purse>(bob.Id)!.Coins);
+
+        void Carry(Action<ZoneCallback> deliver, ZoneCallback done)
+        {
+            if (!timesOut)
+            {
+                deliver(done);
+                return;
+            }
+
+            done(null, "timed out");
+            late.Add(() => deliver((_, _) => { }));
+        }
     }
 
     [Fact]

@@ -62,6 +62,14 @@ internal sealed partial class ZoneRunner
 
         if (message.Approaches || message.Handoff is not null)
             RequestWatch(from, nowMs);
+        if (message is not { News: null, Ghosts: null } && Find(from).TakeInOrder(message.UpdateNumber))
+            ApplyUpdate(from, message, nowMs);
+        foreach (var relay in message.Relays)
+            Relay(relay, nowMs);
+    }
+
+    private void ApplyUpdate(ZoneId from, ZoneMessage message, long nowMs)
+    {
         if (message.News is { } update)
             _partition.Borders.Apply(Read(update), from, nowMs);
         foreach (var body in message.Ghosts?.Bodies ?? [])
@@ -74,8 +82,6 @@ internal sealed partial class ZoneRunner
 
         foreach (var peer in message.Gone)
             _ghosts.Forget(from, Read(peer));
-        foreach (var relay in message.Relays)
-            Relay(relay, nowMs);
     }
 
     private void Relay(ZoneRelay relay, long nowMs)
@@ -142,7 +148,7 @@ internal sealed partial class ZoneRunner
         );
     }
 
-    /// <summary>One message at a time to each neighbour, so that they arrive in order.</summary>
+    /// <summary>One message at a time to each neighbour, so that they arrive in order unless one times out.</summary>
     private void SendUpdate(ZoneId next, Neighbour neighbour, long nowMs)
     {
         if (neighbour.IsSending)
@@ -171,6 +177,7 @@ internal sealed partial class ZoneRunner
             Ghosts = ghosts,
             Gone = [.. (update?.Players ?? []).Where(HasLeft).Select(player => player.Peer)],
             Relays = neighbour.TakeRelays(),
+            UpdateNumber = neighbour.NextUpdateNumber(nowMs),
         };
         neighbour.IsSending = true;
         _messenger.Post(
@@ -270,6 +277,8 @@ internal sealed partial class ZoneRunner
     {
         private readonly ImmutableArray<ZoneRelay>.Builder _relays = ImmutableArray.CreateBuilder<ZoneRelay>();
         private int _relayBytes;
+        private long _sentNumber;
+        private long _receivedNumber;
 
         /// <summary>Its subscription to this zone; null if none of its players can see across.</summary>
         public BorderWatch? Watch { get; set; }
@@ -285,6 +294,22 @@ internal sealed partial class ZoneRunner
         public long GhostsSentMs { get; set; }
 
         public bool HasRelays => _relays.Count > 0;
+
+        /// <summary>Numbers follow the clock, so that they keep growing when this zone restarts.</summary>
+        public long NextUpdateNumber(long nowMs) => _sentNumber = Math.Max(_sentNumber + 1, nowMs);
+
+        /// <summary>
+        /// False if a newer update has come before. The neighbour is then asked for its full state, because it may
+        /// instead have moved to a node whose clock is behind.
+        /// </summary>
+        public bool TakeInOrder(long number)
+        {
+            var isInOrder = number >= _receivedNumber;
+            _receivedNumber = number;
+            if (!isInOrder)
+                RequestedMs = NeverMs;
+            return isInOrder;
+        }
 
         public void Queue(ZoneRelay relay)
         {
