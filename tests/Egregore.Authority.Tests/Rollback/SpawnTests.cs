@@ -47,6 +47,21 @@ public sealed partial class SpawnTests
         }
     }
 
+    [Fact]
+    public void A_spawn_in_a_players_first_tick_has_the_same_key_everywhere()
+    {
+        var world = new TestWorld<Range>(1);
+        var ada = world.Join("Ada");
+        world.Advance(seconds: 1);
+
+        // Bob calls while he is joining, so his call runs before the server has sent him a keyframe.
+        var bob = world.Add("Bob", room: "", new() { LatencyMs = 0 }, world.Random.NextKey());
+        bob.BeginCall(Range.Calls.Throw());
+        world.Advance(seconds: 5);
+
+        Assert.Equal(Assert.Single(world.Rows<Range.Shell>()), Assert.Single(ada.Rows<Range.Shell>()));
+    }
+
     internal sealed partial class Range : Game
     {
         public readonly record struct Trigger(byte From);
@@ -80,5 +95,8 @@ public sealed partial class SpawnTests
 
         [Reducer]
         private void Drop(ReducerContext ctx) => Bullets.Insert(new Bullet(0, -ctx.WorldTimeMs));
+
+        [Reducer(Predicted = true)]
+        private void Throw(ReducerContext ctx) => Shells.Insert(new Shell(0, ctx.Sender));
     }
 }

@@ -30,6 +30,16 @@ internal sealed class PublicState(Simulation simulation)
 
     private int StateOffset => HeadBytes + ((_areas + 7) / 8);
 
+    /// <summary>
+    /// Gives new players and bots their slots. Clients learn of them before the next predicted call, whose automatic
+    /// keys depend on the slot, so the server must know them by then too.
+    /// </summary>
+    public void AssignSlots()
+    {
+        foreach (var avatar in simulation.Avatars.All)
+            avatar.Slot ??= FreeSlot();
+    }
+
     public uint Checksum()
     {
         _scratch.Clear();

@@ -79,6 +79,7 @@ internal sealed class TickRecorder : ISimulationHost
         _runCalls = tick =>
         {
             _isInCalls = true;
+            _state.AssignSlots();
             _runPlayersCalls!(tick);
             WritePatch(TickEntry.Patch);
             Inputs.Predict(tick);
@@ -193,6 +194,8 @@ internal sealed class TickRecorder : ISimulationHost
         if (caller is not null)
             WritePatch(TickEntry.Patch);
         _simulation.Commit();
+        if (_isInCalls && caller is null)
+            _state.AssignSlots();
         var hasChangedRows = false;
         foreach (var change in db.Changes)
         {
