@@ -50,7 +50,8 @@ internal sealed class LimitChecker(Machine machine, RunLog log)
             return;
         }
 
-        var pair = $"{envelope.Sender} to {receiver.Name} in '{receiver.Room}'";
+        // Each zone delivers a message once. A receiver that crosses while a relay is late gets it from both.
+        var pair = $"{envelope.Sender} to {receiver.Name} in '{receiver.WorldName}'";
         Charge(receiver, "chat messages of a key", pair, 1, ProtocolLimits.ChatPerSecond, ProtocolLimits.ChatBurst);
         // One message to everybody may exceed the burst.
         var rate = ChatShareOfAddress * Options.ChatBytesPerSecond;
