@@ -5,8 +5,8 @@ namespace Egregore.Simulator;
 /// <summary>Plays a script on the production cores, and checks every <see cref="Property"/>.</summary>
 internal sealed class Run
 {
-    // Longer than any timeout, grace period or timer that a script can have started. The longest is the minute for which
-    // a player stays in its zone after the next one has refused it.
+    // Longer than any timeout, grace period or timer that a script can have started. The longest is the minute for
+    // which a player stays in its zone after the next one has refused it.
     private const double SettleSecondsMax = 70;
     private const double CheckEverySeconds = 0.25;
 
