@@ -59,7 +59,7 @@ export function newGame(name = '', ...options) {
 /** Publishes Football from the packages, as a maker would. Returns its folder that needs no server. */
 export function publishFootball(version = VERSION) {
   const [sample, folder] = [inClone('samples/Football'), inClone('artifacts/football')];
-  if (isStale(join(FEED, `Egregore.Hosts.${version}.nupkg`), ['src', 'modules', 'libs', 'web']))
+  if (isStale(join(FEED, `Egregore.Hosts.${version}.nupkg`), ['src', 'modules', 'packages', 'web']))
     buildPackages(version, { hasTool: true });
   say('publishing Football');
   remove(folder);
@@ -94,7 +94,7 @@ export function buildPackages(version, { hasTool, isRelease = false }) {
   npm('artifacts/npm', `pkg set version=${version}`);
   writeTemplateNaming();
   const { url, commit } = findRepository();
-  const build = ['build', 'src/Packages/pack.proj', ...RELEASE, ...(isRelease && url ? SOURCE_LINK : [])];
+  const build = ['build', 'packages/pack.proj', ...RELEASE, ...(isRelease && url ? SOURCE_LINK : [])];
   const origin = [`-p:OriginUrl=${url}`, `-p:OriginCommit=${commit}`];
   dotnet([...build, '-t:BuildAll', '-p:ForNet8=true']);
   dotnet([...build, '-t:PackAll', `-p:PackageVersion=${version}`, `-p:NoTool=${!hasTool}`, ...origin]);

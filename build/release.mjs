@@ -41,7 +41,8 @@ export function notesOf(changelog, version, base) {
 export function upload() {
   const { NUGET_SOURCE, NUGET_API_KEY } = process.env;
   if (!NUGET_SOURCE || !NUGET_API_KEY) fail('set NUGET_SOURCE and NUGET_API_KEY to the feed and its key');
-  if (!existsSync(inClone(NOTES))) fail('artifacts/release has no complete release: run ./release first');
+  if (!existsSync(inClone(NOTES)))
+    fail('artifacts/release has no complete release: run node build/make.mjs release first');
   const feed = ['--source', NUGET_SOURCE, '--api-key', NUGET_API_KEY];
   dotnet(['nuget', 'push', '*.nupkg', ...feed, '--skip-duplicate'], { cwd: inClone(PACKAGES) });
   const tarball = readdirSync(inClone(PACKAGES)).find((name) => name.endsWith('.tgz'));

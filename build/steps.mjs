@@ -11,9 +11,8 @@ const TOOLS = 'tools/Egregore.Tools/bin/Release/net10.0/Egregore.Tools.dll';
 export const TOOLS_DLL = inClone(TOOLS);
 export const TOUR_DLL = inClone('samples/Tour/host/bin/Release/net10.0/Tour.Host.dll');
 const CLIENT = 'web/dist/egregore.js';
-const TAB_SOURCES = ['Client', 'Packages/Egregore/tab', 'Protocol', 'Sdk', 'Simulation'].map(
-  (folder) => `src/${folder}`,
-);
+const BROWSER_PROJECTS = ['Browser', 'Client.Core', 'Game', 'Generator', 'Protocol', 'World'];
+const TAB_SOURCES = ['packages/Egregore/browser', ...BROWSER_PROJECTS.map((name) => `src/Egregore.${name}`)];
 
 export function installNpm(...folders) {
   for (const folder of folders) {
@@ -34,12 +33,12 @@ export function buildWeb() {
   npm('web', 'run --silent build');
 }
 
-/** .NET for the browser, for any game, in artifacts/tab. */
+/** .NET for the browser, for any game, in artifacts/browser. */
 export function buildTab() {
-  const loader = inClone('artifacts/tab/wwwroot/_framework/dotnet.js');
+  const loader = inClone('artifacts/browser/wwwroot/_framework/dotnet.js');
   if (!isStale(loader, TAB_SOURCES)) return;
   say('building .NET for the browser');
-  dotnet(['publish', 'src/Client/Egregore.Tab', ...RELEASE]);
+  dotnet(['publish', 'src/Egregore.Browser', ...RELEASE]);
   touch(loader);
 }
 
@@ -53,7 +52,7 @@ export function buildFor(...args) {
 
 /** Builds the command-line tool and the arena's rules. */
 export function buildTools() {
-  const hasNewCode = isStale(TOOLS_DLL, ['src', 'modules', 'libs', 'samples', 'tools'], /\.(cs|csproj|fbs)$/);
+  const hasNewCode = isStale(TOOLS_DLL, ['src', 'modules', 'samples', 'tools'], /\.(cs|csproj|fbs)$/);
   if (!hasNewCode && existsSync(ARENA_DLL) && !isStale(TOOLS_DLL, [CLIENT, 'engines'])) return;
   dotnet(['build', 'tools/Egregore.Tools', ...RELEASE]);
   dotnet(['build', ARENA, ...RELEASE]);
@@ -92,13 +91,13 @@ export function buildArena() {
 /** .NET for the browser, trimmed to what the arena uses. Without it, the server sends the output of `buildTab`. */
 export function buildArenaTab() {
   const [tab, obj] = [inClone(ARENA, 'wwwroot/_egregore'), inClone(ARENA, 'obj/tab/')];
-  const [engine, stamp] = ['src/Client/Egregore.Tab/bin/Release/net10.0/', `${tab}/game.sha256`];
+  const [engine, stamp] = ['src/Egregore.Browser/bin/Release/net10.0/', `${tab}/game.sha256`];
   const hash = `${createHash('sha256').update(readFileSync(ARENA_DLL)).digest('hex')}  VoxelArena.dll\n`;
-  if (read(stamp) === hash && !isStale(stamp, [`${engine}Egregore.Tab.dll`])) return;
+  if (read(stamp) === hash && !isStale(stamp, [`${engine}Egregore.Browser.dll`])) return;
   say('trimming .NET for the arena');
   remove(`${obj}publish`);
   const properties = [`-p:Game=${ARENA_DLL}`, `-p:Engine=${inClone(engine)}`, `-p:ObjFolder=${obj}`];
-  dotnet(['publish', 'src/Packages/Egregore/tab/Egregore.GameTab.csproj', ...RELEASE, ...properties]);
+  dotnet(['publish', 'packages/Egregore/browser/Egregore.GameBrowser.csproj', ...RELEASE, ...properties]);
   remove(tab);
   cpSync(`${obj}publish/wwwroot/_framework`, tab, { recursive: true });
   writeFileSync(stamp, hash);

@@ -37,7 +37,7 @@ install_debian() {
 
 install_npm() {
   local folders=(web samples/VoxelArena/page tests/Egregore.Modules.Tests/{Content,Payments}/node)
-  [ "${1:-}" = --full ] && folders+=(tools/bench/peers kernels{,/physics} tests/Egregore.Integration.Tests/WebRtc/node)
+  [ "${1:-}" = --full ] && folders+=(tools/bench/peers modules/Helpers/kernels{,/physics} tests/Egregore.Integration.Tests/WebRtc/node)
   build npm "${folders[@]}"
 }
 

@@ -7,6 +7,6 @@ apiRules:
       }
   - include: { uidRegex: '^Egregore\.(Module|Motion`2|Database)\.', type: Member }
   - include: { uidRegex: ^Egregore\.Client\.Game }
-  - include: { uidRegex: ^Egregore\.Peer\.PlayerClient }
-  - include: { uidRegex: '^Egregore\.Authority\.[\w.]*Options$', type: Type }
+  - include: { uidRegex: ^Egregore\.Client\.Core\.PlayerClient }
+  - include: { uidRegex: '^Egregore\.Server\.Core\.[\w.]*Options$', type: Type }
   - exclude: { uidRegex: .*, type: Type }

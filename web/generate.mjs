@@ -5,7 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { posix } from 'node:path';
 
 const SCHEMAS = {
-  'src/wire/egregore_generated.ts': '../src/Protocol/egregore.fbs',
+  'src/wire/egregore_generated.ts': '../src/Egregore.Protocol/egregore.fbs',
   'src/client/shared_generated.ts': '../modules/SharedState/Egregore.SharedState/shared.fbs',
   'src/modules/content/content_generated.ts': '../modules/Content/Egregore.Content/content.fbs',
   'src/modules/content/sharing_generated.ts': '../modules/Content/Egregore.Content/sharing.fbs',
@@ -13,8 +13,8 @@ const SCHEMAS = {
   'src/modules/photos/photos_generated.ts': '../modules/Photos/Egregore.Photos.Server/photos.fbs',
   'src/modules/voice/voice_generated.ts': '../modules/Voice/Egregore.Voice.Server/voice.fbs',
 };
-const FRAME = '../src/Client/Egregore.Tab/Format/FrameFormat.cs';
-const NEIGHBOUR = '../src/Client/Egregore.Peer/Replication/Neighbour.cs';
+const FRAME = '../src/Egregore.Browser/Format/FrameFormat.cs';
+const NEIGHBOUR = '../src/Egregore.Client.Core/Replication/Neighbour.cs';
 
 const SIZES = {
   bool: 1,

@@ -24,7 +24,7 @@ jobs:
         with: { dotnet-version: 10.0.x }
       - uses: actions/setup-node@v4
         with: { node-version: 20 }
-      - run: ./release "${TAG#v}"
+      - run: node build/make.mjs release "${TAG#v}"
         env:
           TAG: ${{ github.ref_type == 'tag' && github.ref_name || 'v0.1.0-trial' }}
       - uses: actions/upload-artifact@v4

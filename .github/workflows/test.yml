@@ -43,4 +43,4 @@ jobs:
         with: { node-version: 20 }
       - run: node build/make.mjs first-game
       - run: node build/make.mjs xunit gate tests/Egregore.Tests
-      - run: node build/make.mjs xunit gate tests/Egregore.Authority.Tests
+      - run: node build/make.mjs xunit gate tests/Egregore.Server.Core.Tests

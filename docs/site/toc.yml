@@ -1,12 +1,12 @@
 - name: Get started
-  href: docs/start/first-game.md
+  href: ../start/first-game.md
 - name: Documentation
-  href: docs/
-  topicHref: docs/README.md
+  href: ../toc.yml
+  topicHref: ../README.md
 - name: Compare
-  href: docs/comparison.md
+  href: ../comparison.md
 - name: API
-  href: artifacts/api/
+  href: ../../artifacts/api/
   topicUid: Egregore
 - name: Changelog
-  href: CHANGELOG.md
+  href: ../../CHANGELOG.md

@@ -1,6 +1,6 @@
 using Egregore.Client;
-using Egregore.Peer;
-using Egregore.Wire;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 
 namespace Egregore.Interop;
 

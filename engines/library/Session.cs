@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Egregore.Client;
-using Egregore.Peer;
+using Egregore.Client.Core;
 
 namespace Egregore.Interop;
 

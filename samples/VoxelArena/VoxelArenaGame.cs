@@ -17,7 +17,7 @@ namespace VoxelArena;
 /// </summary>
 public partial class VoxelArenaGame : Game
 {
-    // The sources are in kernels/examples. A machine compiles each array only once.
+    // The sources are in modules/Helpers/kernels/examples. A machine compiles each array only once.
     private static readonly ReadOnlyMemory<byte> Spoon = Kernel("spoon");
     private static readonly ReadOnlyMemory<byte> ShortNames = Kernel("short-names");
 

@@ -1,5 +1,5 @@
 using Egregore.Client;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Microsoft.AspNetCore.Components;
 
 namespace Egregore.Blazor;

@@ -1,5 +1,5 @@
 using Egregore.Client;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Blazor;
 

@@ -1,11 +1,11 @@
 using System.Reflection;
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Loader;
-using Egregore.Peer;
-using Egregore.Wire;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 using Egregore.World;
 
-namespace Egregore.Tab;
+namespace Egregore.Browser;
 
 /// <summary>
 /// The functions that web/src/runtime/frame.ts calls: <see cref="Step"/> once per frame, and the others rarely. Most of

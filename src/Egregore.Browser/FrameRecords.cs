@@ -1,10 +1,10 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
-using Egregore.Browser;
-using Egregore.Tab.Format;
+using Egregore.Browser.Format;
+using Egregore.Browser.Interop;
 
-namespace Egregore.Tab;
+namespace Egregore.Browser;
 
 /// <summary>
 /// The records of one frame, for the page. The buffer grows with the changed rows, which the cache bounds.

@@ -1,12 +1,12 @@
 using System.Buffers.Binary;
-using Egregore.Browser;
-using Egregore.Peer;
-using Egregore.Tab.Format;
-using Egregore.Wire;
+using Egregore.Browser.Format;
+using Egregore.Browser.Interop;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Rollback;
 
-namespace Egregore.Tab;
+namespace Egregore.Browser;
 
 /// <summary>
 /// Runs a game's client core in a browser, and turns its rows, players and events into records for the page.

@@ -1,8 +1,8 @@
 using System.Globalization;
-using Egregore.Peer;
-using Egregore.Peer.Mesh;
+using Egregore.Client.Core;
+using Egregore.Client.Core.Mesh;
 
-namespace Egregore.Tab;
+namespace Egregore.Browser;
 
 /// <summary>The number of links of each kind, and their round trips.</summary>
 internal static class LinkMetrics

@@ -1,13 +1,13 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
-using Egregore.Peer;
-using Egregore.Peer.Mesh;
-using Egregore.Tab.Format;
-using Egregore.Wire;
+using Egregore.Browser.Format;
+using Egregore.Client.Core;
+using Egregore.Client.Core.Mesh;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Rollback;
 
-namespace Egregore.Tab;
+namespace Egregore.Browser;
 
 /// <summary>Serializes what the network overlay reads from the core; see web/src/network/sources.ts.</summary>
 /// <param name="core">The core to inspect.</param>

@@ -1,10 +1,10 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Egregore.Peer;
-using Egregore.Tab.Format;
+using Egregore.Browser.Format;
+using Egregore.Client.Core;
 using Egregore.World;
 
-namespace Egregore.Tab;
+namespace Egregore.Browser;
 
 /// <summary>Writes the records of the visible players, at their interpolated positions.</summary>
 internal sealed class PlayerFeed(ClientCore core, FrameRecords records)

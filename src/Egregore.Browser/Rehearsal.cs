@@ -1,6 +1,6 @@
 using Egregore.World;
 
-namespace Egregore.Tab;
+namespace Egregore.Browser;
 
 /// <summary>Warms .NET up in short slices, by starting a copy of the game that is thrown away.</summary>
 /// <remarks>
@@ -83,7 +83,7 @@ internal sealed class Rehearsal
         return true;
     }
 
-    private void AddTicks(Peer.RollbackClient rollback, Action step)
+    private void AddTicks(Client.Core.RollbackClient rollback, Action step)
     {
         var (replica, keyframe) = (rollback.Replica, rollback.Improvise());
         replica.Failed = null;

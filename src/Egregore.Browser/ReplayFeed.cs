@@ -1,10 +1,10 @@
 using System.Runtime.CompilerServices;
-using Egregore.Peer;
-using Egregore.Tab.Format;
-using Egregore.Wire;
+using Egregore.Browser.Format;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 using Egregore.World.Rollback;
 
-namespace Egregore.Tab;
+namespace Egregore.Browser;
 
 /// <summary>Turns a replay into the same records as a live frame.</summary>
 internal sealed class ReplayFeed

@@ -1,7 +1,7 @@
-using Egregore.Tab.Format;
+using Egregore.Browser.Format;
 using Egregore.World.Client;
 
-namespace Egregore.Tab;
+namespace Egregore.Browser;
 
 /// <summary>Turns the changes of a cache into records for the page.</summary>
 internal sealed class RowFeed

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices.JavaScript;
-using Egregore.Browser;
+using Egregore.Browser.Interop;
 
-namespace Egregore.Tab;
+namespace Egregore.Browser;
 
 /// <summary>web/src/runtime/core.ts: the page's connection to the server.</summary>
 internal static partial class Socket

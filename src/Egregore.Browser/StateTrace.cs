@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text;
-using Egregore.Peer;
-using Egregore.Wire;
-using Neighbour = Egregore.Peer.Neighbour;
+using Egregore.Client.Core;
+using Egregore.Protocol;
+using Neighbour = Egregore.Client.Core.Neighbour;
 
-namespace Egregore.Tab;
+namespace Egregore.Browser;
 
 /// <summary>
 /// For benchmarks: when the player's ticks were sent, and when its neighbours' arrived, by the page's clock. It keeps

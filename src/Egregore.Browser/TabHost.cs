@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using Egregore.Browser;
-using Egregore.Wire;
+using Egregore.Browser.Interop;
+using Egregore.Protocol;
 
-namespace Egregore.Tab;
+namespace Egregore.Browser;
 
 /// <summary>Connects a client core to the page's WebSocket. The page connects and reconnects.</summary>
 internal sealed class TabHost : BrowserEdge

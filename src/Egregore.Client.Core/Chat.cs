@@ -1,8 +1,8 @@
 using System.Text;
-using Egregore.Peer.Mesh;
-using Egregore.Wire;
+using Egregore.Client.Core.Mesh;
+using Egregore.Protocol;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>Chat. It goes through the server, or by gossip while the server is down. Nothing is stored.</summary>
 internal sealed class Chat(

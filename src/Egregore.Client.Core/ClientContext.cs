@@ -1,8 +1,8 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Client;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>The state that all parts of a client core share: the player, the game, the host and the time.</summary>
 internal sealed class ClientContext

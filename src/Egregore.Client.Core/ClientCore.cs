@@ -1,12 +1,12 @@
 using System.Text;
-using Egregore.Peer.Mesh;
-using Egregore.Wire;
+using Egregore.Client.Core.Mesh;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Client;
 using Egregore.World.Immunity;
 using Egregore.World.Replication;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// The client core: a session with the server, a cache with predicted calls, a node of the mesh, and the checks of

@@ -1,6 +1,6 @@
 using Egregore.World.Client;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>How a client core joins its world.</summary>
 public sealed class ClientCoreOptions

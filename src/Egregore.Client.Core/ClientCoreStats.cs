@@ -1,4 +1,4 @@
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>A client core's counters since its creation.</summary>
 public sealed class ClientCoreStats

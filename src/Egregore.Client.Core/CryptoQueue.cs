@@ -1,4 +1,4 @@
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// Bounds the signatures and verifications that wait for the host. Each user has its own queue, so a flood of one kind

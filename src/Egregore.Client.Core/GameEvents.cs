@@ -1,8 +1,8 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Rollback;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>Receives the events that the game's reducers emit.</summary>
 public sealed class GameEvents : IPredictedEventListener

@@ -1,6 +1,6 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// Has the host sign and verify, and runs a callback with each answer. Callers bound the requests that wait.

@@ -1,7 +1,7 @@
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// Performs a client core's I/O: its socket, its peer connections and its signatures. The core calls it only from

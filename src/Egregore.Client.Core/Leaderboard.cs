@@ -1,6 +1,6 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>One line of a <see cref="Leaderboard"/>.</summary>
 /// <param name="Rank">From 1. Equal scores share a rank.</param>

@@ -1,8 +1,8 @@
 using System.ComponentModel;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>The further players on a client's device.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -1,8 +1,8 @@
 using System.ComponentModel;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// What a network overlay needs from a client core, beyond its counters: the lead, the server's positions, and probes.

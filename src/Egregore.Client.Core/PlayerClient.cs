@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// What a player can do from C#. <c>GameClient</c> adds sockets and real time, and <c>TestPlayer</c> virtual ones.

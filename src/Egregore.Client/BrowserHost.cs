@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
-using Egregore.Browser;
-using Egregore.Peer;
-using Egregore.Wire;
+using Egregore.Browser.Interop;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 
 namespace Egregore.Client;
 

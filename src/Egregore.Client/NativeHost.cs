@@ -1,6 +1,6 @@
-using Egregore.Peer;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 using Egregore.WebRtc;
-using Egregore.Wire;
 
 namespace Egregore.Client;
 

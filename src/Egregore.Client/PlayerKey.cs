@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
-using Egregore.Browser;
-using Egregore.Wire;
+using Egregore.Browser.Interop;
+using Egregore.Protocol;
 
 namespace Egregore.Client;
 

@@ -4,7 +4,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Egregore.Wire;
+using Egregore.Protocol;
 using RoomSource = Egregore.Client.RoomChoice.RoomSource;
 
 namespace Egregore.Client;

@@ -2,8 +2,8 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.WebSockets;
-using Egregore.Peer;
-using Egregore.Wire;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 
 namespace Egregore.Client;
 

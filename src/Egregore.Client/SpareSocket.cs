@@ -1,5 +1,5 @@
 using System.Net.WebSockets;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Client;
 

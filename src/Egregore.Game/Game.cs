@@ -250,7 +250,7 @@ public abstract partial class Game : GameSystem
 
     /// <summary>Identifies the version under each netcode, for a client that does not know its room yet.</summary>
     internal string VersionUnder(bool isRollback) =>
-        $"{Name}/{Version} {Wire.ProtocolLimits.Version} {HashPredictedCode(isRollback):x16}";
+        $"{Name}/{Version} {Protocol.ProtocolLimits.Version} {HashPredictedCode(isRollback):x16}";
 
     internal override void Declare(WorldBuilder world)
     {

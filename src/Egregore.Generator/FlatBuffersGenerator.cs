@@ -10,7 +10,7 @@ namespace Egregore.Generator;
 
 /// <summary>
 /// Turns every <c>.fbs</c> file among a project's AdditionalFiles into C#: enums, structs, and for each table a view, a
-/// record, a verifier and a writer over Egregore.Wire's runtime types. A schema it cannot honour is an error at its
+/// record, a verifier and a writer over Egregore.Protocol's runtime types. A schema it cannot honour is an error at its
 /// line (docs/reference/wire.md).
 /// </summary>
 [Generator(LanguageNames.CSharp)]
@@ -93,5 +93,5 @@ public sealed class FlatBuffersGenerator : IIncrementalGenerator
     }
 
     private static DiagnosticDescriptor Describe(string id, string title) =>
-        new(id, title, "{0}", "Egregore.Wire", DiagnosticSeverity.Error, isEnabledByDefault: true);
+        new(id, title, "{0}", "Egregore.Protocol", DiagnosticSeverity.Error, isEnabledByDefault: true);
 }

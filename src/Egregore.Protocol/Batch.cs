@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 /// <summary>
 /// Packs envelopes one after another, each prefixed with its length (u32, little-endian), into the caller's buffer: the

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 /// <summary>
 /// Exponential decay with bit-identical results on every host. It uses only square roots and multiplications, which

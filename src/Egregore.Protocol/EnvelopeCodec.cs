@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 /// <summary>Reads and writes envelopes, the common format of all messages, without allocating.</summary>
 /// <remarks>

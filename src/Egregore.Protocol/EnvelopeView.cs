@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 /// <summary>The bits of <see cref="Header.Flags"/>, in the order in which their fields follow the header.</summary>
 [Flags]

@@ -12,7 +12,7 @@ namespace Egregore;
 /// read big-endian. All devices of an account share one id. The default value means no peer.
 /// </summary>
 /// <remarks>In JSON, it is the string of <see cref="ToString"/>, or null for no peer.</remarks>
-[JsonConverter(typeof(Wire.PeerIdJsonConverter))]
+[JsonConverter(typeof(Protocol.PeerIdJsonConverter))]
 public readonly partial record struct PeerId : IComparable<PeerId>
 {
     /// <summary>The length of <see cref="ToString"/>.</summary>
@@ -24,16 +24,16 @@ public readonly partial record struct PeerId : IComparable<PeerId>
 
     /// <summary>Derives a peer's id from its public key.</summary>
     /// <param name="rawPoint">
-    /// The uncompressed P-256 point, 65 bytes. For a point with a certificate (<see cref="Wire.PlayerKeys"/>), the
+    /// The uncompressed P-256 point, 65 bytes. For a point with a certificate (<see cref="Protocol.PlayerKeys"/>), the
     /// result is the player that the certificate names; it is not verified here.
     /// </param>
     /// <exception cref="ArgumentException">It has another length.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public static PeerId FromPublicKey(ReadOnlySpan<byte> rawPoint)
     {
-        if (rawPoint.Length == Wire.PlayerKeys.CertifiedBytes)
+        if (rawPoint.Length == Protocol.PlayerKeys.CertifiedBytes)
         {
-            return Read(rawPoint[Wire.PlayerKeys.PointBytes..]);
+            return Read(rawPoint[Protocol.PlayerKeys.PointBytes..]);
         }
         if (rawPoint.Length != 65)
         {

@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 /// <summary>Converts a <see cref="PeerId"/> to and from JSON. It is public for generated serializers.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

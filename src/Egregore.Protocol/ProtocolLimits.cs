@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 /// <summary>Bounds that are part of the protocol: servers and clients share them, and no option changes them.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

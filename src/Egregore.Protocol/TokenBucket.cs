@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 /// <summary>
 /// A rate limiter that gains <c>perSecond</c> tokens per second, holds at most <c>burst</c>, and starts full. It is a

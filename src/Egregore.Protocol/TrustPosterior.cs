@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 /// <summary>
 /// The probability that a helper or a player behaves honestly, as a Beta distribution with decaying evidence. From the

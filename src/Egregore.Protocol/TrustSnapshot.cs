@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 public sealed partial record TrustSnapshot
 {

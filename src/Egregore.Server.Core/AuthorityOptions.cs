@@ -1,13 +1,13 @@
 using System.ComponentModel.DataAnnotations;
-using Egregore.Authority.Effects;
-using Egregore.Authority.Matchmaking;
-using Egregore.Authority.Replication;
-using Egregore.Authority.Shared;
-using Egregore.Authority.Zones;
-using Egregore.Wire;
-using static Egregore.Authority.OptionBounds;
+using Egregore.Protocol;
+using Egregore.Server.Core.Effects;
+using Egregore.Server.Core.Matchmaking;
+using Egregore.Server.Core.Replication;
+using Egregore.Server.Core.Shared;
+using Egregore.Server.Core.Zones;
+using static Egregore.Server.Core.OptionBounds;
 
-namespace Egregore.Authority;
+namespace Egregore.Server.Core;
 
 /// <summary>The options of a world that do not depend on its host.</summary>
 public record AuthorityOptions : IValidatableObject

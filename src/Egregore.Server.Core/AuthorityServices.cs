@@ -1,16 +1,16 @@
-using Egregore.Authority.Effects;
-using Egregore.Authority.Identity;
-using Egregore.Authority.Immunity;
-using Egregore.Authority.Links;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Authority.Zones;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Effects;
+using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Immunity;
+using Egregore.Server.Core.Links;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
+using Egregore.Server.Core.Zones;
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Authority;
+namespace Egregore.Server.Core;
 
 /// <summary>What all worlds of one server share. Thread-safe.</summary>
 /// <param name="Options">The server's options.</param>

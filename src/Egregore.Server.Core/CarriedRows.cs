@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using Egregore.Authority.Telemetry;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Authority;
+namespace Egregore.Server.Core;
 
 /// <summary>
 /// Carries the game's non-durable tables from one server to the next in the same process, so that a round survives an

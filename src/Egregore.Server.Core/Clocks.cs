@@ -1,4 +1,4 @@
-namespace Egregore.Authority;
+namespace Egregore.Server.Core;
 
 internal static class Clocks
 {

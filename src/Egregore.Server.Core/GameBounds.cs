@@ -1,11 +1,11 @@
-using Egregore.Authority.Replication;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Replication;
 using Egregore.World;
 using Egregore.World.Replication;
 using Egregore.World.Zones;
-using static Egregore.Authority.OptionBounds;
+using static Egregore.Server.Core.OptionBounds;
 
-namespace Egregore.Authority;
+namespace Egregore.Server.Core;
 
 /// <summary>Checks a game's settings at startup, before any player joins.</summary>
 internal static class GameBounds

@@ -1,9 +1,9 @@
 using System.Text;
-using Egregore.Authority.Telemetry;
 using Egregore.Modules;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 
-namespace Egregore.Authority;
+namespace Egregore.Server.Core;
 
 /// <summary>Calls one <see cref="WorldModule"/> under a budget, and keeps its exceptions out of the loop.</summary>
 internal sealed class GuardedModule(string name, Database db, WorldLog log)

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Egregore.Authority;
+namespace Egregore.Server.Core;
 
 /// <summary>
 /// Addresses of ICE servers, as RFC 7064 and RFC 7065 write them. One invalid address keeps a browser from opening any

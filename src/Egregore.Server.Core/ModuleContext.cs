@@ -1,15 +1,15 @@
-using Egregore.Authority.Links;
-using Egregore.Authority.Loop;
-using Egregore.Authority.Movement;
-using Egregore.Authority.Replication;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Shared;
-using Egregore.Authority.Zones;
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Links;
+using Egregore.Server.Core.Loop;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Replication;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Shared;
+using Egregore.Server.Core.Zones;
 using Egregore.World;
 
-namespace Egregore.Authority;
+namespace Egregore.Server.Core;
 
 /// <summary>The parts of a world that its modules can reach, through their <see cref="ModuleContext"/>.</summary>
 internal sealed record ModuleAccess(

@@ -1,12 +1,12 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 
-namespace Egregore.Authority;
+namespace Egregore.Server.Core;
 
 /// <summary>The world parts of a game's modules. They are called in the order of the game's list.</summary>
 internal sealed class ModuleSet(Database db, SessionSender sender, WorldLog log)

@@ -5,7 +5,7 @@ using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
-namespace Egregore.Authority;
+namespace Egregore.Server.Core;
 
 /// <summary>
 /// Validates options by their data annotations and by <see cref="IValidatableObject"/>. Each message begins with the

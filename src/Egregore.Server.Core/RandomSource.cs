@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Egregore.Authority;
+namespace Egregore.Server.Core;
 
 /// <summary>
 /// The core's only source of randomness. A server supplies one that players cannot predict, and a test a seeded one.

@@ -1,13 +1,13 @@
-using Egregore.Authority.Faults;
-using Egregore.Authority.Loop;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Authority.Zones;
+using Egregore.Server.Core.Faults;
+using Egregore.Server.Core.Loop;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
+using Egregore.Server.Core.Zones;
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Authority;
+namespace Egregore.Server.Core;
 
 /// <summary>
 /// The authoritative server of one world, without I/O: the main world, a room, a zone, or a world in a test. Its host

@@ -1,21 +1,21 @@
-using Egregore.Authority.Calling;
-using Egregore.Authority.Effects;
-using Egregore.Authority.Identity;
-using Egregore.Authority.Immunity;
-using Egregore.Authority.Joining;
-using Egregore.Authority.Leaving;
-using Egregore.Authority.Links;
-using Egregore.Authority.Loop;
-using Egregore.Authority.Movement;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Shared;
-using Egregore.Authority.Telemetry;
-using Egregore.Authority.Zones;
+using Egregore.Server.Core.Calling;
+using Egregore.Server.Core.Effects;
+using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Immunity;
+using Egregore.Server.Core.Joining;
+using Egregore.Server.Core.Leaving;
+using Egregore.Server.Core.Links;
+using Egregore.Server.Core.Loop;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Shared;
+using Egregore.Server.Core.Telemetry;
+using Egregore.Server.Core.Zones;
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Authority;
+namespace Egregore.Server.Core;
 
 /// <summary>
 /// Creates the parts of one world. Each is made from those before it, so the constructor reads as their layers, from

@@ -1,7 +1,7 @@
 using Egregore.World;
 using Egregore.World.Rollback;
 
-namespace Egregore.Authority;
+namespace Egregore.Server.Core;
 
 /// <summary>What is fixed for one world: its game, its name and its limits. Any thread.</summary>
 internal sealed class WorldSettings

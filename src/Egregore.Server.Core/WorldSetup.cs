@@ -1,12 +1,12 @@
-using Egregore.Authority.Faults;
-using Egregore.Authority.Loop;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Shared;
+using Egregore.Server.Core.Faults;
+using Egregore.Server.Core.Loop;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Shared;
 using Egregore.World;
 using Egregore.World.Journal;
 using Egregore.World.Zones;
 
-namespace Egregore.Authority;
+namespace Egregore.Server.Core;
 
 /// <summary>What a host supplies to open one world.</summary>
 /// <param name="Game">An instance that no other world uses.</param>

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using Egregore.Authority.Faults;
-using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
 using Egregore.Server.Api;
+using Egregore.Server.Core.Faults;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Hosting;
 using Egregore.Server.Nodes;
 using Egregore.Server.Operations;

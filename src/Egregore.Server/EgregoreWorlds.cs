@@ -1,9 +1,9 @@
 using System.Data.Common;
+using Egregore.Protocol;
 using Egregore.Server.Hosting;
 using Egregore.Server.Nodes;
 using Egregore.Server.Operations;
 using Egregore.Server.Rooms;
-using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Server;

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Egregore.Authority.Shared;
 using Egregore.Server.Access;
+using Egregore.Server.Core.Shared;
 using Egregore.Server.Hosting;
 using Egregore.Server.Pages;
 using Egregore.World.Journal;

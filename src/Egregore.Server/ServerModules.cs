@@ -1,8 +1,8 @@
 using System.Collections.ObjectModel;
 using System.Reflection;
 using System.Runtime.Loader;
-using Egregore.Authority;
 using Egregore.Modules;
+using Egregore.Server.Core;
 using Egregore.World;
 
 namespace Egregore.Server;

@@ -1,8 +1,8 @@
 using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 using System.Net;
-using Egregore.Authority;
 using Egregore.Server.Access;
+using Egregore.Server.Core;
 using Egregore.Server.Options;
 using Egregore.Server.Pages;
 using Egregore.Server.Security;
@@ -118,8 +118,8 @@ public sealed record ServerOptions : AuthorityOptions
     /// The folder of the .NET runtime for browsers, served under <c>/_egregore/</c>. A published game has a smaller one
     /// in the subfolder <c>_egregore</c> of <see cref="GamePagesFolder"/>.
     /// </summary>
-    /// <value><c>artifacts/tab/wwwroot/_framework</c> beside the server</value>
-    public string BrowserFolder { get; init; } = "artifacts/tab/wwwroot/_framework";
+    /// <value><c>artifacts/browser/wwwroot/_framework</c> beside the server</value>
+    public string BrowserFolder { get; init; } = "artifacts/browser/wwwroot/_framework";
 
     /// <summary>
     /// All host names under which players reach this server, in ASCII, such as <c>play.example</c>. Logins that were

@@ -1,4 +1,4 @@
-using Egregore.Authority.Shared;
+using Egregore.Server.Core.Shared;
 using Egregore.Server.Rooms;
 using Egregore.Server.Sqlite;
 using Egregore.World.Journal;

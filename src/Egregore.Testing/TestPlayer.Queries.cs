@@ -1,5 +1,5 @@
 using System.Reflection;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
 namespace Egregore.Testing;

@@ -1,5 +1,5 @@
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 
 namespace Egregore.Testing;
@@ -37,7 +37,7 @@ public sealed partial class TestPlayer
             save,
             WorldDefinition.Of(_world.NewGame(), new WorldOptions { Seed = _world.Options.Server.Seed })
         );
-        var room = _world.Server!.NewName(Authority.RoomSetup.PrivatePrefix);
+        var room = _world.Server!.NewName(Egregore.Server.Core.RoomSetup.PrivatePrefix);
         var order = image.WriteTo(_world.Journal(room), Client.Key.Peer, _world.NowMs);
         var pending = loading = new TestCall(_world, new ReducerCall("OnLoad", default));
         _world.World(room).Parts.Orders.Execute(order, answer => pending.Settle((RefusalCode)answer.Code, answer.Text));

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
-using Egregore.Peer;
-using Egregore.Wire;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 
 namespace Egregore.Testing;
 

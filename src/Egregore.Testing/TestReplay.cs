@@ -1,5 +1,5 @@
-using Egregore.Peer;
-using Egregore.Wire;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Rollback;
 

@@ -1,5 +1,5 @@
-using Egregore.Authority.Matchmaking;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Matchmaking;
 
 namespace Egregore.Testing;
 

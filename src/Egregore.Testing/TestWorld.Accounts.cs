@@ -1,6 +1,6 @@
-using Egregore.Authority.Identity;
-using Egregore.Authority.Loop;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Loop;
 
 namespace Egregore.Testing;
 

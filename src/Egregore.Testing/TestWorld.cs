@@ -1,10 +1,10 @@
 using System.Runtime.ExceptionServices;
-using Egregore.Authority;
-using Egregore.Authority.Loop;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Shared;
-using Egregore.Authority.Zones;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Loop;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Shared;
+using Egregore.Server.Core.Zones;
 using Egregore.World;
 using Microsoft.Extensions.Logging;
 

@@ -1,4 +1,4 @@
-using Egregore.Authority.Loop;
+using Egregore.Server.Core.Loop;
 
 namespace Egregore.Testing;
 

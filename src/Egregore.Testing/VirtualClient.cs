@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using Egregore.Peer;
-using Egregore.Wire;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 
 namespace Egregore.Testing;
 

@@ -1,6 +1,6 @@
-using Egregore.Authority.Loop;
-using Egregore.Authority.Routing;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Loop;
+using Egregore.Server.Core.Routing;
 
 namespace Egregore.Testing;
 

@@ -1,6 +1,6 @@
-using Egregore.Authority;
-using Egregore.Authority.Matchmaking;
-using Egregore.Authority.Sessions;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Matchmaking;
+using Egregore.Server.Core.Sessions;
 
 namespace Egregore.Testing;
 
@@ -27,7 +27,7 @@ internal sealed partial class VirtualServer : IMatchHost
             {
                 done(
                     name,
-                    new RoomAnswer { Code = (int)Wire.RefusalCode.StorageUnavailable, Text = "the disk is full" }
+                    new RoomAnswer { Code = (int)Protocol.RefusalCode.StorageUnavailable, Text = "the disk is full" }
                 );
             }
             else

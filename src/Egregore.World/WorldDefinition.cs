@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.World;
 

@@ -16,7 +16,7 @@ public sealed class CompletionTests
 
     internal static readonly Assembly[] Assemblies =
     [
-        .. new[] { "Egregore.Game", "Egregore.Effects", "Egregore.World", "Egregore.Wire" }.Select(Assembly.Load),
+        .. new[] { "Egregore.Game", "Egregore.Effects", "Egregore.World", "Egregore.Protocol" }.Select(Assembly.Load),
     ];
 
     private static readonly Type[] Shown =

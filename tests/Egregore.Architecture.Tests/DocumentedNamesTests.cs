@@ -10,9 +10,8 @@ public sealed partial class DocumentedNamesTests
         "build",
         "deploy",
         "engines",
-        "kernels",
-        "libs",
         "modules",
+        "packages",
         "samples",
         "src",
         "tests",
@@ -128,6 +127,6 @@ public sealed partial class DocumentedNamesTests
     [GeneratedRegex("`([^`]+)`")]
     private static partial Regex Span();
 
-    [GeneratedRegex(@"^(?:build|deploy|docs|libs|modules|samples|src|tests|tools|web/src)/[\w./-]+$")]
+    [GeneratedRegex(@"^(?:build|deploy|docs|modules|packages|samples|src|tests|tools|web/src)/[\w./-]+$")]
     private static partial Regex SourcePath();
 }

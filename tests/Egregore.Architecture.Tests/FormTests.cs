@@ -46,7 +46,6 @@ public sealed class FormTests
     [Theory]
     [InlineData("src")]
     [InlineData("modules")]
-    [InlineData("libs")]
     [InlineData("tools/Egregore.Tools")]
     public void A_namespace_is_its_folder_or_one_around_it(string root)
     {

@@ -11,11 +11,11 @@ public sealed class LayerTests
 
     /// <summary>Names are those of namespaces or types, below the project's own namespace.</summary>
     [Theory]
-    [InlineData("Egregore.Authority", "Sessions Shared Effects", "Leaving Calling Joining Zones.ZoneRunner")]
-    [InlineData("Egregore.Authority", Netcode, "Leaving Calling Joining Zones.ZoneRunner Routing.MessageRouter")]
-    [InlineData("Egregore.Authority", "Leaving", "Zones Calling Joining")]
-    [InlineData("Egregore.Authority", "Zones", "Calling Joining")]
-    [InlineData("Egregore.Authority", "Calling", "Joining")]
+    [InlineData("Egregore.Server.Core", "Sessions Shared Effects", "Leaving Calling Joining Zones.ZoneRunner")]
+    [InlineData("Egregore.Server.Core", Netcode, "Leaving Calling Joining Zones.ZoneRunner Routing.MessageRouter")]
+    [InlineData("Egregore.Server.Core", "Leaving", "Zones Calling Joining")]
+    [InlineData("Egregore.Server.Core", "Zones", "Calling Joining")]
+    [InlineData("Egregore.Server.Core", "Calling", "Joining")]
     [InlineData("Egregore.Server", "Sqlite Transport Identity Takeovers", "Sockets Operations.NodeAgent")]
     [InlineData("Egregore.Content", Generators, "Sharing.Node Store Studio Agents ContentModule")]
     [InlineData("Egregore.Content", "Sharing Contests Kernels", Generators + " Store Studio Agents ContentModule")]
@@ -32,9 +32,9 @@ public sealed class LayerTests
     }
 
     [Theory]
-    [InlineData("Egregore.Authority", "WorldAuthority", "Faults.WorldSupervisor")]
-    [InlineData("Egregore.Authority", "WorldParts", "WorldAuthority Faults.WorldSupervisor")]
-    [InlineData("Egregore.Authority", "Movement.MotionParts", "WorldParts WorldAuthority")]
+    [InlineData("Egregore.Server.Core", "WorldAuthority", "Faults.WorldSupervisor")]
+    [InlineData("Egregore.Server.Core", "WorldParts", "WorldAuthority Faults.WorldSupervisor")]
+    [InlineData("Egregore.Server.Core", "Movement.MotionParts", "WorldParts WorldAuthority")]
     [InlineData("Egregore.Server", "Routes", "EgregoreServer EgregoreServices")]
     public void Only_the_composition_root_uses_the_top_layer(string project, string top, string roots)
     {

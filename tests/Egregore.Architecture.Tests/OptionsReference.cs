@@ -5,9 +5,9 @@ using System.Reflection;
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
-using Egregore.Authority;
 using Egregore.Cli.Commands;
 using Egregore.Server;
+using Egregore.Server.Core;
 using Egregore.Server.Options;
 
 namespace Egregore.Architecture.Tests;

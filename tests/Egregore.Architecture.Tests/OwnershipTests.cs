@@ -1,5 +1,5 @@
-using Egregore.Authority;
-using Egregore.Authority.Sessions;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Sessions;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
 

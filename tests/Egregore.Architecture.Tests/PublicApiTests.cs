@@ -9,7 +9,7 @@ namespace Egregore.Architecture.Tests;
 public sealed class PublicApiTests
 {
     [Theory]
-    [InlineData("Egregore.Wire")]
+    [InlineData("Egregore.Protocol")]
     [InlineData("Egregore.Language")]
     [InlineData("Egregore.WebRtc")]
     [InlineData("Egregore.Kernels")]
@@ -21,8 +21,8 @@ public sealed class PublicApiTests
     [InlineData("Egregore.Judges")]
     [InlineData("Egregore.SharedState")]
     [InlineData("Egregore.Content")]
-    [InlineData("Egregore.Peer")]
-    [InlineData("Egregore.Authority")]
+    [InlineData("Egregore.Client.Core")]
+    [InlineData("Egregore.Server.Core")]
     [InlineData("Egregore.Server")]
     [InlineData("Egregore.Testing")]
     [InlineData("Egregore.Helpers")]

@@ -8,25 +8,32 @@ namespace Egregore.Architecture.Tests;
 /// </summary>
 public sealed class ReferenceTests
 {
-    /// <summary>For each folder, the folders that its projects may reference.</summary>
-    private static readonly Dictionary<string, string[]> Layers = new(StringComparer.Ordinal)
-    {
-        ["libs"] = [],
-        ["Protocol"] = ["Sdk"],
-        ["Simulation"] = ["Sdk", "Protocol"],
-        ["Sdk"] = ["Sdk", "Protocol", "Simulation"],
-        ["Client"] = ["Sdk", "Protocol", "Simulation", "libs", "Client"],
-        ["Server"] = ["Sdk", "Protocol", "Simulation", "libs", "Client", "Server"],
-        ["modules"] = ["Sdk", "Protocol", "Simulation", "libs", "Client", "Server", "modules"],
-        ["Packages"] = ["Sdk", "Server", "modules"],
-    };
+    /// <summary>
+    /// The projects in <c>src</c>, from the bottom up. Each may reference only the layers before its own. Modules come
+    /// after all of them, except for the program that ships some modules.
+    /// </summary>
+    private static readonly string[] Layers =
+    [
+        "Generator Weaver Language Tiled WebRtc",
+        "Protocol",
+        "World",
+        "Game",
+        "Effects",
+        "Client.Core Server.Core",
+        "Browser Client Server Testing",
+        "Blazor Cli",
+        Modules,
+        "GlobalTool",
+    ];
 
-    private static readonly string[] EngineFolders = ["src", "modules", "libs"];
+    private const string Modules = "modules";
+
+    private static readonly string[] EngineFolders = ["src", Modules];
 
     /// <summary>The projects that browsers load. They must not depend on the server's code.</summary>
     private static readonly string[] InBrowsers =
     [
-        "Egregore.Tab",
+        "Egregore.Browser",
         "Egregore.Accounts",
         "Egregore.Content",
         "Egregore.Judges",
@@ -45,11 +52,12 @@ public sealed class ReferenceTests
         .ToDictionary(path => Path.GetFileNameWithoutExtension(path));
 
     [Fact]
-    public void Projects_reference_only_their_own_layer_and_lower_ones() =>
+    public void Projects_reference_only_lower_layers() =>
         Assert.Empty(
             from project in Engine.Keys
             from reference in References(Engine[project])
-            where !Engine.ContainsKey(reference) || !Layers[LayerOf(project)].Contains(LayerOf(reference))
+            where !Engine.ContainsKey(reference) || LayerOf(reference) >= LayerOf(project)
+            where !(IsModule(project) && IsModule(reference))
             select $"{project} references {reference}"
         );
 
@@ -59,7 +67,8 @@ public sealed class ReferenceTests
             from project in InBrowsers
             from used in Closure(project)
             where
-                used is "Egregore.Authority" or "Egregore.Server" || used.EndsWith(".Server", StringComparison.Ordinal)
+                used is "Egregore.Server.Core" or "Egregore.Server"
+                || used.EndsWith(".Server", StringComparison.Ordinal)
             select $"{project} leads to {used}"
         );
 
@@ -69,7 +78,7 @@ public sealed class ReferenceTests
             from project in Engine.Keys
             from friend in XDocument.Load(Engine[project]).Descendants("InternalsVisibleTo")
             let name = friend.Attribute("Include")!.Value
-            where Engine.ContainsKey(name) && LayerOf(name) == "modules"
+            where IsModule(name)
             // This one is a host of the server's core, like the server and the test world.
             where FoldersOf(Engine[name])[1] != "Hosts"
             select $"{project} shows its internals to {name}"
@@ -93,7 +102,6 @@ public sealed class ReferenceTests
                 SearchOption.AllDirectories
             )
             where !file.Contains("/obj/", StringComparison.Ordinal) && !file.Contains("/bin/", StringComparison.Ordinal)
-            where !file.Contains("/Egregore.Templates/", StringComparison.Ordinal)
             from line in File.ReadLines(file)
             where !line.TrimStart().StartsWith("///", StringComparison.Ordinal) && names.IsMatch(line)
             select $"{file} names a game: {line.Trim()}"
@@ -120,8 +128,8 @@ public sealed class ReferenceTests
         var solution = File.ReadAllText(Path.Combine(Repository.Root, "egregore.slnx"));
         foreach (var path in Repository.Projects())
         {
-            // The tab's program is built for another runtime.
-            if (Path.GetFileNameWithoutExtension(path) == "Egregore.Tab")
+            // The browser's program is built for another runtime.
+            if (Path.GetFileNameWithoutExtension(path) == "Egregore.Browser")
                 continue;
             Assert.Contains(Path.GetRelativePath(Repository.Root, path), solution, StringComparison.Ordinal);
         }
@@ -129,13 +137,30 @@ public sealed class ReferenceTests
 
     private static string[] FoldersOf(string path) => Path.GetRelativePath(Repository.Root, path).Split('/');
 
-    // The test world hosts both cores, as the server's command line does.
-    private static string LayerOf(string project) =>
-        project == "Egregore.Testing" ? "Server" : FoldersOf(Engine[project]).First(folder => folder != "src");
+    private static bool IsModule(string project) =>
+        Engine.TryGetValue(project, out var path) && FoldersOf(path)[0] == Modules;
+
+    private static int LayerOf(string project)
+    {
+        var name = IsModule(project) ? Modules : project["Egregore.".Length..];
+        var layer = Array.FindIndex(Layers, names => names.Split(' ').Contains(name));
+        Assert.True(layer >= 0, $"Add {project} to {nameof(Layers)}.");
+        return layer;
+    }
 
     private static bool IsCore(string project) =>
-        project is "Egregore.Wire" or "Egregore.World" or "Egregore.Authority" or "Egregore.Peer" or "Egregore.Testing"
-        || project is "Egregore" or "Egregore.Language" or "Egregore.Kernels" or "Egregore.Tasks" or "Egregore.Hosts"
+        project
+            is "Egregore.Protocol"
+                or "Egregore.World"
+                or "Egregore.Server.Core"
+                or "Egregore.Client.Core"
+                or "Egregore.Testing"
+        || project
+            is "Egregore.Game"
+                or "Egregore.Language"
+                or "Egregore.Kernels"
+                or "Egregore.Tasks"
+                or "Egregore.Hosts"
         || InBrowsers.AsSpan(1).Contains(project);
 
     private static IEnumerable<string> Closure(string project) =>

@@ -10,15 +10,13 @@ internal static class Repository
     public static string Snapshots { get; } = Path.Combine(Root, "tests", "Egregore.Architecture.Tests", "api");
 
     public static IEnumerable<string> Projects() =>
-        new[] { "src", "modules", "libs", "samples", "tools", "tests" }
+        new[] { "src", "modules", "samples", "tools", "tests" }
             .Select(folder => Path.Combine(Root, folder))
             .Where(Directory.Exists)
             .SelectMany(folder => Directory.EnumerateFiles(folder, "*.csproj", SearchOption.AllDirectories))
             .Where(path =>
                 !path.Contains("/obj/", StringComparison.Ordinal)
                 && !path.Contains("/node_modules/", StringComparison.Ordinal)
-                // Built when a game is published.
-                && !path.EndsWith("/Egregore.GameTab.csproj", StringComparison.Ordinal)
             )
             .Order(StringComparer.Ordinal);
 

@@ -29,7 +29,7 @@ public sealed partial class WorkflowTests
         !command.AsSpan().ContainsAny("&|;`(")
         && command.Split(' ') switch
         {
-            ["./test" or "./soak" or "./release", ..] => true,
+            ["./test" or "./soak", ..] => true,
             ["node", "build/make.mjs", var step, ..] => File.ReadLines(Path.Combine(Repository.Root, "test"))
                 .Any(line => Regex.IsMatch(line, $@"^[^#]*\bbuild {Regex.Escape(step)}( |$)")),
             _ => false,

@@ -5,11 +5,11 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Accounts in Chromium, with the game in <c>tests/Egregore.Accounts.Game</c>.</summary>
+/// <summary>Accounts in Chromium, with the game in <c>tests/games/Egregore.Accounts.Game</c>.</summary>
 [Trait("Suite", "Full")]
 public sealed class AccountTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
-    private static readonly string Club = ServerProcess.Game("Egregore.Accounts.Game", "tests");
+    private static readonly string Club = ServerProcess.Game("Egregore.Accounts.Game", "tests/games");
 
     [Fact]
     public async Task A_guest_adds_a_passkey_finds_its_wins_on_a_phone_and_revokes_and_deletes_from_there()

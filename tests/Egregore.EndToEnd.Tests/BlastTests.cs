@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Egregore.Lend.Tests;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Xunit.Abstractions;
 
 namespace Egregore.EndToEnd.Tests;

@@ -3,7 +3,7 @@ namespace Egregore.EndToEnd.Tests;
 [Trait("Suite", "Full")]
 public sealed class BotsCommandTests
 {
-    private static readonly string Tally = ServerProcess.Game("Tally", "tests");
+    private static readonly string Tally = ServerProcess.Game("Tally", "tests/games");
 
     [Fact]
     public async Task Bots_play_in_rooms_with_different_netcodes()

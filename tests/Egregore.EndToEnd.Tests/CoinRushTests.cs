@@ -112,7 +112,7 @@ public sealed class CoinRushTests(BrowserFixture browser)
         using var server = await ServerProcess.StartAsync(game);
         await using var ada = await browser.VisitAsync(server.Address + "/icon.svg");
         await CoinRushPlayer.WaitForDotnetAsync(ada);
-        await ada.Page.RouteAsync("**/_egregore/Egregore.Peer*", async route =>
+        await ada.Page.RouteAsync("**/_egregore/Egregore.Client.Core*", async route =>
         {
             await server.KillAsync();
             await route.AbortAsync();

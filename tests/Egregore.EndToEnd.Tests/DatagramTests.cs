@@ -138,7 +138,7 @@ public sealed class DatagramTests(BrowserFixture chromium, FirefoxFixture firefo
             var port = Postgres.FreePort();
             _ = ForwardAsync(new IPEndPoint(Address, port));
             return ServerProcess.StartAsync(
-                ServerProcess.Game("Trampoline", "tests"),
+                ServerProcess.Game("Trampoline", "tests/games"),
                 "--udp-port",
                 $"{port}",
                 "--udp-host",

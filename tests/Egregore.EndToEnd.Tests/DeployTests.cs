@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Xunit.Abstractions;
 using static Egregore.EndToEnd.Tests.EightsTests;
 using static Microsoft.Playwright.Assertions;

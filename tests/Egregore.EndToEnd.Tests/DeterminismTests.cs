@@ -23,7 +23,7 @@ public sealed class DeterminismTests(BrowserFixture browser) : IClassFixture<Bro
         """;
 
     [Theory]
-    [InlineData("Drift", "tests")]
+    [InlineData("Drift", "tests/games")]
     [InlineData("Football", "samples")]
     [InlineData("Scramble", "samples")]
     [InlineData("Skirmish", "samples")]

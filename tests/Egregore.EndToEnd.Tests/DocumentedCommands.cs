@@ -14,7 +14,9 @@ internal static partial class DocumentedCommands
             $"{root}/README.md",
             $"{root}/CONTRIBUTING.md",
             .. Directory.GetDirectories($"{root}/samples").Select(game => $"{game}/README.md"),
-            .. Directory.GetDirectories($"{root}/src/Packages").Select(package => $"{package}/README.md"),
+            .. Directory.GetDirectories($"{root}/packages").Select(package => $"{package}/README.md"),
+            .. Directory.GetDirectories($"{root}/modules").Select(module => $"{module}/README.md"),
+            $"{root}/modules/Hosts/Egregore.Hosts.Native/README.md",
             .. Directory.GetFiles($"{root}/docs", "*.md", SearchOption.AllDirectories),
         ];
         return files

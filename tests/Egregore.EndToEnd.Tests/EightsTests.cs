@@ -22,7 +22,10 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
         using var maker = await CreateAsync();
         await maker.PublishAsync("out", "-warnaserror");
         // Its players never link, so browsers get none of the mesh.
-        var peer = Directory.GetFiles(Path.Combine(maker.Published, "wwwroot", "_egregore"), "Egregore.Peer.*wasm");
+        var peer = Directory.GetFiles(
+            Path.Combine(maker.Published, "wwwroot", "_egregore"),
+            "Egregore.Client.Core.*wasm"
+        );
         var code = await File.ReadAllTextAsync(Assert.Single(peer), System.Text.Encoding.Latin1);
         Assert.Contains("ServerSession", code, Ordinal);
         Assert.DoesNotMatch("GossipFlood|LinkChooser|InputMatcher", code);

@@ -4,7 +4,7 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>
 /// Games that a developer builds from the packages and exports, each at most once: CoinRush from the template, for .NET
-/// 8, Football and Scramble from their templates, tests/Hoard and tests/engines/Pantry.cs.
+/// 8, Football and Scramble from their templates, tests/games/Hoard and tests/engines/Pantry.cs.
 /// </summary>
 public sealed class ExportedGames : IAsyncLifetime, IDisposable
 {
@@ -29,8 +29,8 @@ public sealed class ExportedGames : IAsyncLifetime, IDisposable
         File.Copy(Source("tests/engines/Pantry.cs"), PathOf("Pantry/Pantry.cs"));
         Directory.CreateDirectory(PathOf("Hoard"));
         File.Copy(PathOf("CoinRush/CoinRush.csproj"), PathOf("Hoard/Hoard.csproj"));
-        File.Copy(Source("tests/Hoard/Hoard.cs"), PathOf("Hoard/Hoard.cs"));
-        File.Copy(Source("tests/Hoard/spells.json"), PathOf("Hoard/spells.json"));
+        File.Copy(Source("tests/games/Hoard/Hoard.cs"), PathOf("Hoard/Hoard.cs"));
+        File.Copy(Source("tests/games/Hoard/spells.json"), PathOf("Hoard/spells.json"));
         // Clients need Calls.Take, even if only server code of the game uses it.
         await File.WriteAllTextAsync(
             PathOf("CoinRush/Leaving.cs"),

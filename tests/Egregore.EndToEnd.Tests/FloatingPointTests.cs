@@ -8,7 +8,7 @@ public sealed class FloatingPointTests(BrowserFixture browser) : IClassFixture<B
     [Fact]
     public async Task The_operations_allowed_in_rules_give_the_same_bits_in_a_browser()
     {
-        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Meadow", "tests"));
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Meadow", "tests/games"));
         await using var ada = await browser.VisitAsync(server.Address + "/health");
         var inBrowser = await ada.Page.EvaluateAsync<string>(
             "async () => (await (await import('/egregore.js')).join({ runtime: 'first' })).mathHashes()"

@@ -61,7 +61,7 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
             new GameClientOptions { Name = "Cay", Room = room }
         );
         List<StateDifference> differences = [];
-        cay.Prediction.Fixed = Wire.PredictionLevel.Full;
+        cay.Prediction.Fixed = Protocol.PredictionLevel.Full;
         cay.ClientCore.Rollback!.Replica.Differed = differences.Add;
 
         await UpdateUntilAsync(ada.UntilAsync("window.wasLinked"));

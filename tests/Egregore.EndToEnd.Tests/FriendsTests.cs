@@ -1,7 +1,7 @@
 using Egregore.Cli.Portals;
+using Egregore.Protocol;
 using Egregore.Tools.Bench.Hosts;
 using Egregore.WebRtc.Tests.Interop;
-using Egregore.Wire;
 using Microsoft.AspNetCore.Builder;
 
 namespace Egregore.EndToEnd.Tests;

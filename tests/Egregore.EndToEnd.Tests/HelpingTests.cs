@@ -47,7 +47,7 @@ public sealed class HelpingTests(BrowserFixture browser) : IClassFixture<Browser
     {
         // A sheep's thoughts are cheaper to run than to send.
         using var server = await ServerProcess.StartAsync(
-            ServerProcess.Game("Meadow", "tests"),
+            ServerProcess.Game("Meadow", "tests/games"),
             "--set",
             "Helpers:Coordinator:SendFuel=0"
         );

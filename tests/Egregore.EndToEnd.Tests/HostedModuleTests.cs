@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Builds tests/Homestead from the packages. Its page uses each module in a room on the device.</summary>
+/// <summary>Builds tests/games/Homestead from the packages. Its page uses each module in a room on the device.</summary>
 [Trait("Suite", "Full")]
 public sealed class HostedModuleTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
@@ -36,12 +36,12 @@ public sealed class HostedModuleTests(BrowserFixture browser) : IClassFixture<Br
 
     private static readonly (string From, string To)[] Sources =
     [
-        ("tests/Homestead/Homestead.cs", "MyGame.cs"),
-        ("tests/Homestead/Farmer.yarn", "Farmer.yarn"),
-        ("tests/Homestead/wwwroot/index.html", "wwwroot/index.html"),
-        ("tests/Homestead/wwwroot/main.js", "wwwroot/main.js"),
-        ("src/Packages/Egregore.Templates/content/kernel/Heatmap.cs", "Heatmap.cs"),
-        ("tests/Egregore.Authority.Tests/Tasks/Heatmap.kernel.wasm", "Heatmap.kernel.wasm"),
+        ("tests/games/Homestead/Homestead.cs", "MyGame.cs"),
+        ("tests/games/Homestead/Farmer.yarn", "Farmer.yarn"),
+        ("tests/games/Homestead/wwwroot/index.html", "wwwroot/index.html"),
+        ("tests/games/Homestead/wwwroot/main.js", "wwwroot/main.js"),
+        ("packages/Egregore.Templates/content/kernel/Heatmap.cs", "Heatmap.cs"),
+        ("tests/Egregore.Server.Core.Tests/Tasks/Heatmap.kernel.wasm", "Heatmap.kernel.wasm"),
     ];
 
     [Fact]

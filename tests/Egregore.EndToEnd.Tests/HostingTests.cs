@@ -114,7 +114,7 @@ public sealed class HostingTests(BrowserFixture browser) : IClassFixture<Browser
     [InlineData("/where$", 200, "bad-response")]
     [InlineData(@"/dotnet\.native.*\.wasm", 404, "load-failed")]
     [InlineData(@"/dotnet\.runtime.*\.js", 404, "load-failed")]
-    [InlineData(@"/Egregore\.Peer", 200, "load-failed")]
+    [InlineData(@"/Egregore\.Client\.Core", 200, "load-failed")]
     [InlineData(@"/CoinRush\.dll", 200, "load-failed")]
     public async Task A_bad_response_rejects_the_join_and_is_shown(string path, int status, string code)
     {

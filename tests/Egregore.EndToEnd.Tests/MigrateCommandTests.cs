@@ -1,7 +1,7 @@
 using System.Diagnostics;
+using Egregore.Protocol;
 using Egregore.Server;
 using Egregore.Server.Sqlite;
-using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.EndToEnd.Tests;

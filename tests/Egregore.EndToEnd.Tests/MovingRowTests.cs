@@ -15,7 +15,7 @@ public sealed class MovingRowTests(BrowserFixture browser) : IClassFixture<Brows
     [Fact]
     public async Task Rows_keep_moving_when_dotnet_takes_over_and_when_a_prediction_opens_their_table()
     {
-        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Pasture", "tests"));
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Pasture", "tests/games"));
         await using var ada = await browser.VisitAsync(server.Address + "/health");
         await ada.Page.EvaluateAsync(Join);
         await MoveAsync();

@@ -47,7 +47,7 @@ public sealed class NetworkOverlayTests(BrowserFixture browser) : IClassFixture<
     private const string HasLoadedOverlay =
         "performance.getEntriesByType('resource').some(({ name }) => name.includes('/network-'))";
 
-    private static readonly string Pasture = ServerProcess.Game("Pasture", "tests");
+    private static readonly string Pasture = ServerProcess.Game("Pasture", "tests/games");
 
     [Theory]
     [InlineData("never", "WebSocket · thin client")]

@@ -21,7 +21,7 @@ public sealed class PackageTests
         "Egregore.Hosts.Native",
         "Egregore.Payments",
         "Egregore.Voice",
-        .. "Server Client Testing Authority Accounts Helpers Physics Photos Content Language Npcs Voxels Cluster WebRtc"
+        .. "Server Client Testing Server.Core Accounts Helpers Physics Photos Content Language Npcs Voxels Cluster WebRtc"
             .Split(' ')
             .Select(name => "Egregore." + name),
     ];
@@ -39,15 +39,15 @@ public sealed class PackageTests
     [Fact]
     public void Each_library_is_in_exactly_one_package()
     {
-        string[] programs = ["Egregore.Cli", "Egregore.Tab", "Egregore.Physics.Compiler"];
-        var projects = "src/Protocol src/Simulation src/Server src/Client src/Sdk/Egregore.Testing libs modules"
+        var programs = "Browser Cli Generator GlobalTool Physics.Compiler Weaver"
             .Split(' ')
-            .SelectMany(ProjectsIn);
+            .Select(name => $"Egregore.{name}");
+        var projects = ProjectsIn("src").Concat(ProjectsIn("modules"));
         var packed = Libraries
             .SelectMany(package => FilesOf(package))
             .Where(file => Regex.IsMatch(file, @"^lib/net10\.0/.*\.dll$"))
             .Select(Path.GetFileNameWithoutExtension);
-        Assert.Equal(projects.Except(programs).Concat(["Egregore.Game", "Egregore.Effects"]).Order(), packed.Order());
+        Assert.Equal(projects.Except(programs).Order(), packed.Order());
     }
 
     [Fact]
@@ -155,7 +155,7 @@ public sealed class PackageTests
     {
         foreach (var template in (string[])["coinrush", "doodle", "eights", "football", "scramble", "skirmish"])
             Assert.Contains($"content/{template}/AGENTS.md", FilesOf("Egregore.Templates"));
-        var notes = File.ReadAllText(Path.Combine(ServerProcess.Root(), "src/Packages/Egregore.Templates/AGENTS.md"));
+        var notes = File.ReadAllText(Path.Combine(ServerProcess.Root(), "packages/Egregore.Templates/AGENTS.md"));
         var pages = Regex.Matches(notes, @"`([\w/-]+\.md)`").Select(match => $"docs/{match.Groups[1]}").ToArray();
         Assert.NotEmpty(pages);
         Assert.Empty(pages.Except(FilesOf("Egregore")));

@@ -67,7 +67,7 @@ public sealed class PredictedPhysicsTests(BrowserFixture chromium, FirefoxFixtur
         }
         """;
 
-    private static string Quarry => ServerProcess.Game("Quarry", "tests");
+    private static string Quarry => ServerProcess.Game("Quarry", "tests/games");
 
     [FirefoxFact]
     public async Task Chromium_Firefox_and_a_native_client_compute_the_same_bits_as_the_server()
@@ -83,7 +83,7 @@ public sealed class PredictedPhysicsTests(BrowserFixture chromium, FirefoxFixtur
             new GameClientOptions { Name = "Cay" }
         );
         List<StateDifference> differences = [];
-        cay.Prediction.Fixed = Wire.PredictionLevel.Full;
+        cay.Prediction.Fixed = Protocol.PredictionLevel.Full;
         cay.ClientCore.Rollback!.Replica.Differed = differences.Add;
 
         var clock = System.Diagnostics.Stopwatch.StartNew();
@@ -124,7 +124,7 @@ public sealed class PredictedPhysicsTests(BrowserFixture chromium, FirefoxFixtur
             new Scramble(),
             new() { Name = "Cay" }
         );
-        cay.Prediction.Fixed = Wire.PredictionLevel.Full;
+        cay.Prediction.Fixed = Protocol.PredictionLevel.Full;
         var rollback = cay.ClientCore.Rollback!;
         List<StateDifference> differences = [];
         rollback.Replica.Differed = differences.Add;

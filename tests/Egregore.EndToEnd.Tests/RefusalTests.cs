@@ -29,7 +29,7 @@ public sealed class RefusalTests(BrowserFixture browser) : IClassFixture<Browser
                 Url = server.Address,
                 DataFolder = server.DataPath,
                 PagesFolder = Path.Combine(ServerProcess.Root(), "web/dist"),
-                BrowserFolder = Path.Combine(ServerProcess.Root(), "artifacts/tab/wwwroot/_framework"),
+                BrowserFolder = Path.Combine(ServerProcess.Root(), "artifacts/browser/wwwroot/_framework"),
                 GamePagesFolder = Path.Combine(ServerProcess.Root(), "samples/VoxelArena/wwwroot"),
                 Log = false,
             }

@@ -2,8 +2,8 @@ using System.Net.Http.Json;
 using System.Text;
 using Egregore.Content;
 using Egregore.Content.Sharing;
+using Egregore.Protocol;
 using Egregore.Tools.Bench.Hosts;
-using Egregore.Wire;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
@@ -511,7 +511,8 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         {
             await ada.Page.Locator("#own").EvaluateAsync("own => (own.open = true)");
             var chooser = await ada.Page.RunAndWaitForFileChooserAsync(() => ada.Page.GetByText(button).ClickAsync());
-            var folder = Path.GetExtension(file) == ".wasm" ? "samples/VoxelArena/Kernels" : "kernels/examples";
+            var folder =
+                Path.GetExtension(file) == ".wasm" ? "samples/VoxelArena/Kernels" : "modules/Helpers/kernels/examples";
             await chooser.SetFilesAsync(Path.Combine(ServerProcess.Root(), folder, file));
         }
     }

@@ -53,7 +53,7 @@ public sealed class TapTests(BrowserFixture chromium, FirefoxFixture firefox)
 
     private async Task TapAsync(string runtime, int count, int holdMs)
     {
-        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Trampoline", "tests"));
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Trampoline", "tests/games"));
         await using (var ada = await chromium.VisitAsync(server.Address + "/health"))
             await InAsync(ada.Page.EvaluateAsync<string>);
         await using var bob = await firefox.OpenTabAsync(server.Address + "/health");

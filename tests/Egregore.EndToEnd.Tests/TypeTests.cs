@@ -31,7 +31,7 @@ public sealed class TypeTests(BrowserFixture browser) : IClassFixture<BrowserFix
     [InlineData("first")]
     public async Task A_page_copies_values_unchanged(string runtime)
     {
-        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Hoard", "tests"));
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Hoard", "tests/games"));
         await using var ada = await browser.VisitAsync(server.Address + "/health");
         await AssertCopiesAsync(server.Address, () => ada.Page.EvaluateAsync(Copy, runtime));
 

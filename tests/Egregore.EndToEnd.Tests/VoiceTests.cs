@@ -58,7 +58,7 @@ public sealed class VoiceTests(BrowserFixture chromium, Xunit.Abstractions.ITest
 
     private IBrowser _browser = null!;
 
-    private static string Plaza => ServerProcess.Game("Plaza", "tests");
+    private static string Plaza => ServerProcess.Game("Plaza", "tests/games");
 
     public async Task InitializeAsync() =>
         _browser = await chromium.LaunchAsync(BrowserFixture.Chromium, "--use-fake-device-for-media-stream");
@@ -233,7 +233,7 @@ public sealed class VoiceTests(BrowserFixture chromium, Xunit.Abstractions.ITest
         bool isForbidden
     )
     {
-        using var server = await ServerProcess.StartAsync(ServerProcess.Game(game, "tests"));
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game(game, "tests/games"));
         using var http = new HttpClient();
         using var response = await http.GetAsync(server.Address + page);
         var policy = Assert.Single(response.Headers.GetValues("Permissions-Policy"));

@@ -11,7 +11,7 @@ public sealed class ZoneBorderTests(BrowserFixture browser) : IClassFixture<Brow
     [InlineData(false)]
     public async Task A_player_crosses_a_zone_border_without_noticing(bool hasDotnet)
     {
-        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Grove", "tests"));
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Grove", "tests/games"));
         await using var ada = await browser.VisitAsync(server.Address + "/icon.svg");
         if (!hasDotnet)
             await ada.Page.RouteAsync("**/dotnet.js", route => route.AbortAsync());

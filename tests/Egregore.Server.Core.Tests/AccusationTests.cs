@@ -1,8 +1,8 @@
-using Egregore.Authority.Immunity;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Immunity;
 using Egregore.World.Immunity;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Thirty players of equal weight can see each other, and some of them abuse their votes.</summary>
 public sealed class AccusationTests

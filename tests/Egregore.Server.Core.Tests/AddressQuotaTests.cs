@@ -1,9 +1,9 @@
-using Egregore.Authority.Routing;
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>
 /// Quotas for one address with any number of keys, and for one IPv6 network with any number of addresses.

@@ -1,8 +1,8 @@
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Rate limits belong to a player's key: neither resuming nor a new session refills them.</summary>
 public sealed class AllowanceTests

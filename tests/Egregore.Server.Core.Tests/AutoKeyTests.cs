@@ -1,7 +1,7 @@
 using Egregore.Testing;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Tables with <c>[Key(Auto = true)]</c>.</summary>
 public sealed partial class AutoKeyTests

@@ -1,11 +1,11 @@
-using Egregore.Authority.Tests.Support;
-using Egregore.Authority.Zones;
 using Egregore.Npcs;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
+using Egregore.Server.Core.Zones;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>What holds in one world holds across the border at x = 256 too: rows, timers and limits.</summary>
 public sealed partial class BorderTests

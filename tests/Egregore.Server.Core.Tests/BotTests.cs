@@ -1,9 +1,9 @@
 using Egregore.Testing;
 using Egregore.World;
 using Egregore.World.Rollback;
-using static Egregore.Authority.Tests.Paddock;
+using static Egregore.Server.Core.Tests.Paddock;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Bots as seats, under both kinds of netcode.</summary>
 public abstract class BotTests(Netcode netcode)

@@ -1,12 +1,12 @@
-using Egregore.Authority.Telemetry;
-using Egregore.Authority.Tests.Support;
-using Egregore.Authority.Zones;
+using Egregore.Protocol;
+using Egregore.Server.Core.Telemetry;
+using Egregore.Server.Core.Tests.Support;
+using Egregore.Server.Core.Zones;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Zones;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Zones shed load while people play.</summary>
 public sealed partial class BusyZoneTests

@@ -1,10 +1,10 @@
 using System.Text;
-using Egregore.Authority.Tests.Support;
-using Egregore.Peer;
+using Egregore.Client.Core;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Chat goes through the server while it is up, and over the mesh while it is down.</summary>
 public sealed class ChatTests
@@ -107,7 +107,7 @@ public sealed class ChatTests
         var (eve, bob) = (world.Join("Eve"), world.Join("Bob"));
         world.AdvanceUntil(() => eve.ClientCore.IsDirect(bob.Id));
         var received = Listen(bob);
-        eve.ClientCore.Mesh.Publish(Peer.Mesh.GossipTopic.Chat, "by gossip"u8);
+        eve.ClientCore.Mesh.Publish(Client.Core.Mesh.GossipTopic.Chat, "by gossip"u8);
         eve.Client.SendLink(bob.Id, LinkChannel.Reliable, Envelopes.Write(Kind.Chat, 1, "by a link"u8));
         var bytes = new byte[1_024];
         eve.Client.Batch(bytes.AsSpan(0, EnvelopeCodec.Write(bytes, Kind.Chat, 1, "relayed"u8, target: bob.Id)));

@@ -1,12 +1,12 @@
-using Egregore.Authority.Tests.Support;
+using Egregore.Client.Core;
 using Egregore.Judges;
-using Egregore.Peer;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Immunity;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Mallory has a speed hack: her clock runs three times as fast.</summary>
 public sealed class CheatTests

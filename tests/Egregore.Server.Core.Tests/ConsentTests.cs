@@ -1,9 +1,9 @@
-using Egregore.Authority.Tests.Support;
-using Egregore.Peer.Mesh;
+using Egregore.Client.Core.Mesh;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Records all signalling. An offer, an answer or a candidate stands for its sender's address.</summary>
 public sealed partial class ConsentTests

@@ -1,6 +1,6 @@
 using Egregore.Testing;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>
 /// What four players of a sample cost, in bytes for each player and second. These counts do not depend on the machine.

@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Motions that a game derives from <see cref="Motion{TState, TInput}"/>.</summary>
 public sealed partial class CustomMotionTests

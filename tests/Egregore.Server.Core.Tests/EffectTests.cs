@@ -1,9 +1,9 @@
 using System.Net.Http.Json;
-using Egregore.Authority.Effects;
+using Egregore.Server.Core.Effects;
 using Egregore.Testing;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>An effect runs after its commit until it has ended, and its outcome is applied exactly once.</summary>
 public sealed partial class EffectTests

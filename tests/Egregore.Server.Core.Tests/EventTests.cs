@@ -1,9 +1,9 @@
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
-using static Egregore.Authority.Tests.Support.Horde;
+using static Egregore.Server.Core.Tests.Support.Horde;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Records with <c>[Event]</c>, and <c>ctx.Emit</c>.</summary>
 public sealed class EventTests

@@ -1,12 +1,12 @@
 using System.Text;
-using Egregore.Authority.Tests.Replication;
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Replication;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
-using static Egregore.Authority.Tests.Support.Spies;
+using static Egregore.Server.Core.Tests.Support.Spies;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Records every byte that a player receives, and searches it for rows that the player may not see.</summary>
 public sealed class HiddenRowLeakTests

@@ -1,8 +1,8 @@
-using Egregore.Authority.Tests.Support;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using static Egregore.Authority.Tests.Support.Spies;
+using static Egregore.Server.Core.Tests.Support.Spies;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Who receives the rows of tables with an owner or a visibility method.</summary>
 public sealed class HiddenRowTests

@@ -1,14 +1,14 @@
 using System.Buffers.Binary;
-using Egregore.Authority.Tests.Movement;
-using Egregore.Authority.Tests.Rollback;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Movement;
+using Egregore.Server.Core.Tests.Rollback;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
 using Egregore.World.Journal;
 using Egregore.World.Replication;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>
 /// A player who hosts can send a guest anything. It may spoil the match, but the guest's core must neither throw nor

@@ -1,9 +1,9 @@
-using Egregore.Authority.Tests.Support;
-using Egregore.Peer;
+using Egregore.Client.Core;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 public sealed class LeaderboardTests
 {

@@ -1,8 +1,8 @@
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Clients of games and servers whose settings are at their limits.</summary>
 public sealed class LimitTests

@@ -1,9 +1,9 @@
-using Egregore.Authority.Tests.Support;
-using Egregore.Peer.Mesh;
+using Egregore.Client.Core.Mesh;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Which players link to each other, and so learn each other's addresses.</summary>
 public sealed class LinkTests

@@ -1,6 +1,6 @@
-using Egregore.Authority.Zones;
+using Egregore.Server.Core.Zones;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Uses the default thresholds: busy from 80 % for 3 s, calm below 35 % for 10 s.</summary>
 public sealed class LoadShedderTests

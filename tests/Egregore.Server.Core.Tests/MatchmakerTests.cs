@@ -1,10 +1,10 @@
-using Egregore.Authority.Loop;
-using Egregore.Authority.Matchmaking;
-using Egregore.Authority.Sessions;
+using Egregore.Protocol;
+using Egregore.Server.Core.Loop;
+using Egregore.Server.Core.Matchmaking;
+using Egregore.Server.Core.Sessions;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>The queue alone, with many players and without rooms.</summary>
 public sealed class MatchmakerTests : IMatchHost

@@ -1,7 +1,7 @@
-using Egregore.Authority.Tests.Support;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 public sealed partial class MatchmakingTests
 {

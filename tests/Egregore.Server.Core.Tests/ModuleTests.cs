@@ -1,11 +1,11 @@
 using System.Runtime.CompilerServices;
 using System.Text;
-using Egregore.Authority.Tests.Support;
 using Egregore.Modules;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>The part of a module that runs in a world on the server.</summary>
 public sealed class ModuleTests

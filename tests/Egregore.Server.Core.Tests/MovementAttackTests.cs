@@ -1,12 +1,12 @@
 using System.Runtime.InteropServices;
-using Egregore.Authority.Telemetry;
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Telemetry;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Replication;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>
 /// Hand-made messages attack the server's simulation. None of them gains extra movement or stops the world.

@@ -1,11 +1,11 @@
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
 using Xunit.Abstractions;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Tables with <c>Durable = false</c>.</summary>
 public sealed partial class NonDurableTableTests(ITestOutputHelper output)

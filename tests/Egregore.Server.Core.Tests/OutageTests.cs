@@ -1,7 +1,7 @@
 using Egregore.Testing;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>A game's timers pause while its players wait for the server.</summary>
 public sealed partial class OutageTests

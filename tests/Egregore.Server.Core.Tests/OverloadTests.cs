@@ -1,12 +1,12 @@
-using Egregore.Authority.Movement;
-using Egregore.Authority.Replication;
-using Egregore.Authority.Tests.Support;
-using Egregore.Authority.Zones;
+using Egregore.Protocol;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Replication;
+using Egregore.Server.Core.Tests.Support;
+using Egregore.Server.Core.Zones;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World.Replication;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>How a world without zones keeps its ticks short.</summary>
 public sealed partial class OverloadTests

@@ -1,9 +1,9 @@
 using System.Globalization;
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Reducers find players where the server has computed them to be.</summary>
 public sealed class PlaceTests

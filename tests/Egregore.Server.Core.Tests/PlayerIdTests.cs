@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>
 /// A player can choose its id by generating keys, so the same play must give the same outcome with any ids.

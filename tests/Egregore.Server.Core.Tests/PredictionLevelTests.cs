@@ -1,9 +1,9 @@
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 public sealed partial class PredictionLevelTests
 {

@@ -1,10 +1,10 @@
-using Egregore.Authority.Telemetry;
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Telemetry;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World.Immunity;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Neighbours show the server what Dora has signed. Only her own signature convicts her.</summary>
 public sealed class ProofTests

@@ -1,6 +1,6 @@
 using Egregore.Testing;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>The code of a game's records, which the engine runs when it decodes, indexes and compares them.</summary>
 public sealed partial class RecordBudgetTests

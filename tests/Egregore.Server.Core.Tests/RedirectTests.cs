@@ -4,7 +4,7 @@ using System.Reflection;
 using System.Reflection.Emit;
 using Egregore.Substitutes;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>This assembly is woven as a game's is.</summary>
 public sealed class RedirectTests

@@ -1,7 +1,7 @@
-using Egregore.Authority.Tests.Support;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 public sealed class RelayTests
 {

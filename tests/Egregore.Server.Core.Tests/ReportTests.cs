@@ -1,9 +1,9 @@
-using Egregore.Authority.Telemetry;
-using Egregore.Authority.Tests.Support;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Telemetry;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.World.Immunity;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Reports that players file against other players.</summary>
 public sealed class ReportTests

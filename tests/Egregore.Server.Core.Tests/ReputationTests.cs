@@ -1,7 +1,7 @@
-using Egregore.Authority.Immunity;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Immunity;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>The weight of a player's vote, and what it takes to change it.</summary>
 public sealed class ReputationTests

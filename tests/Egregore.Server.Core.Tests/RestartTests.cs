@@ -1,13 +1,13 @@
 using System.Collections;
 using System.Globalization;
 using System.Reflection;
-using Egregore.Authority.Tests.Support;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
 using Egregore.World;
 using FsCheck;
 using FsCheck.Fluent;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>A restart changes nothing that a reducer or a page can observe.</summary>
 public sealed partial class RestartTests

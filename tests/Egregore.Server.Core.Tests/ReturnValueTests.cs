@@ -3,7 +3,7 @@ using Egregore.Testing;
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Reducers that return a value to their caller.</summary>
 public sealed partial class ReturnValueTests

@@ -1,8 +1,8 @@
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Lag compensation for rows with <c>[Smooth]</c> fields.</summary>
 public sealed partial class RowRewindTests

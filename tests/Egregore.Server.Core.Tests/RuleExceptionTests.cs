@@ -1,6 +1,6 @@
 using Egregore.Testing;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>An exception in the rules fails a test, even if no call is waiting for them.</summary>
 public sealed partial class RuleExceptionTests

@@ -1,11 +1,11 @@
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Tests.Support;
 using Egregore.Games;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 public sealed partial class SaveTests
 {

@@ -1,8 +1,8 @@
-using Egregore.Authority.Tests.Support;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>A scheduled call has no sender to notify of a rejection.</summary>
 public sealed class ScheduleTests

@@ -1,8 +1,8 @@
-using Egregore.Authority.Routing;
-using Egregore.Authority.Tests.Support;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Tests.Support;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 public sealed class SessionTests
 {

@@ -1,8 +1,8 @@
-using Egregore.Authority.Shared;
+using Egregore.Server.Core.Shared;
 using Egregore.Testing;
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Shared rows load on demand, and only the call that needs them waits.</summary>
 public sealed partial class SharedLoadingTests

@@ -1,7 +1,7 @@
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>A new version of a game takes over account-scoped and game-scoped tables.</summary>
 public sealed partial class SharedMigrationTests

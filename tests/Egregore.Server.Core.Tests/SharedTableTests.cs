@@ -1,11 +1,11 @@
 using System.Text;
-using Egregore.Authority.Tests.Support;
 using Egregore.Markets;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Account-scoped and game-scoped tables.</summary>
 public sealed partial class SharedTableTests

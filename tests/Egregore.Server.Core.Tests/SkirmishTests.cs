@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 using static Cover;
 using static Explosives;
@@ -13,7 +13,7 @@ using static Supplies;
 using static Teams;
 using static Workshop;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>
 /// The rules of samples/Skirmish, under both kinds of netcode. On a map with one spawn point a team, two players leave

@@ -1,10 +1,10 @@
-using Egregore.Authority.Tests.Rollback;
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Rollback;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Fields with <c>[Smooth]</c>.</summary>
 public sealed class SmoothTests

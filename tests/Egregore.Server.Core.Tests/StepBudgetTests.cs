@@ -1,12 +1,12 @@
 using System.Runtime.CompilerServices;
-using Egregore.Authority.Tests.Support;
 using Egregore.Modules;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
-using static Egregore.Authority.Tests.Support.Runaway;
+using static Egregore.Server.Core.Tests.Support.Runaway;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Game code that loops, recurses or allocates without end. This project is woven like a game.</summary>
 public sealed partial class StepBudgetTests

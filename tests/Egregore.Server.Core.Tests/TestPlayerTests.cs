@@ -1,8 +1,8 @@
 using Egregore.Modules;
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>What a game developer's test can do as a player, besides reducer calls and movement.</summary>
 public sealed partial class TestPlayerTests

@@ -3,7 +3,7 @@ using Egregore.Testing;
 using Egregore.World;
 using Xunit.Abstractions;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>
 /// Three players, each in three rooms at once, move coins between wallets and pots. The server is killed in every

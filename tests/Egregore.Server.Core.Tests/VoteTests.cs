@@ -1,12 +1,12 @@
-using Egregore.Authority.Immunity;
-using Egregore.Authority.Telemetry;
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Immunity;
+using Egregore.Server.Core.Telemetry;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World.Immunity;
 using Egregore.World.Replication;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Neighbours vote that a player breaks the rules.</summary>
 public sealed class VoteTests

@@ -1,11 +1,11 @@
-using Egregore.Authority.Faults;
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Faults;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World.Journal;
 using Brittle = Egregore.Faults.Tests.Brittle;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>A world that faults restarts alone, from its journal.</summary>
 public sealed class WorldFaultTests

@@ -1,4 +1,4 @@
-// Copies the chests of tests/Hoard to another shelf, with the Unity package: MonoHoard SERVER
+// Copies the chests of tests/games/Hoard to another shelf, with the Unity package: MonoHoard SERVER
 using Egregore;
 using Egregore.Games;
 using static Check;

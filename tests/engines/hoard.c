@@ -1,4 +1,4 @@
-/* Copies the chests of tests/Hoard to another shelf: hoard SERVER */
+/* Copies the chests of tests/games/Hoard to another shelf: hoard SERVER */
 #include "hoard.h"
 
 #include "check.h"

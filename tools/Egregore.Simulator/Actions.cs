@@ -1,5 +1,5 @@
+using Egregore.Protocol;
 using Egregore.Simulator.Devices;
-using Egregore.Wire;
 
 namespace Egregore.Simulator;
 

@@ -45,7 +45,7 @@ internal sealed record Failure(Property Property, string Summary, string Detail)
             .GetFrames()
             .Select(frame => frame.GetMethod())
             .Where(method => method?.DeclaringType?.Namespace?.StartsWith("Egregore", StringComparison.Ordinal) == true)
-            .Where(method => method!.DeclaringType != typeof(Wire.Invariant))
+            .Where(method => method!.DeclaringType != typeof(Protocol.Invariant))
             .Select(method => $"{method!.DeclaringType!.Name}.{method.Name}");
         var where = string.Join(" < ", methods.Take(FramesInSummary));
         return new(Property.NoFault, $"{exception.GetBaseException().GetType().Name} in {where}", exception.ToString());

@@ -1,5 +1,5 @@
-using Egregore.Authority;
-using Egregore.Authority.Zones;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Zones;
 using Egregore.Testing;
 using Egregore.World.Journal;
 using Microsoft.Extensions.Logging;

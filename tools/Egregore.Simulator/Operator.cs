@@ -1,9 +1,9 @@
-using Egregore.Authority;
-using Egregore.Authority.Sessions;
+using Egregore.Protocol;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Sessions;
 using Egregore.Simulator.Checkers;
 using Egregore.Simulator.Devices;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
 

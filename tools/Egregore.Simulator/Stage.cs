@@ -31,9 +31,9 @@ internal sealed class Stage
         Devices = [.. HonestDevices, .. HostileDevices];
         Newcomer = NewHonest("N", NewKey());
 
-        HonestDevice NewHonest(string name, Wire.EcdsaP256 key) => new(name, key, features, context);
+        HonestDevice NewHonest(string name, Protocol.EcdsaP256 key) => new(name, key, features, context);
 
-        Wire.EcdsaP256 NewKey() => World.Random.NextKey();
+        Protocol.EcdsaP256 NewKey() => World.Random.NextKey();
     }
 
     public Features Features { get; }

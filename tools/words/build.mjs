@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { cuss } from 'cuss';
 
-const TARGET = new URL('../../libs/Egregore.Language/Filter/Lists/English.txt', import.meta.url);
+const TARGET = new URL('../../src/Egregore.Language/Filter/Lists/English.txt', import.meta.url);
 const DICTIONARY = '/usr/share/dict/american-english-large';
 const SURELY_PROFANE = 2;
 

@@ -18,10 +18,8 @@ const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta
 
 it("reads only fields that the server's records have", () => {
   const server = [
-    'src/Server/Egregore.Authority/Telemetry',
-    ...['Access', 'Api', 'Nodes', 'Operations', 'Rooms', 'Routes'].map(
-      (folder) => `src/Server/Egregore.Server/${folder}`,
-    ),
+    'src/Egregore.Server.Core/Telemetry',
+    ...['Access', 'Api', 'Nodes', 'Operations', 'Rooms', 'Routes'].map((folder) => `src/Egregore.Server/${folder}`),
     'modules/Helpers/Egregore.Helpers',
     'modules/Physics/Egregore.Physics.Server',
   ]

@@ -23,7 +23,7 @@ import {
   writeEnvelope,
 } from '../src/modules/helpers/wire';
 
-const SCHEMA = new URL('../../src/Protocol/egregore.fbs', import.meta.url).pathname;
+const SCHEMA = new URL('../../src/Egregore.Protocol/egregore.fbs', import.meta.url).pathname;
 const PAGE_WIRE = new URL('golden/page-wire.json', import.meta.url);
 /** `EGREGORE_UPDATE_GOLDEN=1 npx vitest run test/lend-wire.test.ts` writes the pinned bytes. */
 const UPDATE = process.env['EGREGORE_UPDATE_GOLDEN'] === '1';
@@ -164,7 +164,7 @@ function flatcEncode(name: string, json: string): Uint8Array {
   execFileSync('flatc', [
     '--binary',
     '--root-type',
-    `Egregore.Wire.${name}`,
+    `Egregore.Protocol.${name}`,
     '-o',
     folder,
     SCHEMA,
@@ -182,7 +182,7 @@ function flatcDecode(name: string, encoded: Uint8Array): string {
     '--raw-binary',
     '--defaults-json',
     '--root-type',
-    `Egregore.Wire.${name}`,
+    `Egregore.Protocol.${name}`,
     '-o',
     folder,
     SCHEMA,

@@ -5,7 +5,10 @@ import type { FieldType } from '../src/client/description';
 import { Takeover } from '../src/runtime/takeover';
 import * as wire from '../src/wire/messages';
 
-const SCHEMA = readFileSync(new URL('../../src/Protocol/egregore.fbs', import.meta.url), 'utf8').replace(/\/\/.*/g, '');
+const SCHEMA = readFileSync(new URL('../../src/Egregore.Protocol/egregore.fbs', import.meta.url), 'utf8').replace(
+  /\/\/.*/g,
+  '',
+);
 const ENUMS = new Map(Array.from(SCHEMA.matchAll(/enum (\w+) : (\w+)/g), ([, name, base]) => [name, base]));
 const MESSAGES = Object.entries({ ...wire, Takeover }).flatMap(([name, one]) =>
   'table' in one ? [{ name, table: one.table }] : [],

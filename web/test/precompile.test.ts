@@ -2,7 +2,9 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { exportLargeFunctions, precompile } from '../src/edge/precompile';
 
-const physics = new Uint8Array(readFileSync(new URL('../../kernels/physics/physics.wasm', import.meta.url)));
+const physics = new Uint8Array(
+  readFileSync(new URL('../../modules/Helpers/kernels/physics/physics.wasm', import.meta.url)),
+);
 const exportsOf = (bytes: BufferSource) => WebAssembly.Module.exports(new WebAssembly.Module(bytes));
 
 it("keeps a kernel's exports, and adds its large functions", () => {

@@ -1,4 +1,4 @@
-using Egregore.Authority.Identity;
+using Egregore.Server.Core.Identity;
 
 namespace Egregore.Accounts.Server;
 

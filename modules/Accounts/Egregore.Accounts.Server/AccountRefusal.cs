@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using Egregore.Authority.Identity;
+using Egregore.Server.Core.Identity;
 
 namespace Egregore.Accounts.Server;
 

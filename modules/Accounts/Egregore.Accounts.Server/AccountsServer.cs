@@ -2,8 +2,8 @@ using System.CommandLine;
 using Egregore.Accounts.Server.Api;
 using Egregore.Accounts.Server.SignIn;
 using Egregore.Accounts.Server.Storage;
-using Egregore.Authority.Identity;
 using Egregore.Server;
+using Egregore.Server.Core.Identity;
 
 namespace Egregore.Accounts.Server;
 

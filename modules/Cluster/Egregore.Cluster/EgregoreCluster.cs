@@ -1,11 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
-using Egregore.Authority.Identity;
-using Egregore.Authority.Shared;
 using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
 using Egregore.Cluster.Worlds;
 using Egregore.Server;
+using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Shared;
 using Egregore.Server.Nodes;
 using Egregore.World;
 using Microsoft.Extensions.DependencyInjection;

@@ -2,9 +2,9 @@ using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
 using Egregore.Content.Sharing;
+using Egregore.Protocol;
 using Egregore.Server;
 using Egregore.Server.Seams;
-using Egregore.Wire;
 using Egregore.World;
 using static Egregore.Content.ContentModule;
 

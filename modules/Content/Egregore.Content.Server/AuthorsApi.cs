@@ -1,5 +1,5 @@
+using Egregore.Protocol;
 using Egregore.Server;
-using Egregore.Wire;
 using static Egregore.Content.ContentModule;
 
 namespace Egregore.Content.Server;

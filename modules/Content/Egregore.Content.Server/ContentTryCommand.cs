@@ -2,10 +2,10 @@ using System.CommandLine;
 using System.Runtime.CompilerServices;
 using Egregore.Content.Kernels;
 using Egregore.Kernels.Work;
+using Egregore.Protocol;
 using Egregore.Sandbox;
 using Egregore.Sandbox.Wasm;
 using Egregore.Server;
-using Egregore.Wire;
 
 namespace Egregore.Content.Server;
 

@@ -1,5 +1,5 @@
 using System.Threading.RateLimiting;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content.Server;
 

@@ -1,4 +1,4 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Microsoft.Extensions.AI;
 
 namespace Egregore.Content.Server;

@@ -1,5 +1,5 @@
 using Egregore.Content.Words;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content;
 

@@ -2,7 +2,7 @@ using Egregore.Content.Sharing;
 using Egregore.Content.Sharing.Node;
 using Egregore.Content.Studio;
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content;
 

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 using Egregore.Content.Sharing;
 using Egregore.Content.Store;
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 [assembly: LoadOnDemand]
 

@@ -3,7 +3,7 @@ using Egregore.Content.Dialogs;
 using Egregore.Content.Quests;
 using Egregore.Content.Words;
 using Egregore.Language;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content;
 

@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
 using Egregore.Kernels.Work;
+using Egregore.Protocol;
 using Egregore.Server.Seams;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 
 namespace Egregore.Helpers;
 

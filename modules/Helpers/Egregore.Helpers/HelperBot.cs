@@ -3,10 +3,10 @@ using System.Threading.Channels;
 using Egregore.Client;
 using Egregore.Helpers.Lend;
 using Egregore.Kernels.Work;
+using Egregore.Protocol;
 using Egregore.Sandbox;
 using Egregore.Tasks;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 
 namespace Egregore.Helpers;
 
@@ -75,7 +75,7 @@ public sealed class HelperBot(string name)
     private static async Task PingAsync(LendSocket socket, CancellationToken stop)
     {
         do await Task.Delay(PingMs, stop);
-        while (socket.Send(Wire.Kind.Ping, new Ping()));
+        while (socket.Send(Protocol.Kind.Ping, new Ping()));
     }
 
     private async Task ReceiveAsync(
@@ -91,17 +91,17 @@ public sealed class HelperBot(string name)
             {
                 switch (kind)
                 {
-                    case Wire.Kind.HelperWelcome:
+                    case Protocol.Kind.HelperWelcome:
                         await kernels.PreloadAsync(LendSocket.Parse<HelperWelcome>(payload).Kernels);
                         foreach (var kernel in kernels.Held.ToArray())
                             Sandbox.Load(kernel, (await kernels.GetAsync(kernel)).Span);
                         stop.ThrowIfCancellationRequested();
-                        IsReady = socket.Send(Wire.Kind.WorkPark, new WorkPark { Slots = LeasesMax });
+                        IsReady = socket.Send(Protocol.Kind.WorkPark, new WorkPark { Slots = LeasesMax });
                         break;
-                    case Wire.Kind.WorkAssign:
+                    case Protocol.Kind.WorkAssign:
                         await tasks.WriteAsync(LendSocket.Parse<WorkAssign>(payload), stop);
                         break;
-                    case Wire.Kind.Refusal:
+                    case Protocol.Kind.Refusal:
                         throw new IOException(LendSocket.Parse<Refusal>(payload).Text);
                 }
             }
@@ -147,9 +147,9 @@ public sealed class HelperBot(string name)
             RunUs = (uint)took.TotalMicroseconds,
         };
         if (run.Fault != WorkFault.None)
-            socket.Send(Wire.Kind.WorkFailure, new WorkFailure { Lease = lease, Code = run.Fault });
+            socket.Send(Protocol.Kind.WorkFailure, new WorkFailure { Lease = lease, Code = run.Fault });
         else if (Kind != TestHelperKind.Silent)
-            socket.Send(Wire.Kind.WorkResult, result);
-        socket.Send(Wire.Kind.WorkPark, new WorkPark { Slots = 1 });
+            socket.Send(Protocol.Kind.WorkResult, result);
+        socket.Send(Protocol.Kind.WorkPark, new WorkPark { Slots = 1 });
     }
 }

@@ -1,11 +1,11 @@
 using System.Net;
 using System.Security.Cryptography;
 using Egregore.Kernels.Work;
+using Egregore.Protocol;
 using Egregore.Server.Access;
 using Egregore.Server.Sockets;
 using Egregore.Tasks;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 
 namespace Egregore.Helpers;
 

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.IO.Compression;
 using Egregore.Kernels.Work;
+using Egregore.Protocol;
 using Egregore.Sandbox;
 using Egregore.Tasks;
-using Egregore.Wire;
 
 namespace Egregore.Helpers;
 

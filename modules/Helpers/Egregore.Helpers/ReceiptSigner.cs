@@ -1,6 +1,6 @@
 using Egregore.Kernels.Work;
+using Egregore.Protocol;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 
 namespace Egregore.Helpers;
 

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Egregore.Kernels;
 using Egregore.Kernels.Work;
 using Egregore.Modules;
+using Egregore.Protocol;
 using Egregore.Sandbox;
 using Egregore.Server;
 using Egregore.Server.Hosting;
@@ -10,7 +11,6 @@ using Egregore.Server.Nodes;
 using Egregore.Server.Seams;
 using Egregore.Tasks;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 
 namespace Egregore.Helpers;
 

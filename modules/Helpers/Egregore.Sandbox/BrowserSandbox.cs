@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
 using Egregore.Kernels.Work;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Sandbox;
 

@@ -1,8 +1,8 @@
 using Egregore.Kernels.Work;
 using Egregore.Modules;
+using Egregore.Protocol;
 using Egregore.Sandbox;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 
 namespace Egregore.Tasks;
 

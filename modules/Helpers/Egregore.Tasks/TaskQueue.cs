@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Tasks;
 

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using Egregore.Effects;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
 namespace Egregore.Tasks;

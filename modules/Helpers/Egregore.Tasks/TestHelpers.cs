@@ -1,8 +1,8 @@
 using Egregore.Kernels.Work;
 using Egregore.Modules;
+using Egregore.Protocol;
 using Egregore.Sandbox;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 
 namespace Egregore.Tasks;
 
@@ -32,7 +32,7 @@ public sealed class TestHelper : IHelperLink
     {
         (_host, Kind) = (host, kind);
         _entry = host.Coordinator.Join(new HelperProfile(owner, Slots, tier), this, host.NowUs)!;
-        Send(Wire.Kind.WorkPark, new WorkPark { Slots = Slots }.ToArray());
+        Send(Protocol.Kind.WorkPark, new WorkPark { Slots = Slots }.ToArray());
     }
 
     /// <summary>How it answers from now on.</summary>
@@ -90,8 +90,8 @@ public sealed class TestHelper : IHelperLink
         };
         var (kind, payload) =
             run.Fault == WorkFault.None
-                ? (Wire.Kind.WorkResult, result.ToArray())
-                : (Wire.Kind.WorkFailure, failure.ToArray());
+                ? (Protocol.Kind.WorkResult, result.ToArray())
+                : (Protocol.Kind.WorkFailure, failure.ToArray());
         _host.After(RoundTripUs + result.RunUs, () => Send(kind, payload));
     }
 

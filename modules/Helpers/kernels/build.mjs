@@ -1,5 +1,5 @@
-// Compiles the standard kernels (AssemblyScript) and meters them: kernels/NAME/NAME.ts becomes kernels/NAME/NAME.wasm,
-// which every host runs, and kernels.json lists them all. kernels/examples is built for the arena.
+// Compiles the standard kernels (AssemblyScript) and meters them: modules/Helpers/kernels/NAME/NAME.ts becomes modules/Helpers/kernels/NAME/NAME.wasm,
+// which every host runs, and kernels.json lists them all. modules/Helpers/kernels/examples is built for the arena.
 //
 //   npm ci && node build.mjs             writes the files; the meter needs the .NET SDK
 //   node build.mjs --compile FOLDER      only compiles, to FOLDER/NAME.wasm; the tests meter these and
@@ -27,7 +27,7 @@ const KERNELS = {
   spoon: { pages: 1, pagesMax: 16, folder: 'examples' },
   'short-names': { pages: 1, pagesMax: 16, folder: 'examples' },
 };
-// kernels/physics has a build of its own.
+// modules/Helpers/kernels/physics has a build of its own.
 const PHYSICS_VERSION = 2;
 const folderOf = (name) => KERNELS[name]?.folder ?? name;
 
@@ -89,9 +89,9 @@ for (const name of Object.keys(KERNELS)) await compile(name, join(folder, `${nam
 if (!only) {
   const pairs = Object.keys(KERNELS).flatMap((name) => [
     join(folder, `${name}.wasm`),
-    join(here, folderOf(name) === 'examples' ? '../samples/VoxelArena/Kernels' : name, `${name}.wasm`),
+    join(here, folderOf(name) === 'examples' ? '../../../samples/VoxelArena/Kernels' : name, `${name}.wasm`),
   ]);
-  execFileSync('dotnet', ['run', join(here, 'meter.cs'), '--', ...pairs], { stdio: 'inherit' });
+  execFileSync('dotnet', ['run', join(here, '../../../build/meter-kernels.cs'), '--', ...pairs], { stdio: 'inherit' });
   rmSync(folder, { recursive: true });
   const list = [];
   for (const name of readdirSync(here).sort()) {

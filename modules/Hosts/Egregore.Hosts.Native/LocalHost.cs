@@ -1,8 +1,8 @@
 using System.Runtime.ExceptionServices;
 using System.Security.Cryptography;
 using Egregore.Client;
-using Egregore.Peer;
-using Egregore.Wire;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 
 namespace Egregore.Hosts;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Egregore.Client;
-using Egregore.Wire;
+using Egregore.Protocol;
 using static Egregore.Client.RoomChoice;
 
 namespace Egregore.Hosts;

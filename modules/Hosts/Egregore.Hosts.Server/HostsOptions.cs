@@ -1,5 +1,5 @@
 using System.ComponentModel.DataAnnotations;
-using Egregore.Authority;
+using Egregore.Server.Core;
 
 namespace Egregore.Hosts.Server;
 

@@ -1,7 +1,7 @@
-using Egregore.Authority.Routing;
+using Egregore.Protocol;
 using Egregore.Server;
+using Egregore.Server.Core.Routing;
 using Egregore.Server.Sockets;
-using Egregore.Wire;
 
 namespace Egregore.Hosts.Server;
 

@@ -1,8 +1,8 @@
 using System.Text;
-using Egregore.Authority.Identity;
+using Egregore.Protocol;
 using Egregore.Server;
+using Egregore.Server.Core.Identity;
 using Egregore.Server.Sockets;
-using Egregore.Wire;
 
 namespace Egregore.Hosts.Server;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices.JavaScript;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Hosts.Worker;
 

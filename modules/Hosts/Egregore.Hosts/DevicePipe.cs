@@ -1,5 +1,5 @@
-using Egregore.Authority.Routing;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Routing;
 
 namespace Egregore.Hosts;
 

@@ -1,7 +1,7 @@
 using System.Text;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Shared;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Shared;
 
 namespace Egregore.Hosts;
 

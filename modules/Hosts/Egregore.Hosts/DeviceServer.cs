@@ -1,4 +1,4 @@
-using Egregore.Authority;
+using Egregore.Server.Core;
 using Egregore.World;
 using Egregore.World.Journal;
 using Microsoft.Extensions.Logging;

@@ -1,5 +1,5 @@
-using Egregore.Authority;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 

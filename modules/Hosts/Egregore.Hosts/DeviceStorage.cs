@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using Egregore.Authority;
-using Egregore.Authority.Shared;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Shared;
 
 namespace Egregore.Hosts;
 

@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
 using Egregore.Kernels.Work;
 using Egregore.Modules;
+using Egregore.Protocol;
 using Egregore.Tasks;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 
 namespace Egregore.Npcs.Server;
 

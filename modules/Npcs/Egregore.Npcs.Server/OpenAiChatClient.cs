@@ -3,11 +3,11 @@ using System.ClientModel.Primitives;
 using Microsoft.Extensions.AI;
 using OpenAI;
 
-namespace Egregore.Modules;
+namespace Egregore;
 
 /// <summary>A client for any server with OpenAI's chat completions, such as Ollama, llama.cpp or vLLM.</summary>
 /// <remarks>
-/// It never retries, because its callers count requests. The content and NPC modules each compile this file.
+/// It never retries, because its callers count requests. The content module compiles this file too.
 /// </remarks>
 /// <param name="address">Without <c>chat/completions</c>, such as <c>http://localhost:11434/v1</c>.</param>
 /// <param name="model">The model's name at that address.</param>

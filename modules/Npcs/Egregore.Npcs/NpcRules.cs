@@ -1,4 +1,4 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using static Egregore.Npcs.NpcsModule;
 
 namespace Egregore.Npcs;

@@ -84,7 +84,7 @@ public sealed class PaymentsServer : ServerModule
         public Task CallAsync(ReducerCall call) => services.GetRequiredService<EgregoreWorlds>().CallAsync(call);
 
         public IReadOnlyList<TRow> Rows<TRow>()
-            where TRow : class, Wire.IFlatTable<TRow> =>
+            where TRow : class, Protocol.IFlatTable<TRow> =>
             services.GetRequiredService<EgregoreWorlds>().ReadShared(db => db.Rows<TRow>());
     }
 }

@@ -1,9 +1,9 @@
 using Egregore.Kernels.Rays;
 using Egregore.Kernels.Work;
 using Egregore.Modules;
+using Egregore.Protocol;
 using Egregore.Tasks;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 
 namespace Egregore.Photos.Server;
 

@@ -3,10 +3,10 @@ using Egregore.Kernels;
 using Egregore.Kernels.Rays;
 using Egregore.Kernels.Work;
 using Egregore.Modules;
+using Egregore.Protocol;
 using Egregore.Tasks;
 using Egregore.Tasks.Work;
 using Egregore.Voxels;
-using Egregore.Wire;
 
 namespace Egregore.Photos.Server;
 

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Egregore.Modules;
+using Egregore.Protocol;
 using Egregore.Tasks;
-using Egregore.Wire;
 
 namespace Egregore.Photos.Server;
 

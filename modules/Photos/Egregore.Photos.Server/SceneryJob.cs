@@ -1,6 +1,6 @@
 using System.IO.Compression;
+using Egregore.Protocol;
 using Egregore.Tasks;
-using Egregore.Wire;
 
 namespace Egregore.Photos.Server;
 

@@ -1,6 +1,6 @@
 using System.Numerics;
 using Egregore.Physics.Journal;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
 namespace Egregore.Physics.Server;

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.Numerics;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
 namespace Egregore.Physics;

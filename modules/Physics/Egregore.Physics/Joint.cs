@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Numerics;
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
 namespace Egregore.Physics;

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
-using Egregore.Wire;
+using Egregore.Protocol;
 using static Egregore.SharedState.SharedStateClient;
 
 namespace Egregore.SharedState;

@@ -1,4 +1,4 @@
-// Nothing runs until the page calls an export of Egregore.Tab.
+// Nothing runs until the page calls an export of Egregore.Browser.
 internal static class Program
 {
     private static void Main() { }

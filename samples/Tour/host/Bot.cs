@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
 using Egregore.Client;
-using Egregore.Peer;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 using Egregore.WebRtc;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
 

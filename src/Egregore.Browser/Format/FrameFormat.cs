@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
-using Egregore.Peer;
-using Egregore.Wire;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 
 // The one definition of what a frame sends to the page. web/generate.mjs writes the page's readers from this file. A
 // record's body starts with the struct named here, packed and little-endian. Texts are UTF-8.
-namespace Egregore.Tab.Format;
+namespace Egregore.Browser.Format;
 
 internal enum RecordType : byte
 {

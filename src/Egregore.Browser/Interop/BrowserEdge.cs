@@ -2,14 +2,14 @@ using System.Buffers.Binary;
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
 using System.Text;
-using Egregore.Peer;
-using Egregore.Wire;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 
-namespace Egregore.Browser;
+namespace Egregore.Browser.Interop;
 
 /// <summary>
 /// Gives a client core the browser's RTCPeerConnection, WebCrypto, WebAssembly and storage. A subclass connects it to
-/// the server. This folder is compiled into both Egregore.Tab and Egregore.Client.
+/// the server. This folder is compiled into both Egregore.Browser and Egregore.Client.
 /// </summary>
 [SupportedOSPlatform("browser")]
 internal abstract class BrowserEdge : IClientCoreHost

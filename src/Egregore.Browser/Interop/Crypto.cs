@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
 
-namespace Egregore.Browser;
+namespace Egregore.Browser.Interop;
 
 /// <summary>web/src/edge/crypto.ts: the tab's key pair, in WebCrypto.</summary>
 [SupportedOSPlatform("browser")]

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
 
-namespace Egregore.Browser;
+namespace Egregore.Browser.Interop;
 
 /// <summary>web/src/edge/kernel.ts: runs kernels in the tab's own thread.</summary>
 [SupportedOSPlatform("browser")]

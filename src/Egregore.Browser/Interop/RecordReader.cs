@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Egregore.Browser;
+namespace Egregore.Browser.Interop;
 
 /// <summary>
 /// Reads the records that web/src/edge/queue.ts has packed, each <c>[u16 source][u8 type][u8 0][u32 length][length

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Egregore.Browser;
+namespace Egregore.Browser.Interop;
 
 /// <summary>Packs records as <see cref="RecordReader"/> reads them.</summary>
 internal class RecordWriter

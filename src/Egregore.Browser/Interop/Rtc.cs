@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
 
-namespace Egregore.Browser;
+namespace Egregore.Browser.Interop;
 
 /// <summary>web/src/edge/rtc.ts: direct links, each named by an index while it lives.</summary>
 [SupportedOSPlatform("browser")]

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
 
-namespace Egregore.Browser;
+namespace Egregore.Browser.Interop;
 
 /// <summary>web/src/runtime/store.ts: what the browser stores for this tab's player.</summary>
 [SupportedOSPlatform("browser")]

@@ -1,6 +1,6 @@
 using System.Reflection;
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Cli.Bots;
 

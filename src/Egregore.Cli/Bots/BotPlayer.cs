@@ -1,7 +1,7 @@
 using Egregore.Client;
+using Egregore.Client.Core;
 using Egregore.Modules;
-using Egregore.Peer;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Journal;
 

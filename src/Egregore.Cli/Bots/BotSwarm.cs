@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Egregore.Client;
 using Egregore.Modules;
+using Egregore.Protocol;
 using Egregore.WebRtc;
-using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Cli.Bots;

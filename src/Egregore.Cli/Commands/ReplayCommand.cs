@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
-using Egregore.Peer;
+using Egregore.Client.Core;
 using Egregore.Server;
 using Egregore.Server.Sqlite;
 using Egregore.World;

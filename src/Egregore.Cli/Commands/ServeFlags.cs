@@ -1,6 +1,6 @@
-using Egregore.Authority.Replication;
 using Egregore.Server;
 using Egregore.Server.Access;
+using Egregore.Server.Core.Replication;
 
 namespace Egregore.Cli.Commands;
 

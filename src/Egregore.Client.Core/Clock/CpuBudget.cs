@@ -1,6 +1,6 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>Decides how much a client predicts, from the time that the engine takes on its device.</summary>
 /// <remarks>

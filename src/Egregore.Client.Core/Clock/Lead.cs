@@ -1,4 +1,4 @@
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// The clock by which a client predicts. It runs ahead of the server's, so that each input arrives just before its

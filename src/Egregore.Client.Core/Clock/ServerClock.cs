@@ -1,4 +1,4 @@
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// The client's estimate of the server's time, for drawing. Each ping corrects the estimate; this clock follows by

@@ -1,9 +1,9 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Immunity;
 using Egregore.World.Rollback;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>What a client gains from one peer's direct inputs.</summary>
 public enum ExchangeState : byte

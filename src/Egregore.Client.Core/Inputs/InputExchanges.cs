@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
-using Egregore.Peer.Mesh;
-using Egregore.Wire;
+using Egregore.Client.Core.Mesh;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Immunity;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// Sends the player's inputs to its linked neighbours, and passes each neighbour's inputs to its

@@ -1,7 +1,7 @@
 using Egregore.World;
 using Egregore.World.Replication;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>Compares an input with the one in a snapshot's state, as far as the state's compression shows it.</summary>
 internal sealed class InputMatcher(IMotion motion)

@@ -1,6 +1,6 @@
 using Egregore.World;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>The newest inputs that one peer has sent over its direct link.</summary>
 internal sealed class InputStream(IMotion motion)

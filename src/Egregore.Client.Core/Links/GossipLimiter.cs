@@ -1,6 +1,6 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// The rate limits of one gossip topic, per origin and in total. An origin over its limit is muted for a while: its

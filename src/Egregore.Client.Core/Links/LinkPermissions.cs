@@ -1,7 +1,7 @@
-using Egregore.Peer.Mesh;
-using Egregore.Wire;
+using Egregore.Client.Core.Mesh;
+using Egregore.Protocol;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// Decides which players may learn this client's IP address, which every offer and every answer reveals: players that
@@ -66,7 +66,7 @@ internal sealed class LinkPermissions(
     }
 
     /// <summary>The server has drawn these players for this client, or this client for them.</summary>
-    public void OnIntroductions(Wire.Neighbours drawn)
+    public void OnIntroductions(Protocol.Neighbours drawn)
     {
         foreach (var one in drawn.Peers)
         {

@@ -1,7 +1,7 @@
-using Egregore.Peer.Mesh;
-using Egregore.Wire;
+using Egregore.Client.Core.Mesh;
+using Egregore.Protocol;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>Dispatches each message from a peer to the part of the client that handles it.</summary>
 internal sealed class PeerMessages(ClientContext context, InputExchanges exchanges, ClientModules modules, Chat chat)

@@ -1,9 +1,9 @@
-using Egregore.Peer.Mesh;
-using Egregore.Wire;
+using Egregore.Client.Core.Mesh;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Rollback;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// The client's links to other players, in a game that uses the mesh. It hosts the <see cref="MeshNode"/>, and carries
@@ -82,7 +82,7 @@ internal sealed class PeerNetwork : IMeshHost
     }
 
     /// <summary>The server has named a player that has come into range.</summary>
-    public void OnIntroduced(Wire.Neighbour player)
+    public void OnIntroduced(Protocol.Neighbour player)
     {
         Signalling.OnIntroduced(player.Peer);
         Permissions.Introduce(player.Peer, player.RefusesLinks);

@@ -1,7 +1,7 @@
-using Egregore.Peer.Mesh;
-using Egregore.Wire;
+using Egregore.Client.Core.Mesh;
+using Egregore.Protocol;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>Links relayed through the server, for peers without a direct link.</summary>
 internal sealed class ServerRelay(

@@ -1,4 +1,4 @@
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>How a WebRTC signal has reached this client.</summary>
 internal enum SignalRoute

@@ -1,7 +1,7 @@
-using Egregore.Peer.Mesh;
-using Egregore.Wire;
+using Egregore.Client.Core.Mesh;
+using Egregore.Protocol;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>Opens and closes direct links, by WebRTC's offers and answers.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Egregore.Peer.Mesh;
+namespace Egregore.Client.Core.Mesh;
 
 /// <summary>How a link reaches its peer.</summary>
 public enum LinkKind : byte
@@ -26,10 +26,10 @@ public enum GossipTopic : byte
     /// <summary>Chat while the server is down, in UTF-8.</summary>
     Chat = 1,
 
-    /// <summary>A <see cref="Wire.ContentShare"/> of a client module.</summary>
+    /// <summary>A <see cref="Protocol.ContentShare"/> of a client module.</summary>
     Module = 2,
 
-    /// <summary>The origin's <see cref="Wire.PeerJoin"/>. The node publishes it when its first link is open.</summary>
+    /// <summary>The origin's <see cref="Protocol.PeerJoin"/>. The node publishes it when its first link is open.</summary>
     Join = 20,
 }
 

@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Peer.Mesh;
+namespace Egregore.Client.Core.Mesh;
 
 /// <summary>Spreads signed messages to all members, by flooding.</summary>
 /// <remarks>

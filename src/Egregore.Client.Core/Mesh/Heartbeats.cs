@@ -1,6 +1,6 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Peer.Mesh;
+namespace Egregore.Client.Core.Mesh;
 
 /// <summary>Keeps links alive, measures their round trips, and introduces a node's neighbours to each other.</summary>
 /// <remarks>

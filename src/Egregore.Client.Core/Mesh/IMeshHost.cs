@@ -1,6 +1,6 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Peer.Mesh;
+namespace Egregore.Client.Core.Mesh;
 
 /// <summary>
 /// Supplies a <see cref="MeshNode"/> with time, keys and links, and receives its messages. The node calls it only from

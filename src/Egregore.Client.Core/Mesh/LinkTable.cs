@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Peer.Mesh;
+namespace Egregore.Client.Core.Mesh;
 
 /// <summary>A node's open links. It encodes and sends the node's envelopes.</summary>
 internal sealed class LinkTable(IMeshHost host, MeshStats stats)

@@ -1,6 +1,6 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Peer.Mesh;
+namespace Egregore.Client.Core.Mesh;
 
 internal enum DialState : byte
 {

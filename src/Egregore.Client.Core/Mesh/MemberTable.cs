@@ -1,6 +1,6 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Peer.Mesh;
+namespace Egregore.Client.Core.Mesh;
 
 /// <summary>The members that a node knows, at most <see cref="MeshNode.MembersMax"/>.</summary>
 internal sealed class MemberTable(IMeshHost host)

@@ -1,6 +1,6 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Peer.Mesh;
+namespace Egregore.Client.Core.Mesh;
 
 /// <summary>
 /// One peer's part of the mesh. It opens and closes links, checks what they bring, and dispatches it to gossip, the

@@ -1,4 +1,4 @@
-namespace Egregore.Peer.Mesh;
+namespace Egregore.Client.Core.Mesh;
 
 /// <summary>A peer's position, in 1/256 unit. Peers can send any value, so distances never overflow.</summary>
 public readonly record struct MeshPosition(int X, int Y, int Z)

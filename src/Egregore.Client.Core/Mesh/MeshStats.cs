@@ -1,4 +1,4 @@
-namespace Egregore.Peer.Mesh;
+namespace Egregore.Client.Core.Mesh;
 
 /// <summary>A node's counters since its creation.</summary>
 public sealed class MeshStats

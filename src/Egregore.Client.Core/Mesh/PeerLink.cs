@@ -1,6 +1,6 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Peer.Mesh;
+namespace Egregore.Client.Core.Mesh;
 
 /// <summary>An open link to a peer: a direct one, a relay through the server, or both.</summary>
 public sealed class PeerLink

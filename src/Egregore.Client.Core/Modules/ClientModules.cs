@@ -1,9 +1,9 @@
 using System.Text;
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// Runs the client parts of a game's modules, and carries modules' messages: between the same module on different

@@ -1,10 +1,10 @@
 using System.Text;
+using Egregore.Client.Core.Mesh;
 using Egregore.Modules;
-using Egregore.Peer.Mesh;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>The client core, as one <see cref="ClientModule"/> sees it.</summary>
 internal sealed class ModuleHost(

@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Client;
 using Egregore.World.Replication;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// The client's side of interest management: the players that the server has declared relevant, and their snapshots.
@@ -61,7 +61,7 @@ internal sealed class Interest(
     }
 
     /// <summary>Applies the server's list of players who have come into range or left it.</summary>
-    public void OnNeighbours(Wire.Neighbours near)
+    public void OnNeighbours(Protocol.Neighbours near)
     {
         foreach (var handle in near.Left)
         {

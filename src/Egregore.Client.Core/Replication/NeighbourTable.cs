@@ -1,6 +1,6 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>The players near this client, and the players who were removed for cheating.</summary>
 internal sealed class NeighbourTable(ClientContext context)

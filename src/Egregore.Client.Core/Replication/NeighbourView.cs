@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>Decides at which time each neighbour is drawn, and reports those times for lag compensation.</summary>
 internal sealed class NeighbourView(

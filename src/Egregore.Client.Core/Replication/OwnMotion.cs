@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Client;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// A local seat's clock and input. It decides which ticks are due and when their inputs are final, has them predicted,

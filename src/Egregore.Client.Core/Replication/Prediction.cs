@@ -1,8 +1,8 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Client;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>A local seat, and which of its inputs are final. The parts that send inputs read it.</summary>
 internal sealed class Prediction(PeerId id, IMotion motion)

@@ -1,6 +1,6 @@
 using Egregore.World;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>Where a player is drawn, in 1/256 unit, with fractions.</summary>
 public readonly record struct ShownPosition(double X, double Y, double Z)

@@ -1,8 +1,8 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Client;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// Interpolates the smoothed fields of a client's rows. Pages do the same in <c>web/src/client/smooth.ts</c>.

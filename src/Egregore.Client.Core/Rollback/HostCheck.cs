@@ -1,7 +1,7 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World.Rollback;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>What a client has noticed about the host of a rollback room. It cannot prove it to others.</summary>
 public enum HostWarning : byte

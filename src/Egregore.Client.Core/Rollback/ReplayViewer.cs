@@ -1,9 +1,9 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Client;
 using Egregore.World.Rollback;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// Plays a <see cref="ReplayFile"/> on tables of its own, by running the game's rules on the recorded inputs. A seek

@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Replication;
 using Egregore.World.Rollback;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// The client's side of a rollback room. It feeds a <see cref="Replica"/> with the player's inputs, those from direct

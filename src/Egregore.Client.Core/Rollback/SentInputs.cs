@@ -1,4 +1,4 @@
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>The inputs that a seat has sent, for as long as an honest server may still run them.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>The state of a client's connection to the server.</summary>
 public enum ConnectionState : byte

@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World.Replication;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>
 /// The unreliable data channel to the server, for inputs, snapshots and rows. To the host, it is a direct link to the

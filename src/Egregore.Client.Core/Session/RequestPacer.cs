@@ -1,6 +1,6 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>Keeps reducer calls and module messages within the limits in the Welcome message.</summary>
 internal sealed class RequestPacer(ClientContext context, ServerSession server)

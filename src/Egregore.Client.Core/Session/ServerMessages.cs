@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Text;
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>Verifies the server's messages, and dispatches each to the part of the client that handles it.</summary>
 /// <remarks>Nearly every part gets messages, so this is the only one that knows the whole client core.</remarks>

@@ -1,7 +1,7 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
-namespace Egregore.Peer;
+namespace Egregore.Client.Core;
 
 /// <summary>The session with the server: hello, welcome, resumption, refusals, pings and the clock offset.</summary>
 internal sealed class ServerSession(ClientContext context, Prediction prediction, string name)

@@ -111,10 +111,10 @@ public static class DeterministicMath
     /// Returns a number as it is, and any NaN as one with its sign bit set. Use it before reading a sign or bits, as
     /// <c>CopySign</c> and <c>BitConverter</c> do, because processors compute different NaNs.
     /// </summary>
-    public static double Canonical(double x) => Wire.FlatWriter.Canonical(x);
+    public static double Canonical(double x) => Protocol.FlatWriter.Canonical(x);
 
     /// <inheritdoc cref="Canonical(double)"/>
-    public static float Canonical(float x) => Wire.FlatWriter.Canonical(x);
+    public static float Canonical(float x) => Protocol.FlatWriter.Canonical(x);
 
     /// <summary>The sine of an angle plus some quarter turns.</summary>
     private static double Sin(double x, int quarterTurns)

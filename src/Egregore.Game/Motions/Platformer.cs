@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using static Egregore.MotionEffects;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
 namespace Egregore;

@@ -31,7 +31,7 @@ internal static class DeclaredStruct
             {
                 { Declaration: StructDeclaration inner } => Read(inner, bytes, at),
                 { Scalar.IsBool: true } => $"{bytes}[{at}] != 0",
-                _ => $"global::Egregore.Wire.FlatReader.Read<{field.Type.CSharp}>({bytes}.Slice({at}))",
+                _ => $"global::Egregore.Protocol.FlatReader.Read<{field.Type.CSharp}>({bytes}.Slice({at}))",
             };
         });
         return CodeWriter.Fill(type.Form!.Factory, [.. fields]);

@@ -8,7 +8,7 @@ namespace Egregore.Generator.Emit;
 /// </summary>
 internal static class DeclaredTableEmitter
 {
-    private const string Wire = "global::Egregore.Wire.";
+    private const string Wire = "global::Egregore.Protocol.";
     private const string Values = "global::Egregore.World.FlatValues.";
     private const string Bytes = "global::System.ReadOnlySpan<byte>";
 

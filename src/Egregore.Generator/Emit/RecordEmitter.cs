@@ -5,7 +5,7 @@ namespace Egregore.Generator.Emit;
 /// <summary>Writes a table's object form: properties, equality, schema, reading and writing.</summary>
 internal static class RecordEmitter
 {
-    private const string Wire = "global::Egregore.Wire.";
+    private const string Wire = "global::Egregore.Protocol.";
     private const string Bytes = "global::System.ReadOnlySpan<byte>";
     private const string Immutable = "global::System.Collections.Immutable.ImmutableArray";
 
@@ -79,7 +79,7 @@ internal static class RecordEmitter
     {
         code.Line("/// <inheritdoc/>");
         code.Line($"public static {Wire}TableSchema Schema {{ get; }} = new(");
-        code.Line($"    {CodeWriter.Quote(table.FullName)},");
+        code.Line($"    {CodeWriter.Quote(table.StoredName)},");
         code.Line("    [");
         foreach (var field in table.Fields)
         {

@@ -37,15 +37,15 @@ internal static class SchemaHash
         switch (declaration)
         {
             case TableDeclaration table:
-                text.Append("table ").Append(table.FullName).Append('\n');
+                text.Append("table ").Append(table.StoredName).Append('\n');
                 fields = table.Fields;
                 break;
             case StructDeclaration value:
-                text.Append("struct ").Append(value.FullName).Append('\n');
+                text.Append("struct ").Append(value.StoredName).Append('\n');
                 fields = value.Fields;
                 break;
             case EnumDeclaration value:
-                text.Append("enum ").Append(value.FullName).Append(':').Append(value.Underlying.Name).Append('\n');
+                text.Append("enum ").Append(value.StoredName).Append(':').Append(value.Underlying.Name).Append('\n');
                 break;
         }
         foreach (var field in fields)

@@ -12,7 +12,7 @@ internal static class SchemaLayout
     {
         var hasTypes = table.Fields.Exists(field => DeclarationOf(field) is not null);
         if (
-            table.Namespace == "Egregore.Wire"
+            table.Namespace == "Egregore.Protocol"
             || !(hasTypes || table.Fields.Exists(field => field.IsKey || field.RenamedFrom.Length > 0))
         )
         {
@@ -40,7 +40,7 @@ internal static class SchemaLayout
         {
             case EnumDeclaration values:
                 var kind = values.IsFlags || values.HasFlagsAttribute ? "flags" : "enum";
-                text.Append($"{kind}|{values.FullName}|{values.Underlying.Name};");
+                text.Append($"{kind}|{values.StoredName}|{values.Underlying.Name};");
                 foreach (var value in values.Values)
                 {
                     var number = value.Value.ToString(CultureInfo.InvariantCulture);
@@ -50,7 +50,7 @@ internal static class SchemaLayout
             default:
                 var table = declaration as TableDeclaration;
                 var fields = table?.Fields ?? ((StructDeclaration)declaration).Fields;
-                text.Append($"{(table is null ? "struct" : "table")}|{declaration.FullName}|{table?.Form?.Note};");
+                text.Append($"{(table is null ? "struct" : "table")}|{declaration.StoredName}|{table?.Form?.Note};");
                 for (var i = 0; i < fields.Count; i++)
                 {
                     var field = fields[i];

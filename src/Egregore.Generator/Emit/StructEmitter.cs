@@ -57,7 +57,7 @@ internal static class StructEmitter
         code.Hide();
         code.Line(
             $"public static {declaration.CSharp} Read({ByteSpan} source) => "
-                + $"global::Egregore.Wire.FlatReader.Read<{declaration.CSharp}>(source);"
+                + $"global::Egregore.Protocol.FlatReader.Read<{declaration.CSharp}>(source);"
         );
         code.Line();
         code.Line("/// <summary>Writes <see cref=\"SizeBytes\"/> bytes; padding is zero.</summary>");

@@ -51,7 +51,7 @@ internal static class UnionEmitter
         code.Close();
         code.Line();
         code.Line("/// <summary>Writes the member and returns its position.</summary>");
-        code.Open("internal int WriteTable(ref global::Egregore.Wire.FlatWriter writer)");
+        code.Open("internal int WriteTable(ref global::Egregore.Protocol.FlatWriter writer)");
         Switch(
             code,
             union,
@@ -128,7 +128,7 @@ internal static class UnionEmitter
             code.Line("    break;");
         }
         code.Line("default:");
-        code.Line("    error = global::Egregore.Wire.VerifyError.UnknownUnionType;");
+        code.Line("    error = global::Egregore.Protocol.VerifyError.UnknownUnionType;");
         code.Line("    break;");
         code.Close();
         code.Close();

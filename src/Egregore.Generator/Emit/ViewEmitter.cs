@@ -5,7 +5,7 @@ namespace Egregore.Generator.Emit;
 /// <summary>Writes a table's zero-copy reader and its verifier.</summary>
 internal static class ViewEmitter
 {
-    private const string Wire = "global::Egregore.Wire.";
+    private const string Wire = "global::Egregore.Protocol.";
     private const string Bytes = "global::System.ReadOnlySpan<byte>";
     private const string Error = Wire + "VerifyError";
 

@@ -7,7 +7,7 @@ namespace Egregore.Generator.Emit;
 /// </summary>
 internal static class WriteEmitter
 {
-    private const string Wire = "global::Egregore.Wire.";
+    private const string Wire = "global::Egregore.Protocol.";
 
     public static void Emit(CodeWriter code, TableDeclaration table, List<Field> fields)
     {

@@ -37,7 +37,7 @@ internal static partial class GameEmitter
         code.Line($"[{Sdk}ServerOnly]");
         code.Line($"internal static {Sdk}Tasks.TaskCallback<{effect.ResultType}> {call.Method}({parameters}) =>");
         code.Line(
-            $"    new({CodeWriter.Quote(call.Name)}, {Sdk}Wire.FlatTable.ToArray(new {call.Arguments}({values})));"
+            $"    new({CodeWriter.Quote(call.Name)}, {Sdk}Protocol.FlatTable.ToArray(new {call.Arguments}({values})));"
         );
         code.Line();
         EmitArguments(code, table, call.Parameters);
@@ -70,7 +70,7 @@ internal static partial class GameEmitter
             var run = $"await @{effect.Call.Method}(ctx{arguments})";
             var (body, result) = effect.Result is { } table
                 ? (
-                    $"{Sdk}Wire.FlatTable.ToArray(new Calls.{table}({run}))",
+                    $"{Sdk}Protocol.FlatTable.ToArray(new Calls.{table}({run}))",
                     $", {Definition}.Read<Calls.{table}>(result).Value"
                 )
                 : ($"{{ {run}; return null; }}", "");

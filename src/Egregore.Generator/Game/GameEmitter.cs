@@ -341,7 +341,7 @@ internal static partial class GameEmitter
         );
         code.Line(
             $"    new {Sdk}ReducerCall({CodeWriter.Quote(reducer.Name)}, "
-                + $"global::Egregore.Wire.FlatTable.ToArray(new {reducer.Arguments}({values}))){home}{returning};"
+                + $"global::Egregore.Protocol.FlatTable.ToArray(new {reducer.Arguments}({values}))){home}{returning};"
         );
         code.Line();
         EmitArguments(code, table, reducer.Parameters);
@@ -373,7 +373,7 @@ internal static partial class GameEmitter
     /// </summary>
     private static void EmitStub(CodeWriter code, string record, string type)
     {
-        const string Wire = "global::Egregore.Wire.";
+        const string Wire = "global::Egregore.Protocol.";
         const string Bytes = "global::System.ReadOnlySpan<byte> buffer";
         var owner = $"{Wire}IFlatTable<{type}>";
         var read = $"static {Wire}VerifyError {owner}.TryRead({Bytes}";

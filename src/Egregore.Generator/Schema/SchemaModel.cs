@@ -49,14 +49,27 @@ internal abstract class Declaration
 
     public string FullName => Namespace.Length == 0 ? Name : Namespace + "." + Name;
 
+    /// <summary>
+    /// The name in schema hashes and in stored layouts. Journals outlive the names of the engine's projects, so it has
+    /// the namespace under which a type was first stored.
+    /// </summary>
+    public string StoredName =>
+        Namespace switch
+        {
+            "Egregore.Protocol" => "Egregore.Wire." + Name,
+            "Egregore.Server.Core.Sessions" => "Egregore.Authority.Sessions." + Name,
+            "Egregore.Server.Core.Zones" => "Egregore.Authority.Zones." + Name,
+            _ => FullName,
+        };
+
     /// <summary>The schema's namespace, except for the one type of the protocol that games use.</summary>
-    public string CSharpNamespace => FullName == "Egregore.Wire.PeerId" ? "Egregore" : Namespace;
+    public string CSharpNamespace => FullName == "Egregore.Protocol.PeerId" ? "Egregore" : Namespace;
 
     /// <summary>Whether its schema declares the attribute <c>public</c>, and it lacks that attribute.</summary>
     public bool IsInternal { get; set; }
 
     /// <summary>Whether only the engine uses it, although games refer to its assembly.</summary>
-    public bool IsHidden => CSharpNamespace == "Egregore.Wire";
+    public bool IsHidden => CSharpNamespace == "Egregore.Protocol";
 
     /// <summary>The name of the type in C#, assigned when the schema is resolved.</summary>
     public string TypeName { get; set; } = "";
@@ -257,7 +270,7 @@ internal sealed class TypeReference
             TypeKind.Scalar => Scalar!.Name,
             TypeKind.Text => "string",
             TypeKind.Vector => "[" + Element!.Text + "]",
-            _ => Declaration!.FullName,
+            _ => Declaration!.StoredName,
         };
 }
 

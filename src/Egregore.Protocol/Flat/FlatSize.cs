@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Text;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 /// <summary>
 /// Upper bounds on the sizes of a FlatBuffer's parts, alignment included; generated <c>SizeMax</c> adds them up.

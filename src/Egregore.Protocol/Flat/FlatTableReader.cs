@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 /// <summary>
 /// One table in a verified buffer; the generated views are typed wrappers around it. The default value is a table
@@ -148,7 +148,7 @@ public static class FlatReader
         if (!BitConverter.IsLittleEndian)
         {
             throw new PlatformNotSupportedException(
-                "Egregore.Wire reads structs in place and requires a little-endian processor"
+                "Egregore.Protocol reads structs in place and requires a little-endian processor"
             );
         }
         return MemoryMarshal.Read<T>(source);

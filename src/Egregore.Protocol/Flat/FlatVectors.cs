@@ -4,7 +4,7 @@ using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Text;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 /// <summary>A vector of scalars, enums or structs, in place.</summary>
 /// <typeparam name="T">A blittable type with FlatBuffers' layout.</typeparam>

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 /// <summary>The object form of a generated table, for rows, arguments, and messages outside of hot paths.</summary>
 /// <typeparam name="TSelf">The record itself.</typeparam>
@@ -59,7 +59,7 @@ public sealed record TableSchema(string Name, ImmutableArray<FieldSchema> Fields
 /// <param name="Id">Its slot in the vtable; never reused.</param>
 /// <param name="Name">As in the schema.</param>
 /// <param name="Type">As in the schema with full names: <c>ulong</c>, <c>[ubyte]</c>,
-/// <c>Egregore.Wire.PeerId</c>.</param>
+/// <c>Egregore.Protocol.PeerId</c>.</param>
 /// <param name="Default">As in the schema; empty when it names none, <c>null</c> for an optional scalar.</param>
 /// <param name="Required">Whether a buffer without it is refused.</param>
 /// <param name="Deprecated">Whether it keeps its slot but is neither read nor written.</param>

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 /// <summary>
 /// Why a buffer was refused before any of its fields was read. Only <see cref="None"/> means that reading is safe.

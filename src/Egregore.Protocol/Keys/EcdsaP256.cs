@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 /// <summary>
 /// A peer's key pair on hosts with System.Security.Cryptography: ECDSA over P-256 with SHA-256, public keys as raw

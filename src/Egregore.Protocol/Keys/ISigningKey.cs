@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 /// <summary>
 /// A server's key, in the formats of <see cref="EcdsaP256"/>. A browser supplies its own, since .NET has no ECDSA

@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 /// <summary>
 /// Checks signatures of <see cref="EcdsaP256"/> and caches recent public keys: a neighbour signs every second or

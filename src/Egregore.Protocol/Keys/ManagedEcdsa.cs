@@ -7,7 +7,7 @@ using Org.BouncyCastle.Math;
 using Org.BouncyCastle.Security;
 using Org.BouncyCastle.Utilities;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 /// <summary>ECDSA over P-256 by BouncyCastle, for systems that lack the curve, such as Wine.</summary>
 /// <remarks>Native hosts supply BouncyCastle, through Egregore.WebRtc. Browsers never load it.</remarks>

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Egregore.Wire;
+namespace Egregore.Protocol;
 
 /// <summary>
 /// The public key that travels with a player's signature. It is the device's raw P-256 point if the player's id is the

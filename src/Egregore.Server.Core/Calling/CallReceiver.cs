@@ -1,7 +1,7 @@
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
 
-namespace Egregore.Authority.Calling;
+namespace Egregore.Server.Core.Calling;
 
 /// <summary>Decides what a client's call waits for: the rest of its arguments, its tick, or nothing.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

@@ -1,15 +1,15 @@
-using Egregore.Authority.Faults;
-using Egregore.Authority.Identity;
-using Egregore.Authority.Inputs;
-using Egregore.Authority.Leaving;
-using Egregore.Authority.Loop;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Shared;
-using Egregore.Authority.Zones;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Faults;
+using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Inputs;
+using Egregore.Server.Core.Leaving;
+using Egregore.Server.Core.Loop;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Shared;
+using Egregore.Server.Core.Zones;
 using Egregore.World;
 
-namespace Egregore.Authority.Calling;
+namespace Egregore.Server.Core.Calling;
 
 /// <summary>
 /// Runs or refuses players' reducer calls, in the order of each session. A player who is moving to another zone gets

@@ -1,12 +1,12 @@
 using System.Buffers;
-using Egregore.Authority.Faults;
-using Egregore.Authority.Inputs;
-using Egregore.Authority.Rollback;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Faults;
+using Egregore.Server.Core.Inputs;
+using Egregore.Server.Core.Rollback;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 
-namespace Egregore.Authority.Calling;
+namespace Egregore.Server.Core.Calling;
 
 /// <summary>Holds players' reducer calls until the start of their ticks. A late one runs in the next tick.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

@@ -1,6 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 
-namespace Egregore.Authority.Effects;
+namespace Egregore.Server.Core.Effects;
 
 /// <summary>The limits for a game's effects, for each world, room and zone.</summary>
 public sealed record EffectOptions

@@ -1,11 +1,11 @@
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
 using Egregore.Effects;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 using Egregore.World.Zones;
 
-namespace Egregore.Authority.Effects;
+namespace Egregore.Server.Core.Effects;
 
 /// <summary>
 /// Runs the attempts of one world's effects. It follows the durable state of the <see cref="Outbox"/>, so an effect

@@ -1,7 +1,7 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
-namespace Egregore.Authority.Effects;
+namespace Egregore.Server.Core.Effects;
 
 /// <summary>Writes the lines of <c>ctx.Log</c> for one world. Thread-safe.</summary>
 internal sealed partial class GameLogWriter(string world, ILogger log, TimeProvider time)

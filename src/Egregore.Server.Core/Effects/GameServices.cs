@@ -1,6 +1,6 @@
 using Egregore.Effects;
 
-namespace Egregore.Authority.Effects;
+namespace Egregore.Server.Core.Effects;
 
 /// <summary>What a host supplies for the game's own code on the server.</summary>
 /// <param name="Log">Receives the lines of <c>ctx.Log</c>.</param>

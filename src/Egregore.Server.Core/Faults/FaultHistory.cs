@@ -1,8 +1,8 @@
-using Egregore.Authority.Routing;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Routing;
 using Egregore.World;
 
-namespace Egregore.Authority.Faults;
+namespace Egregore.Server.Core.Faults;
 
 /// <summary>How a world restarts.</summary>
 /// <param name="DelayMs">The time until it opens its journal again.</param>

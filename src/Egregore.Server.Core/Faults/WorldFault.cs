@@ -1,11 +1,11 @@
-using Egregore.Authority.Effects;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Effects;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Faults;
+namespace Egregore.Server.Core.Faults;
 
 /// <summary>Why a world's loop has ended without being asked to.</summary>
 /// <param name="Exception">A bug, or a <see cref="JournalStoreException"/> for a deliberate stop.</param>

@@ -1,7 +1,7 @@
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Faults;
+namespace Egregore.Server.Core.Faults;
 
 /// <summary>
 /// Keeps one world running. After a fault, it discards the <see cref="WorldAuthority"/>, and recovers a new one from

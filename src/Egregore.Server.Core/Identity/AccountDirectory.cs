@@ -1,6 +1,6 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Authority.Identity;
+namespace Egregore.Server.Core.Identity;
 
 /// <summary>The player that a device is signed in as, according to one lookup in the account store.</summary>
 /// <param name="Device">The hash of the device's key.</param>

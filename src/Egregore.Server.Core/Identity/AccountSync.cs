@@ -1,13 +1,13 @@
-using Egregore.Authority.Faults;
-using Egregore.Authority.Leaving;
-using Egregore.Authority.Loop;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Faults;
+using Egregore.Server.Core.Leaving;
+using Egregore.Server.Core.Loop;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 
-namespace Egregore.Authority.Identity;
+namespace Egregore.Server.Core.Identity;
 
 /// <summary>
 /// Synchronizes a world with its players' accounts: reducers see the current roles, and a revoked device or a banned

@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Identity;
+namespace Egregore.Server.Core.Identity;
 
 /// <summary>A secret of <see cref="LoginKeys.KeyBytes"/> bytes, and the Unix time from which it is used.</summary>
 public readonly record struct LoginKey(long StartsMs, ReadOnlyMemory<byte> Secret);

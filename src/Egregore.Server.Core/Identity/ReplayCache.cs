@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Egregore.Authority.Identity;
+namespace Egregore.Server.Core.Identity;
 
 /// <summary>
 /// Remembers used nonces until they expire. When it is full, it refuses new ones, and never forgets a valid one.

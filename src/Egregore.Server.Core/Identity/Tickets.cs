@@ -2,9 +2,9 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Security.Cryptography;
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Authority.Identity;
+namespace Egregore.Server.Core.Identity;
 
 /// <summary>Why a challenge or a ticket was refused.</summary>
 public enum IdentityResult : byte

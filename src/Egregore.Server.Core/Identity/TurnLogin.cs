@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Authority.Identity;
+namespace Egregore.Server.Core.Identity;
 
 /// <summary>A player's login for the TURN servers.</summary>
 internal readonly record struct TurnLogin(string Username, string Password)

@@ -1,7 +1,7 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World.Immunity;
 
-namespace Egregore.Authority.Immunity;
+namespace Egregore.Server.Core.Immunity;
 
 /// <summary>
 /// Counts the votes against players. The first vote opens a round, whose voters are the players who could see the

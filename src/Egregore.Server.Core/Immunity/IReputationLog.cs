@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Immunity;
+namespace Egregore.Server.Core.Immunity;
 
 /// <summary>
 /// A server's sanctions and reputations, as opaque records that the nodes of a cluster exchange. Records merge in any

@@ -1,7 +1,7 @@
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Telemetry;
 
-namespace Egregore.Authority.Immunity;
+namespace Egregore.Server.Core.Immunity;
 
 /// <summary>The evidence behind an incident, from the easiest to fake to the hardest.</summary>
 internal enum IncidentBasis : byte

@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Immunity;
+namespace Egregore.Server.Core.Immunity;
 
 /// <summary>
 /// The players that the game, the immune system or the host wants removed. That must not happen in the middle of a

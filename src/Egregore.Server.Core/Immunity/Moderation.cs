@@ -1,12 +1,12 @@
-using Egregore.Authority.Movement;
-using Egregore.Authority.Replication;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Replication;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 using Egregore.World.Immunity;
 
-namespace Egregore.Authority.Immunity;
+namespace Egregore.Server.Core.Immunity;
 
 /// <summary>
 /// One world's part of the immune system. Votes and reports only warn a player's neighbours. Only the server's own

@@ -1,7 +1,7 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World.Immunity;
 
-namespace Egregore.Authority.Immunity;
+namespace Egregore.Server.Core.Immunity;
 
 /// <summary>The penalties for cheating, in rising order. The numbers are stored.</summary>
 internal enum PenaltyStep : byte

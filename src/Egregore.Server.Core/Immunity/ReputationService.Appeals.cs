@@ -1,7 +1,7 @@
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Telemetry;
 
-namespace Egregore.Authority.Immunity;
+namespace Egregore.Server.Core.Immunity;
 
 // The operator decides appeals, since the server would only repeat its own verdict.
 internal sealed partial class ReputationService

@@ -1,8 +1,8 @@
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World.Immunity;
 
-namespace Egregore.Authority.Immunity;
+namespace Egregore.Server.Core.Immunity;
 
 // The state that is persisted and shared with other nodes: penalties, reputations, the times of proofs, and appeals.
 internal sealed partial class ReputationService

@@ -1,6 +1,6 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Authority.Immunity;
+namespace Egregore.Server.Core.Immunity;
 
 /// <summary>A player's hours of fair play and the hours that offences have cost it, as of a time.</summary>
 internal readonly record struct Reputation(double GoodHours, double WrongHours, long AtMs);

@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Authority.Immunity;
+namespace Egregore.Server.Core.Immunity;
 
 /// <summary>
 /// Signs device certificates and trust snapshots with the server's key. All players share one snapshot, which is

@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Inputs;
+namespace Egregore.Server.Core.Inputs;
 
 /// <summary>Whether one connection's prediction is wrong, and when it may be corrected.</summary>
 internal sealed class CorrectionState

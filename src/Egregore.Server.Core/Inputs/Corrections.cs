@@ -1,14 +1,14 @@
 using System.Runtime.InteropServices;
-using Egregore.Authority.Movement;
-using Egregore.Authority.Replication;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Replication;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 using Egregore.World.Replication;
 
-namespace Egregore.Authority.Inputs;
+namespace Egregore.Server.Core.Inputs;
 
 /// <summary>
 /// Sends players their own states: a correction if a prediction was wrong, and each change if there is no prediction.

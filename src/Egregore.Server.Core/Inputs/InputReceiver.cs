@@ -1,12 +1,12 @@
-using Egregore.Authority.Immunity;
-using Egregore.Authority.Movement;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Immunity;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 using Egregore.World.Replication;
 
-namespace Egregore.Authority.Inputs;
+namespace Egregore.Server.Core.Inputs;
 
 /// <summary>Files players' inputs under their ticks, and reports to each client how early they have arrived.</summary>
 /// <remarks>Belongs to the world's loop. See docs/concepts/movement.md.</remarks>

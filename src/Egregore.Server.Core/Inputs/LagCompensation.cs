@@ -1,8 +1,8 @@
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 
-namespace Egregore.Authority.Inputs;
+namespace Egregore.Server.Core.Inputs;
 
 /// <summary>
 /// Rewinds other players to the moments at which the sender of a call drew them (Bernier, GDC 2001). The call chooses

@@ -1,8 +1,8 @@
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 
-namespace Egregore.Authority.Inputs;
+namespace Egregore.Server.Core.Inputs;
 
 /// <summary>
 /// The inputs of one connection of a player, from their arrival until their tick. Each tick gets exactly one.

@@ -1,6 +1,6 @@
 using Egregore.World;
 
-namespace Egregore.Authority.Inputs;
+namespace Egregore.Server.Core.Inputs;
 
 /// <summary>An avatar's positions in the newest ticks, back to its last teleport.</summary>
 internal sealed class PositionHistory(IMotion motion, int ticks)

@@ -1,16 +1,16 @@
-using Egregore.Authority.Faults;
-using Egregore.Authority.Identity;
-using Egregore.Authority.Leaving;
-using Egregore.Authority.Loop;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Shared;
-using Egregore.Authority.Telemetry;
-using Egregore.Authority.Zones;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Faults;
+using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Leaving;
+using Egregore.Server.Core.Loop;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Shared;
+using Egregore.Server.Core.Telemetry;
+using Egregore.Server.Core.Zones;
 using Egregore.World;
 
-namespace Egregore.Authority.Joining;
+namespace Egregore.Server.Core.Joining;
 
 /// <summary>
 /// Decides on each hello: it is refused, sent to another zone, made to wait, or passed on to the

@@ -1,11 +1,11 @@
-using Egregore.Authority.Leaving;
-using Egregore.Authority.Movement;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Leaving;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 
-namespace Egregore.Authority.Joining;
+namespace Egregore.Server.Core.Joining;
 
 /// <summary>Decides whether a world has a place for a player or a spectator.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

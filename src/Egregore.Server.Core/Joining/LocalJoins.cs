@@ -1,10 +1,10 @@
-using Egregore.Authority.Identity;
-using Egregore.Authority.Leaving;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Leaving;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
 
-namespace Egregore.Authority.Joining;
+namespace Egregore.Server.Core.Joining;
 
 /// <summary>Adds and removes the further players of a device, each with its <see cref="SeatConnection"/>.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

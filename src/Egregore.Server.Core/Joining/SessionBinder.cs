@@ -1,17 +1,17 @@
-using Egregore.Authority.Calling;
-using Egregore.Authority.Identity;
-using Egregore.Authority.Leaving;
-using Egregore.Authority.Links;
-using Egregore.Authority.Movement;
-using Egregore.Authority.Replication;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Shared;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Calling;
+using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Leaving;
+using Egregore.Server.Core.Links;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Replication;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Shared;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 
-namespace Egregore.Authority.Joining;
+namespace Egregore.Server.Core.Joining;
 
 /// <summary>
 /// Binds an opened session to its new connection, welcomes it, and tells each part that needs to know.

@@ -1,15 +1,15 @@
-using Egregore.Authority.Leaving;
-using Egregore.Authority.Movement;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Shared;
-using Egregore.Authority.Telemetry;
-using Egregore.Authority.Zones;
 using Egregore.Language;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Leaving;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Shared;
+using Egregore.Server.Core.Telemetry;
+using Egregore.Server.Core.Zones;
 using Egregore.World;
 
-namespace Egregore.Authority.Joining;
+namespace Egregore.Server.Core.Joining;
 
 /// <summary>
 /// Opens or resumes an admitted player's session in the journal, which runs the game's <c>OnJoin</c>. A peer has one

@@ -1,9 +1,9 @@
-using Egregore.Authority.Movement;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 
-namespace Egregore.Authority.Joining;
+namespace Egregore.Server.Core.Joining;
 
 /// <summary>Gives a player an avatar before the game's <c>OnJoin</c> runs for it.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

@@ -1,7 +1,7 @@
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
 
-namespace Egregore.Authority.Joining;
+namespace Egregore.Server.Core.Joining;
 
 /// <summary>The steps of a join that are not repeated when its hello is tried again.</summary>
 internal enum HelloStage
@@ -23,7 +23,7 @@ internal sealed record JoinAttempt(Connection Connection, VerifiedHello Verified
 {
     public PeerId Peer => Verified.Peer;
 
-    public Wire.Hello Hello => Verified.Hello;
+    public Protocol.Hello Hello => Verified.Hello;
 
     public SeatKind Kind =>
         Connection is SeatConnection ? SeatKind.LocalPlayer

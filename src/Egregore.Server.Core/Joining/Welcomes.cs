@@ -1,13 +1,13 @@
-using Egregore.Authority.Identity;
-using Egregore.Authority.Inputs;
-using Egregore.Authority.Links;
-using Egregore.Authority.Movement;
-using Egregore.Authority.Replication;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Inputs;
+using Egregore.Server.Core.Links;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Replication;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 
-namespace Egregore.Authority.Joining;
+namespace Egregore.Server.Core.Joining;
 
 /// <summary>
 /// Writes the <see cref="Welcome"/>, from which a client learns its session, its limits and its state.

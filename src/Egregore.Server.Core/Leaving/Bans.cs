@@ -1,8 +1,8 @@
-using Egregore.Authority.Faults;
-using Egregore.Authority.Sessions;
+using Egregore.Server.Core.Faults;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 
-namespace Egregore.Authority.Leaving;
+namespace Egregore.Server.Core.Leaving;
 
 /// <summary>Says whether a player is kept out of a world, by the game, by an operator, or for its faults.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

@@ -1,11 +1,11 @@
-using Egregore.Authority.Movement;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 
-namespace Egregore.Authority.Leaving;
+namespace Egregore.Server.Core.Leaving;
 
 /// <summary>
 /// Carries out the ways in which a session loses its connection: it drops and may be resumed, it ends, or it continues

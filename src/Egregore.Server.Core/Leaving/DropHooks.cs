@@ -1,9 +1,9 @@
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 
-namespace Egregore.Authority.Leaving;
+namespace Egregore.Server.Core.Leaving;
 
 /// <summary>Runs the game's <c>OnDrop</c> and <c>OnReturn</c> once for each drop, even across restarts.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

@@ -1,9 +1,9 @@
-using Egregore.Authority.Immunity;
-using Egregore.Authority.Movement;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Immunity;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Sessions;
 
-namespace Egregore.Authority.Leaving;
+namespace Egregore.Server.Core.Leaving;
 
 /// <summary>Removes the players in the <see cref="KickQueue"/>, and remembers why for those who were away.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

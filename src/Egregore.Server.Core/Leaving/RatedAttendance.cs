@@ -1,8 +1,8 @@
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 
-namespace Egregore.Authority.Leaving;
+namespace Egregore.Server.Core.Leaving;
 
 /// <summary>
 /// Watches who is absent from a rated match, and since when, and stores that for <see cref="RatedMatches"/> to judge.

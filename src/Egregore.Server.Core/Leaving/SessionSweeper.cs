@@ -1,11 +1,11 @@
-using Egregore.Authority.Loop;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Loop;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 
-namespace Egregore.Authority.Leaving;
+namespace Egregore.Server.Core.Leaving;
 
 /// <summary>Finds the sessions and connections that have to end although their clients have done nothing.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

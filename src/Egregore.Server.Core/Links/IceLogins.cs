@@ -1,8 +1,8 @@
-using Egregore.Authority.Identity;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Sessions;
 
-namespace Egregore.Authority.Links;
+namespace Egregore.Server.Core.Links;
 
 /// <summary>Gives players the ICE servers for their links, and a new TURN login before the last one expires.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

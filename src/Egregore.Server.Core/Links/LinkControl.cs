@@ -1,9 +1,9 @@
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 
-namespace Egregore.Authority.Links;
+namespace Egregore.Server.Core.Links;
 
 /// <summary>
 /// The server's control of one world's mesh. Clients link only to players that the server has introduced. Interest

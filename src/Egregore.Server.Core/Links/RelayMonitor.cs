@@ -1,7 +1,7 @@
-using Egregore.Authority.Routing;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Routing;
 
-namespace Egregore.Authority.Links;
+namespace Egregore.Server.Core.Links;
 
 /// <summary>
 /// Measures how much of the traffic between players the server relays, over all its worlds, and warns if it is most of

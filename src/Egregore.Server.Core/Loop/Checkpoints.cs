@@ -1,9 +1,9 @@
-using Egregore.Authority.Movement;
-using Egregore.Authority.Rollback;
-using Egregore.Authority.Sessions;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Rollback;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 
-namespace Egregore.Authority.Loop;
+namespace Egregore.Server.Core.Loop;
 
 /// <summary>
 /// Stores what changes too often for a transaction of its own: positions, and a rollback room's ticks.

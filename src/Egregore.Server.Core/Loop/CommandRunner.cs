@@ -1,12 +1,12 @@
-using Egregore.Authority.Faults;
-using Egregore.Authority.Identity;
-using Egregore.Authority.Joining;
-using Egregore.Authority.Leaving;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Faults;
+using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Joining;
+using Egregore.Server.Core.Leaving;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
 
-namespace Egregore.Authority.Loop;
+namespace Egregore.Server.Core.Loop;
 
 /// <summary>Runs the commands that connections have queued, and charges the time to their addresses.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

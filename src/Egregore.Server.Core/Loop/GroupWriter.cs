@@ -1,7 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Loop;
+namespace Egregore.Server.Core.Loop;
 
 /// <summary>
 /// Stores one group at a time on the journal's thread, and parts of a snapshot between groups. The world's thread hands

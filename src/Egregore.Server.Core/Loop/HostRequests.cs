@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Shared;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Shared;
 using Egregore.World;
 
-namespace Egregore.Authority.Loop;
+namespace Egregore.Server.Core.Loop;
 
 /// <summary>
 /// Reads and reducer calls of the host, which come from other threads and run between two transactions. Each one is

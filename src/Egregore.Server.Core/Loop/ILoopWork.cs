@@ -1,6 +1,6 @@
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Loop;
+namespace Egregore.Server.Core.Loop;
 
 /// <summary>What a <see cref="WorldLoop"/> runs on the world's thread: a server, a benchmark or a test.</summary>
 internal interface ILoopWork

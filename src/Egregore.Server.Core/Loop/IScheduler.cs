@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Loop;
+namespace Egregore.Server.Core.Loop;
 
 /// <summary>Runs loops one iteration at a time: a thread in a server, the virtual clock in a test.</summary>
 internal interface IScheduler

@@ -1,9 +1,9 @@
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Authority.Zones;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
+using Egregore.Server.Core.Zones;
 using Egregore.World;
 
-namespace Egregore.Authority.Loop;
+namespace Egregore.Server.Core.Loop;
 
 /// <summary>Measures how busy a world's loop is, and passes that to the parts that shed load.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

@@ -1,6 +1,6 @@
-using Egregore.Authority.Routing;
+using Egregore.Server.Core.Routing;
 
-namespace Egregore.Authority.Loop;
+namespace Egregore.Server.Core.Loop;
 
 /// <summary>Charges the time of one world's loop to the addresses that have caused it.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

@@ -1,6 +1,6 @@
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Loop;
+namespace Egregore.Server.Core.Loop;
 
 /// <summary>A journal in memory: for a save while it is opened, and for a virtual server.</summary>
 /// <param name="isFull">Whether writes fail now.</param>

@@ -1,6 +1,6 @@
 using Egregore.World;
 
-namespace Egregore.Authority.Loop;
+namespace Egregore.Server.Core.Loop;
 
 /// <summary>
 /// Determines when the world's ticks are due, on the monotonic clock. A loop that fell behind skips ticks rather than

@@ -1,11 +1,11 @@
-using Egregore.Authority.Calling;
-using Egregore.Authority.Movement;
-using Egregore.Authority.Rollback;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
+using Egregore.Server.Core.Calling;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Rollback;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 
-namespace Egregore.Authority.Loop;
+namespace Egregore.Server.Core.Loop;
 
 /// <summary>
 /// Runs a world's <see cref="Simulation"/> on the server's clock, with the inputs and calls of its players.

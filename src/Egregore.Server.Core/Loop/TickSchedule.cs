@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Loop;
+namespace Egregore.Server.Core.Loop;
 
 /// <summary>
 /// Says which periodic work falls into the loop's current tick. Ticks before it may have been skipped.

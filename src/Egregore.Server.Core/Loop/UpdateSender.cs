@@ -1,13 +1,13 @@
-using Egregore.Authority.Inputs;
-using Egregore.Authority.Leaving;
-using Egregore.Authority.Movement;
-using Egregore.Authority.Replication;
-using Egregore.Authority.Rollback;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Zones;
+using Egregore.Server.Core.Inputs;
+using Egregore.Server.Core.Leaving;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Replication;
+using Egregore.Server.Core.Rollback;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Zones;
 using Egregore.World;
 
-namespace Egregore.Authority.Loop;
+namespace Egregore.Server.Core.Loop;
 
 /// <summary>Sends each session what a tick has changed, in one write and in the order that its client needs.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

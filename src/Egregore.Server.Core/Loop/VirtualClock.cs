@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Loop;
+namespace Egregore.Server.Core.Loop;
 
 /// <summary>
 /// A clock that its owner moves: a test from event to event, and a player's device by the time that has passed. Events

@@ -1,8 +1,8 @@
-using Egregore.Authority.Shared;
+using Egregore.Server.Core.Shared;
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Loop;
+namespace Egregore.Server.Core.Loop;
 
 /// <summary>
 /// Runs a <see cref="Transactor"/> on two schedulers: one runs the <see cref="ILoopWork"/>, and one stores groups.

@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Loop;
+namespace Egregore.Server.Core.Loop;
 
 /// <summary>Settings of a world's loop.</summary>
 internal sealed record WorldLoopOptions

@@ -1,6 +1,6 @@
-using Egregore.Authority.Sessions;
+using Egregore.Server.Core.Sessions;
 
-namespace Egregore.Authority.Matchmaking;
+namespace Egregore.Server.Core.Matchmaking;
 
 /// <summary>The rooms and the timer of a <see cref="Matchmaker"/>. Callbacks run later, once, on any thread.</summary>
 internal interface IMatchHost

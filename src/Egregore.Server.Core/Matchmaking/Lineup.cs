@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Matchmaking;
+namespace Egregore.Server.Core.Matchmaking;
 
 /// <summary>A party that is ready in this round.</summary>
 internal sealed class Candidate(SearchParty party, double skill, long sinceMs, double window)

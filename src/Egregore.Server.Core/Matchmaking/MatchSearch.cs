@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
 
-namespace Egregore.Authority.Matchmaking;
+namespace Egregore.Server.Core.Matchmaking;
 
 /// <summary>A player's request for a match. Everything except the player and its address is untrusted.</summary>
 /// <param name="Player">The authenticated player.</param>

@@ -1,11 +1,11 @@
 using System.Runtime.InteropServices;
-using Egregore.Authority.Identity;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 
-namespace Egregore.Authority.Matchmaking;
+namespace Egregore.Server.Core.Matchmaking;
 
 /// <summary>
 /// The queue of players who wait for a match. There is one, beside the main world. It stores nothing: after a restart,

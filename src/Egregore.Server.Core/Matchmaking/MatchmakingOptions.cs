@@ -1,6 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 
-namespace Egregore.Authority.Matchmaking;
+namespace Egregore.Server.Core.Matchmaking;
 
 /// <summary>The limits for matchmaking. Its rules come from the game's <c>OnMatch</c>.</summary>
 public sealed record MatchmakingOptions

@@ -1,6 +1,6 @@
-using Egregore.Authority.Sessions;
+using Egregore.Server.Core.Sessions;
 
-namespace Egregore.Authority.Matchmaking;
+namespace Egregore.Server.Core.Matchmaking;
 
 /// <summary>Parties that go into one room.</summary>
 /// <param name="Room">A running match; null for a new one.</param>

@@ -1,9 +1,9 @@
-using Egregore.Authority.Inputs;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
+using Egregore.Server.Core.Inputs;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 
-namespace Egregore.Authority.Movement;
+namespace Egregore.Server.Core.Movement;
 
 /// <summary>
 /// Lets the game's <c>[Bot]</c> method stand in for dropped players, and keeps a body for each row of

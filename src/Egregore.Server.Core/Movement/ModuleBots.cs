@@ -1,11 +1,11 @@
-using Egregore.Authority.Replication;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Shared;
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Replication;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Shared;
 using Egregore.World;
 
-namespace Egregore.Authority.Movement;
+namespace Egregore.Server.Core.Movement;
 
 /// <summary>The bots that modules add, such as NPCs. Viewers draw them from the server's snapshots.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

@@ -1,14 +1,14 @@
-using Egregore.Authority.Immunity;
-using Egregore.Authority.Inputs;
-using Egregore.Authority.Links;
-using Egregore.Authority.Replication;
-using Egregore.Authority.Rollback;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Authority.Zones;
+using Egregore.Server.Core.Immunity;
+using Egregore.Server.Core.Inputs;
+using Egregore.Server.Core.Links;
+using Egregore.Server.Core.Replication;
+using Egregore.Server.Core.Rollback;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
+using Egregore.Server.Core.Zones;
 using Egregore.World;
 
-namespace Egregore.Authority.Movement;
+namespace Egregore.Server.Core.Movement;
 
 /// <summary>Creates the parts of a world's netcode, each from those before it. No part takes this class.</summary>
 internal sealed class MotionParts

@@ -1,7 +1,7 @@
-using Egregore.Authority.Sessions;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 
-namespace Egregore.Authority.Movement;
+namespace Egregore.Server.Core.Movement;
 
 /// <summary>Writes the motion states of seats to the journal, and knows which have changed since.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

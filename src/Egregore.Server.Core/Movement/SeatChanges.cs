@@ -1,9 +1,9 @@
-using Egregore.Authority.Replication;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Replication;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 
-namespace Egregore.Authority.Movement;
+namespace Egregore.Server.Core.Movement;
 
 /// <summary>Passes each change of a seat on to storage and to interest management.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

@@ -1,13 +1,13 @@
 using System.Runtime.InteropServices;
-using Egregore.Authority.Inputs;
-using Egregore.Authority.Replication;
-using Egregore.Authority.Rollback;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Inputs;
+using Egregore.Server.Core.Replication;
+using Egregore.Server.Core.Rollback;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 
-namespace Egregore.Authority.Movement;
+namespace Egregore.Server.Core.Movement;
 
 /// <summary>The time in which a world has not run, before its start.</summary>
 /// <param name="StartMs">The world's time in its journal.</param>

@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
-using Egregore.Authority.Inputs;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
+using Egregore.Server.Core.Inputs;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 
-namespace Egregore.Authority.Movement;
+namespace Egregore.Server.Core.Movement;
 
 /// <summary>
 /// The seats whose avatars the simulation steps. It collects what steps and reducers have done to them.

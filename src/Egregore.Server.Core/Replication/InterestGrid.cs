@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Egregore.Authority.Replication;
+namespace Egregore.Server.Core.Replication;
 
 /// <summary>
 /// A spatial hash of bodies. It reports a body as a <em>rank</em>: its handle in the low 16 bits, and its squared

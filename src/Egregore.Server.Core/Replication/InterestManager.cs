@@ -1,7 +1,7 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World.Replication;
 
-namespace Egregore.Authority.Replication;
+namespace Egregore.Server.Core.Replication;
 
 /// <summary>
 /// Interest management: decides which motion states each viewer is sent, and how often. Sans-I/O: the host sets

@@ -1,6 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 
-namespace Egregore.Authority.Replication;
+namespace Egregore.Server.Core.Replication;
 
 /// <summary>Interest management: which other players a client receives, how often, and within what bandwidth.</summary>
 public sealed record InterestOptions

@@ -1,6 +1,6 @@
 using Egregore.World.Replication;
 
-namespace Egregore.Authority.Replication;
+namespace Egregore.Server.Core.Replication;
 
 /// <summary>The bodies that a snapshot considers.</summary>
 internal enum SnapshotScope

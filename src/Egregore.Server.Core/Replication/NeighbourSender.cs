@@ -1,11 +1,11 @@
 using System.Buffers;
 using System.Collections.Immutable;
-using Egregore.Authority.Links;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Links;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 
-namespace Egregore.Authority.Replication;
+namespace Egregore.Server.Core.Replication;
 
 /// <summary>Updates each session's relevant set, and tells its client which players have entered or left it.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

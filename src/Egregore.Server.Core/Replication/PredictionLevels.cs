@@ -1,9 +1,9 @@
-using Egregore.Authority.Links;
-using Egregore.Authority.Rollback;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Links;
+using Egregore.Server.Core.Rollback;
+using Egregore.Server.Core.Sessions;
 
-namespace Egregore.Authority.Replication;
+namespace Egregore.Server.Core.Replication;
 
 /// <summary>
 /// Follows how much each client predicts, which decides what it is sent. A thin client has no game rules, so it draws

@@ -1,10 +1,10 @@
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 using Egregore.World.Replication;
 
-namespace Egregore.Authority.Replication;
+namespace Egregore.Server.Core.Replication;
 
 /// <summary>
 /// Keeps a body in the <see cref="InterestManager"/> for each seat that is in the world, and answers who sees whom.

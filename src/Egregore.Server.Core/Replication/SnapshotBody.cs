@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 using Egregore.World.Replication;
 
-namespace Egregore.Authority.Replication;
+namespace Egregore.Server.Core.Replication;
 
 /// <summary>
 /// A body's newest bytes, each with the number of the first snapshot that has its value. It writes the records that

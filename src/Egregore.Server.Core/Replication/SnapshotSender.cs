@@ -1,14 +1,14 @@
 using System.Runtime.InteropServices;
-using Egregore.Authority.Inputs;
-using Egregore.Authority.Rollback;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Zones;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Inputs;
+using Egregore.Server.Core.Rollback;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Zones;
 using Egregore.World;
 using Egregore.World.Replication;
 
-namespace Egregore.Authority.Replication;
+namespace Egregore.Server.Core.Replication;
 
 /// <summary>Sends each device snapshots of the players that it sees, as if there were no direct links.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

@@ -1,8 +1,8 @@
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 
-namespace Egregore.Authority.Replication;
+namespace Egregore.Server.Core.Replication;
 
 /// <summary>
 /// Sends a client without prediction few updates. It is on a slow device, where each message costs more than its

@@ -1,16 +1,16 @@
 using System.Runtime.InteropServices;
-using Egregore.Authority.Inputs;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Inputs;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 using Egregore.World.Journal;
 using Egregore.World.Replication;
 using Egregore.World.Rollback;
 using SnapshotHeader = Egregore.World.Replication.SnapshotHeader;
 
-namespace Egregore.Authority.Rollback;
+namespace Egregore.Server.Core.Rollback;
 
 /// <summary>Confirms the ticks of a rollback room to its clients, and stores them.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Routing;
+namespace Egregore.Server.Core.Routing;
 
 /// <summary>
 /// The combined resource limits for the players at one address, across all worlds of a server. Per-player limits are

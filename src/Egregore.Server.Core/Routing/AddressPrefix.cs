@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Routing;
+namespace Egregore.Server.Core.Routing;
 
 /// <summary>
 /// A network that has a quota of its own. An IPv4 address is one network. An IPv6 address belongs to three, since a

@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Routing;
+namespace Egregore.Server.Core.Routing;
 
 /// <summary>A rate limit for each <see cref="AddressPrefix"/>. Thread-safe.</summary>
 /// <remarks>

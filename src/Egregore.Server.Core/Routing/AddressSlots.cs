@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Routing;
+namespace Egregore.Server.Core.Routing;
 
 /// <summary>The result of a request for a slot.</summary>
 internal enum SlotResult : byte

@@ -1,8 +1,8 @@
 using System.Buffers;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
 
-namespace Egregore.Authority.Routing;
+namespace Egregore.Server.Core.Routing;
 
 internal enum CommandType : byte
 {

@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Routing;
+namespace Egregore.Server.Core.Routing;
 
 /// <summary>
 /// The bounded queue of the world's loop: many connections enqueue, the loop dequeues. Addresses share its capacity, so

@@ -1,9 +1,9 @@
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World.Replication;
 
-namespace Egregore.Authority.Routing;
+namespace Egregore.Server.Core.Routing;
 
 /// <summary>Why a connection ends. The numbers are those of RFC 6455, section 7.4.1, and the IANA registry.</summary>
 internal enum CloseStatus : ushort

@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World.Replication;
 
-namespace Egregore.Authority.Routing;
+namespace Egregore.Server.Core.Routing;
 
 /// <summary>
 /// The unreliable channel that accompanies a connection. It carries inputs, snapshots and rows. A host derives from

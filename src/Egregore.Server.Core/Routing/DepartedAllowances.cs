@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Routing;
+namespace Egregore.Server.Core.Routing;
 
 /// <summary>
 /// The allowances of the keys that have left last, so that coming back refills nothing. The main world and its zones

@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Routing;
+namespace Egregore.Server.Core.Routing;
 
 /// <summary>Receives the messages of the connections to one endpoint.</summary>
 internal interface IConnectionHost

@@ -1,6 +1,6 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Authority.Routing;
+namespace Egregore.Server.Core.Routing;
 
 /// <summary>A connection whose transport takes whole messages, for a host with a single thread.</summary>
 internal abstract class MemoryConnection(IConnectionHost host, string address)

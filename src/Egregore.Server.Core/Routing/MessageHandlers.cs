@@ -1,15 +1,15 @@
-using Egregore.Authority.Calling;
-using Egregore.Authority.Immunity;
-using Egregore.Authority.Inputs;
-using Egregore.Authority.Joining;
-using Egregore.Authority.Leaving;
-using Egregore.Authority.Links;
-using Egregore.Authority.Movement;
-using Egregore.Authority.Replication;
-using Egregore.Authority.Rollback;
-using Egregore.Authority.Sessions;
+using Egregore.Server.Core.Calling;
+using Egregore.Server.Core.Immunity;
+using Egregore.Server.Core.Inputs;
+using Egregore.Server.Core.Joining;
+using Egregore.Server.Core.Leaving;
+using Egregore.Server.Core.Links;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Replication;
+using Egregore.Server.Core.Rollback;
+using Egregore.Server.Core.Sessions;
 
-namespace Egregore.Authority.Routing;
+namespace Egregore.Server.Core.Routing;
 
 /// <summary>The parts to which the table of message kinds passes clients' messages, in the world's loop.</summary>
 internal sealed record MessageHandlers(

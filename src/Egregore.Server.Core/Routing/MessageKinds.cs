@@ -1,9 +1,9 @@
 using System.Text.Unicode;
-using Egregore.Authority.Rollback;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Rollback;
+using Egregore.Server.Core.Sessions;
 
-namespace Egregore.Authority.Routing;
+namespace Egregore.Server.Core.Routing;
 
 /// <summary>
 /// The rate limit that a message counts against. Each message also counts against its player's limits of messages and

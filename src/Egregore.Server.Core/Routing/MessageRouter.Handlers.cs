@@ -1,13 +1,13 @@
 using System.Runtime.InteropServices;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 using Egregore.World.Immunity;
 using Egregore.World.Replication;
 using Egregore.World.Rollback;
 
-namespace Egregore.Authority.Routing;
+namespace Egregore.Server.Core.Routing;
 
 // The handlers of MessageKinds that run on the connection's thread. Each returns false for a malformed message.
 internal sealed partial class MessageRouter

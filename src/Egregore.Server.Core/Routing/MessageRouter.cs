@@ -1,12 +1,12 @@
-using Egregore.Authority.Identity;
-using Egregore.Authority.Links;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Authority.Zones;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Links;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
+using Egregore.Server.Core.Zones;
 using Egregore.World;
 
-namespace Egregore.Authority.Routing;
+namespace Egregore.Server.Core.Routing;
 
 /// <summary>
 /// Routes a client's messages, on the connection's reading thread. It answers pings and relays messages between peers

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Authority.Routing;
+namespace Egregore.Server.Core.Routing;
 
 /// <summary>The result of relaying a message between peers.</summary>
 internal enum RelayResult : byte

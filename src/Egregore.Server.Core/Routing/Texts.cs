@@ -1,7 +1,7 @@
-using Egregore.Authority.Identity;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Identity;
 
-namespace Egregore.Authority.Routing;
+namespace Egregore.Server.Core.Routing;
 
 /// <summary>The texts of refusals.</summary>
 internal static class Texts

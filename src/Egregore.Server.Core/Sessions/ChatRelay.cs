@@ -1,13 +1,13 @@
 using System.Text;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Shared;
-using Egregore.Authority.Telemetry;
-using Egregore.Authority.Zones;
 using Egregore.Language;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Shared;
+using Egregore.Server.Core.Telemetry;
+using Egregore.Server.Core.Zones;
 using Egregore.World;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Server.Core.Sessions;
 
 /// <summary>Passes chat messages on to all other players of a world, and to neighbouring zones.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

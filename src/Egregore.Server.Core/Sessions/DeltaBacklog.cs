@@ -1,6 +1,6 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Server.Core.Sessions;
 
 /// <summary>Deltas and events that wait, in order, for room in a session's send queue.</summary>
 internal sealed class DeltaBacklog

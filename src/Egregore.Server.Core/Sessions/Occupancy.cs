@@ -1,7 +1,7 @@
-using Egregore.Authority.Routing;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Routing;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Server.Core.Sessions;
 
 /// <summary>A snapshot of a room's seats.</summary>
 /// <param name="Players">Players who have a seat, connected or not.</param>

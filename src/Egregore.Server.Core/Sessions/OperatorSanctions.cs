@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Serialization;
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Server.Core.Sessions;
 
 /// <summary>What an operator can do to a player. The names are stored.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<SanctionKind>))]

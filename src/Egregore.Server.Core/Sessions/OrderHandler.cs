@@ -1,9 +1,9 @@
-using Egregore.Authority.Identity;
-using Egregore.Authority.Loop;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Loop;
 using Egregore.World;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Server.Core.Sessions;
 
 /// <summary>
 /// Executes commands for a room (<c>RoomOrder</c>), from any node: to save, to load, or to hold seats.

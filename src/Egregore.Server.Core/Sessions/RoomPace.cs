@@ -1,7 +1,7 @@
-using Egregore.Authority.Routing;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Routing;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Server.Core.Sessions;
 
 /// <summary>
 /// Decides when a room runs its game only once a second: while nobody plays in it, and while its thread is saturated

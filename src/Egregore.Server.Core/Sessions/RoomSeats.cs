@@ -1,10 +1,10 @@
-using Egregore.Authority.Matchmaking;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Matchmaking;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Server.Core.Sessions;
 
 /// <summary>
 /// The seats of a running room. A player has one while it has a session, also a dropped one or one from before a

@@ -1,7 +1,7 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Server.Core.Sessions;
 
 /// <summary>
 /// The state that the game sets for its room or world: whether it is created, locked or closed, and how it is listed.

@@ -1,7 +1,7 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Server.Core.Sessions;
 
 /// <summary>
 /// The status that a host needs to suspend, wake or delete a room. The world's loop calls the methods, and any

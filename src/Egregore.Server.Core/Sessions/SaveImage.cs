@@ -1,10 +1,10 @@
-using Egregore.Authority.Loop;
-using Egregore.Authority.Shared;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Loop;
+using Egregore.Server.Core.Shared;
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Server.Core.Sessions;
 
 /// <summary>A save that this version of the game has loaded and migrated, ready to become a room's journal.</summary>
 internal sealed class SaveImage

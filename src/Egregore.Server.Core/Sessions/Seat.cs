@@ -1,10 +1,10 @@
-using Egregore.Authority.Inputs;
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Inputs;
 using Egregore.World;
 using Egregore.World.Zones;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Server.Core.Sessions;
 
 /// <summary>Where a <see cref="Seat"/> gets its inputs from.</summary>
 internal enum SeatKind : byte

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Server.Core.Sessions;
 
 /// <summary>
 /// Finds the seats of all kinds. Any thread may read the ghosts; the rest belongs to the world's loop.

@@ -1,9 +1,9 @@
-using Egregore.Authority.Identity;
-using Egregore.Authority.Inputs;
-using Egregore.Authority.Routing;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Inputs;
+using Egregore.Server.Core.Routing;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Server.Core.Sessions;
 
 /// <summary>
 /// A client that may reconnect. It outlives its connection by <see cref="WorldSettings.GraceMs"/>, with its

@@ -1,9 +1,9 @@
 using System.Buffers;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Telemetry;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Server.Core.Sessions;
 
 /// <summary>
 /// Queues the loop's messages, which are sent by the end of its iteration. Deltas and events that do not fit a send

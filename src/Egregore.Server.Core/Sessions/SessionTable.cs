@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using Egregore.Authority.Routing;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Routing;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Server.Core.Sessions;
 
 /// <summary>
 /// All connections and sessions. Lookups are lock-free; sessions are added and removed by the world's loop alone.

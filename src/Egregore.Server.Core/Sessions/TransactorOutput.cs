@@ -1,8 +1,8 @@
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Server.Core.Sessions;
 
 /// <summary>Passes what the <see cref="Transactor"/> produces on to sessions and to the log.</summary>
 internal sealed class TransactorOutput(SessionTable sessions, SessionSender sender, WorldLog log) : ITransactorOutput

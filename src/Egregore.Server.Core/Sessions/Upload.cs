@@ -1,8 +1,8 @@
 using System.Buffers;
-using Egregore.Authority.Routing;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Routing;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Server.Core.Sessions;
 
 /// <summary>The arguments of one large call, as far as they have arrived.</summary>
 /// <remarks>

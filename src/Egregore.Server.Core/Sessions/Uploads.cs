@@ -1,8 +1,8 @@
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 
-namespace Egregore.Authority.Sessions;
+namespace Egregore.Server.Core.Sessions;
 
 /// <summary>
 /// Fetches the arguments of large calls, one call for each session. A client announces their size, and then sends only

@@ -1,6 +1,6 @@
 using Egregore.World;
 
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 /// <summary>Keeps the <see cref="LeaderboardViews"/> of one world up to date. For the world's loop only.</summary>
 /// <remarks>A view may show a score one commit before it is durable.</remarks>

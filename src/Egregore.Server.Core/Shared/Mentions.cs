@@ -3,7 +3,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Egregore.World;
 
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 /// <summary>Finds the players whose ids a client can read in a row, at any depth. Thread-safe.</summary>
 internal static class Mentions

@@ -1,6 +1,6 @@
 using Egregore.World;
 
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 /// <summary>
 /// Shares the names of a world's players with all worlds, and sends each the names of the players that its shared rows

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 internal enum CommitState
 {

@@ -1,10 +1,10 @@
-using Egregore.Authority.Loop;
-using Egregore.Authority.Routing;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Loop;
+using Egregore.Server.Core.Routing;
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 /// <summary>
 /// The account-scoped and game-scoped tables of one server. Worlds use them through a <see cref="SharedLink"/>, which

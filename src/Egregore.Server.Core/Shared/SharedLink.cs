@@ -1,9 +1,9 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Journal;
 using Egregore.World.Shared;
 
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 /// <summary>Lets the reducers of one world use the shared tables. For the world's loop only.</summary>
 /// <remarks>

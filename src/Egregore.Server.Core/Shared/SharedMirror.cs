@@ -1,6 +1,6 @@
 using Egregore.World;
 
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 /// <summary>
 /// Copies shared rows into one world's own tables, from which its players receive them like any other rows. It shows a

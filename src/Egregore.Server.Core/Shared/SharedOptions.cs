@@ -1,6 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 /// <summary>The limits for account-scoped and game-scoped tables, and of leaderboards.</summary>
 public sealed record SharedOptions

@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 /// <summary>
 /// The shared tables as this node knows them, with its changes that are not durable yet. Tables that

@@ -1,7 +1,7 @@
-using Egregore.Authority.Loop;
+using Egregore.Server.Core.Loop;
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 /// <summary>
 /// Keeps the shared rows in memory in step with the store, on a thread of its own. Each exchange is one round trip: it

@@ -1,7 +1,7 @@
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
 
-namespace Egregore.Authority.Telemetry;
+namespace Egregore.Server.Core.Telemetry;
 
 /// <summary>A player's presence in a world.</summary>
 internal readonly record struct Visit(PeerId Player, string Name, string Room, long AtMs);

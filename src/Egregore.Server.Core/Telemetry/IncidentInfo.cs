@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace Egregore.Authority.Telemetry;
+namespace Egregore.Server.Core.Telemetry;
 
 /// <summary>The timeline of one player's suspected offence.</summary>
 /// <param name="Id">Increases with each incident since the server started.</param>

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using Egregore.Authority.Immunity;
+using Egregore.Server.Core.Immunity;
 
-namespace Egregore.Authority.Telemetry;
+namespace Egregore.Server.Core.Telemetry;
 
 /// <summary>A player's current penalty.</summary>
 /// <param name="Penalty">The penalty and its reason; null: there is none.</param>

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
-using Egregore.Authority.Loop;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Loop;
 
-namespace Egregore.Authority.Telemetry;
+namespace Egregore.Server.Core.Telemetry;
 
 /// <summary>Meter and activity source <c>Egregore.Server</c>; the names are listed in docs/guides/server.md.</summary>
 internal static class ServerMeter

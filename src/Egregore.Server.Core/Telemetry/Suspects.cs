@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using Egregore.Authority.Sessions;
+using Egregore.Server.Core.Sessions;
 
-namespace Egregore.Authority.Telemetry;
+namespace Egregore.Server.Core.Telemetry;
 
 /// <summary>How far the immune system has gone against a player.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<SuspectStage>))]

@@ -1,6 +1,6 @@
-using Egregore.Authority.Routing;
+using Egregore.Server.Core.Routing;
 
-namespace Egregore.Authority.Telemetry;
+namespace Egregore.Server.Core.Telemetry;
 
 /// <summary>Counts of messages and bytes.</summary>
 internal readonly record struct Traffic(long MessagesIn, long MessagesOut, long BytesIn, long BytesOut)

@@ -1,8 +1,8 @@
-using Egregore.Authority.Effects;
-using Egregore.Authority.Loop;
+using Egregore.Server.Core.Effects;
+using Egregore.Server.Core.Loop;
 using Egregore.World;
 
-namespace Egregore.Authority.Telemetry;
+namespace Egregore.Server.Core.Telemetry;
 
 /// <summary>Checks that a world's loop and journal make progress, and logs each stall once. Any thread.</summary>
 internal sealed class WorldHealth(string name, WorldLoop loop, ReducerContext context, WorldLog log, TimeProvider time)

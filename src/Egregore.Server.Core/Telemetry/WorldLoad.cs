@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Telemetry;
+namespace Egregore.Server.Core.Telemetry;
 
 /// <summary>The load of one world in the last second, or the sum over several worlds.</summary>
 /// <param name="Players">Sessions, including spectators and those waiting to be resumed.</param>

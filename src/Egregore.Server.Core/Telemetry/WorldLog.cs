@@ -1,11 +1,11 @@
 using System.Diagnostics;
-using Egregore.Authority.Effects;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Zones;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Effects;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Zones;
 using Egregore.World;
 
-namespace Egregore.Authority.Telemetry;
+namespace Egregore.Server.Core.Telemetry;
 
 /// <summary>A world's log lines. Those that players or a broken game can provoke at will are rate limited.</summary>
 internal sealed partial class WorldLog(ILogger log, TimeProvider time)

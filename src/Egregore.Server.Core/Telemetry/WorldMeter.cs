@@ -1,9 +1,9 @@
-using Egregore.Authority.Loop;
-using Egregore.Authority.Replication;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Loop;
+using Egregore.Server.Core.Replication;
+using Egregore.Server.Core.Sessions;
 
-namespace Egregore.Authority.Telemetry;
+namespace Egregore.Server.Core.Telemetry;
 
 /// <summary>Measures one world once a second, on its loop and without allocating.</summary>
 internal sealed class WorldMeter(

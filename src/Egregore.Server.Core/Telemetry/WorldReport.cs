@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Egregore.Authority.Telemetry;
+namespace Egregore.Server.Core.Telemetry;
 
 /// <summary>
 /// What the console and <c>/api</c> show, taken once a second. Holds no address, ticket or session number.

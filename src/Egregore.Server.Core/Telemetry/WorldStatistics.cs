@@ -1,13 +1,13 @@
-using Egregore.Authority.Calling;
-using Egregore.Authority.Immunity;
-using Egregore.Authority.Inputs;
-using Egregore.Authority.Loop;
-using Egregore.Authority.Replication;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Zones;
+using Egregore.Server.Core.Calling;
+using Egregore.Server.Core.Immunity;
+using Egregore.Server.Core.Inputs;
+using Egregore.Server.Core.Loop;
+using Egregore.Server.Core.Replication;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Zones;
 using Egregore.World;
 
-namespace Egregore.Authority.Telemetry;
+namespace Egregore.Server.Core.Telemetry;
 
 /// <summary>
 /// Builds a <see cref="WorldReport"/> once a second on the world's loop and publishes it to readers and waiters.

@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Telemetry;
+namespace Egregore.Server.Core.Telemetry;
 
 /// <summary>A zone that is awake, as it last reported to the main world.</summary>
 /// <param name="Name">Such as <c>z-1-0</c>; the main world is <c>z-0-0</c>.</param>

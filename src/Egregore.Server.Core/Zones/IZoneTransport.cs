@@ -1,7 +1,7 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World.Zones;
 
-namespace Egregore.Authority.Zones;
+namespace Egregore.Server.Core.Zones;
 
 /// <summary>Ends a request to a zone, with either a reply or the reason why there is none. Any thread.</summary>
 internal delegate void ZoneCallback(byte[]? reply, string? failure);

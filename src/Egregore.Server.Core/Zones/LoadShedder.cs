@@ -1,6 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 
-namespace Egregore.Authority.Zones;
+namespace Egregore.Server.Core.Zones;
 
 /// <summary>The levels of load shedding. Each includes the ones before it.</summary>
 public enum LoadStep : byte

@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
-using Egregore.Authority.Loop;
-using Egregore.Authority.Movement;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Loop;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Sessions;
 using Egregore.World.Zones;
 
-namespace Egregore.Authority.Zones;
+namespace Egregore.Server.Core.Zones;
 
 /// <summary>
 /// Ghosts: players who are in this zone's simulation without a session here. They belong to a neighbouring zone, or

@@ -1,7 +1,7 @@
-using Egregore.Authority.Telemetry;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World.Zones;
 
-namespace Egregore.Authority.Zones;
+namespace Egregore.Server.Core.Zones;
 
 /// <summary>Reports a zone's load to the main world, which collects all zones for the console.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Journal;
 using Egregore.World.Zones;
 
-namespace Egregore.Authority.Zones;
+namespace Egregore.Server.Core.Zones;
 
 /// <summary>Sends one zone's messages to others, and compares the two zones' tables.</summary>
 /// <remarks>Belongs to the world's loop, where replies are handled as well.</remarks>

@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 using Egregore.World.Zones;
 
-namespace Egregore.Authority.Zones;
+namespace Egregore.Server.Core.Zones;
 
 // Neighbouring zones replicate the rows and players near their border to each other.
 internal sealed partial class ZoneRunner

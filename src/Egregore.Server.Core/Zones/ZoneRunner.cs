@@ -1,15 +1,15 @@
 using System.Collections.Concurrent;
-using Egregore.Authority.Leaving;
-using Egregore.Authority.Links;
-using Egregore.Authority.Loop;
-using Egregore.Authority.Movement;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Leaving;
+using Egregore.Server.Core.Links;
+using Egregore.Server.Core.Loop;
+using Egregore.Server.Core.Movement;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 using Egregore.World.Journal;
 using Egregore.World.Zones;
 
-namespace Egregore.Authority.Zones;
+namespace Egregore.Server.Core.Zones;
 
 /// <summary>
 /// Runs one zone of a divided world. A player who crosses a border is handed to the next zone together with its rows,

@@ -1,5 +1,5 @@
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Telemetry;
 
 namespace Egregore.Server.Access;
 

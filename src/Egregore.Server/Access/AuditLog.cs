@@ -1,4 +1,4 @@
-using Egregore.Authority.Effects;
+using Egregore.Server.Core.Effects;
 using Egregore.Server.Operations;
 using Egregore.Server.Sqlite;
 

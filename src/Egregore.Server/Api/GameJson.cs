@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Egregore.Protocol;
 using Egregore.Server.Pages;
-using Egregore.Wire;
 
 namespace Egregore.Server.Api;
 

@@ -2,10 +2,10 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Telemetry;
+using Egregore.Protocol;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Transport;
-using Egregore.Wire;
 
 namespace Egregore.Server.Api;
 

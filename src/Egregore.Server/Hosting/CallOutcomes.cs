@@ -1,6 +1,6 @@
-using Egregore.Authority;
+using Egregore.Protocol;
+using Egregore.Server.Core;
 using Egregore.Server.Nodes;
-using Egregore.Wire;
 
 namespace Egregore.Server.Hosting;
 

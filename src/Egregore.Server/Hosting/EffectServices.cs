@@ -1,5 +1,5 @@
-using Egregore.Authority.Effects;
 using Egregore.Effects;
+using Egregore.Server.Core.Effects;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 

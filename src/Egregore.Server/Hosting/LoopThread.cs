@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Egregore.Authority.Loop;
+using Egregore.Server.Core.Loop;
 
 namespace Egregore.Server.Hosting;
 

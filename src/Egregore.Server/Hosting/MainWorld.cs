@@ -1,5 +1,5 @@
-using Egregore.Authority;
-using Egregore.Authority.Faults;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Faults;
 using Egregore.Server.Nodes;
 using Egregore.World.Journal;
 

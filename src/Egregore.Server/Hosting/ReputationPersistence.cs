@@ -1,4 +1,4 @@
-using Egregore.Authority.Immunity;
+using Egregore.Server.Core.Immunity;
 using Egregore.Server.Nodes;
 
 namespace Egregore.Server.Hosting;

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Egregore.Authority;
+using Egregore.Server.Core;
 
 namespace Egregore.Server.Hosting;
 

@@ -1,5 +1,5 @@
-using Egregore.Authority;
-using Egregore.Authority.Telemetry;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 
 namespace Egregore.Server.Hosting;

@@ -1,6 +1,6 @@
-using Egregore.Authority;
-using Egregore.Authority.Faults;
-using Egregore.Authority.Shared;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Faults;
+using Egregore.Server.Core.Shared;
 using Egregore.Server.Nodes;
 using Egregore.Server.Sqlite;
 using Egregore.Server.Takeovers;

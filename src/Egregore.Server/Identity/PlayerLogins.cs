@@ -1,9 +1,9 @@
 using System.Buffers.Text;
-using Egregore.Authority.Identity;
-using Egregore.Authority.Immunity;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Telemetry;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Immunity;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Telemetry;
 
 namespace Egregore.Server.Identity;
 

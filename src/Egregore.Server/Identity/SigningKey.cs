@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
+using Egregore.Protocol;
 using Egregore.Server.Sqlite;
-using Egregore.Wire;
 
 namespace Egregore.Server.Identity;
 

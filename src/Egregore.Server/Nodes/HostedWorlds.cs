@@ -1,8 +1,8 @@
-using Egregore.Authority.Sessions;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
 using Egregore.Server.Hosting;
 using Egregore.Server.Pages;
 using Egregore.Server.Rooms;
-using Egregore.Wire;
 
 namespace Egregore.Server.Nodes;
 
@@ -10,7 +10,7 @@ namespace Egregore.Server.Nodes;
 public sealed partial class HostedWorlds
 {
     /// <summary>Names the main world; no room can have this name.</summary>
-    public const string Main = Authority.WorldSettings.MainName;
+    public const string Main = Egregore.Server.Core.WorldSettings.MainName;
 
     private const int DrainPollMs = 500;
 

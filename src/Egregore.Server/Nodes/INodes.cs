@@ -1,6 +1,6 @@
-using Egregore.Authority.Sessions;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
 using Egregore.Server.Rooms;
-using Egregore.Wire;
 using Egregore.World.Journal;
 
 namespace Egregore.Server.Nodes;

@@ -1,4 +1,4 @@
-using Egregore.Authority.Routing;
+using Egregore.Server.Core.Routing;
 using Egregore.Server.Rooms;
 
 namespace Egregore.Server.Nodes;

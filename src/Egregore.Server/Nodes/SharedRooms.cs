@@ -1,5 +1,5 @@
+using Egregore.Protocol;
 using Egregore.Server.Rooms;
-using Egregore.Wire;
 
 namespace Egregore.Server.Nodes;
 

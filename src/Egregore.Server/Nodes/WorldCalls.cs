@@ -1,4 +1,4 @@
-using Egregore.Authority;
+using Egregore.Server.Core;
 using Egregore.Server.Hosting;
 using Egregore.Server.Rooms;
 using Egregore.Server.Takeovers;

@@ -1,4 +1,4 @@
-using Egregore.Authority.Telemetry;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Hosting;
 using Egregore.Server.Rooms;
 

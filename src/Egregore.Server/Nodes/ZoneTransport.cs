@@ -1,4 +1,4 @@
-using Egregore.Authority.Zones;
+using Egregore.Server.Core.Zones;
 using Egregore.World.Zones;
 
 namespace Egregore.Server.Nodes;

@@ -1,6 +1,6 @@
-using Egregore.Authority;
-using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Telemetry;
 
 namespace Egregore.Server.Operations;
 

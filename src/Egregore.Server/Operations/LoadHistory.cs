@@ -1,4 +1,4 @@
-using Egregore.Authority.Telemetry;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Sqlite;
 using static Egregore.Server.Operations.ConsoleDatabase;
 

@@ -1,13 +1,13 @@
 using System.Text;
 using System.Text.Json;
-using Egregore.Authority;
-using Egregore.Authority.Telemetry;
+using Egregore.Protocol;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Hosting;
 using Egregore.Server.Nodes;
 using Egregore.Server.Pages;
 using Egregore.Server.Rooms;
 using Egregore.Server.Takeovers;
-using Egregore.Wire;
 
 namespace Egregore.Server.Operations;
 

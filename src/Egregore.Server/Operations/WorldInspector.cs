@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Egregore.Authority;
-using Egregore.Authority.Immunity;
-using Egregore.Authority.Telemetry;
 using Egregore.Server.Api;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Immunity;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Hosting;
 using Egregore.Server.Pages;
 using Egregore.World;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Reflection;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World.Journal;
 
 namespace Egregore.Server.Pages;

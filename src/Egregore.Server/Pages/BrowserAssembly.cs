@@ -13,10 +13,10 @@ internal sealed class BrowserAssembly
     public static readonly string[] NotSent =
     [
         typeof(Game).Assembly.GetName().Name!,
-        "Egregore.Peer",
-        "Egregore.Wire",
+        "Egregore.Client.Core",
+        "Egregore.Protocol",
         "Egregore.World",
-        "Egregore.Authority",
+        "Egregore.Server.Core",
         "Egregore.Effects",
         "Egregore.Server",
     ];

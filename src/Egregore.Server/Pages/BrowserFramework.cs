@@ -12,7 +12,7 @@ internal sealed class BrowserFramework(List<BrowserAssembly> files) : IAssemblyR
 {
     private const string CoreLibrary = "System.Private.CoreLib";
 
-    /// <summary>The generic program's copies of these are never replaced. See <c>Egregore.Tab.csproj</c>.</summary>
+    /// <summary>The generic program's copies of these are never replaced. See <c>Egregore.Browser.csproj</c>.</summary>
     private static readonly string[] BuiltIn =
     [
         "System.Collections",

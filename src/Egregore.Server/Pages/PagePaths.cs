@@ -10,7 +10,7 @@ internal static class PagePaths
         for (var folder = AppContext.BaseDirectory; folder is not null; folder = Path.GetDirectoryName(folder))
         {
             var web = Path.Combine(folder, "web", "dist");
-            var browser = Path.Combine(folder, "artifacts", "tab", "wwwroot", "_framework");
+            var browser = Path.Combine(folder, "artifacts", "browser", "wwwroot", "_framework");
             if (Directory.Exists(web) || File.Exists(Path.Combine(folder, "egregore.slnx")))
                 return (Existing(web), Existing(browser));
         }

@@ -1,5 +1,5 @@
-using Egregore.Authority.Faults;
-using Egregore.Authority.Sessions;
+using Egregore.Server.Core.Faults;
+using Egregore.Server.Core.Sessions;
 using Egregore.World.Journal;
 
 namespace Egregore.Server.Rooms;

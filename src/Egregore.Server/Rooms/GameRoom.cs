@@ -1,8 +1,8 @@
-using Egregore.Authority;
-using Egregore.Authority.Faults;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Faults;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
 using Egregore.World;
 using Egregore.World.Journal;
 

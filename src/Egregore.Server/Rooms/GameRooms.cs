@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using Egregore.Authority;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
+using Egregore.Protocol;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
 using Egregore.Server.Takeovers;
-using Egregore.Wire;
 using Egregore.World.Journal;
 
 namespace Egregore.Server.Rooms;

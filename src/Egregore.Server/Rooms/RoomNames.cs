@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
-using Egregore.Authority;
-using Egregore.Authority.Sessions;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Sessions;
 using Egregore.World.Zones;
 
 namespace Egregore.Server.Rooms;

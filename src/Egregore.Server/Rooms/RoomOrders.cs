@@ -1,9 +1,9 @@
-using Egregore.Authority;
-using Egregore.Authority.Matchmaking;
-using Egregore.Authority.Sessions;
+using Egregore.Protocol;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Matchmaking;
+using Egregore.Server.Core.Sessions;
 using Egregore.Server.Nodes;
 using Egregore.Server.Takeovers;
-using Egregore.Wire;
 
 namespace Egregore.Server.Rooms;
 

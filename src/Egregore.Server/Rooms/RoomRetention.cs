@@ -1,4 +1,4 @@
-using Egregore.Authority;
+using Egregore.Server.Core;
 
 namespace Egregore.Server.Rooms;
 

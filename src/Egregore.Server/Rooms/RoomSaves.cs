@@ -1,7 +1,7 @@
 using System.Data.Common;
-using Egregore.Authority.Sessions;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
 using Egregore.Server.Nodes;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
 

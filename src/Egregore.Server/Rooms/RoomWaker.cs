@@ -1,9 +1,9 @@
 using System.Data.Common;
 using System.Globalization;
-using Egregore.Authority;
-using Egregore.Authority.Faults;
-using Egregore.Authority.Loop;
-using Egregore.Authority.Sessions;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Faults;
+using Egregore.Server.Core.Loop;
+using Egregore.Server.Core.Sessions;
 using Egregore.Server.Hosting;
 using Egregore.Server.Nodes;
 using Egregore.World;

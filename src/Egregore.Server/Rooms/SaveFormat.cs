@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
-using Egregore.Authority.Sessions;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
 using Egregore.Server.Identity;
-using Egregore.Wire;
 
 namespace Egregore.Server.Rooms;
 

@@ -1,9 +1,9 @@
-using Egregore.Authority.Immunity;
-using Egregore.Authority.Telemetry;
+using Egregore.Protocol;
 using Egregore.Server.Access;
 using Egregore.Server.Api;
+using Egregore.Server.Core.Immunity;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Identity;
-using Egregore.Wire;
 
 namespace Egregore.Server.Routes;
 

@@ -1,10 +1,10 @@
 using System.Data.Common;
 using System.Text;
 using System.Text.Json;
+using Egregore.Protocol;
 using Egregore.Server.Access;
 using Egregore.Server.Api;
 using Egregore.Server.Nodes;
-using Egregore.Wire;
 using Egregore.World;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.HttpResults;

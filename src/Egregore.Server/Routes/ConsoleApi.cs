@@ -1,6 +1,6 @@
-using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
 using Egregore.Server.Api;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Nodes;
 using Egregore.Server.Operations;
 using Microsoft.AspNetCore.Http.Features;

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Egregore.Authority.Immunity;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
+using Egregore.Server.Core.Immunity;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Operations;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.HttpResults;

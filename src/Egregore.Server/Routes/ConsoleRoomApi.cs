@@ -1,9 +1,9 @@
 using System.Text.Json;
+using Egregore.Protocol;
 using Egregore.Server.Access;
 using Egregore.Server.Nodes;
 using Egregore.Server.Operations;
 using Egregore.Server.Rooms;
-using Egregore.Wire;
 using Microsoft.AspNetCore.Http.HttpResults;
 using static Egregore.Server.Routes.ConsoleRequests;
 

@@ -1,6 +1,6 @@
-using Egregore.Authority;
-using Egregore.Authority.Telemetry;
 using Egregore.Server.Api;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Hosting;
 using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;

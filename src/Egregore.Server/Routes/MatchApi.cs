@@ -1,6 +1,6 @@
-using Egregore.Authority;
-using Egregore.Authority.Matchmaking;
 using Egregore.Server.Api;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Matchmaking;
 using Egregore.Server.Hosting;
 using Egregore.Server.Identity;
 using Egregore.Server.Nodes;

@@ -1,12 +1,12 @@
-using Egregore.Authority;
-using Egregore.Authority.Routing;
+using Egregore.Protocol;
 using Egregore.Server.Api;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Routing;
 using Egregore.Server.Identity;
 using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;
 using Egregore.Server.Sockets;
 using Egregore.Server.Takeovers;
-using Egregore.Wire;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 

@@ -1,7 +1,7 @@
-using Egregore.Authority.Telemetry;
+using Egregore.Protocol;
 using Egregore.Server.Api;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Rooms;
-using Egregore.Wire;
 
 namespace Egregore.Server.Routes;
 

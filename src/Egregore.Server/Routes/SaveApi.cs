@@ -1,10 +1,10 @@
-using Egregore.Authority.Sessions;
+using Egregore.Protocol;
 using Egregore.Server.Access;
 using Egregore.Server.Api;
+using Egregore.Server.Core.Sessions;
 using Egregore.Server.Hosting;
 using Egregore.Server.Identity;
 using Egregore.Server.Rooms;
-using Egregore.Wire;
 using Egregore.World.Journal;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.HttpResults;

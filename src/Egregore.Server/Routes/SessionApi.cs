@@ -1,10 +1,10 @@
-using Egregore.Authority.Identity;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Telemetry;
+using Egregore.Protocol;
 using Egregore.Server.Api;
+using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Identity;
 using Egregore.Server.Security;
-using Egregore.Wire;
 using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace Egregore.Server.Routes;

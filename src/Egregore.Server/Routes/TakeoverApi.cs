@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Egregore.Authority.Immunity;
+using Egregore.Server.Core.Immunity;
 using Egregore.Server.Hosting;
 using Egregore.Server.Nodes;
 using Egregore.Server.Operations;

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Operations;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.Options;

@@ -1,5 +1,5 @@
 using System.Text;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Server.Seams;
 

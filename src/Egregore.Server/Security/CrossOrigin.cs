@@ -1,4 +1,4 @@
-using Egregore.Authority.Telemetry;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Nodes;
 using Egregore.Server.Pages;
 using Microsoft.Net.Http.Headers;
@@ -79,7 +79,7 @@ internal static class CrossOrigin
 
     private static Task RefuseAsync(HttpContext context, string reason)
     {
-        ServerMeter.Refused(Wire.RefusalCode.Forbidden);
+        ServerMeter.Refused(Protocol.RefusalCode.Forbidden);
         // Without it, the page could not tell a refusal from an outage.
         context.Response.Headers.AccessControlAllowOrigin = "*";
         return TypedResults

@@ -1,8 +1,8 @@
 using System.Net;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Telemetry;
+using Egregore.Protocol;
 using Egregore.Server.Api;
-using Egregore.Wire;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Telemetry;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 

@@ -1,8 +1,8 @@
-using Egregore.Authority.Identity;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Telemetry;
+using Egregore.Protocol;
 using Egregore.Server.Access;
-using Egregore.Wire;
+using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Telemetry;
 
 namespace Egregore.Server.Sockets;
 

@@ -1,8 +1,8 @@
-using Egregore.Authority;
-using Egregore.Authority.Routing;
+using Egregore.Protocol;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Routing;
 using Egregore.Server.Nodes;
 using Egregore.Server.Security;
-using Egregore.Wire;
 
 namespace Egregore.Server.Sockets;
 

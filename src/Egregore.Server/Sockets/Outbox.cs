@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using Egregore.Protocol;
 using Egregore.Server.Transport;
-using Egregore.Wire;
 
 namespace Egregore.Server.Sockets;
 

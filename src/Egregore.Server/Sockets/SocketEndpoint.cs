@@ -1,12 +1,12 @@
 using System.Security.Cryptography;
 using System.Text;
-using Egregore.Authority;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Telemetry;
+using Egregore.Protocol;
 using Egregore.Server.Api;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Security;
 using Egregore.Server.Transport;
-using Egregore.Wire;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 

@@ -1,11 +1,11 @@
 using System.Net;
-using Egregore.Authority.Effects;
-using Egregore.Authority.Links;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Telemetry;
+using Egregore.Protocol;
+using Egregore.Server.Core.Effects;
+using Egregore.Server.Core.Links;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Takeovers;
 using Egregore.WebRtc;
-using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Server.Sockets;

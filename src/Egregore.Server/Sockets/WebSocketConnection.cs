@@ -2,11 +2,11 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Pipelines;
 using System.Text;
-using Egregore.Authority;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Telemetry;
+using Egregore.Protocol;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Transport;
-using Egregore.Wire;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 

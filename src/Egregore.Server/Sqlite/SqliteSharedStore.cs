@@ -1,4 +1,4 @@
-using Egregore.Authority.Shared;
+using Egregore.Server.Core.Shared;
 using Egregore.World.Journal;
 
 namespace Egregore.Server.Sqlite;

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Egregore.Authority.Immunity;
+using Egregore.Server.Core.Immunity;
 using Egregore.Server.Identity;
 using Egregore.Server.Nodes;
 using Egregore.Server.Sqlite;

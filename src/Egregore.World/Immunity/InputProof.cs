@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.World.Immunity;
 

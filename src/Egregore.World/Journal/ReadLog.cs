@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.World.Journal;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.World.Journal;
 

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.World;
 

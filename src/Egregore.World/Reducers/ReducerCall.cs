@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore;
 

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Zones;
 

@@ -1,4 +1,4 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.World.Replication;
 

@@ -183,7 +183,7 @@ internal sealed class View(Viewer viewer, Feed feed)
     {
         if (baseline.Sent <= baseline.Acked.Datagram)
             return;
-        Wire.Invariant.Check(Baselines.GetValueOrDefault(baseline.Member.Handle) == baseline);
+        Protocol.Invariant.Check(Baselines.GetValueOrDefault(baseline.Member.Handle) == baseline);
         Change(baseline.Member, baseline.Member.Entry.Version);
     }
 

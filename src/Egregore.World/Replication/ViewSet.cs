@@ -1,5 +1,5 @@
 using System.Numerics;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.World.Replication;
 

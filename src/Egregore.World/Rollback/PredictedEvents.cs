@@ -7,7 +7,7 @@ namespace Egregore.World.Rollback;
 public interface IPredictedEventListener
 {
     /// <summary>Whether an event has to wait until its tick is confirmed.</summary>
-    /// <param name="message">The payload of a <see cref="Wire.Kind.Event"/>.</param>
+    /// <param name="message">The payload of a <see cref="Protocol.Kind.Event"/>.</param>
     bool IsHeldBack(ReadOnlySpan<byte> message);
 
     /// <summary>Called once for each event. Returns a number for <see cref="Settle"/>, which is not 0.</summary>

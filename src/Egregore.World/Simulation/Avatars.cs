@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.World;
 

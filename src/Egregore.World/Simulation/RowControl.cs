@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.World;
 

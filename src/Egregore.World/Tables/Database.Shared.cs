@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Journal;
 using Egregore.World.Shared;

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.InteropServices;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.World;
 

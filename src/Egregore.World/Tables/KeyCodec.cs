@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Text;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.World;
 

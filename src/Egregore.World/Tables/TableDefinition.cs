@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Text;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World.Shared;
 
 namespace Egregore.World;

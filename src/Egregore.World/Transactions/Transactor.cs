@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World.Journal;
 using Egregore.World.Replication;
 using Egregore.World.Zones;

@@ -37,7 +37,7 @@ internal static class PlayerCalls
         foreach (var record in records.Where(IndexName, player))
         {
             var call = scheduled.Find(IdOf(record));
-            Wire.Invariant.Check(call is not null);
+            Protocol.Invariant.Check(call is not null);
             yield return (scheduled, call);
             yield return (records, record);
         }

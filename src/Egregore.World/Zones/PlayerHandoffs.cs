@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World.Journal;
 
 namespace Egregore.World.Zones;

@@ -1,10 +1,10 @@
-using Egregore.Authority;
-using Egregore.Authority.Identity;
 using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
+using Egregore.Protocol;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Identity;
 using Egregore.Server.Hosting;
 using Egregore.Tools.Bench.Nodes;
-using Egregore.Wire;
 
 namespace Egregore.Cluster.Tests;
 

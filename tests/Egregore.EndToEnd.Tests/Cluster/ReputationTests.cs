@@ -1,11 +1,11 @@
-using Egregore.Authority.Immunity;
-using Egregore.Authority.Sessions;
 using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
+using Egregore.Protocol;
 using Egregore.Server;
+using Egregore.Server.Core.Immunity;
+using Egregore.Server.Core.Sessions;
 using Egregore.Server.Hosting;
 using Egregore.Tools.Bench.Nodes;
-using Egregore.Wire;
 using Egregore.World.Immunity;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;

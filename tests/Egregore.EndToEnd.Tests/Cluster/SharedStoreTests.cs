@@ -1,6 +1,6 @@
-using Egregore.Authority;
-using Egregore.Authority.Shared;
 using Egregore.Cluster.Storage;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Shared;
 using Egregore.Server.Hosting;
 using Egregore.Tools.Bench.Nodes;
 using Egregore.World;
@@ -39,7 +39,7 @@ public sealed partial class SharedStoreTests : IClassFixture<Postgres>, IDisposa
                     Task.Run(() =>
                     {
                         var room = OpenRoom(Node(new First()), new First(), $"room-{i}");
-                        return Enumerable.Range(0, 400).Count(_ => room.Count() == Wire.RefusalCode.None);
+                        return Enumerable.Range(0, 400).Count(_ => room.Count() == Protocol.RefusalCode.None);
                     })
                 )
         );
@@ -56,7 +56,7 @@ public sealed partial class SharedStoreTests : IClassFixture<Postgres>, IDisposa
         Assert.Equal(CommitState.Failed, before.Commit());
         Assert.Equal(1, before.Node.Read(db => db.Rows<First.Counter>())[0].Value);
         Assert.Equal(1, after.Transactor.Db.Rows<First.Local>()[0].Value);
-        Assert.Equal(Wire.RefusalCode.None, after.Count());
+        Assert.Equal(Protocol.RefusalCode.None, after.Count());
     }
 
     [Fact]
@@ -65,10 +65,10 @@ public sealed partial class SharedStoreTests : IClassFixture<Postgres>, IDisposa
         var (frozen, other) = (Node(new First(), isRunning: false), Node(new First()));
         var (late, room) = (OpenRoom(frozen, new First(), "late"), OpenRoom(other, new First(), "room"));
         late.Count();
-        Assert.Equal(Wire.RefusalCode.None, late.Run().Code);
+        Assert.Equal(Protocol.RefusalCode.None, late.Run().Code);
 
-        Assert.Equal(Wire.RefusalCode.None, room.Count());
-        Assert.Equal(Wire.RefusalCode.None, room.Count());
+        Assert.Equal(Protocol.RefusalCode.None, room.Count());
+        Assert.Equal(Protocol.RefusalCode.None, room.Count());
         frozen.Sync.Exchange();
         Assert.Equal(CommitState.Failed, late.Link.Awaited!.State);
         Assert.All([frozen, other], node => Assert.Equal(3, node.Read(db => db.Rows<First.Counter>())[0].Value));
@@ -85,11 +85,11 @@ public sealed partial class SharedStoreTests : IClassFixture<Postgres>, IDisposa
         var room = OpenRoom(node, new First(), "room");
         room.Count();
         Node(new WithTable()).Open();
-        Assert.Equal(Wire.RefusalCode.None, room.Count());
+        Assert.Equal(Protocol.RefusalCode.None, room.Count());
 
         var newest = Node(new WithField());
         newest.Open();
-        Assert.Equal(Wire.RefusalCode.StorageUnavailable, room.Count());
+        Assert.Equal(Protocol.RefusalCode.StorageUnavailable, room.Count());
         await ended.Task.WaitAsync(Patience.Time);
         Assert.Equal(2, newest.Read(db => db.Rows<WithField.Counter>())[0].Value);
         Assert.Throws<SchemaRefusedException>(Node(new First()).Open);
@@ -185,7 +185,7 @@ public sealed partial class SharedStoreTests : IClassFixture<Postgres>, IDisposa
             return Link.Awaited!.State;
         }
 
-        public Wire.RefusalCode Count()
+        public Protocol.RefusalCode Count()
         {
             var outcome = Run();
             while (Link.IsPending(Link.Awaited))

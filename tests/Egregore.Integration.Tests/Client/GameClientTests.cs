@@ -1,5 +1,5 @@
 using Egregore.EndToEnd.Tests;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
 namespace Egregore.Client.Tests;

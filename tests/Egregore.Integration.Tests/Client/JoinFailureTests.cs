@@ -1,6 +1,6 @@
 using System.Net;
-using Egregore.Peer;
-using Egregore.Wire;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 using Egregore.World;
 
 namespace Egregore.Client.Tests;

@@ -1,6 +1,6 @@
+using Egregore.Protocol;
 using Egregore.Server.Tests;
 using Egregore.Server.Tests.Conversations;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
 

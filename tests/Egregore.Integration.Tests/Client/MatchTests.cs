@@ -1,4 +1,4 @@
-using Egregore.Authority.Tests.Support;
+using Egregore.Server.Core.Tests.Support;
 
 namespace Egregore.Client.Tests;
 

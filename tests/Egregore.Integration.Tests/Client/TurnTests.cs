@@ -4,9 +4,9 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 using Egregore.EndToEnd.Tests;
+using Egregore.Protocol;
 using Egregore.Server.Tests.Support;
 using Egregore.WebRtc;
-using Egregore.Wire;
 
 namespace Egregore.Client.Tests;
 

@@ -1,7 +1,7 @@
 using System.Net.Http.Json;
-using Egregore.Authority.Telemetry;
-using Egregore.Authority.Tests.Support;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Telemetry;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.World;
 
 namespace Egregore.Client.Tests;

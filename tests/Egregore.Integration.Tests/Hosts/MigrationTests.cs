@@ -26,7 +26,14 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
     private async Task PlayAsync(string netcode, int matches)
     {
         var folder = Path.Combine(_site.FullName, netcode);
-        string[] arguments = [Built("tools", "Egregore.Tools"), "static", Built("tests", "Tally"), "--out", folder];
+        string[] arguments =
+        [
+            Built("tools", "Egregore.Tools"),
+            "static",
+            Built("tests/games", "Tally"),
+            "--out",
+            folder,
+        ];
         var start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardError = true };
         start.Environment["Egregore__Seed"] = netcode == "rollback" ? "2" : "1";
         using var export = Process.Start(start)!;

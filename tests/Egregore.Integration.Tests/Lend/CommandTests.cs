@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using Egregore.EndToEnd.Tests;
 using Egregore.Helpers.Lend;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Lend.Tests;
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Egregore.Helpers.Lend;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Lend.Tests;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Egregore.Helpers.Lend;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Lend.Tests;
 

@@ -1,5 +1,5 @@
 using Egregore.Helpers.Lend;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Lend.Tests;
 

@@ -2,9 +2,9 @@ using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Egregore.EndToEnd.Tests;
+using Egregore.Protocol;
 using Egregore.Server.Sqlite;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 
 namespace Egregore.Lend.Tests;
 

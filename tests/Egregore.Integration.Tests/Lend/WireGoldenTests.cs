@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Egregore.Kernels.Work;
+using Egregore.Protocol;
 using Egregore.Sandbox;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 
 namespace Egregore.Lend.Tests;
 

@@ -1,11 +1,11 @@
 using System.Diagnostics;
 using Egregore.Helpers.Lend;
 using Egregore.Kernels.Work;
+using Egregore.Protocol;
 using Egregore.Sandbox;
 using Egregore.Sandbox.Wasm;
 using Egregore.Sandbox.Worker;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 
 namespace Egregore.Lend.Tests;
 

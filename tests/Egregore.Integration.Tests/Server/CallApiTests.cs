@@ -148,8 +148,8 @@ public sealed class CallApiTests
         foreach (var (index, name) in names.Index())
         {
             await mallory.SendCallAsync((uint)index + 1, name, Vault.Calls.Notify("mallory").Arguments.ToArray());
-            var result = (await mallory.ReceiveAsync(Wire.Kind.CallResult)).As<Wire.CallResult>();
-            Assert.Equal(Wire.RefusalCode.UnknownReducer, result.Code);
+            var result = (await mallory.ReceiveAsync(Protocol.Kind.CallResult)).As<Protocol.CallResult>();
+            Assert.Equal(Protocol.RefusalCode.UnknownReducer, result.Code);
         }
     }
 

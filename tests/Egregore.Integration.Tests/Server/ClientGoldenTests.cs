@@ -1,7 +1,7 @@
 using System.Text.Json;
+using Egregore.Protocol;
 using Egregore.Server.Pages;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Server.Tests;

@@ -1,6 +1,6 @@
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Operations;
 using Egregore.Server.Telemetry;
 using Egregore.Server.Tests.Support;
@@ -91,13 +91,13 @@ public sealed class ConsoleStorageTests : IDisposable
     public async Task A_server_follows_the_sanctions_that_another_process_stores()
     {
         await using var server = await TestServer.StartAsync(folder: _folder.Path);
-        var services = server.Server.Services.GetRequiredService<Authority.AuthorityServices>();
+        var services = server.Server.Services.GetRequiredService<Egregore.Server.Core.AuthorityServices>();
         var other = new SanctionStore(_database, services);
         await using var ada = await TestClient.JoinAsync(server);
         await other.ImposeAsync(ada.Key.Id, SanctionKind.Ban, DayMs, "Long", "eve");
         await other.ImposeAsync(ada.Key.Id, SanctionKind.Ban, 600_000, "Short", "eve");
         server.Time.Advance(TimeSpan.FromSeconds(2));
-        Assert.Equal(Wire.RefusalCode.Removed, (await ada.ReceiveUntilClosedAsync()).Code);
+        Assert.Equal(Protocol.RefusalCode.Removed, (await ada.ReceiveUntilClosedAsync()).Code);
 
         await server.Server.Services.GetRequiredService<SanctionStore>().RefreshAsync();
         Assert.EndsWith("Short", services.Sanctions.FindBan(ada.Key.Id, _database.Sql.NowMs), StringComparison.Ordinal);

@@ -3,14 +3,14 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
-using Egregore.Authority.Sessions;
+using Egregore.Protocol;
 using Egregore.Server.Access;
 using Egregore.Server.Api;
+using Egregore.Server.Core.Sessions;
 using Egregore.Server.Operations;
 using Egregore.Server.Rooms;
 using Egregore.Server.Routes;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
 using static System.Net.HttpStatusCode;
 

@@ -1,5 +1,5 @@
+using Egregore.Protocol;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 using Egregore.World.Replication;
 
 namespace Egregore.Server.Tests;

@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Text.RegularExpressions;
-using Egregore.Authority.Telemetry;
 using Egregore.EndToEnd.Tests;
+using Egregore.Server.Core.Telemetry;
 
 namespace Egregore.Server.Tests;
 

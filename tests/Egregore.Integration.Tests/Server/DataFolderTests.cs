@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
+using Egregore.Protocol;
 using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
 

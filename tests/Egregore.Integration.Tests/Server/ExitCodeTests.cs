@@ -14,7 +14,7 @@ public sealed class ExitCodeTests
     [Fact]
     public async Task A_main_world_that_cannot_recover_ends_the_process_with_70()
     {
-        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Brittle", "tests"));
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Brittle", "tests/games"));
         using var ada = await GameClient.JoinAsync(new(server.Address), new Brittle(), new() { Direct = false });
 
         _ = ada.CallAsync(Brittle.Calls.Doom());

@@ -1,8 +1,8 @@
 using System.Net;
 using Egregore.Games;
+using Egregore.Protocol;
 using Egregore.Server.Rooms;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;

@@ -1,11 +1,11 @@
 using System.Buffers.Text;
 using System.Net;
 using System.Net.Http.Json;
-using Egregore.Authority.Matchmaking;
+using Egregore.Protocol;
 using Egregore.Server.Api;
+using Egregore.Server.Core.Matchmaking;
 using Egregore.Server.Rooms;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 using Egregore.World;
 using Microsoft.Extensions.DependencyInjection;
 

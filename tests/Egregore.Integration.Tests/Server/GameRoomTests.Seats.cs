@@ -2,9 +2,9 @@ using System.Buffers.Text;
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
+using Egregore.Protocol;
 using Egregore.Server.Rooms;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Server.Tests;

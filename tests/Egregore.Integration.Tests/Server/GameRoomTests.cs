@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Net.WebSockets;
+using Egregore.Protocol;
 using Egregore.Server.Rooms;
 using Egregore.Server.Routes;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;

@@ -2,8 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Net.WebSockets;
 using System.Text;
+using Egregore.Protocol;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 
 namespace Egregore.Server.Tests;
 

@@ -4,8 +4,8 @@ using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Net.WebSockets;
 using System.Text.Json;
+using Egregore.Protocol;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 
 namespace Egregore.Server.Tests;
 

@@ -2,10 +2,10 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Egregore.Protocol;
 using Egregore.Server.Access;
 using Egregore.Server.Operations;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 

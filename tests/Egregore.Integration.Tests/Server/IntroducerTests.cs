@@ -1,8 +1,8 @@
 using System.Text;
 using Egregore.Hosts.Server;
 using Egregore.Modules;
+using Egregore.Protocol;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 using Microsoft.AspNetCore.Routing;
 
 namespace Egregore.Server.Tests;

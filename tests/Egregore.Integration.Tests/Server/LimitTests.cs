@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Net.WebSockets;
-using Egregore.Authority;
+using Egregore.Protocol;
+using Egregore.Server.Core;
 using Egregore.Server.Rooms;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Server.Tests;

@@ -1,7 +1,7 @@
 using System.Net;
+using Egregore.Protocol;
 using Egregore.Server.Security;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
+using Egregore.Protocol;
 using Egregore.Server.Rooms;
 using Egregore.Server.Tests.Support;
 using Egregore.WebRtc.Tests;
-using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;

@@ -1,8 +1,8 @@
 using System.Globalization;
-using Egregore.Authority;
 using Egregore.Helpers;
 using Egregore.Photos.Server;
 using Egregore.Server.Access;
+using Egregore.Server.Core;
 using Egregore.Server.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;

@@ -1,13 +1,13 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Net.WebSockets;
-using Egregore.Authority;
-using Egregore.Authority.Faults;
-using Egregore.Authority.Routing;
 using Egregore.EndToEnd.Tests;
+using Egregore.Protocol;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Faults;
+using Egregore.Server.Core.Routing;
 using Egregore.Server.Rooms;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;

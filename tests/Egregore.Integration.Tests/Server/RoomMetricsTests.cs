@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
-using Egregore.Authority.Telemetry;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Tests.Support;
 
 namespace Egregore.Server.Tests;

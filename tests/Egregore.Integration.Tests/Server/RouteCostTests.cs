@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Text.Json;
-using Egregore.Authority.Identity;
 using Egregore.Server.Api;
+using Egregore.Server.Core.Identity;
 using Egregore.Server.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;

@@ -1,8 +1,8 @@
 using System.Net;
+using Egregore.Protocol;
 using Egregore.Server.Access;
 using Egregore.Server.Api;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;

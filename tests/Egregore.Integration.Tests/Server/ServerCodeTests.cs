@@ -85,7 +85,7 @@ public sealed class ServerCodeTests
 
     private sealed class Failures : List<string>, ITransactorOutput
     {
-        public void Send(ulong session, Wire.Kind kind, ReadOnlySpan<byte> payload) { }
+        public void Send(ulong session, Protocol.Kind kind, ReadOnlySpan<byte> payload) { }
 
         public void ReducerFailed(string reducer, Exception exception) => Add(exception.Message);
     }

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.WebSockets;
+using Egregore.Protocol;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 
 namespace Egregore.Server.Tests;
 

@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Egregore.Games;
+using Egregore.Protocol;
 using Egregore.Server.Api;
 using Egregore.Server.Pages;
 using Egregore.Testing;
 using Egregore.Tests;
-using Egregore.Wire;
 using Egregore.World;
 using static Egregore.Games.Hoard;
 using static Egregore.Games.RandomValues;

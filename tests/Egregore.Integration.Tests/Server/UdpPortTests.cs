@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using Egregore.Protocol;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 
 namespace Egregore.Server.Tests;
 

@@ -1,8 +1,8 @@
+using Egregore.Protocol;
 using Egregore.Server.Pages;
 using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
 using Egregore.Tests;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
 using static Egregore.Server.Tests.Support.ValuesGame;

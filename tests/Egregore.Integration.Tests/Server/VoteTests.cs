@@ -1,13 +1,13 @@
 using System.Net;
 using System.Net.Http.Json;
-using Egregore.Authority.Faults;
-using Egregore.Authority.Immunity;
-using Egregore.Authority.Telemetry;
+using Egregore.Protocol;
 using Egregore.Server.Api;
+using Egregore.Server.Core.Faults;
+using Egregore.Server.Core.Immunity;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Hosting;
 using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 using Egregore.World.Immunity;
 using Microsoft.Extensions.DependencyInjection;
 

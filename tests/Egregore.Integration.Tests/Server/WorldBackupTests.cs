@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Egregore.Markets;
+using Egregore.Protocol;
 using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
 using Egregore.Tests;
-using Egregore.Wire;
 
 namespace Egregore.Server.Tests;
 

@@ -113,7 +113,8 @@ public sealed class WorldFaultTests
         return longest;
     }
 
-    private static Task<ServerProcess> StartAsync() => ServerProcess.StartAsync(ServerProcess.Game("Brittle", "tests"));
+    private static Task<ServerProcess> StartAsync() =>
+        ServerProcess.StartAsync(ServerProcess.Game("Brittle", "tests/games"));
 
     private static Task<GameClient> JoinAsync(ServerProcess server, string? room = null) =>
         GameClient.JoinAsync(new(server.Address), new Brittle(), new() { Room = room, Direct = false });

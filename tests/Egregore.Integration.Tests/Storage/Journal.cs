@@ -1,6 +1,6 @@
+using Egregore.Protocol;
 using Egregore.Server.Sqlite;
 using Egregore.Storage.KillTarget;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
 

@@ -1,8 +1,8 @@
-using Egregore.Authority.Loop;
+using Egregore.Protocol;
+using Egregore.Server.Core.Loop;
 using Egregore.Server.Hosting;
 using Egregore.Server.Sqlite;
 using Egregore.Storage.KillTarget;
-using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Storage.Tests;

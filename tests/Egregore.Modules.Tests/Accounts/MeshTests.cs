@@ -1,7 +1,7 @@
-using Egregore.Peer;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 using Egregore.SharedState;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World.Immunity;
 
 namespace Egregore.Accounts.Tests;

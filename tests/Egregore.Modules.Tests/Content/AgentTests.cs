@@ -1,7 +1,7 @@
 using Egregore.Content.Agents;
 using Egregore.Content.Preferences;
 using Egregore.Content.Sharing;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content.Tests;
 

@@ -1,7 +1,7 @@
 using Egregore.Content.Contests;
 using Egregore.Content.Sharing;
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 
 namespace Egregore.Content.Tests;
 

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content.Tests;
 

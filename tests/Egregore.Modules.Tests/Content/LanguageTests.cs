@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Egregore.Language;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content.Tests;
 

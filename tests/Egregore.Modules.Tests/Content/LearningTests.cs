@@ -1,6 +1,6 @@
 using Egregore.Content.Learning;
 using Egregore.Content.Sharing;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content.Tests;
 

@@ -1,6 +1,6 @@
 using Egregore.Content.Sharing;
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 using static Egregore.Content.ContentModule;
 
 namespace Egregore.Content.Tests;

@@ -1,5 +1,5 @@
 using System.Text;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
 namespace Egregore.Content.Tests;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Egregore.Client;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Hosts.Tests;
 

@@ -5,10 +5,10 @@ using Egregore.Npcs;
 using Egregore.Payments;
 using Egregore.Physics;
 using Egregore.Physics.Tests;
+using Egregore.Protocol;
 using Egregore.Tasks;
 using Egregore.Tasks.Work;
 using Egregore.Voice.Server;
-using Egregore.Wire;
 using static Egregore.Homesteads.Homestead;
 
 namespace Egregore.Hosts.Tests;

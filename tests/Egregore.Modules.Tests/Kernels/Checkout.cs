@@ -3,7 +3,7 @@ namespace Egregore.Kernels.Tests;
 /// <summary>Folders of the checkout that tests read.</summary>
 internal static class Checkout
 {
-    public static string Kernels { get; } = Path.Combine(Root(), "kernels");
+    public static string Kernels { get; } = Path.Combine(Root(), "modules", "Helpers", "kernels");
 
     public static string Of(string kernel, params string[] rest) => Path.Combine([Kernels, kernel, .. rest]);
 

@@ -8,7 +8,7 @@ namespace Egregore.Kernels.Tests;
 /// <summary>Properties that every standard kernel must have.</summary>
 public sealed class EveryKernelTests
 {
-    /// <summary>The metering options affect a kernel's hash, so they must match those in kernels/meter.cs.</summary>
+    /// <summary>The metering options affect a kernel's hash, so they must match those in build/meter-kernels.cs.</summary>
     private static readonly MeterOptions Metering = new() { CallDepthMax = 256, CanonicalizeNaN = true };
 
     public static TheoryData<string> Names => KernelCase.Names;
@@ -167,7 +167,7 @@ public sealed class EveryKernelTests
                 var committed = await File.ReadAllBytesAsync(file);
                 Assert.True(
                     metered.AsSpan().SequenceEqual(committed),
-                    $"{name} is not what its source compiles to: node kernels/build.mjs"
+                    $"{name} is not what its source compiles to: node modules/Helpers/kernels/build.mjs"
                 );
             }
         }

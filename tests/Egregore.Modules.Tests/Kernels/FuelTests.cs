@@ -1,6 +1,6 @@
 using System.Numerics;
 using Egregore.Kernels.Rays;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Kernels.Tests;
 

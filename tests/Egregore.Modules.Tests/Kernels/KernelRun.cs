@@ -1,7 +1,7 @@
 using Egregore.Kernels.Work;
+using Egregore.Protocol;
 using Egregore.Sandbox;
 using Egregore.Sandbox.Wasm;
-using Egregore.Wire;
 
 namespace Egregore.Kernels.Tests;
 

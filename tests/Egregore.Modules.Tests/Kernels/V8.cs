@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace Egregore.Kernels.Tests;
 
-/// <summary>Runs the same modules in Node's V8, through kernels/run.mjs.</summary>
+/// <summary>Runs the same modules in Node's V8, through modules/Helpers/kernels/run.mjs.</summary>
 internal static class V8
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
@@ -57,7 +57,7 @@ internal static class V8
         }
     }
 
-    /// <summary>Runs a script in kernels/, and returns its output.</summary>
+    /// <summary>Runs a script in modules/Helpers/kernels/, and returns its output.</summary>
     public static async Task<string> NodeAsync(string script, string input, params string[] arguments)
     {
         var start = new ProcessStartInfo("node", [script, .. arguments])

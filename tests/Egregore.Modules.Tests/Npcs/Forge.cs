@@ -1,7 +1,7 @@
+using Egregore.Protocol;
 using Egregore.Tasks;
 using Egregore.Tasks.Work;
 using Egregore.Testing;
-using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
 using static Egregore.Npcs.NpcsModule;
 

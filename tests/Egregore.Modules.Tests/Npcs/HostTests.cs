@@ -1,7 +1,7 @@
 using Egregore.Npcs.Protocol;
+using Egregore.Protocol;
 using Egregore.Tasks;
 using Egregore.Testing;
-using Egregore.Wire;
 using static Egregore.Npcs.NpcsModule;
 using Decisions = Egregore.Npcs.Protocol.Decisions;
 

@@ -1,5 +1,5 @@
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 using static Egregore.Npcs.NpcsModule;
 

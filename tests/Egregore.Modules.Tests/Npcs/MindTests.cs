@@ -1,6 +1,6 @@
+using Egregore.Protocol;
 using Egregore.Testing;
 using Egregore.Voxels;
-using Egregore.Wire;
 using static Egregore.Npcs.NpcsModule;
 
 namespace Egregore.Npcs.Tests;

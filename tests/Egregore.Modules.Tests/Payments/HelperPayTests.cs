@@ -2,9 +2,9 @@ using Egregore.Helpers;
 using Egregore.Helpers.Lend;
 using Egregore.Kernels.Work;
 using Egregore.Payments.Tests.Support;
+using Egregore.Protocol;
 using Egregore.Server.Seams;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 
 namespace Egregore.Payments.Tests;
 

@@ -1,6 +1,6 @@
+using Egregore.Protocol;
 using Egregore.Testing;
 using Egregore.Voxels;
-using Egregore.Wire;
 using Egregore.World;
 using static Egregore.Physics.Tests.BodyTests;
 using static Egregore.Physics.Tests.Yard;

@@ -1,5 +1,5 @@
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 
 namespace Egregore.SharedState.Tests;
 

@@ -1,6 +1,6 @@
+using Egregore.Protocol;
 using Egregore.Testing;
 using Egregore.Voice.Server;
-using Egregore.Wire;
 
 namespace Egregore.Voice.Tests;
 

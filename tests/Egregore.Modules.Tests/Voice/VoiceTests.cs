@@ -1,9 +1,9 @@
-using Egregore.Authority;
-using Egregore.Authority.Sessions;
 using Egregore.Games;
+using Egregore.Protocol;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Sessions;
 using Egregore.Testing;
 using Egregore.Voice.Server;
-using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Voice.Tests;

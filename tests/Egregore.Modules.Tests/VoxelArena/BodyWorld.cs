@@ -1,8 +1,8 @@
 using Egregore;
-using Egregore.Authority.Loop;
+using Egregore.Protocol;
+using Egregore.Server.Core.Loop;
 using Egregore.Testing;
 using Egregore.Voxels;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
 using Egregore.World.Journal;

@@ -1,7 +1,7 @@
 using Egregore;
 using Egregore.Content;
 using Egregore.Content.Sharing;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Xunit.Abstractions;
 using static VoxelArena.Creations;
 using static VoxelArena.Farming;

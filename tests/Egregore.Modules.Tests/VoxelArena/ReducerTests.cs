@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Egregore;
+using Egregore.Protocol;
 using Egregore.Voxels;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
 using VoxelArena.Terrain;

@@ -1,7 +1,7 @@
 using Egregore;
 using Egregore.Content;
+using Egregore.Protocol;
 using Egregore.Voxels;
-using Egregore.Wire;
 using Egregore.World;
 using static VoxelArena.Construction;
 using static VoxelArena.Creations;

@@ -1,6 +1,6 @@
 using System.Text;
 using Egregore.Kernels.Work;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Tasks.Work.Tests;
 

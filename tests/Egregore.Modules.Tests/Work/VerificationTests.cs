@@ -1,5 +1,5 @@
 using Egregore.Kernels.Work;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Tasks.Work.Tests;
 

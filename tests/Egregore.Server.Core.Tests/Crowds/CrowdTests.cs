@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Egregore.Testing;
 
-namespace Egregore.Authority.Tests.Crowds;
+namespace Egregore.Server.Core.Tests.Crowds;
 
 /// <summary>Spatial queries, click-to-move and doors.</summary>
 public sealed class CrowdTests

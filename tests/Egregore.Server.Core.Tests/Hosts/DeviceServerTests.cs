@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Egregore.Hosts;
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 public sealed partial class DeviceServerTests
 {

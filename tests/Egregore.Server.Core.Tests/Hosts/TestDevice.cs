@@ -1,9 +1,9 @@
-using Egregore.Authority.Routing;
 using Egregore.Hosts;
+using Egregore.Protocol;
+using Egregore.Server.Core.Routing;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>A device's server and its disk. The players of a <see cref="TestWorld"/> connect to it.</summary>
 internal sealed class TestDevice

@@ -1,7 +1,7 @@
-using Egregore.Authority.Replication;
+using Egregore.Server.Core.Replication;
 using Egregore.World.Replication;
 
-namespace Egregore.Authority.Tests.Interest;
+namespace Egregore.Server.Core.Tests.Interest;
 
 public sealed class InterestManagerTests
 {

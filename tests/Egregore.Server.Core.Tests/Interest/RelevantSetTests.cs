@@ -1,6 +1,6 @@
-using Egregore.Authority.Replication;
+using Egregore.Server.Core.Replication;
 
-namespace Egregore.Authority.Tests.Interest;
+namespace Egregore.Server.Core.Tests.Interest;
 
 /// <summary>One viewer at the origin, among more bodies than it can be sent.</summary>
 public sealed class RelevantSetTests

@@ -1,7 +1,7 @@
 using Egregore.Modules;
 using Egregore.Testing;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 public sealed partial class AnalogInputTests
 {

@@ -1,9 +1,9 @@
 using System.Numerics;
 using Egregore.Testing;
 using Egregore.World;
-using static Egregore.Authority.Tests.Rally;
+using static Egregore.Server.Core.Tests.Rally;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 public sealed partial class ControlledRowTests
 {

@@ -1,10 +1,10 @@
 using System.Runtime.CompilerServices;
-using Egregore.Authority.Telemetry;
-using Egregore.Authority.Tests.Support;
+using Egregore.Server.Core.Telemetry;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
 using Tour.Host;
 
-namespace Egregore.Authority.Tests.Movement;
+namespace Egregore.Server.Core.Tests.Movement;
 
 /// <summary>The liar of <c>egregore bots --cheat equivocate</c> walks in circles.</summary>
 public sealed class EquivocationTests

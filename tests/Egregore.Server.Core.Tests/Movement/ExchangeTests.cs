@@ -1,14 +1,14 @@
-using Egregore.Authority.Telemetry;
-using Egregore.Authority.Tests.Support;
-using Egregore.Peer;
+using Egregore.Client.Core;
+using Egregore.Protocol;
+using Egregore.Server.Core.Telemetry;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Server.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Immunity;
-using static Egregore.Authority.Tests.Movement.YardWorld;
+using static Egregore.Server.Core.Tests.Movement.YardWorld;
 
-namespace Egregore.Authority.Tests.Movement;
+namespace Egregore.Server.Core.Tests.Movement;
 
 /// <summary>Mallory tries to see Ada over their direct link, while Ada sees her late or wrongly.</summary>
 public sealed class ExchangeTests
@@ -33,7 +33,7 @@ public sealed class ExchangeTests
     }
 
     /// <summary>Mallory, as Ada sees her.</summary>
-    private Peer.Neighbour Seen => _ada.ClientCore.FindNeighbour(_mallory.Id)!;
+    private Client.Core.Neighbour Seen => _ada.ClientCore.FindNeighbour(_mallory.Id)!;
 
     [Fact]
     public void A_direct_link_shows_a_move_before_the_server_could()

@@ -1,10 +1,10 @@
-using Egregore.Authority.Tests.Rollback;
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Rollback;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Server.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests.Movement;
+namespace Egregore.Server.Core.Tests.Movement;
 
 /// <summary>A client sends the server the changes of its input, and a heartbeat.</summary>
 public sealed class InputChangeTests

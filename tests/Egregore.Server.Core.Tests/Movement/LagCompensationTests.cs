@@ -1,9 +1,9 @@
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
-using static Egregore.Authority.Tests.Movement.YardWorld;
+using static Egregore.Server.Core.Tests.Movement.YardWorld;
 
-namespace Egregore.Authority.Tests.Movement;
+namespace Egregore.Server.Core.Tests.Movement;
 
 public sealed class LagCompensationTests
 {

@@ -1,8 +1,8 @@
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
-using static Egregore.Authority.Tests.Movement.YardWorld;
+using static Egregore.Server.Core.Tests.Movement.YardWorld;
 
-namespace Egregore.Authority.Tests.Movement;
+namespace Egregore.Server.Core.Tests.Movement;
 
 /// <summary>A player who drops its connection stays in the world for a while. One who leaves is gone at once.</summary>
 public sealed class LingerTests

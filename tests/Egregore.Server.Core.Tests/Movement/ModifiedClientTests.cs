@@ -1,14 +1,14 @@
 using System.Runtime.InteropServices;
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Server.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Immunity;
 using Egregore.World.Replication;
-using static Egregore.Authority.Tests.Movement.YardWorld;
+using static Egregore.Server.Core.Tests.Movement.YardWorld;
 
-namespace Egregore.Authority.Tests.Movement;
+namespace Egregore.Server.Core.Tests.Movement;
 
 /// <summary>Mallory's own client abuses connections, calls and acknowledgements.</summary>
 public sealed class ModifiedClientTests

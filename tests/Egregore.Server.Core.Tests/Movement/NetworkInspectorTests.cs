@@ -1,8 +1,8 @@
-using Egregore.Authority.Tests.Rollback;
-using Egregore.Peer;
+using Egregore.Client.Core;
+using Egregore.Server.Core.Tests.Rollback;
 using Egregore.Testing;
 
-namespace Egregore.Authority.Tests.Movement;
+namespace Egregore.Server.Core.Tests.Movement;
 
 /// <summary>What the network overlay reads from a client core, and how its probes are answered.</summary>
 public sealed class NetworkInspectorTests

@@ -1,6 +1,6 @@
 using Egregore.Testing;
 
-namespace Egregore.Authority.Tests.Movement;
+namespace Egregore.Server.Core.Tests.Movement;
 
 /// <summary>The work that a player's orders cause, on the server and in the clients of others.</summary>
 public sealed partial class PathBudgetTests

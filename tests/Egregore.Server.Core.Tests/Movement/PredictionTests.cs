@@ -1,9 +1,9 @@
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
-using static Egregore.Authority.Tests.Movement.YardWorld;
+using static Egregore.Server.Core.Tests.Movement.YardWorld;
 
-namespace Egregore.Authority.Tests.Movement;
+namespace Egregore.Server.Core.Tests.Movement;
 
 /// <summary>Honest clients predict exactly what the server computes, and follow it when they cannot.</summary>
 public sealed class PredictionTests

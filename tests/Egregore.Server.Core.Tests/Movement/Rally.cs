@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Heroes who walk and dash, and a car that one of them can drive.</summary>
 public sealed partial class Rally : Game

@@ -1,8 +1,8 @@
-using Egregore.Peer;
-using Egregore.Wire;
-using static Egregore.Authority.Tests.Movement.YardWorld;
+using Egregore.Client.Core;
+using Egregore.Protocol;
+using static Egregore.Server.Core.Tests.Movement.YardWorld;
 
-namespace Egregore.Authority.Tests.Movement;
+namespace Egregore.Server.Core.Tests.Movement;
 
 /// <summary>Reducers teleport, push and stun players, and steps read rows.</summary>
 public sealed class RulesMovePlayersTests

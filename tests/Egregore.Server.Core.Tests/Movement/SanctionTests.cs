@@ -1,9 +1,9 @@
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World.Immunity;
 
-namespace Egregore.Authority.Tests.Movement;
+namespace Egregore.Server.Core.Tests.Movement;
 
 public sealed class SanctionTests
 {

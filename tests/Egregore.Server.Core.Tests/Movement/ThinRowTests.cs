@@ -1,10 +1,10 @@
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
 
-namespace Egregore.Authority.Tests.Movement;
+namespace Egregore.Server.Core.Tests.Movement;
 
 public sealed class ThinRowTests
 {

@@ -1,12 +1,12 @@
-using Egregore.Authority.Tests.Support;
-using Egregore.Peer;
+using Egregore.Client.Core;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Server.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
-using static Egregore.Authority.Tests.Movement.YardWorld;
+using static Egregore.Server.Core.Tests.Movement.YardWorld;
 
-namespace Egregore.Authority.Tests.Movement;
+namespace Egregore.Server.Core.Tests.Movement;
 
 /// <summary>The server runs each tick once, with one input for each player.</summary>
 public sealed partial class TickTests

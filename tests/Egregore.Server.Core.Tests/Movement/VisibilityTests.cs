@@ -1,7 +1,7 @@
-using Egregore.Wire;
-using static Egregore.Authority.Tests.Movement.YardWorld;
+using Egregore.Protocol;
+using static Egregore.Server.Core.Tests.Movement.YardWorld;
 
-namespace Egregore.Authority.Tests.Movement;
+namespace Egregore.Server.Core.Tests.Movement;
 
 public sealed class VisibilityTests
 {

@@ -1,7 +1,7 @@
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests.Movement;
+namespace Egregore.Server.Core.Tests.Movement;
 
 /// <summary>A top-down game whose rules move players, open a door, shoot, and record what they see.</summary>
 internal sealed partial class Yard : Game

@@ -1,10 +1,10 @@
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
-using static Egregore.Authority.Tests.Replication.Frontier;
-using static Egregore.Authority.Tests.Replication.RelevanceTests;
+using static Egregore.Server.Core.Tests.Replication.Frontier;
+using static Egregore.Server.Core.Tests.Replication.RelevanceTests;
 
-namespace Egregore.Authority.Tests.Replication;
+namespace Egregore.Server.Core.Tests.Replication;
 
 /// <summary>What rows cost, and what a client gets when it cannot have everything.</summary>
 public sealed class BandwidthTests

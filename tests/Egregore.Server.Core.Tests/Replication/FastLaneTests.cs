@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
-using static Egregore.Authority.Tests.Replication.Rink;
+using static Egregore.Server.Core.Tests.Replication.Rink;
 
-namespace Egregore.Authority.Tests.Replication;
+namespace Egregore.Server.Core.Tests.Replication;
 
 /// <summary>Updates of fast rows travel as datagrams, and stay consistent with the reliable deltas.</summary>
 public sealed class FastLaneTests

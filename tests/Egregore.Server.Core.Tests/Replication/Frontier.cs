@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Egregore.Authority.Tests.Replication;
+namespace Egregore.Server.Core.Tests.Replication;
 
 /// <summary>A game with a table for each way of replicating rows.</summary>
 internal sealed partial class Frontier : Game
@@ -198,7 +198,7 @@ internal sealed partial class Frontier : Game
         Position Anywhere() => Position.At(240 + random.Next(120), 48 + random.Next(4));
 
         void Change<TRow, TKey>(Table<TRow, TKey> table, TKey key, TRow row)
-            where TRow : class, Wire.IFlatTable<TRow>
+            where TRow : class, Protocol.IFlatTable<TRow>
             where TKey : notnull
         {
             if (deletes)

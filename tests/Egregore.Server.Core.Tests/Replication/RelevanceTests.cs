@@ -1,8 +1,8 @@
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
-using static Egregore.Authority.Tests.Replication.Frontier;
+using static Egregore.Server.Core.Tests.Replication.Frontier;
 
-namespace Egregore.Authority.Tests.Replication;
+namespace Egregore.Server.Core.Tests.Replication;
 
 /// <summary>Which rows and fields reach which player.</summary>
 public sealed class RelevanceTests

@@ -1,6 +1,6 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Authority.Tests.Replication;
+namespace Egregore.Server.Core.Tests.Replication;
 
 /// <summary>A game with fast rows, in which a client can tell from its own rows whether they are consistent.</summary>
 internal sealed partial class Rink : Game

@@ -1,6 +1,6 @@
 using Egregore.Testing;
 
-namespace Egregore.Authority.Tests.Replication;
+namespace Egregore.Server.Core.Tests.Replication;
 
 /// <summary>What replication costs as a crowd of controlled rows grows. They count work, and measure no time.</summary>
 public sealed partial class RowCrowdTests

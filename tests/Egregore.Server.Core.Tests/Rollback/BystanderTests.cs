@@ -1,9 +1,9 @@
-using Egregore.Authority.Tests.Support;
-using Egregore.Peer.Mesh;
+using Egregore.Client.Core.Mesh;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests.Rollback;
+namespace Egregore.Server.Core.Tests.Rollback;
 
 /// <summary>The traffic that one player of a rollback room can cause the others.</summary>
 public sealed class BystanderTests

@@ -1,10 +1,10 @@
-using Egregore.Authority.Tests.Support;
-using Egregore.Peer;
+using Egregore.Client.Core;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Server.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests.Rollback;
+namespace Egregore.Server.Core.Tests.Rollback;
 
 /// <summary>The server covers for Ada's link to Mallory. Bob shows what Ada would see without a link.</summary>
 public sealed class CoverTests
@@ -37,7 +37,7 @@ public sealed class CoverTests
         Assert.Equal(ExchangeState.Ahead, Seen.Exchange);
     }
 
-    private Peer.Neighbour Seen => _ada.ClientCore.FindNeighbour(_mallory.Id)!;
+    private Client.Core.Neighbour Seen => _ada.ClientCore.FindNeighbour(_mallory.Id)!;
 
     [Fact]
     public void Changes_that_a_link_delivers_are_seen_sooner_and_not_forwarded()

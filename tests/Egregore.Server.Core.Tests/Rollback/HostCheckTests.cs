@@ -1,9 +1,9 @@
-using Egregore.Peer;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests.Rollback;
+namespace Egregore.Server.Core.Tests.Rollback;
 
 /// <summary>A guest checks the host. The attacks change the real server's state, as a modified host would.</summary>
 public sealed partial class HostCheckTests

@@ -1,9 +1,9 @@
-using Egregore.Peer;
+using Egregore.Client.Core;
 using Egregore.Testing;
 using Egregore.World;
 using Egregore.World.Rollback;
 
-namespace Egregore.Authority.Tests.Rollback;
+namespace Egregore.Server.Core.Tests.Rollback;
 
 public sealed class ReplayTests
 {

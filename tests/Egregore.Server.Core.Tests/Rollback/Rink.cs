@@ -1,7 +1,7 @@
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests.Rollback;
+namespace Egregore.Server.Core.Tests.Rollback;
 
 /// <summary>A rollback game that uses a motion, an area, predicted calls, events and secrets.</summary>
 internal sealed partial class Rink : Game

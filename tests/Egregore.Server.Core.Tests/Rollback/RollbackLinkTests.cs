@@ -1,7 +1,7 @@
-using Egregore.Peer;
+using Egregore.Client.Core;
 using Egregore.Testing;
 
-namespace Egregore.Authority.Tests.Rollback;
+namespace Egregore.Server.Core.Tests.Rollback;
 
 /// <summary>Honest players keep their links in a rollback room.</summary>
 public sealed class RollbackLinkTests

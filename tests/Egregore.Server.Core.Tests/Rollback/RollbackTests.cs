@@ -1,10 +1,10 @@
 using System.Reflection;
-using Egregore.Authority.Rollback;
+using Egregore.Protocol;
+using Egregore.Server.Core.Rollback;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World.Rollback;
 
-namespace Egregore.Authority.Tests.Rollback;
+namespace Egregore.Server.Core.Tests.Rollback;
 
 /// <summary>
 /// Rollback rooms. In all of these tests, a client whose confirmed state differs from the server's throws.
@@ -50,7 +50,10 @@ public sealed class RollbackTests
         world.Advance(seconds: 15);
 
         Assert.All(world.Players, player =>
-            Assert.Equal(15, player.ClientCore.Neighbours.Count(other => other.Path == Peer.NeighbourPath.Direct))
+            Assert.Equal(
+                15,
+                player.ClientCore.Neighbours.Count(other => other.Path == Client.Core.NeighbourPath.Direct)
+            )
         );
         Assert.Throws<InvalidOperationException>(() => world.Join("One more"));
     }
@@ -66,7 +69,7 @@ public sealed class RollbackTests
 
         Assert.Equal(Position.At(4_000, 10), bob.PositionOf(ada.Id));
         Assert.Equal(Position.At(4_000, 10), eve.PositionOf(ada.Id));
-        Assert.Equal(Peer.NeighbourPath.Direct, Assert.Single(bob.ClientCore.Neighbours).Path);
+        Assert.Equal(Client.Core.NeighbourPath.Direct, Assert.Single(bob.ClientCore.Neighbours).Path);
     }
 
     private static void PlayMatch(int seed)
@@ -430,14 +433,14 @@ public sealed class RollbackTests
         {
             var tick = (uint)mallory.ClientCore.Player.Tick;
             var forged = Envelopes.Write(Kind.Inputs, tick, [0, 0, 0, 0, 1, 127, 0, 0, 0]);
-            mallory.Client.SendLink(bob.Id, Peer.LinkChannel.Motion, forged);
+            mallory.Client.SendLink(bob.Id, Client.Core.LinkChannel.Motion, forged);
             errors.Add(bob.Rows<Rink.Puck>()[0].X);
         }
 
         // The puck moves 0.1 in each forged tick. Waiting for a regular confirmation would let it reach 1.5.
         Assert.InRange(errors.Max(), 0.1, 0.9);
         Assert.Equal(0, errors[^1]);
-        Assert.Equal(Peer.ExchangeState.Distrusted, bob.ClientCore.FindNeighbour(mallory.Id)!.Exchange);
+        Assert.Equal(Client.Core.ExchangeState.Distrusted, bob.ClientCore.FindNeighbour(mallory.Id)!.Exchange);
     }
 
     [Fact]

@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>A game for up to three players on a device.</summary>
 public sealed partial class Couch : Game

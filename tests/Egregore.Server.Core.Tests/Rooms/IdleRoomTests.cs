@@ -1,7 +1,7 @@
 using Egregore.Testing;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>A room in which nobody plays runs its game once a second.</summary>
 public sealed partial class IdleRoomTests

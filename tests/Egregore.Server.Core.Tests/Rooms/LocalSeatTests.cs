@@ -1,10 +1,10 @@
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
-using static Egregore.Authority.Tests.Couch;
+using static Egregore.Server.Core.Tests.Couch;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Several players on one connection.</summary>
 public sealed partial class LocalSeatTests

@@ -1,6 +1,6 @@
 using Egregore.Testing;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>The rules know the names of their room and of its players.</summary>
 public sealed partial class NamesTests

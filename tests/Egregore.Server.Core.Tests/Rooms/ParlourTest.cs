@@ -1,11 +1,11 @@
-using Egregore.Authority.Tests.Support;
 using Egregore.Games;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 using static Egregore.Games.Parlour;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>A world of <see cref="Parlour"/>, and helpers that read its notes.</summary>
 public abstract class ParlourTest

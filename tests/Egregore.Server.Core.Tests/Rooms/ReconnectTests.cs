@@ -1,9 +1,9 @@
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 using static Egregore.Games.Parlour;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary><c>OnDrop</c>, <c>OnReturn</c> and the grace period.</summary>
 public sealed partial class ReconnectTests : ParlourTest

@@ -1,7 +1,7 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using static Egregore.Games.Parlour;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>Locking, closing, kicking and the moderation of chat.</summary>
 public sealed class RoomControlTests : ParlourTest
@@ -130,7 +130,7 @@ public sealed class RoomControlTests : ParlourTest
         World.Advance(seconds: 3);
         Assert.False(ada.Say("darn"));
 
-        ada.ClientCore.Mesh.Publish(Peer.Mesh.GossipTopic.Chat, "darn"u8);
+        ada.ClientCore.Mesh.Publish(Client.Core.Mesh.GossipTopic.Chat, "darn"u8);
         World.Advance(seconds: 1);
         Assert.Empty(bob.Chat);
         Assert.Equal(1, bob.ClientCore.Stats.ChatRefused);

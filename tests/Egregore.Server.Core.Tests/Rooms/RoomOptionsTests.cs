@@ -1,7 +1,7 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using static Egregore.Games.Parlour;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary><c>OnCreate</c> and the room list.</summary>
 public sealed class RoomOptionsTests : ParlourTest

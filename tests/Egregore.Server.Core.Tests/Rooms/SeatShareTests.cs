@@ -1,9 +1,9 @@
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Tests.Support;
+using Egregore.Protocol;
+using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>How addresses share the seats of public rooms.</summary>
 public sealed partial class SeatShareTests

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Egregore.Testing;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 /// <summary>The names of players who are in another room, or offline.</summary>
 public sealed partial class SharedNamesTests

@@ -1,6 +1,6 @@
 using Egregore.Tools.Bench;
 
-namespace Egregore.Authority.Tests;
+namespace Egregore.Server.Core.Tests;
 
 public sealed class BaselineTests
 {

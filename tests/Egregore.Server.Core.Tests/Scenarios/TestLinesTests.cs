@@ -1,4 +1,4 @@
-using Egregore.Authority.Loop;
+using Egregore.Server.Core.Loop;
 using Egregore.Testing;
 
 namespace Egregore.Tools.Scenarios.Tests;

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Egregore.Npcs;
 using Egregore.Physics;
 
-namespace Egregore.Authority.Tests.Support;
+namespace Egregore.Server.Core.Tests.Support;
 
 /// <summary>
 /// Has every kind of stored table and index, and writes awkward values into them. The reducers make these values from

@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Tests.Support;
+namespace Egregore.Server.Core.Tests.Support;
 
 /// <summary>The motion of <see cref="LineGame"/> with a bug: its step throws on one input.</summary>
 internal sealed class Brittle : LineGame.Rules

@@ -1,6 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Egregore.Authority.Shared;
+using Egregore.Server.Core.Shared;
 using Egregore.World.Journal;
 
 namespace Egregore;

@@ -1,7 +1,7 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests.Support;
+namespace Egregore.Server.Core.Tests.Support;
 
 /// <summary>A large world with flags, and each player has a purse.</summary>
 internal sealed partial class Frontier : Game

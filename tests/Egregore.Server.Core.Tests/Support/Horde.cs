@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Tests.Support;
+namespace Egregore.Server.Core.Tests.Support;
 
 /// <summary>Monsters that a loop moves along the x axis, and players who shoot them.</summary>
 internal sealed partial class Horde : Game

@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Tests.Support;
+namespace Egregore.Server.Core.Tests.Support;
 
 /// <summary>Ranked matches of two teams, and casual ones that fill up while they run.</summary>
 internal sealed partial class Ladder : Game

@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Tests.Support;
+namespace Egregore.Server.Core.Tests.Support;
 
 /// <summary>Has a shared table of each kind.</summary>
 internal sealed partial class League : Game

@@ -1,9 +1,9 @@
-using Egregore.Authority.Immunity;
-using Egregore.Authority.Sessions;
+using Egregore.Protocol;
+using Egregore.Server.Core.Immunity;
+using Egregore.Server.Core.Sessions;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Authority.Tests.Support;
+namespace Egregore.Server.Core.Tests.Support;
 
 /// <summary>Worlds for <see cref="RawClient"/>s, and access to their server's state.</summary>
 internal static class LineWorld

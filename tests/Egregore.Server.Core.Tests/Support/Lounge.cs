@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Tests.Support;
+namespace Egregore.Server.Core.Tests.Support;
 
 /// <summary>A game without tables, for tests of links and chat.</summary>
 internal sealed partial class Lounge : Game

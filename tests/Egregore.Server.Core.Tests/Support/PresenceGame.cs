@@ -1,7 +1,7 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests.Support;
+namespace Egregore.Server.Core.Tests.Support;
 
 /// <summary>A game that records joins (+) and departures (-) in transaction order.</summary>
 internal sealed class PresenceGame : Game

@@ -1,9 +1,9 @@
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Replication;
 
-namespace Egregore.Authority.Tests.Support;
+namespace Egregore.Server.Core.Tests.Support;
 
 /// <summary>A client that sends hand-made messages. Methods that receive advance the virtual time.</summary>
 internal sealed class RawClient : IVirtualClient

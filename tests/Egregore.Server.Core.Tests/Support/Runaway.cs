@@ -1,11 +1,11 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 // The rules of this game are wrong on purpose.
 #pragma warning disable CA1031, CA1822, CA2014, CA2219
 
-namespace Egregore.Authority.Tests.Support;
+namespace Egregore.Server.Core.Tests.Support;
 
 /// <summary>A game whose code runs away. A comment at the end of a line names the case that must fail there.</summary>
 public sealed partial class Runaway : Game

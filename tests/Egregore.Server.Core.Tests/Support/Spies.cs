@@ -1,6 +1,6 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Authority.Tests.Support;
+namespace Egregore.Server.Core.Tests.Support;
 
 /// <summary>A game with each kind of hidden row. Players walk, so that they have direct links.</summary>
 internal sealed partial class Spies : Game

@@ -5,7 +5,7 @@ using Egregore.Tasks.Work;
 using Egregore.Testing;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests.Tasks;
+namespace Egregore.Server.Core.Tests.Tasks;
 
 /// <summary>A task starts after its commit, and its verified result arrives exactly once, through a reducer.</summary>
 public sealed class ComputeTests

@@ -1,7 +1,7 @@
 using Egregore.Modules;
 using Egregore.Tasks;
 
-namespace Egregore.Authority.Tests.Tasks;
+namespace Egregore.Server.Core.Tests.Tasks;
 
 /// <summary>A game that computes paths, fields and a kernel of its own.</summary>
 public sealed partial class Maze : Game

@@ -2,7 +2,7 @@ using Egregore.Tasks;
 using Egregore.Testing;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests.Tasks;
+namespace Egregore.Server.Core.Tests.Tasks;
 
 /// <summary>A task that is still pending when a new version of the game starts.</summary>
 public sealed partial class PendingTaskTests

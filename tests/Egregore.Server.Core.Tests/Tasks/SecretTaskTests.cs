@@ -1,11 +1,11 @@
 using System.ComponentModel.Design;
+using Egregore.Protocol;
 using Egregore.Tasks;
 using Egregore.Tasks.Work;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 
-namespace Egregore.Authority.Tests.Tasks;
+namespace Egregore.Server.Core.Tests.Tasks;
 
 /// <summary>A task that may contain hidden data reaches no player's machine.</summary>
 public sealed class SecretTaskTests

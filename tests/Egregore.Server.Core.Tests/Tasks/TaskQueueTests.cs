@@ -2,7 +2,7 @@ using Egregore.Kernels;
 using Egregore.Tasks;
 using Egregore.Testing;
 
-namespace Egregore.Authority.Tests.Tasks;
+namespace Egregore.Server.Core.Tests.Tasks;
 
 /// <summary>A module's tasks, and the typed tasks of the standard kernels.</summary>
 [ServerOnly]

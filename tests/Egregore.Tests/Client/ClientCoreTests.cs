@@ -1,13 +1,13 @@
 using System.Buffers.Binary;
+using Egregore.Client.Core.Mesh;
+using Egregore.Client.Core.Tests.Support;
 using Egregore.Modules;
-using Egregore.Peer.Mesh;
-using Egregore.Peer.Tests.Support;
+using Egregore.Protocol;
 using Egregore.Voxels;
-using Egregore.Wire;
 using VoxelArena;
 using static VoxelArena.VoxelArenaGame;
 
-namespace Egregore.Peer.Tests;
+namespace Egregore.Client.Core.Tests;
 
 public sealed class ClientCoreTests
 {
@@ -216,7 +216,7 @@ public sealed class ClientCoreTests
         // The server would say that there is no such player.
         ada.Ignore(Kind.Refusal);
         var stander = new PeerId(5, 5);
-        var near = new Wire.Neighbour
+        var near = new Protocol.Neighbour
         {
             Peer = stander,
             Name = "x",
@@ -344,7 +344,7 @@ public sealed class ClientCoreTests
     /// <summary>Sends the server's introduction of a neighbour.</summary>
     private static void Introduce(Puppet to, Puppet neighbour, MoveState state)
     {
-        var near = new Wire.Neighbour
+        var near = new Protocol.Neighbour
         {
             Peer = neighbour.Id,
             Name = "x",

@@ -1,8 +1,8 @@
+using Egregore.Client.Core.Tests.Support;
 using Egregore.Modules;
-using Egregore.Peer.Tests.Support;
-using Egregore.Wire;
+using Egregore.Protocol;
 
-namespace Egregore.Peer.Tests;
+namespace Egregore.Client.Core.Tests;
 
 /// <summary>The client part of a module.</summary>
 public sealed class ClientModuleTests

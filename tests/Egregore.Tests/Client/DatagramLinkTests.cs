@@ -1,7 +1,7 @@
-using Egregore.Peer.Tests.Support;
-using Egregore.Wire;
+using Egregore.Client.Core.Tests.Support;
+using Egregore.Protocol;
 
-namespace Egregore.Peer.Tests;
+namespace Egregore.Client.Core.Tests;
 
 /// <summary>The events of Ada's channel to the server come late, twice, or for an abandoned attempt.</summary>
 public sealed class DatagramLinkTests

@@ -1,10 +1,10 @@
-using Egregore.Peer.Tests.Support;
+using Egregore.Client.Core.Tests.Support;
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Immunity;
 
-namespace Egregore.Peer.Tests;
+namespace Egregore.Client.Core.Tests;
 
 /// <summary>Ada checks a stream, snapshots and signatures that the test makes up tick by tick.</summary>
 public sealed class InputExchangeTests

@@ -1,7 +1,7 @@
-using Egregore.Peer.Tests.Support;
-using Egregore.Wire;
+using Egregore.Client.Core.Tests.Support;
+using Egregore.Protocol;
 
-namespace Egregore.Peer.Tests;
+namespace Egregore.Client.Core.Tests;
 
 /// <summary>Checks when Ada's client sends its inputs to the server.</summary>
 public sealed class InputSenderTests

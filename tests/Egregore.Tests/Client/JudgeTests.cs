@@ -1,11 +1,11 @@
+using Egregore.Client.Core.Tests.Support;
 using Egregore.Judges;
 using Egregore.Modules;
-using Egregore.Peer.Tests.Support;
+using Egregore.Protocol;
 using Egregore.Voxels;
-using Egregore.Wire;
 using Egregore.World.Immunity;
 
-namespace Egregore.Peer.Tests;
+namespace Egregore.Client.Core.Tests;
 
 /// <summary>The server is down, and Mallory cheats.</summary>
 public sealed class JudgeTests

@@ -1,8 +1,8 @@
-using Egregore.Peer.Tests.Support;
+using Egregore.Client.Core.Tests.Support;
 using Egregore.Testing;
 using Egregore.World.Replication;
 
-namespace Egregore.Peer.Tests;
+namespace Egregore.Client.Core.Tests;
 
 /// <summary>A client runs ahead of the server by as little as its connection allows.</summary>
 public sealed class LeadTests

@@ -1,6 +1,6 @@
-using Egregore.Peer.Tests.Support;
+using Egregore.Client.Core.Tests.Support;
 
-namespace Egregore.Peer.Tests;
+namespace Egregore.Client.Core.Tests;
 
 /// <summary>The bounds of chat and reports in docs/guides/client.md: just below, at and above.</summary>
 public sealed class LimitTests

@@ -1,9 +1,9 @@
 using System.Text;
-using Egregore.Peer.Mesh;
-using Egregore.Peer.Tests.Support;
-using Egregore.Wire;
+using Egregore.Client.Core.Mesh;
+using Egregore.Client.Core.Tests.Support;
+using Egregore.Protocol;
 
-namespace Egregore.Peer.Tests;
+namespace Egregore.Client.Core.Tests;
 
 /// <summary>Chat, through the server and on the mesh.</summary>
 public sealed class MeshChatTests

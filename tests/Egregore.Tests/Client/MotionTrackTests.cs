@@ -1,7 +1,7 @@
-using Egregore.Peer.Tests.Support;
+using Egregore.Client.Core.Tests.Support;
 using Egregore.Testing;
 
-namespace Egregore.Peer.Tests;
+namespace Egregore.Client.Core.Tests;
 
 /// <summary>Checks where Bob's client draws Ada.</summary>
 public sealed class MotionTrackTests

@@ -1,8 +1,8 @@
-using Egregore.Peer.Tests.Support;
+using Egregore.Client.Core.Tests.Support;
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Peer.Tests;
+namespace Egregore.Client.Core.Tests;
 
 /// <summary>The server corrects Ada, who is honest, and Bob watches.</summary>
 public sealed class ReconciliationTests

@@ -1,6 +1,6 @@
-using Egregore.Peer.Tests.Support;
+using Egregore.Client.Core.Tests.Support;
 
-namespace Egregore.Peer.Tests;
+namespace Egregore.Client.Core.Tests;
 
 /// <summary>No request to the server waits for ever.</summary>
 public sealed class TimeoutTests

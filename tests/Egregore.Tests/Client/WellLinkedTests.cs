@@ -1,8 +1,8 @@
-using Egregore.Peer.Mesh;
-using Egregore.Peer.Tests.Support;
-using Egregore.Wire;
+using Egregore.Client.Core.Mesh;
+using Egregore.Client.Core.Tests.Support;
+using Egregore.Protocol;
 
-namespace Egregore.Peer.Tests;
+namespace Egregore.Client.Core.Tests;
 
 /// <summary>Eight players near each other. All are linked, except the first with the last.</summary>
 public sealed class WellLinkedTests

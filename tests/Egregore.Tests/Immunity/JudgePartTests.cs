@@ -1,6 +1,6 @@
 using Egregore.Judges;
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
 namespace Egregore.World.Immunity.Tests;

@@ -1,6 +1,6 @@
-using Egregore.Wire.Tests.Everything;
+using Egregore.Protocol.Tests.Everything;
 
-namespace Egregore.Wire.Tests;
+namespace Egregore.Protocol.Tests;
 
 /// <summary>Hot paths allocate nothing.</summary>
 public sealed class AllocationTests

@@ -1,4 +1,4 @@
-namespace Egregore.Wire.Tests;
+namespace Egregore.Protocol.Tests;
 
 public sealed class EnvelopeTests
 {

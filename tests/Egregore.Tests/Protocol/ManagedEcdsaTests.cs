@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace Egregore.Wire.Tests;
+namespace Egregore.Protocol.Tests;
 
 /// <summary>The fallback for systems without P-256, judged by this system's own implementation.</summary>
 public sealed class ManagedEcdsaTests

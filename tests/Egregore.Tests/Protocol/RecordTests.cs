@@ -1,8 +1,8 @@
-using Egregore.Wire.Tests.Everything;
-using Egregore.Wire.Tests.Everything.Inner;
-using Egregore.Wire.Tests.Oracle;
+using Egregore.Protocol.Tests.Everything;
+using Egregore.Protocol.Tests.Everything.Inner;
+using Egregore.Protocol.Tests.Oracle;
 
-namespace Egregore.Wire.Tests;
+namespace Egregore.Protocol.Tests;
 
 public sealed class RecordTests
 {

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace Egregore.Wire.Tests;
+namespace Egregore.Protocol.Tests;
 
 public sealed class SigningTests
 {

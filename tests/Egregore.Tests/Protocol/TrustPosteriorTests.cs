@@ -1,4 +1,4 @@
-namespace Egregore.Wire.Tests;
+namespace Egregore.Protocol.Tests;
 
 /// <summary>Compares with closed forms: the moments of a Beta distribution, and exponential decay.</summary>
 public sealed class TrustPosteriorTests

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using static Egregore.Tests.Everything;
 

@@ -38,7 +38,7 @@ internal static class GameCompilation
                         or "Egregore.Npcs"
                         or "Egregore.Physics"
                         or "Egregore.Tasks"
-                        or "Egregore.Wire"
+                        or "Egregore.Protocol"
                         or "Egregore.World"
             )
             .Select(path => MetadataReference.CreateFromFile(path)),

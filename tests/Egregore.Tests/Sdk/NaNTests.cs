@@ -1,5 +1,5 @@
 using Egregore.Games;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Tests;
 

@@ -1,5 +1,5 @@
+using Egregore.Protocol;
 using Egregore.Server.Sqlite;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
 

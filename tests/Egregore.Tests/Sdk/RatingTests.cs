@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Tests;
 

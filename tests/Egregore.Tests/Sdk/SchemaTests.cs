@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Egregore.Wire;
-using Egregore.Wire.Tests.Oracle;
+using Egregore.Protocol;
+using Egregore.Protocol.Tests.Oracle;
 using static Egregore.Tests.Everything;
 
 namespace Egregore.Tests;

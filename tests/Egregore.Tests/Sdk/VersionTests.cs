@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Egregore.Protocol;
 using Egregore.Server.Sqlite;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
 

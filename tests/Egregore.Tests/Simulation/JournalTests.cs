@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World.Journal;
 using Egregore.World.Tests.One;
 

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World.Client;
 using Egregore.World.Tests.One;
 

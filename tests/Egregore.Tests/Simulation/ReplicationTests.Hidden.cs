@@ -1,4 +1,4 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World.Client;
 using Egregore.World.Journal;
 using Egregore.World.Tests.One;

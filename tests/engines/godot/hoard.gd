@@ -1,5 +1,5 @@
 extends "check.gd"
-## Copies the chests of tests/Hoard to another shelf.
+## Copies the chests of tests/games/Hoard to another shelf.
 
 
 func run() -> void:

@@ -1,7 +1,7 @@
-using Egregore.Authority;
+using Egregore.Protocol;
+using Egregore.Server.Core;
 using Egregore.Simulator.Devices;
 using Egregore.Testing;
-using Egregore.Wire;
 
 namespace Egregore.Simulator.Checkers;
 

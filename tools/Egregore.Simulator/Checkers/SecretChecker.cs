@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
+using Egregore.Protocol;
 using Egregore.Simulator.Devices;
 using Egregore.Testing;
-using Egregore.Wire;
 
 namespace Egregore.Simulator.Checkers;
 

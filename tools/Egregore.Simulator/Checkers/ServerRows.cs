@@ -1,6 +1,6 @@
-using Egregore.Authority;
+using Egregore.Protocol;
+using Egregore.Server.Core;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Zones;
 

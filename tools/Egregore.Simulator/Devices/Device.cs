@@ -1,6 +1,6 @@
+using Egregore.Protocol;
 using Egregore.Simulator.Checkers;
 using Egregore.Testing;
-using Egregore.Wire;
 
 namespace Egregore.Simulator.Devices;
 

@@ -1,6 +1,6 @@
+using Egregore.Protocol;
 using Egregore.Simulator.Checkers;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Immunity;
 using Egregore.World.Journal;

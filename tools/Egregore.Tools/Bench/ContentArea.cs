@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Egregore.Content;
 using Egregore.Content.Sharing;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Tools.Bench;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Egregore.Content;
 using Egregore.Content.Learning;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Tools.Bench;
 

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using Egregore.Content.Preferences;
 using Egregore.Content.Sharing;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Tools.Bench;
 

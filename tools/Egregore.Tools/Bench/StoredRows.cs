@@ -1,4 +1,4 @@
-using Egregore.Authority.Shared;
+using Egregore.Server.Core.Shared;
 
 namespace Egregore.Tools.Bench;
 

@@ -219,7 +219,7 @@ public sealed class TabArea : IBenchArea
         if (
             !File.Exists(Path.Combine(root, "web", "dist", "egregore.js"))
             || !File.Exists(Path.Combine(root, "samples", game, "wwwroot", "index.html"))
-            || !Directory.Exists(Path.Combine(root, "artifacts", "tab"))
+            || !Directory.Exists(Path.Combine(root, "artifacts", "browser"))
         )
         {
             throw new BenchException("the pages are not built: ./run builds them and serves them.");

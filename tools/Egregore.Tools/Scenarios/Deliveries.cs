@@ -1,8 +1,8 @@
 using System.Globalization;
-using Egregore.Peer.Mesh;
+using Egregore.Client.Core.Mesh;
+using Egregore.Protocol;
 using Egregore.SharedState;
 using Egregore.Testing;
-using Egregore.Wire;
 
 namespace Egregore.Tools.Scenarios;
 

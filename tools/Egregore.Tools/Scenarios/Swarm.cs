@@ -1,8 +1,8 @@
-using Egregore.Authority;
-using Egregore.Authority.Immunity;
-using Egregore.Peer.Mesh;
+using Egregore.Client.Core.Mesh;
+using Egregore.Protocol;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Immunity;
 using Egregore.Testing;
-using Egregore.Wire;
 
 namespace Egregore.Tools.Scenarios;
 

@@ -15,7 +15,7 @@ async function measure({ ticks, durationMs }) {
   const world = await (await import('/egregore.js')).join();
   world.setPrediction('full');
   await world.loadRuntime();
-  const { Frame } = (await getDotnetRuntime(0).getAssemblyExports('Egregore.Tab.dll')).Egregore.Tab;
+  const { Frame } = (await getDotnetRuntime(0).getAssemblyExports('Egregore.Browser.dll')).Egregore.Browser;
   await pause(FIRST_TICKS_MS);
   // Scramble is measured while its bots race.
   await world.start?.();

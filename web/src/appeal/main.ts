@@ -4,7 +4,7 @@ import { post, Refused, sessionTicket } from '../edge/session';
 import { showBrand } from '../ui/brand';
 import '../ui/page.css';
 
-/** `PenaltyInfo` in src/Server/Egregore.Server/Routes/AppealApi.cs. */
+/** `PenaltyInfo` in src/Egregore.Server/Routes/AppealApi.cs. */
 interface PenaltyInfo {
   penalty?: string | null;
   minutes: number;

@@ -26,7 +26,7 @@ import {
 } from './parts';
 import type { LogLine, RoomDetails, ZoneInfo } from './types';
 
-/** The label for each `LoadStep` in src/Server/Egregore.Authority/Zones/LoadShedder.cs. */
+/** The label for each `LoadStep` in src/Egregore.Server.Core/Zones/LoadShedder.cs. */
 const LOAD_STEPS: Record<string, string> = {
   Normal: 'no',
   FewerUpdates: '1 of 3: fewer distant updates',

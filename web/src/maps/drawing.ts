@@ -1,4 +1,4 @@
-// A Tiled map as libs/Egregore.Tiled writes it, whatever its file's format was. Lengths are in the map's pixels.
+// A Tiled map as src/Egregore.Tiled writes it, whatever its file's format was. Lengths are in the map's pixels.
 
 /** A cell is a tile's number, from 1, shifted left by this, and its flips: 4 x, 2 y, 1 diagonal. 0 is empty. */
 export const FLIP_BITS = 3;

@@ -6,7 +6,7 @@ import type { Page } from './page';
 import { afterFrame } from './rehearsal';
 
 /** The tab's program for any game, and its namespace. */
-const PROGRAM = 'Egregore.Tab';
+const PROGRAM = 'Egregore.Browser';
 
 /** In the progress, downloading and starting the runtime counts as this many assemblies. */
 const RUNTIME_STEPS = 10;

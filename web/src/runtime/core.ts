@@ -19,7 +19,7 @@ import { LIVE_SECONDS, type Replay, type ReplayOptions } from './replay';
 import { Seats } from './seats';
 import { canTakeOver, writeTakeover } from './takeover';
 
-/** The types of the records that C# drains: `Socket` in Egregore.Tab. */
+/** The types of the records that C# drains: `Socket` in Egregore.Browser. */
 const SocketEvent = { Message: 0, Opened: 1, Closed: 2 } as const;
 /** Flags of the queues that are not empty. C# skips the others. */
 const QueueFlag = { Socket: 1, Links: 2 } as const;

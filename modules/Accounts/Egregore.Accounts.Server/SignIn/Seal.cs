@@ -2,7 +2,7 @@ using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Egregore.Authority.Identity;
+using Egregore.Server.Core.Identity;
 using Microsoft.AspNetCore.DataProtection;
 
 namespace Egregore.Accounts.Server.SignIn;

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using System.Globalization;
-using Egregore.Authority.Identity;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Identity;
 
 namespace Egregore.Accounts.Server.Storage;
 

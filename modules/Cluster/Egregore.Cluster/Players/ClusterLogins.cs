@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
-using Egregore.Authority.Identity;
 using Egregore.Cluster.Storage;
+using Egregore.Server.Core.Identity;
 using Npgsql;
 
 namespace Egregore.Cluster.Players;

@@ -1,5 +1,5 @@
-using Egregore.Authority.Immunity;
 using Egregore.Cluster.Storage;
+using Egregore.Server.Core.Immunity;
 using Microsoft.Extensions.Logging;
 using Npgsql;
 

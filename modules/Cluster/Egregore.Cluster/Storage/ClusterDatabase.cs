@@ -1,6 +1,6 @@
 using System.Globalization;
 using Dapper;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World.Journal;
 using Npgsql;
 

@@ -1,5 +1,5 @@
 using Dapper;
-using Egregore.Authority.Shared;
+using Egregore.Server.Core.Shared;
 using Egregore.World.Journal;
 using Npgsql;
 

@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json;
-using Egregore.Authority.Sessions;
 using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
+using Egregore.Protocol;
 using Egregore.Server;
+using Egregore.Server.Core.Sessions;
 using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;
-using Egregore.Wire;
 using Egregore.World.Journal;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;

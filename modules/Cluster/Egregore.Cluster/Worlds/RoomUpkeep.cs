@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Egregore.Cluster.Storage;
+using Egregore.Protocol;
 using Egregore.Server;
 using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;
-using Egregore.Wire;
 using Npgsql;
 
 namespace Egregore.Cluster.Worlds;

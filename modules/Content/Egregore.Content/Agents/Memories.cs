@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Egregore.Content.Preferences;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content.Agents;
 

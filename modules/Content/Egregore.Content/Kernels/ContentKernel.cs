@@ -1,6 +1,6 @@
 using System.Text;
 using Egregore.Language;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content.Kernels;
 

@@ -1,6 +1,6 @@
 using Egregore.Content.Sharing;
 using Egregore.Content.Words;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content;
 

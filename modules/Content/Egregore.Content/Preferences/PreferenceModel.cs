@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Egregore.Content.Sharing;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content.Preferences;
 

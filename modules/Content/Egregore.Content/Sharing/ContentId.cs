@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content.Sharing;
 

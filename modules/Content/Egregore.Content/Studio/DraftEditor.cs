@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Egregore.Content.Dialogs;
 using Egregore.Content.Sharing;
 using Egregore.Content.Words;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content.Studio;
 

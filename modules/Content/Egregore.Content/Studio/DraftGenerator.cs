@@ -6,7 +6,7 @@ using Egregore.Content.Preferences;
 using Egregore.Content.Sharing;
 using Egregore.Content.Sharing.Node;
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content.Studio;
 

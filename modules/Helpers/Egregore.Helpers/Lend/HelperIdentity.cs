@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Helpers.Lend;
 

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Egregore.Kernels.Work;
+using Egregore.Protocol;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 
 namespace Egregore.Helpers.Lend;
 

@@ -4,9 +4,9 @@ using System.Numerics;
 using System.Text.Json;
 using Egregore.Client;
 using Egregore.Modules;
+using Egregore.Protocol;
 using Egregore.Sandbox;
 using Egregore.Server;
-using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Helpers.Lend;

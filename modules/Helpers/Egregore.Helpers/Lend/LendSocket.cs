@@ -1,7 +1,7 @@
 using System.Net.WebSockets;
 using System.Threading.Channels;
 using Egregore.Client;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Helpers.Lend;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using Egregore.Client;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Helpers.Lend;
 

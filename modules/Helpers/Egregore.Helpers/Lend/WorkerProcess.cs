@@ -3,9 +3,9 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
 using Egregore.Kernels.Work;
+using Egregore.Protocol;
 using Egregore.Sandbox;
 using Egregore.Sandbox.Worker;
-using Egregore.Wire;
 
 namespace Egregore.Helpers.Lend;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Egregore.Kernels.Work;
 using Egregore.Modules;
+using Egregore.Protocol;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 
 namespace Egregore.Helpers.Lend;
 

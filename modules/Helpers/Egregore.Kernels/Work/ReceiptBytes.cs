@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Kernels.Work;
 

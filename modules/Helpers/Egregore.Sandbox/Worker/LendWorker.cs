@@ -2,8 +2,8 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text;
 using Egregore.Kernels.Work;
+using Egregore.Protocol;
 using Egregore.Sandbox;
-using Egregore.Wire;
 
 namespace Egregore.Sandbox.Worker;
 

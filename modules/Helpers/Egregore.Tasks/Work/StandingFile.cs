@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Unicode;
 using Egregore.Kernels.Work;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Tasks.Work;
 

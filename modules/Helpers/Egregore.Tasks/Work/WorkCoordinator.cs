@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Egregore.Kernels.Work;
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Tasks.Work;
 

@@ -118,7 +118,14 @@ if (process.argv[2] === '--compile') {
   await link(join(folder, 'physics.wasm'));
   execFileSync(
     'dotnet',
-    ['run', join(here, '..', 'meter.cs'), '--', '--any-nan', join(folder, 'physics.wasm'), join(here, 'physics.wasm')],
+    [
+      'run',
+      join(here, '../../../../build/meter-kernels.cs'),
+      '--',
+      '--any-nan',
+      join(folder, 'physics.wasm'),
+      join(here, 'physics.wasm'),
+    ],
     { stdio: 'inherit' },
   );
   rmSync(folder, { recursive: true });

@@ -1,6 +1,6 @@
 using Egregore.Modules;
 using Egregore.Npcs.Protocol;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Npcs;
 

@@ -1,5 +1,5 @@
 using Egregore.Npcs.Protocol;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using static Egregore.Npcs.NpcsModule;
 

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Egregore.Modules;
 using Egregore.Npcs.Protocol;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using static Egregore.Npcs.NpcsModule;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Egregore.Npcs.Protocol;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using static Egregore.Npcs.NpcsModule;
 

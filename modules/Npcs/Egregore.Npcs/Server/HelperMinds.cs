@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Egregore.Modules;
 using Egregore.Npcs.Protocol;
-using Egregore.Wire;
+using Egregore.Protocol;
 using static Egregore.Npcs.NpcsModule;
 
 namespace Egregore.Npcs;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Egregore.Modules;
 using Egregore.Npcs.Protocol;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using static Egregore.Npcs.NpcsModule;
 

@@ -50,5 +50,7 @@ internal sealed class DialogWorld(IWorldHost world) : WorldModule
     /// Returns false if the script fails. While its shared rows are unavailable, each tick tries again.
     /// </summary>
     private bool Run(ReducerCall call, PeerId player, long nowMs) =>
-        world.Transactor.Run(call, player, nowMs).Code is Wire.RefusalCode.None or Wire.RefusalCode.StorageUnavailable;
+        world.Transactor.Run(call, player, nowMs).Code
+            is Egregore.Protocol.RefusalCode.None
+                or Egregore.Protocol.RefusalCode.StorageUnavailable;
 }

@@ -11,7 +11,7 @@ internal interface IGameLink
 
     /// <summary>All rows of a shared table.</summary>
     IReadOnlyList<TRow> Rows<TRow>()
-        where TRow : class, Wire.IFlatTable<TRow>;
+        where TRow : class, Protocol.IFlatTable<TRow>;
 }
 
 /// <summary>

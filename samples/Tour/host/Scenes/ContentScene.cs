@@ -1,5 +1,5 @@
 using Egregore.Content;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Tour.Host;
 

@@ -55,7 +55,7 @@ describe('small things', () => {
 
   it('limits a name to the length that the server allows', () => {
     expect(read('../index.html')).toContain(`maxlength="${NAME_LENGTH_MAX}"`);
-    expect(read('../../../../src/Simulation/Egregore.World/PlayerName.cs')).toContain(
+    expect(read('../../../../src/Egregore.World/Players/PlayerName.cs')).toContain(
       `int LengthMax = ${NAME_LENGTH_MAX};`,
     );
     expect(cutName('a'.repeat(NAME_LENGTH_MAX - 1) + '\u{1e900}')).toBe('a'.repeat(NAME_LENGTH_MAX - 1));

@@ -1,6 +1,6 @@
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 /// <summary>A change of one entry. Null stands for no value.</summary>
 internal readonly record struct EntryChange(byte[] Key, byte[]? Before, byte[]? After)

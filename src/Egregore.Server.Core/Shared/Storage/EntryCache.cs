@@ -1,4 +1,4 @@
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 /// <summary>
 /// The entries of the store that are in memory, with this node's changes that are not durable yet. Not thread-safe.

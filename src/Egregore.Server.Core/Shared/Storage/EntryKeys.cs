@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 /// <summary>Builds and compares the keys of entries. docs/reference/journal.md describes them.</summary>
 internal sealed class EntryKeys : IComparer<byte[]>, IEqualityComparer<byte[]>

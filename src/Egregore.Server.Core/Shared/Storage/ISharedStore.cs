@@ -1,6 +1,6 @@
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 /// <summary>
 /// Stores the shared tables of a server or a cluster: a sorted map of entries, and a log of its latest changes. It

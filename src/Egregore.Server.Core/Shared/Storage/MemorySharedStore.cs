@@ -1,6 +1,6 @@
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 /// <summary>The shared tables in memory, for a virtual server and for a player's device.</summary>
 /// <param name="isFull">Whether writes fail now.</param>

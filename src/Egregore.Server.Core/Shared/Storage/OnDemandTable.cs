@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using Egregore.World;
 using Egregore.World.Shared;
 
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 /// <summary>
 /// Maps a table whose rows load on demand to entries: one for each row, one for each of its index values and ranks, and

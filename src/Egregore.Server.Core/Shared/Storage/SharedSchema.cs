@@ -1,8 +1,8 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 /// <summary>
 /// Compares the stored shared tables with this version of the game, and migrates them. It loads a whole table that

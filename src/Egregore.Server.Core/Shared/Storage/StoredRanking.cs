@@ -3,7 +3,7 @@ using System.Text;
 using Egregore.World;
 using Egregore.World.Shared;
 
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 /// <summary>The rankings of one field as entries, of which only those that are read need to be in memory.</summary>
 /// <remarks>

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Authority.Shared;
+namespace Egregore.Server.Core.Shared;
 
 /// <summary>The value of a row's entry: <c>u32 CRC-32C | u16 length | key | u8 count | i64 stamps | row</c>.</summary>
 internal readonly ref struct StoredRow

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Threading.Channels;
 using Egregore.Helpers.Lend;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Lend.Tests;
 

@@ -2,9 +2,9 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Egregore.Helpers.Lend;
 using Egregore.Kernels.Work;
+using Egregore.Protocol;
 using Egregore.Sandbox;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 
 namespace Egregore.Lend.Tests;
 

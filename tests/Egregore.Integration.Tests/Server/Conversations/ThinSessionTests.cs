@@ -1,6 +1,6 @@
-using Egregore.Peer;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 
 namespace Egregore.Server.Tests.Conversations;
 

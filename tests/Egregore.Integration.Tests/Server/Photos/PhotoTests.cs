@@ -1,10 +1,10 @@
 using Egregore.Kernels;
 using Egregore.Kernels.Work;
 using Egregore.Photos.Server;
+using Egregore.Protocol;
 using Egregore.Sandbox;
 using Egregore.Server.Tests.Support;
 using Egregore.Voxels;
-using Egregore.Wire;
 using Egregore.World;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -2,11 +2,11 @@ using System.IO.Compression;
 using System.Runtime.CompilerServices;
 using Egregore.Photos;
 using Egregore.Photos.Server;
+using Egregore.Protocol;
 using Egregore.Server.Tests.Support;
 using Egregore.Tasks;
 using Egregore.Tasks.Work;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,11 +1,11 @@
 using Egregore.Modules;
 using Egregore.Photos;
 using Egregore.Photos.Server;
+using Egregore.Protocol;
 using Egregore.Server.Tests.Support;
 using Egregore.Tasks;
 using Egregore.Testing;
 using Egregore.Voxels;
-using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests.Photos;

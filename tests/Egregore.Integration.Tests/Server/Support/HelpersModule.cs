@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Egregore.Authority.Telemetry;
 using Egregore.Helpers;
 using Egregore.Modules;
+using Egregore.Server.Core.Telemetry;
 
 // Adds the helpers module to every game in this assembly, as the package does.
 [assembly: ServerModule(typeof(HelpersServer))]

@@ -1,8 +1,8 @@
 using System.Buffers.Text;
 using System.Net.Http.Json;
 using System.Net.WebSockets;
-using Egregore.Authority.Routing;
-using Egregore.Wire;
+using Egregore.Protocol;
+using Egregore.Server.Core.Routing;
 
 namespace Egregore.Server.Tests.Support;
 

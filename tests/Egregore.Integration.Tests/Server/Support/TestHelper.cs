@@ -1,8 +1,8 @@
 using System.Net;
 using Egregore.Kernels.Work;
+using Egregore.Protocol;
 using Egregore.Sandbox;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 
 namespace Egregore.Server.Tests.Support;
 

@@ -3,10 +3,10 @@ using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using Egregore.Helpers;
 using Egregore.Kernels.Work;
+using Egregore.Protocol;
 using Egregore.Server.Access;
 using Egregore.Server.Tests.Support;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests.Work;

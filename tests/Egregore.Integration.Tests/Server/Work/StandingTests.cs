@@ -1,9 +1,9 @@
 using System.Net.Http.Headers;
 using Egregore.Helpers;
+using Egregore.Protocol;
 using Egregore.Server.Access;
 using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
-using Egregore.Wire;
 
 namespace Egregore.Server.Tests.Work;
 

@@ -1,6 +1,6 @@
-using Egregore.Authority.Loop;
+using Egregore.Protocol;
+using Egregore.Server.Core.Loop;
 using Egregore.Server.Sqlite;
-using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Storage.KillTarget;

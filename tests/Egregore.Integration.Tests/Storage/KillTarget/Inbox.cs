@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Egregore.Authority.Loop;
+using Egregore.Server.Core.Loop;
 using Egregore.Server.Hosting;
 using Egregore.World;
 

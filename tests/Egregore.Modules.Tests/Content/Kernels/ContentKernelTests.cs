@@ -2,8 +2,8 @@ using Egregore.Content.Kernels;
 using Egregore.Content.Sharing;
 using Egregore.Content.Tests.Sharing;
 using Egregore.Kernels.Work;
+using Egregore.Protocol;
 using Egregore.Sandbox;
-using Egregore.Wire;
 
 namespace Egregore.Content.Tests.Kernels;
 

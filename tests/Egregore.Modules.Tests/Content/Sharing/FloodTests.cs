@@ -1,5 +1,5 @@
 using Egregore.Content.Sharing;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content.Tests.Sharing;
 

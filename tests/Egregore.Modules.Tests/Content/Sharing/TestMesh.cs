@@ -1,7 +1,7 @@
 using Egregore.Content.Sharing;
 using Egregore.Content.Sharing.Node;
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content.Tests.Sharing;
 

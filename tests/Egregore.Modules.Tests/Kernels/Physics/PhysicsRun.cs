@@ -14,7 +14,8 @@ internal sealed record PhysicsRun(long Code, long Fuel, byte[] Output)
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
 
     /// <summary>The kernel's folder.</summary>
-    public static string Folder { get; } = Path.Combine(Root(), "kernels", PhysicsTask.KernelName);
+    public static string Folder { get; } =
+        Path.Combine(Root(), "modules", "Helpers", "kernels", PhysicsTask.KernelName);
 
     /// <summary>Runs a task in the sandbox.</summary>
     /// <param name="task">The task.</param>

@@ -1,7 +1,7 @@
 using Egregore.Content;
 using Egregore.Content.Sharing;
+using Egregore.Protocol;
 using Egregore.Server;
-using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Payments.Tests.Support;

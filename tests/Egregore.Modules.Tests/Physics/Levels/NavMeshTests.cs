@@ -2,8 +2,8 @@ using System.Numerics;
 using System.Text.Json.Nodes;
 using Egregore.Npcs;
 using Egregore.Physics.Compiler;
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 using static Egregore.Npcs.NpcsModule;
 
 namespace Egregore.Physics.Tests;

@@ -1,8 +1,8 @@
-using Egregore.Peer.Mesh;
+using Egregore.Client.Core.Mesh;
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Peer.Tests;
+namespace Egregore.Client.Core.Tests;
 
 /// <summary>Nodes on links without delay or loss, which the test opens and cuts.</summary>
 internal sealed class TestMesh

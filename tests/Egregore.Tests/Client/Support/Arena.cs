@@ -1,8 +1,8 @@
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 using VoxelArena;
 
-namespace Egregore.Peer.Tests.Support;
+namespace Egregore.Client.Core.Tests.Support;
 
 /// <summary>A <see cref="TestWorld"/> of the arena without delay or loss, whose players are puppets.</summary>
 internal sealed class Arena

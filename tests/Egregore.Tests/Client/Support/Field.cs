@@ -1,7 +1,7 @@
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 
-namespace Egregore.Peer.Tests.Support;
+namespace Egregore.Client.Core.Tests.Support;
 
 /// <summary>An open field, on which the server can move players and report their positions.</summary>
 internal sealed partial class Field : Game

@@ -1,9 +1,9 @@
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 using VoxelArena;
 
-namespace Egregore.Peer.Tests.Support;
+namespace Egregore.Client.Core.Tests.Support;
 
 /// <summary>
 /// A client core that moves only when the test moves it. This host records what the core does, and passes it on to the

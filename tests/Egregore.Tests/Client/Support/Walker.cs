@@ -3,7 +3,7 @@ using Egregore.Voxels;
 using VoxelArena;
 using static VoxelArena.Attendance;
 
-namespace Egregore.Peer.Tests.Support;
+namespace Egregore.Client.Core.Tests.Support;
 
 /// <summary>Makes a puppet walk in a circle.</summary>
 internal sealed class Walker(Puppet host)

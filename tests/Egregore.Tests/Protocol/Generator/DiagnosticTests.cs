@@ -1,6 +1,6 @@
 using Microsoft.CodeAnalysis;
 
-namespace Egregore.Wire.Tests.Generator;
+namespace Egregore.Protocol.Tests.Generator;
 
 /// <summary>A schema that the generator cannot handle causes a build error with the file, line and column.</summary>
 public sealed class DiagnosticTests

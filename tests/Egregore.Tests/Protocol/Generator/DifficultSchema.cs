@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Egregore.Wire.Tests.Generator;
+namespace Egregore.Protocol.Tests.Generator;
 
 /// <summary>A schema of valid declarations whose names are C# keywords or names that generated code uses.</summary>
 internal sealed class DifficultSchema

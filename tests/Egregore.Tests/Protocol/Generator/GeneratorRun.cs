@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Text;
 
-namespace Egregore.Wire.Tests.Generator;
+namespace Egregore.Protocol.Tests.Generator;
 
 /// <summary>Runs the generator over a schema as the compiler does.</summary>
 internal static class GeneratorRun

@@ -1,7 +1,7 @@
-using Egregore.Wire.Tests.Oracle;
+using Egregore.Protocol.Tests.Oracle;
 using Microsoft.CodeAnalysis;
 
-namespace Egregore.Wire.Tests.Generator;
+namespace Egregore.Protocol.Tests.Generator;
 
 /// <summary>
 /// FlatBuffers reserves almost no names. A schema that flatc accepts either compiles, or gets an error with its

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Runtime.Loader;
 
-namespace Egregore.Wire.Tests.Generator;
+namespace Egregore.Protocol.Tests.Generator;
 
 /// <summary>Defaults in the spellings that flatc accepts have the values that flatc gives them.</summary>
 public sealed class SchemaNumbersTests

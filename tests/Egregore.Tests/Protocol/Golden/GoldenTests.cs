@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Reflection;
 using Egregore.Photos.Server;
-using Egregore.Wire.Tests.Everything;
-using Egregore.Wire.Tests.Everything.Inner;
+using Egregore.Protocol.Tests.Everything;
+using Egregore.Protocol.Tests.Everything.Inner;
 
-namespace Egregore.Wire.Tests.Golden;
+namespace Egregore.Protocol.Tests.Golden;
 
 /// <summary>
 /// Bytes and ids that may never change: another version of the program is at the other end of the link.
@@ -147,7 +147,7 @@ public sealed class GoldenTests
 
     private static IEnumerable<string> Structs() =>
         from type in typeof(Hello).Assembly.GetTypes()
-        where type.IsExplicitLayout && type.Namespace is "Egregore" or "Egregore.Wire"
+        where type.IsExplicitLayout && type.Namespace is "Egregore" or "Egregore.Protocol"
         orderby type.Name
         from field in type.GetFields(BindingFlags.NonPublic | BindingFlags.Instance)
         select $"struct {type.Name} "

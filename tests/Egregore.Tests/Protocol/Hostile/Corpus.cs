@@ -1,6 +1,6 @@
-using Egregore.Wire.Tests.Oracle;
+using Egregore.Protocol.Tests.Oracle;
 
-namespace Egregore.Wire.Tests.Hostile;
+namespace Egregore.Protocol.Tests.Hostile;
 
 /// <summary>
 /// Describes one table for the fuzz tests: how to build a valid buffer, and how to read a buffer as that table.
@@ -41,7 +41,7 @@ internal static class Corpus
             Kind.Module or Kind.Event => Of(typeof(ModuleMessage)),
             Kind.Trust => Of(typeof(TrustSnapshot)),
             _ => Of(
-                typeof(Hello).Assembly.GetType("Egregore.Wire." + kind)
+                typeof(Hello).Assembly.GetType("Egregore.Protocol." + kind)
                     ?? throw new InvalidOperationException($"no table is named after {kind}")
             ),
         };

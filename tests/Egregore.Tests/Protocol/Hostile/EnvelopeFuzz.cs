@@ -1,6 +1,6 @@
-using Egregore.Wire.Tests.Oracle;
+using Egregore.Protocol.Tests.Oracle;
 
-namespace Egregore.Wire.Tests.Hostile;
+namespace Egregore.Protocol.Tests.Hostile;
 
 /// <summary>Counts the outcomes of one fuzz run.</summary>
 public sealed record FuzzReport(int Inputs, int Envelopes, int Payloads, SortedDictionary<VerifyError, int> Refused);

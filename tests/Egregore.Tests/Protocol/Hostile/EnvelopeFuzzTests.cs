@@ -1,6 +1,6 @@
 using Xunit.Abstractions;
 
-namespace Egregore.Wire.Tests.Hostile;
+namespace Egregore.Protocol.Tests.Hostile;
 
 public sealed class EnvelopeFuzzTests(ITestOutputHelper output)
 {

@@ -1,6 +1,6 @@
-using Egregore.Wire.Tests.Oracle;
+using Egregore.Protocol.Tests.Oracle;
 
-namespace Egregore.Wire.Tests.Hostile;
+namespace Egregore.Protocol.Tests.Hostile;
 
 /// <summary>
 /// Damaged buffers of every table: whatever the verifier accepts must be readable, and nothing may throw.

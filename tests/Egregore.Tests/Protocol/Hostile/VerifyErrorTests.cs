@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
-using Egregore.Wire.Tests.Everything;
-using Egregore.Wire.Tests.Everything.Inner;
+using Egregore.Protocol.Tests.Everything;
+using Egregore.Protocol.Tests.Everything.Inner;
 
-namespace Egregore.Wire.Tests.Hostile;
+namespace Egregore.Protocol.Tests.Hostile;
 
 /// <summary>
 /// Triggers each verifier error with a crafted buffer. The offsets refer to the 24-byte buffer of a Leaf with a name.

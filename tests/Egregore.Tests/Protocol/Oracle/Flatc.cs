@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Egregore.Wire.Tests.Oracle;
+namespace Egregore.Protocol.Tests.Oracle;
 
 /// <summary>
 /// Runs Debian's flatc (package flatbuffers-compiler), the reference implementation, in a temporary folder.

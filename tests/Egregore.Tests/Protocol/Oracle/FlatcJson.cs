@@ -4,7 +4,7 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace Egregore.Wire.Tests.Oracle;
+namespace Egregore.Protocol.Tests.Oracle;
 
 /// <summary>
 /// The JSON that flatc prints for a value, built from the object form by reflection, without the code under test.

@@ -1,9 +1,9 @@
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Egregore.Wire.Tests.Hostile;
+using Egregore.Protocol.Tests.Hostile;
 
-namespace Egregore.Wire.Tests.Oracle;
+namespace Egregore.Protocol.Tests.Oracle;
 
 /// <summary>
 /// Checks against flatc in both directions: it prints our buffers as expected, and we read its buffers as the same

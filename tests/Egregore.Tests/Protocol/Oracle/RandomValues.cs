@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Reflection;
 
-namespace Egregore.Wire.Tests.Oracle;
+namespace Egregore.Protocol.Tests.Oracle;
 
 /// <summary>Seeded values of any generated type. All numbers are exact in flatc's JSON, which has 6 decimals.</summary>
 internal sealed class RandomValues(int seed)

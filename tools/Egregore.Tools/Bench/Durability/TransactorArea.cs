@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using Egregore.Authority.Loop;
+using Egregore.Protocol;
+using Egregore.Server.Core.Loop;
 using Egregore.Server.Hosting;
 using Egregore.Server.Sqlite;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
 

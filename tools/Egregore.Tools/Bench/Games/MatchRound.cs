@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using Egregore.Authority.Matchmaking;
-using Egregore.Authority.Sessions;
+using Egregore.Server.Core.Matchmaking;
+using Egregore.Server.Core.Sessions;
 
 namespace Egregore.Tools.Bench.Games;
 

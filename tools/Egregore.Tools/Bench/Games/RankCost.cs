@@ -1,9 +1,9 @@
 using System.Diagnostics;
-using Egregore.Authority;
-using Egregore.Authority.Shared;
+using Egregore.Protocol;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Shared;
 using Egregore.Server.Hosting;
 using Egregore.Server.Sqlite;
-using Egregore.Wire;
 using Egregore.World;
 using Microsoft.Extensions.Logging.Abstractions;
 

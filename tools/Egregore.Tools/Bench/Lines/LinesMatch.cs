@@ -16,7 +16,11 @@ internal sealed record LinesMatch(Setup Setup, int Seconds, TestLines Lines = Te
 
     public LinesResult Play(CancellationToken cancellation)
     {
-        var options = new TestWorldOptions { Lines = Lines, Server = Setup.Apply(new Authority.AuthorityOptions()) };
+        var options = new TestWorldOptions
+        {
+            Lines = Lines,
+            Server = Setup.Apply(new Egregore.Server.Core.AuthorityOptions()),
+        };
         var world = new TestWorld(Setup.CreateGame, (ulong)Seed, options);
         var screens = new Screen?[Setup.Players];
         LinesPlayer[] players = [.. Enumerable.Range(0, Setup.Players).Select(Join)];

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
-using Egregore.Authority.Loop;
-using Egregore.Peer;
+using Egregore.Client.Core;
+using Egregore.Server.Core.Loop;
 using Egregore.Testing;
 using Egregore.Tools.Bench.Play;
 using Egregore.World;

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
-using Egregore.Authority.Faults;
-using Egregore.Authority.Telemetry;
 using Egregore.Client;
 using Egregore.Server;
+using Egregore.Server.Core.Faults;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.WebSockets;
+using Egregore.Protocol;
 using Egregore.WebRtc;
-using Egregore.Wire;
 
 namespace Egregore.Tools.Bench.Net;
 

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using Egregore.Authority;
-using Egregore.Authority.Routing;
+using Egregore.Protocol;
 using Egregore.Server;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Routing;
 using Egregore.Server.Sockets;
-using Egregore.Wire;
 using Egregore.World.Replication;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;

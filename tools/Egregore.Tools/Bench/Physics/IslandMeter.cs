@@ -44,7 +44,7 @@ internal sealed class IslandMeter : IAsyncDisposable
             ChildProcess.Start(
                 "node",
                 ["run.mjs"],
-                Path.Combine(context.PeersDirectory, "..", "..", "..", "kernels", "physics")
+                Path.Combine(context.PeersDirectory, "..", "..", "..", "modules/Helpers/kernels/physics")
             )
         );
         for (var started = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(started) < Warm; )

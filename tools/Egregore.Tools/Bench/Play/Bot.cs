@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Egregore.Client;
-using Egregore.Peer;
+using Egregore.Client.Core;
 using Egregore.Tools.Bench.Net;
 using Egregore.World;
 

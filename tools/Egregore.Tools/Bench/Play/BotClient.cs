@@ -1,5 +1,5 @@
 using Egregore.Client;
-using Egregore.Peer;
+using Egregore.Client.Core;
 
 namespace Egregore.Tools.Bench.Play;
 

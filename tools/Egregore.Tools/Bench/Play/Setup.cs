@@ -1,9 +1,9 @@
 extern alias kick;
 using System.Text.Json;
-using Egregore.Authority;
 using Egregore.Bench.Strategy;
 using Egregore.Client;
 using Egregore.Server;
+using Egregore.Server.Core;
 using Egregore.Tools.Bench.Net;
 using Microsoft.Extensions.Configuration;
 

@@ -1,5 +1,5 @@
 using System.Buffers;
-using Egregore.Wire;
+using Egregore.Protocol;
 using Google.FlatBuffers;
 using MemoryPack;
 

@@ -3,7 +3,7 @@ using System.Net.Http.Json;
 using System.Net.WebSockets;
 using System.Security.Cryptography;
 using System.Text.Json;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Tools.Bench.Work;
 

@@ -1,4 +1,4 @@
-using Egregore.Peer;
+using Egregore.Client.Core;
 
 namespace Egregore.Tools.Bench.Worlds;
 

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
+using Egregore.Protocol;
 using Egregore.Testing;
 using Egregore.Voxels;
-using Egregore.Wire;
 using Egregore.World;
 using VoxelArena;
 

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
-using Egregore.Peer;
+using Egregore.Client.Core;
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Tools.Scenarios.Cheats;

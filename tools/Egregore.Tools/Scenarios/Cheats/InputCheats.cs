@@ -1,4 +1,4 @@
-using Egregore.Wire;
+using Egregore.Protocol;
 using Egregore.World;
 
 namespace Egregore.Tools.Scenarios.Cheats;

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Tools.Scenarios.Cheats;

@@ -1,5 +1,5 @@
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 using Egregore.World.Immunity;
 
 namespace Egregore.Tools.Scenarios.Cheats;

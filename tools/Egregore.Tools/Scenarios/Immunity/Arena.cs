@@ -1,5 +1,5 @@
+using Egregore.Protocol;
 using Egregore.Voxels;
-using Egregore.Wire;
 
 namespace Egregore.Tools.Scenarios.Immunity;
 

@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Egregore.Judges;
+using Egregore.Protocol;
 using Egregore.Testing;
 using Egregore.Voxels;
-using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Immunity;
 

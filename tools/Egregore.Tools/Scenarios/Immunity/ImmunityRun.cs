@@ -1,6 +1,6 @@
-using Egregore.Authority.Telemetry;
-using Egregore.Peer;
-using Egregore.Wire;
+using Egregore.Client.Core;
+using Egregore.Protocol;
+using Egregore.Server.Core.Telemetry;
 
 namespace Egregore.Tools.Scenarios.Immunity;
 
@@ -163,7 +163,7 @@ public sealed class ImmunityRun
                 continue;
             var views = honest
                 .Select(other => other.Test.ClientCore.FindNeighbour(id))
-                .OfType<Peer.Neighbour>()
+                .OfType<Client.Core.Neighbour>()
                 .ToList();
             player.Views = (
                 player.Views.All + views.Count,

@@ -1,9 +1,9 @@
 using System.Net;
 using Egregore.Payments.Server;
 using Egregore.Payments.Server.Trade;
+using Egregore.Protocol;
 using Egregore.Server.Sqlite;
 using Egregore.Testing;
-using Egregore.Wire;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging.Abstractions;

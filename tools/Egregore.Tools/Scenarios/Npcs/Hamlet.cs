@@ -1,5 +1,5 @@
 using Egregore.Npcs;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Tools.Scenarios.Npcs;
 

@@ -1,7 +1,7 @@
 using Egregore.Npcs;
 using Egregore.Npcs.Protocol;
+using Egregore.Protocol;
 using Egregore.Tasks;
-using Egregore.Wire;
 using Decisions = Egregore.Npcs.Protocol.Decisions;
 
 namespace Egregore.Tools.Scenarios.Npcs;

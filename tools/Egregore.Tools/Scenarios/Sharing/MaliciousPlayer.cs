@@ -1,7 +1,7 @@
 using Egregore.Content;
 using Egregore.Content.Sharing;
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Tools.Scenarios.Sharing;
 

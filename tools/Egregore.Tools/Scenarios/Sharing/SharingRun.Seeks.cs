@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Egregore.Content;
 using Egregore.Content.Sharing;
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 
 namespace Egregore.Tools.Scenarios.Sharing;
 
@@ -102,7 +102,7 @@ public sealed partial class SharingRun
         }
 
         _result.RoutedMessages++;
-        _result.RoutedLinks += Peer.Mesh.MeshNode.RouteHopsMax - envelope.Header.Ttl + 1;
+        _result.RoutedLinks += Client.Core.Mesh.MeshNode.RouteHopsMax - envelope.Header.Ttl + 1;
     }
 
     private void Replace()

@@ -2,8 +2,8 @@ using System.Globalization;
 using Egregore.Content;
 using Egregore.Content.Sharing;
 using Egregore.Modules;
+using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.Wire;
 
 namespace Egregore.Tools.Scenarios.Sharing;
 

@@ -1,5 +1,5 @@
+using Egregore.Protocol;
 using Egregore.Tasks.Work;
-using Egregore.Wire;
 
 namespace Egregore.Tools.Scenarios.Work;
 

@@ -207,7 +207,7 @@ internal sealed class WorkRun
             _host.Park(entry, helper.Slots);
     }
 
-    private void OnAssign(VirtualHelper helper, Wire.WorkAssign task)
+    private void OnAssign(VirtualHelper helper, Protocol.WorkAssign task)
     {
         var (entry, number) = (helper.Entry!, BitConverter.ToUInt64(task.Input.Span));
         if (_phase == Phase.Spike)

@@ -1,5 +1,5 @@
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content.Sharing.Node;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Egregore.Modules;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Content.Sharing.Node;
 

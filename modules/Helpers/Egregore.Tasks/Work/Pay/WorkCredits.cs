@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Egregore.Wire;
+using Egregore.Protocol;
 
 namespace Egregore.Tasks.Work;
 

@@ -1,5 +1,5 @@
 <DotNetCliTool Version="1">
   <Commands>
-    <Command Name="egregore" EntryPoint="Egregore.Tool.dll" Runner="dotnet" />
+    <Command Name="egregore" EntryPoint="Egregore.GlobalTool.dll" Runner="dotnet" />
   </Commands>
 </DotNetCliTool>

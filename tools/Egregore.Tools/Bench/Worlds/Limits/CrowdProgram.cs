@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Text.Json;
-using Egregore.Authority;
-using Egregore.Authority.Telemetry;
 using Egregore.Client;
 using Egregore.Server;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Hosting;
 using Egregore.Tools.Bench.Net;
 using Egregore.Tools.Bench.Play;

@@ -3,9 +3,9 @@ using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text.Json;
 using Egregore.Client;
+using Egregore.Protocol;
 using Egregore.Tools.Bench.Net;
 using Egregore.Tools.Bench.Play;
-using Egregore.Wire;
 
 namespace Egregore.Tools.Bench.Worlds;
 

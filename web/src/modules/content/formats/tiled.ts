@@ -1,4 +1,4 @@
-// The server reads Tiled's formats (libs/Egregore.Tiled). This file uploads a map, and fits the result to a palette.
+// The server reads Tiled's formats (src/Egregore.Tiled). This file uploads a map, and fits the result to a palette.
 import { send } from '../../../edge/http';
 import { FLIP_BITS, type Drawing, type Layer, type Tile } from '../../../maps/drawing';
 import { paletteOf, type Grid } from '../editor/grid';
